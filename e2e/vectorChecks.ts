@@ -2,11 +2,13 @@
  * The published vectors as one list of verdicts. It runs in Node and, bundled, in a worker of a real browser; that both
  * lists are equal is the claim. Reading files is left to the caller: a browser has none.
  */
+import { present } from "@/lib/base/assert";
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import { openSigningKey } from "@/lib/protocol/crypto/signer";
 import { RFC_8032, RFC_9381 } from "@/lib/protocol/crypto/testing/rfcVectors";
 import {
+  asBatch,
   type EcvrfFile,
   type Ed25519Case,
   ecvrfVectors,
@@ -24,6 +26,7 @@ import {
   zip215Cases,
 } from "@/lib/protocol/crypto/testing/vectors";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import { inclusionVerdict } from "@/lib/protocol/merkle/testing/vectors";
 
 /** Parsed, except for the inclusion vectors, whose sizes JSON.parse would round. */
@@ -45,7 +48,8 @@ export async function rfcVerdicts(subtle: SubtleCrypto): Promise<readonly Verdic
     ...(await Promise.all(signed)),
     ...(await verifyVerdicts(rfc8032Cases(RFC_8032), subtle)),
     ...vrfVerdicts(RFC_9381),
-    ...RFC_9381.slice(0, 1).flatMap(vrfBitFlipVerdicts),
+    ...vrfVerdicts(RFC_9381, await wasmCurve()),
+    ...RFC_9381.slice(0, 1).flatMap((vector) => vrfBitFlipVerdicts(vector)),
   ];
 }
 
@@ -66,11 +70,14 @@ export async function fileVerdicts(files: VectorFiles, subtle: SubtleCrypto): Pr
   ];
 }
 
-/** By noble's ZIP-215 alone, and by the two engines together. */
+const wasmCurve = async () => present(await loadWasmCurve(), "WebAssembly");
+
+/** By noble's ZIP-215 alone, by WebCrypto with it, and by WebAssembly. */
 async function verifyVerdicts(cases: readonly Ed25519Case[], subtle: SubtleCrypto): Promise<readonly Verdict[]> {
   return [
     ...(await ed25519Verdicts(cases, verifyZip215)),
     ...(await ed25519Verdicts(cases, createVerifier(subtle).verify)),
+    ...(await ed25519Verdicts(cases, asBatch(await wasmCurve()))),
   ];
 }
 

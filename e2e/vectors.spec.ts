@@ -10,7 +10,6 @@ import type { VectorAnswer, VectorQuestion } from "./vectors.page";
 
 const folder = process.env.ROUNDTABLE_VECTORS ?? fileURLToPath(new URL("../../shared/vectors", import.meta.url));
 
-/** Proofs with each of 640 bits flipped, at about 8 ms each. */
 /** That a page runs a script of ours as a worker is this test's doing, whatever the page's own policy is. */
 test.use({ bypassCSP: true });
 
@@ -26,8 +25,8 @@ test("all published vector files in Node and in Chromium", async ({ page }) => {
   const files = readFiles();
   const inNode = await fileVerdicts(files, globalThis.crypto.subtle);
   expect(wrongVerdicts(inNode)).toEqual([]);
-  // Wycheproof, speccheck and ZIP-215 by two engines; WebCrypto's acceptances; signing; four checks a proof; inclusion.
-  expect(inNode).toHaveLength(2 * (151 + 12 + 196) + 1 + 4 + 4 * 3 + 98);
+  // Wycheproof, speccheck and ZIP-215 by three engines; WebCrypto's acceptances; signing; four checks a proof; inclusion.
+  expect(inNode).toHaveLength(3 * (151 + 12 + 196) + 1 + 4 + 4 * 3 + 98);
   expect(await inChromium(page, files)).toEqual(inNode);
 });
 

@@ -22,7 +22,7 @@ export const PROTOCOL_LAYERS = {
     packages: [],
   },
   "lib/protocol/crypto": {
-    what: "domain-separated hash, Ed25519 with one validity rule and two engines, ECVRF of RFC 9381, AES-GCM",
+    what: "domain-separated hash, Ed25519 with one validity rule for all engines, ECVRF of RFC 9381, AES-GCM",
     program: "worker",
     folders: ["base"],
     packages: ["@noble/ciphers", "@noble/curves", "@noble/hashes"],

@@ -34,6 +34,7 @@ export const SUMMARIES = {
   "sim:mutants": "Plants known bugs in a copy of the sources and counts the seeds until each is found.",
   "sim:model": "Visits every state of a small model of the voting rules.",
   sdk: "Makes the package roundtable-sdk for programs outside.",
+  wasm: "Compiles the WebAssembly for random values and signatures, which needs Rust.",
   layers: "Writes the import fences of lib/layers.ts into biome.json.",
 } as const;
 

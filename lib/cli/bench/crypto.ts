@@ -12,10 +12,12 @@ import {
   sampleVote,
   seededDraw,
 } from "@/lib/protocol/chain/testing/samples";
+import type { Curve } from "@/lib/protocol/crypto/curve";
 import { vrfKey, vrfProofToHash, vrfProve, vrfVerify } from "@/lib/protocol/crypto/ecvrf";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { generateSigningKey, signWith } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import { createWire } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { type Bench, rate, secondsOf } from "./measure";
@@ -42,6 +44,21 @@ const verifying = (name: string, subtle: SubtleCrypto | undefined, count: number
   },
 });
 
+const wasm = present(await loadWasmCurve(), "WebAssembly");
+
+const drawing = (name: string, count: number, curve?: Curve): readonly Bench[] => [
+  rate(`VRF proof, ${name}`, count, () => {
+    const key = vrfKey(bytes(32));
+    return (i) => vrfProve(key, Uint8Array.of(i), curve);
+  }),
+  rate(`VRF verification, ${name}`, count, () => {
+    const key = vrfKey(bytes(32));
+    const alpha = bytes(64);
+    const proof = vrfProve(key, alpha);
+    return () => vrfVerify(key.publicKey, alpha, proof, curve);
+  }),
+];
+
 export const CRYPTO_BENCHES: readonly Bench[] = [
   rate("SHA-256 of 1 KiB", 5_000, () => {
     const input = bytes(1_024);
@@ -53,16 +70,16 @@ export const CRYPTO_BENCHES: readonly Bench[] = [
   }),
   verifying("Ed25519 verification, WebCrypto first", globalThis.crypto.subtle, 500),
   verifying("Ed25519 verification, noble alone", undefined, 100),
-  rate("VRF proof", 50, () => {
-    const key = vrfKey(bytes(32));
-    return (i) => vrfProve(key, Uint8Array.of(i));
+  rate("Ed25519 verification of ten as a batch, WebAssembly", 200, () => {
+    const batch = Array.from({ length: 10 }, () => {
+      const [secret, message] = [bytes(32), bytes(100)];
+      // Keys of the VRF are derived as those of Ed25519 are.
+      return { key: vrfKey(secret).publicKey, bytes: message, signature: signWith(secret, message) };
+    });
+    return () => wasm.verifyBatch(batch);
   }),
-  rate("VRF verification", 50, () => {
-    const key = vrfKey(bytes(32));
-    const alpha = bytes(64);
-    const proof = vrfProve(key, alpha);
-    return () => vrfVerify(key.publicKey, alpha, proof);
-  }),
+  ...drawing("WebAssembly", 250, wasm),
+  ...drawing("noble", 50),
   rate("VRF output from a proof", 500, () => {
     const proof = vrfProve(vrfKey(bytes(32)), bytes(64));
     return () => vrfProofToHash(proof);

@@ -8,6 +8,7 @@ import { relative, resolve } from "node:path";
 import { build } from "esbuild";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
 import { ownParts } from "@/lib/cli/build/parts";
+import { WASM_FOLDER } from "@/lib/cli/build/wasm";
 import { ROOT } from "@/lib/cli/tools";
 
 const DIST = resolve(ROOT, "dist");
@@ -44,6 +45,7 @@ async function pack(): Promise<number> {
   const config = readFileSync(resolve(ROOT, BUILD_CONFIG), "utf8");
   writeFileSync(resolve(DIST, BUILD_CONFIG), config.replaceAll(JSON.stringify(ROOT).slice(1, -1), "."));
   cpSync(resolve(ROOT, "public"), resolve(DIST, "public"), { recursive: true });
+  cpSync(resolve(WASM_FOLDER, "LICENSES.txt"), resolve(DIST, "LICENSES.txt"));
   // The nearest package.json marks the folder that is served.
   writeFileSync(resolve(DIST, "package.json"), `${JSON.stringify({ type: "module" })}\n`);
   await build({

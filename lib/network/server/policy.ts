@@ -24,8 +24,12 @@ export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
     .join(", "),
 };
 
-/** The policy of static files. It also applies in workers, whose policy is that of their script. */
-export const FILE_POLICY = "default-src 'none'; script-src 'self'; connect-src 'self'; base-uri 'none'";
+/**
+ * The policy of static files. It also applies in workers, whose policy is that of their script. They may compile
+ * WebAssembly (lib/protocol/crypto/wasm), but no JavaScript from a string.
+ */
+export const FILE_POLICY =
+  "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; connect-src 'self'; base-uri 'none'";
 
 /** The policy of data: if a browser shows it as a page, that page may do nothing. */
 export const DATA_POLICY = "default-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; sandbox";

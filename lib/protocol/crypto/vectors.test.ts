@@ -2,10 +2,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { verifyZip215 } from "./ed25519";
 import { openSigningKey } from "./signer";
 import {
+  asBatch,
   type EcvrfFile,
   ecvrfVectors,
   ed25519Verdicts,
@@ -21,6 +23,7 @@ import {
   zip215Cases,
 } from "./testing/vectors";
 import { createVerifier } from "./verifier";
+import { loadWasmCurve } from "./wasm/wasmCurve";
 
 const folder = process.env.ROUNDTABLE_VECTORS ?? fileURLToPath(new URL("../../../../shared/vectors", import.meta.url));
 const absent = !existsSync(folder);
@@ -28,6 +31,7 @@ const absent = !existsSync(folder);
 const engines: readonly [string, Verify][] = [
   ["noble's ZIP-215", verifyZip215],
   ["both engines", createVerifier(globalThis.crypto.subtle).verify],
+  ["WebAssembly", asBatch(present(await loadWasmCurve(), "WebAssembly"))],
 ];
 
 describe.each(engines)("with %s", (_, verify) => {

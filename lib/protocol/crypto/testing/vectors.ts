@@ -3,8 +3,10 @@
  * browser can run the very same checks and their verdicts be compared. Reading the files is left to the caller.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
+import type { Curve } from "@/lib/protocol/crypto/curve";
 import { vrfKey, vrfProofToHash, vrfProve, vrfVerify } from "@/lib/protocol/crypto/ecvrf";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
+import type { WasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import type { Rfc8032Vector, Rfc9381Vector } from "./rfcVectors";
 
 /** What a check found and what the vector says it should find. */
@@ -28,6 +30,11 @@ export interface Ed25519Case {
 
 /** Either engine, or both combined. */
 export type Verify = (signature: Bytes, message: Bytes, publicKey: Bytes) => boolean | Promise<boolean>;
+
+export const asBatch =
+  (curve: WasmCurve): Verify =>
+  (signature, bytes, key) =>
+    curve.verifyBatch([{ signature, bytes, key }]);
 
 export async function ed25519Verdicts(cases: readonly Ed25519Case[], verify: Verify): Promise<readonly Verdict[]> {
   const verdicts: Verdict[] = [];
@@ -143,24 +150,27 @@ export const ecvrfVectors = (file: EcvrfFile): readonly Rfc9381Vector[] =>
   });
 
 /** Key derivation, proving, verifying and hashing, byte for byte. */
-export const vrfVerdicts = (vectors: readonly Rfc9381Vector[]): readonly Verdict[] =>
+export const vrfVerdicts = (vectors: readonly Rfc9381Vector[], curve?: Curve): readonly Verdict[] =>
   vectors.flatMap(({ name, secretKey, publicKey, alpha, proof, beta }) => {
     const key = vrfKey(fromHex(secretKey));
-    const verified = vrfVerify(fromHex(publicKey), fromHex(alpha), fromHex(proof));
-    const hashed = vrfProofToHash(fromHex(proof));
+    const verified = vrfVerify(fromHex(publicKey), fromHex(alpha), fromHex(proof), curve);
+    const hashed = vrfProofToHash(fromHex(proof), curve);
     return [
       { name: `${name} key`, got: toHex(key.publicKey), want: publicKey },
-      { name: `${name} prove`, got: toHex(vrfProve(key, fromHex(alpha))), want: proof },
+      { name: `${name} prove`, got: toHex(vrfProve(key, fromHex(alpha), curve)), want: proof },
       { name: `${name} verify`, got: verified.ok ? toHex(verified.value) : verified.error, want: beta },
       { name: `${name} proof to hash`, got: hashed.ok ? toHex(hashed.value) : hashed.error, want: beta },
     ];
   });
 
 /** Every proof that differs from the vector's in one bit: all must be refused. */
-export const vrfBitFlipVerdicts = ({ name, publicKey, alpha, proof }: Rfc9381Vector): readonly Verdict[] =>
+export const vrfBitFlipVerdicts = (
+  { name, publicKey, alpha, proof }: Rfc9381Vector,
+  curve?: Curve,
+): readonly Verdict[] =>
   Array.from({ length: 4 * proof.length }, (_, bit) => {
     const flipped = fromHex(proof);
     flipped[bit >> 3] = (flipped[bit >> 3] ?? 0) ^ (1 << (bit & 7));
-    const accepted = vrfVerify(fromHex(publicKey), fromHex(alpha), flipped).ok;
+    const accepted = vrfVerify(fromHex(publicKey), fromHex(alpha), flipped, curve).ok;
     return { name: `${name} bit ${bit}`, got: accepted ? "accepted" : "refused", want: "refused" };
   });

@@ -1,0 +1,153 @@
+//! Exports functions of curve25519-dalek, ed25519-zebra and sha2 to wasmCurve.ts. It has no arithmetic of its own.
+//!
+//! The caller writes the arguments of a function into the memory that `room` returns, one after the other, and finds
+//! the result at the same place. A point is passed as it lies in memory, and is always the result of an earlier call.
+//! A scalar has 32 bytes, little-endian.
+use core::{cell::RefCell, convert::Infallible};
+use curve25519_dalek::{EdwardsPoint, Scalar, edwards::CompressedEdwardsY, traits::VartimeMultiscalarMul};
+use ed25519_zebra::{Signature, VerificationKeyBytes, batch};
+use rand_core::{TryCryptoRng, TryRng, utils::next_word_via_fill};
+use sha2::{Digest, Sha512};
+
+const POINT_BYTES: usize = size_of::<EdwardsPoint>();
+
+thread_local! {
+    static ROOM: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Makes room for the arguments of the next call.
+#[unsafe(no_mangle)]
+extern "C" fn room(length: usize) -> *mut u8 {
+    ROOM.with_borrow_mut(|room| {
+        room.clear();
+        // No result is longer than a point, so the room does not move when one is written.
+        room.reserve(POINT_BYTES);
+        room.resize(length, 0);
+        room.as_mut_ptr()
+    })
+}
+
+/// Replaces the arguments by the result, and returns its length.
+fn call<const N: usize>(body: impl FnOnce(&mut Arguments) -> Option<[u8; N]>) -> usize {
+    ROOM.with_borrow_mut(|room| {
+        let result = body(&mut Arguments(room));
+        room.clear();
+        room.extend(result.iter().flatten());
+        room.len()
+    })
+}
+
+/// The point of which 32 bytes are the canonical encoding, or nothing.
+#[unsafe(no_mangle)]
+extern "C" fn decode() -> usize {
+    call(|args| {
+        let encoded = CompressedEdwardsY(args.array());
+        raw(encoded.decompress().filter(|point| point.compress() == encoded)?)
+    })
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn encode() -> usize {
+    call(|args| Some(args.point().compress().0))
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn is_small_order() -> usize {
+    call(|args| Some([args.point().is_small_order().into()]))
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn clear_cofactor() -> usize {
+    call(|args| raw(args.point().mul_by_cofactor()))
+}
+
+/// k·P in constant time.
+#[unsafe(no_mangle)]
+extern "C" fn multiply() -> usize {
+    call(|args| raw(args.scalar() * args.point()))
+}
+
+/// s·P − c·Q in variable time.
+#[unsafe(no_mangle)]
+extern "C" fn difference() -> usize {
+    call(|args| {
+        let (s, p, c, q) = (args.scalar(), args.point(), args.scalar(), args.point());
+        // Q may lie outside the prime-order subgroup, where negating c modulo that order gives another point.
+        raw(EdwardsPoint::vartime_multiscalar_mul([s, c], [p, -q]))
+    })
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn sha512() -> usize {
+    call::<64>(|args| Some(Sha512::digest(args.0).into()))
+}
+
+/// Whether all signatures are valid under ZIP-215. Each is: key, signature, length of the message (u32), message.
+#[unsafe(no_mangle)]
+extern "C" fn verify_batch() -> usize {
+    call(|args| {
+        let mut verifier = batch::Verifier::new();
+        while !args.0.is_empty() {
+            let key = VerificationKeyBytes::from(args.array::<32>());
+            let signature = Signature::from_bytes(&args.array());
+            let length = u32::from_le_bytes(args.array());
+            verifier.queue((key, signature, args.bytes(length as usize)));
+        }
+        Some([verifier.verify(HostRandom).is_ok().into()])
+    })
+}
+
+/// The arguments that are not read yet. Reading past their end traps.
+struct Arguments<'a>(&'a [u8]);
+
+impl<'a> Arguments<'a> {
+    fn bytes(&mut self, length: usize) -> &'a [u8] {
+        self.0.split_off(..length).unwrap()
+    }
+
+    fn array<const N: usize>(&mut self) -> [u8; N] {
+        self.bytes(N).try_into().unwrap()
+    }
+
+    fn scalar(&mut self) -> Scalar {
+        Scalar::from_bytes_mod_order(self.array())
+    }
+
+    fn point(&mut self) -> EdwardsPoint {
+        // SAFETY: these bytes come from `raw`.
+        unsafe { core::mem::transmute(self.array::<POINT_BYTES>()) }
+    }
+}
+
+fn raw(point: EdwardsPoint) -> Option<[u8; POINT_BYTES]> {
+    // SAFETY: a point is four arrays of integers of one type, so it has no padding.
+    Some(unsafe { core::mem::transmute::<EdwardsPoint, [u8; POINT_BYTES]>(point) })
+}
+
+/// The coefficients of a batch must be unpredictable, or two wrong signatures could cancel each other.
+struct HostRandom;
+
+#[link(wasm_import_module = "host")]
+unsafe extern "C" {
+    fn random(at: *mut u8, length: usize);
+}
+
+impl TryCryptoRng for HostRandom {}
+
+impl TryRng for HostRandom {
+    type Error = Infallible;
+
+    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
+        // SAFETY: the host fills exactly these bytes.
+        unsafe { random(bytes.as_mut_ptr(), bytes.len()) };
+        Ok(())
+    }
+
+    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
+        next_word_via_fill(self)
+    }
+
+    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
+        next_word_via_fill(self)
+    }
+}
