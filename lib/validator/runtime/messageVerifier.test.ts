@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { type Checks, checksOf, mintVerified, type VrfCheck } from "@/lib/protocol/chain/checks";
 import type { NetworkId, Seed } from "@/lib/protocol/chain/ids";
@@ -8,6 +9,7 @@ import { signedBytes } from "@/lib/protocol/chain/votes";
 import { vrfKey, vrfProve } from "@/lib/protocol/crypto/ecvrf";
 import { openSigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
+import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import { createMessageVerifier, proveAndSign, type SeatKeys } from "./messageVerifier";
 
 const NETWORK = hashOf<NetworkId>("network");
@@ -133,4 +135,18 @@ test("P16: what a seat signs verifies under its key, and under no other", async 
   const signature = await ada.signing.sign(bytes);
   expect(await messageVerifier.verifyAll([{ key: ada.signing.publicKey, bytes, signature }])).toBe(true);
   expect(await messageVerifier.verifyAll([{ key: ben.signing.publicKey, bytes, signature }])).toBe(false);
+});
+
+test.each([1, 4, 5, 11, 65, 70])("with WebAssembly each of %i signatures counts, wherever it stands", async (count) => {
+  const { verifyAll } = createMessageVerifier(
+    createVerifier(crypto.subtle),
+    present(await loadWasmCurve(), "WebAssembly"),
+  );
+  const { signing } = await keysOf(1);
+  const bytes = Uint8Array.of(1);
+  const good = { key: signing.publicKey, bytes, signature: await signing.sign(bytes) };
+  const checks = Array.from({ length: count }, () => good);
+  expect(await verifyAll(checks)).toBe(true);
+  for (const at of checks.keys())
+    expect(await verifyAll(checks.with(at, { ...good, bytes: Uint8Array.of(2) })), `at ${at}`).toBe(false);
 });

@@ -144,12 +144,14 @@ function serveRange(runtime: ValidatorRuntime, request: ServeRange): void {
 }
 
 function prove(runtime: ValidatorRuntime, { height, round, alpha }: Extract<NodeEffect, { type: "prove" }>): void {
-  const { node, keys } = runtime.deps;
+  const { node, keys, messageVerifier } = runtime.deps;
   const { seat } = node.core;
   // The validator may have stood down since: another process signs for its seat.
   if (seat === null || keys === null) return;
-  ask(runtime, proveAndSign(keys, node.table.networkId, { height, round, seat }, alpha), (commitment) =>
-    dispatch(runtime, { type: "proved", commitment }),
+  ask(
+    runtime,
+    proveAndSign(keys, node.table.networkId, { height, round, seat }, alpha, messageVerifier.curve),
+    (commitment) => dispatch(runtime, { type: "proved", commitment }),
   );
 }
 

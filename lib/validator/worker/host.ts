@@ -13,6 +13,7 @@ import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import { emptyView } from "@/lib/trace/reduce";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import type { Clock } from "@/lib/validator/runtime/timers";
@@ -54,7 +55,7 @@ export async function createHost(
   open: Extract<ToNode, { type: "open" }>,
   platform: Platform,
 ): Promise<(message: ToNode) => Promise<void>> {
-  const opened = await openIdentity(open.roomCode, open.wish, platform);
+  const [opened, curve] = await Promise.all([openIdentity(open.roomCode, open.wish, platform), loadWasmCurve()]);
   const verifier = createVerifier(platform.subtle);
   const wallMs = () => platform.clock.now().wallMs;
   const tracer = createTracer(emptyView(null, null, { height: 0, id: "" as BlockId }), wallMs);
@@ -72,7 +73,7 @@ export async function createHost(
       name: open.name ?? "",
       checkpoint: open.checkpoint ?? null,
       inOrder: open.inOrder ?? false,
-      messageVerifier: createMessageVerifier(verifier),
+      messageVerifier: createMessageVerifier(verifier, curve),
       clock,
       tracer,
       links,
