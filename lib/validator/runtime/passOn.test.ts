@@ -151,6 +151,15 @@ describe("P19: the proposer", () => {
     expect(brought(draw(node, 1, 1))).toEqual(toAll(TX));
   });
 
+  test("alone passes on what neighbours bring: other seats would give a flood the room of their lanes", () => {
+    const node = seatOf(3);
+    node.settle(node.hear(4, { type: "transactions", txs: [TX] }));
+    decide(node);
+    draw(node, 5, 2);
+    expect(brought(node.dispatch(FLUSH))).toEqual([]);
+    expect(node.node.passOn.taken.size).toBe(0);
+  });
+
   test("is never an observer, which keeps nothing to pass on", () => {
     const node = linked(OTHERS, null);
     node.settle(node.hear(4, { type: "transactions", txs: [TX] }));

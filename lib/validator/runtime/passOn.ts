@@ -80,12 +80,18 @@ export function takenSince({ passOn, pool }: NodeState): Transaction[] {
   return txs;
 }
 
-/** In a new round, what the last proposer has not passed on: another one, or this seat. */
+/** In a new round, those of this seat that the last proposer has not passed on: another one, or this seat. */
 export function leftOver({ passOn, pool }: NodeState): TxId[] {
   if (!passOn.isRoundOver) return [];
   passOn.isRoundOver = false;
   for (const id of passOn.given.keys()) if (pooledTx(pool, id) === undefined) passOn.given.delete(id);
-  const ids = [...passOn.given.keys(), ...passOn.taken.keys()];
-  passOn.taken.clear();
-  return ids;
+  const own = [...passOn.taken].filter(([, giver]) => giver === null).map(([id]) => id);
+  for (const id of own) passOn.taken.delete(id);
+  return [...passOn.given.keys(), ...own];
+}
+
+/** Only the proposer passes on what neighbours have brought. They give it to the next one themselves. */
+export function dropUnlessProposer(node: NodeState): void {
+  if (proposerNow(node) === "own") return;
+  for (const [id, giver] of node.passOn.taken) if (giver !== null) node.passOn.taken.delete(id);
 }

@@ -13,7 +13,7 @@ import {
   TXS_PER_MESSAGE_MAX,
 } from "@/lib/protocol/wire/limits";
 import { type Context, sendTo, towardsSeats } from "./context";
-import { leftOver, recipientsOf, takenSince } from "./passOn";
+import { dropUnlessProposer, leftOver, recipientsOf, takenSince } from "./passOn";
 import type { NodeState } from "./state";
 
 /**
@@ -63,6 +63,7 @@ export function passOn(context: Context, after: Height | null): void {
 
 /** It is known who proposes: what has waited for that goes out. */
 export function onDrawn(context: Context): void {
+  dropUnlessProposer(context.node);
   if (context.node.outbox.length > 0) scheduleFlush(context, 0);
 }
 
