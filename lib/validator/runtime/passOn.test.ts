@@ -112,6 +112,30 @@ describe("P19: what is submitted at a large table", () => {
   });
 });
 
+describe("P19: in one round of a large table a seat sends transactions", () => {
+  /** How many messages each of four submissions makes. */
+  function submitted(latenessMs: number, near: readonly Seat[]) {
+    const node = seatOf(3, near);
+    node.node.latenessMs = latenessMs;
+    return { node, counts: [0, 1, 2, 3].map((i) => brought(submit(node, txOf(`pay ${i}`))).length) };
+  }
+
+  test.each([
+    ["whenever it has some, if it has time", 0, [], [6, 6, 6, 6]],
+    ["once to everybody, if it is busy", 10, [], [6, 0, 0, 0]],
+    ["twice to a near proposer, if it is busy", 10, OTHERS, [1, 1, 0, 0]],
+  ])("%s", (_, latenessMs, near, counts) => {
+    expect(submitted(latenessMs, near).counts).toEqual(counts);
+  });
+
+  test("and those that have waited together in the next", () => {
+    const { node } = submitted(10, []);
+    decide(node);
+    expect(node.node.flushScheduled).toBe(true);
+    expect(brought(node.dispatch(FLUSH))).toEqual(toAll(txOf("pay 1"), txOf("pay 2"), txOf("pay 3")));
+  });
+});
+
 describe("P19: the proposer", () => {
   test("sends everybody what it was given, and its own, before its proposal", () => {
     const node = seatOf(1);

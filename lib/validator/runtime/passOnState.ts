@@ -9,6 +9,8 @@ export interface PassOn {
   readonly taken: Map<TxId, PeerId | null>;
   /** Another round has begun since it was looked at what is left over. */
   isRoundOver: boolean;
+  /** Messages with transactions or their ids that this seat has sent unasked in this round, for each recipient one. */
+  sent: number;
   /** The own block after which this seat has sent everybody transactions, the last such one. */
   saidAfter: Height | null;
   /** The neighbour's block after which it has done so. */
@@ -19,6 +21,7 @@ export const nothingToPassOn = (): PassOn => ({
   given: new Map(),
   taken: new Map(),
   isRoundOver: false,
+  sent: 0,
   saidAfter: null,
   heardAfter: null,
 });

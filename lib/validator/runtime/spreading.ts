@@ -5,6 +5,7 @@
 import type { PeerId } from "@/lib/base/peer";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
+import { isLarge } from "@/lib/protocol/consensus/spread";
 import { guestIds, ownIds, ownSize, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import {
   BODIES_PER_MESSAGE_BYTES,
@@ -13,6 +14,7 @@ import {
   TXS_PER_MESSAGE_MAX,
 } from "@/lib/protocol/wire/limits";
 import { type Context, sendTo, towardsSeats } from "./context";
+import { gatherMs } from "./gatherTime";
 import { dropUnlessProposer, leftOver, recipientsOf, takenSince } from "./passOn";
 import type { NodeState } from "./state";
 
@@ -21,6 +23,8 @@ import type { NodeState } from "./state";
  * together, so they are pushed at once.
  */
 export const PASS_ON_MS = 5;
+/** In a round: twice to the proposer, or once to everybody. */
+const SENT_WHEN_BUSY = 2;
 const REMIND_MS = 5_000;
 
 /** What is in the outbox goes out after the delay, with what comes until then. */
@@ -33,6 +37,7 @@ export function scheduleFlush({ node, out }: Context, delayMs: number): void {
 export function onFlush(context: Context): void {
   const { node } = context;
   node.flushScheduled = false;
+  if (waitsForNextRound(node)) return;
   const small = new Map<TxId, Transaction>();
   const large: TxId[] = [];
   for (const id of new Set([...leftOver(node), ...node.outbox])) {
@@ -47,7 +52,15 @@ export function onFlush(context: Context): void {
   if (to === null) node.outbox = ids;
   else sendBodies(context, to, [...small.values()]);
   announce(context, towardsSeats(context), large);
+  node.passOn.sent += large.length > 0 ? towardsSeats(context).length : (to?.length ?? 0);
 }
+
+/**
+ * If each seat of a large table tells every other whenever it has something, busy machines have no time left for votes. So
+ * there the rounds set the pace: the longer they take, the fewer and larger the messages.
+ */
+const waitsForNextRound = ({ passOn: state, table, latenessMs }: NodeState): boolean =>
+  state.sent >= SENT_WHEN_BUSY && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
 
 /**
  * Sends everybody what this seat was given: before its proposal, whose transactions they need, and after a certificate that
@@ -71,7 +84,8 @@ export function onDrawn(context: Context): void {
 export function checkPassedOn(context: Context): void {
   const { passOn: state } = context.node;
   state.isRoundOver = true;
-  if (state.given.size + state.taken.size > 0) scheduleFlush(context, PASS_ON_MS);
+  state.sent = 0;
+  if (state.given.size + state.taken.size + context.node.outbox.length > 0) scheduleFlush(context, PASS_ON_MS);
 }
 
 /** Announces the ids of transactions that this validator sees to. */
