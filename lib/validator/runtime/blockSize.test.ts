@@ -7,6 +7,7 @@ const table = sampleTable(4, { roundMs: 1_000, maxBlockTxs: 10_000 });
 describe("P7: the size of an own block", () => {
   test("begins small, is at most what the genesis allows, and shrinks when a block has taken too long", () => {
     expect(firstSize(table)).toBe(1_024);
+    expect([1, 8, 16, 64].map((n) => firstSize(sampleTable(n)))).toEqual([1_024, 512, 256, 256]);
     expect(firstSize(sampleTable(4, { maxBlockTxs: 10 }))).toBe(10);
     expect(sizeAfter(table, 10_000, 4_000, 600)).toBe(10_000);
     expect(txsInBlock(table, 10_000, 0)).toBe(10_000);

@@ -9,12 +9,15 @@ import type { Round } from "@/lib/protocol/chain/ids";
 export const BLOCK_TXS_MIN = 256;
 /** Before it has decided any full block, it is unknown what this table can do. */
 const BLOCK_TXS_FIRST = 4 * BLOCK_TXS_MIN;
+/** More seats than this begin with less: they may share a machine, and each handles every transaction. */
+const FIRST_SEATS = 4;
 /** The share of `roundMs` that a full block may take; the rest is for machines that are busy for a moment. */
 const ROUND_SHARE = 0.6;
 /** After a full block that was quick enough the next one may be larger by this much. */
 const GROWTH = 1.5;
 
-export const firstSize = ({ params }: ChainConfig): number => Math.min(params.maxBlockTxs, BLOCK_TXS_FIRST);
+export const firstSize = ({ params, n }: ChainConfig): number =>
+  Math.min(params.maxBlockTxs, Math.max(BLOCK_TXS_MIN, Math.floor(BLOCK_TXS_FIRST * Math.min(1, FIRST_SEATS / n))));
 
 /** @param sizeMax from {@link sizeAfter}, or {@link firstSize} */
 export const txsInBlock = ({ params }: ChainConfig, sizeMax: number, round: Round): number =>
