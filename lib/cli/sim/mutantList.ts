@@ -247,8 +247,8 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "protocol/consensus/clock",
-        "Math.min(EXPONENT_MAX, baseStep + Math.floor(round / (f + 1)));",
-        "Math.min(0, EXPONENT_MAX + baseStep + round + f);",
+        "Math.min(EXPONENT_MAX, baseStep + Math.max(tooShort, Math.floor(round / (f + 1))));",
+        "Math.min(0, EXPONENT_MAX + baseStep + tooShort + f);",
       ),
     ],
   },

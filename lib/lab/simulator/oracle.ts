@@ -19,7 +19,7 @@ import { look, markEffect, markInput, markNote, type Seen } from "./oracleMarks"
 import { judgeAnswer, judgePool, judgePromises } from "./oraclePool";
 import { judgeApproval, noteVoice } from "./oracleSeating";
 import { judgeSet } from "./oracleSets";
-import { fail, freshHostBook } from "./oracleState";
+import { fail, freshHostBook, hostBook } from "./oracleState";
 import { judgeForgetful, judgeIntent, judgeMemory, judgeSent, judgeStored, onProposalSeen } from "./oracleVotes";
 import { latestSet } from "./setBooks";
 import { type Host, isCorrect, mark, type World } from "./world";
@@ -131,6 +131,7 @@ export const observe = {
 function onNote(world: World, host: Host, note: NodeNote): void {
   markNote(world, host, note);
   if (note.type === "entered") judgeEntry(world, host, note);
+  else if (note.type === "proposed") hostBook(world.oracle, host.index).proposed.add(note.round);
   else if (note.type === "certified") {
     judgeCertificate(world, note.certificate);
     if (note.certificate.type === "nullify") judgeNullified(world, note.certificate.height, note.certificate.round);

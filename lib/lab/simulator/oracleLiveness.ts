@@ -32,9 +32,15 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
   const sameHeight = book.height === height;
   if (!sameHeight) world.oracle.hosts.set(host.index, { ...freshHostBook(), answered: book.answered });
   const entry = hostBook(world.oracle, host.index);
-  // A height begins with some step; from there every f + 1 rounds the length doubles, up to sixteen times.
-  entry.baseStep ??= step < 4 ? step - Math.floor(round / (f + 1)) : null;
-  if (entry.baseStep !== null && step !== Math.min(4, entry.baseStep + Math.floor(round / (f + 1))))
+  // Own proposals come back from the disk without a note.
+  if (cause === "restart")
+    for (const own of host.node?.core.current.own ?? []) if (own.type === "propose") entry.proposed.add(own.round);
+  // A height begins with some step; from there the length doubles up to sixteen times: every f + 1 rounds or, with more
+  // than five seats, with every round that had a proposal.
+  const proposed = n > 5 ? [...entry.proposed].filter((earlier) => earlier < round).length : 0;
+  const doublings = Math.max(proposed, Math.floor(round / (f + 1)));
+  entry.baseStep ??= step < 4 ? step - doublings : null;
+  if (entry.baseStep !== null && step !== Math.min(4, entry.baseStep + doublings))
     fail(
       "L1",
       `round ${round} of height ${height} lasts ${deadlineMs} ms, with ${entry.baseStep} doublings at its start`,

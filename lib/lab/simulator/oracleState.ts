@@ -118,6 +118,8 @@ export interface HostBook {
   deadlineMs: number;
   /** Doublings the height began with; null while unknown (P14). */
   baseStep: number | null;
+  /** The rounds of this height whose proposal it has (P14). */
+  readonly proposed: Set<Round>;
   /** Of this height, since the last start: "seat/round/kind" → verified value received (S9). */
   readonly heard: Map<string, string>;
   /** Seats of which contradicting votes were received: they must be accused. */
@@ -173,6 +175,7 @@ export const freshHostBook = (): HostBook => ({
   enteredAtMs: 0,
   deadlineMs: 0,
   baseStep: null,
+  proposed: new Set(),
   heard: new Map(),
   conflicts: new Set(),
   answered: new Map(),

@@ -3,7 +3,7 @@ import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import type { Effect } from "./effect";
-import { attested, block, finalized, nullified, peerOf, tipAfter } from "./testing/testMessages";
+import { attested, block, finalized, nullified, peerOf, proposal, tipAfter } from "./testing/testMessages";
 import { broadcasts, createTestSeat, type TestSeat, votesAsked } from "./testing/testSeat";
 
 const QUORUM = [0, 2, 3];
@@ -41,6 +41,19 @@ describe("P14: on entering a round", () => {
   ])("a table of %i doubles its deadlines every f + 1 rounds, to sixteen times at most: %j", (n, factors) => {
     const seat = createTestSeat({ n, seat: null });
     expect(deadlines(seat, factors.length)).toEqual(factors.map((factor) => factor * roundMs));
+  });
+
+  test.each([
+    [16, [2, 4, 8, 16, 16]],
+    [4, [1, 2, 2, 4, 4]],
+  ])("after rounds that had a proposal and failed, a table of %i has the deadlines %j", (n, factors) => {
+    const seat = createTestSeat({ n, seat: null });
+    const after = factors.map((_, round) => {
+      seat.hear(2, proposal(seat.table, 2, block(seat.table, 2, { round }), { round }));
+      seat.hear(2, nullified(QUORUM, { round }));
+      return seat.pending("deadline")?.delayMs;
+    });
+    expect(after).toEqual(factors.map((factor) => factor * roundMs));
   });
 
   test("the next height begins a step below the one it came from, and with 1 after sync", () => {

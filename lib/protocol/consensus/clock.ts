@@ -5,6 +5,7 @@
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Round } from "@/lib/protocol/chain/ids";
 import type { Timer, TimerKind } from "./effect";
+import { isLarge } from "./spread";
 import type { HeightState } from "./state";
 
 /** Idle mode begins after about this long with nothing but empty blocks. */
@@ -21,9 +22,15 @@ export const SUSPENDED_MIN_MS = 1_000;
 const STATUS_FIRST_MAX_MS = 5_000;
 export const STATUS_MAX_MS = 30_000;
 
-/** Of f + 1 rounds at least one has a correct committer, so the deadline doubles once in that many. */
-const exponentOf = ({ f }: ChainConfig, { baseStep }: HeightState, round: Round): number =>
-  Math.min(EXPONENT_MAX, baseStep + Math.floor(round / (f + 1)));
+/**
+ * Of f + 1 rounds at least one has a correct committer, so the deadline doubles once in that many. At a large table these
+ * are many rounds to fail for want of time, so there it doubles with each round that was over although it had a proposal.
+ */
+function exponentOf({ f, n }: ChainConfig, { baseStep, rounds }: HeightState, round: Round): number {
+  let tooShort = 0;
+  if (isLarge(n)) for (const [earlier, { proposal }] of rounds) if (earlier < round && proposal !== null) tooShort++;
+  return Math.min(EXPONENT_MAX, baseStep + Math.max(tooShort, Math.floor(round / (f + 1))));
+}
 
 export const deadlineMs = (table: ChainConfig, current: HeightState, round: Round): number =>
   table.params.roundMs * 2 ** exponentOf(table, current, round) + (current.phase.resting ? idleModeExtraMs(table) : 0);
