@@ -78,11 +78,12 @@ describe("P35: a seat votes", () => {
   });
 });
 
-test("P35: a proposer that has not collected the votes of three heights in a row is not relied on again", () => {
+test("P35: a proposer that has not collected the votes of three heights in a row gets one try a minute", () => {
   const seat = createTestSeat({ seat: 1, n: N });
   seat.dispatch({ type: "near", peer: peerOf(PROPOSER) });
   let parent = seat.state.tip;
-  const toAll = [1, 2, 3, 4].map((height) => {
+  const toAll = [1, 2, 3, 4, 5, 6, 7, 8].map((height) => {
+    if (height === 6) seat.wait(60_000);
     const at = { height, round: 0 };
     const made = block(seat.table, PROPOSER, at, { parent });
     seat.hear(PROPOSER, proposal(seat.table, PROPOSER, made, at));
@@ -95,7 +96,7 @@ test("P35: a proposer that has not collected the votes of three heights in a row
     seat.dispatch({ type: "decided", tip: parent, certificate });
     return votes;
   });
-  expect(toAll).toEqual([0, 0, 0, 1]);
+  expect(toAll).toEqual([0, 0, 0, 1, 1, 1, 0, 1]);
 });
 
 describe("P35: the proposer", () => {

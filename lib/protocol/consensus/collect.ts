@@ -3,7 +3,6 @@
  * sends everybody the certificates that it makes of them. Else most messages are votes, and where seats share a machine or
  * a room, a message costs more time than its way takes. Far away it is the way that counts, so there each tells each.
  */
-import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -22,6 +21,8 @@ const HEARD_MS = 20_000;
  * an earlier release.
  */
 const UNCOLLECTED_MAX = 3;
+/** Or it was only busy, so it gets another try this much later. Else a table would stay slow after an overload. */
+const RETRY_MS = 60_000;
 
 /** Three seats send as many messages either way. */
 const SEATS_MIN = 4;
@@ -65,11 +66,16 @@ export function voteToAll(context: StepContext): void {
 /** The height is decided: remembers whether the proposer has collected the votes. */
 export function judgeCollector(context: StepContext): void {
   const { current, peers } = context.state;
-  const id = current.phase.collectScheduled ? collectorOf(context, currentRound(context)) : null;
-  if (id === null || id === "own") return;
-  const peer = present(peers.get(id), "the neighbour that collects");
-  const uncollected = current.phase.isUncollected ? peer.uncollected + 1 : 0;
-  if (uncollected !== peer.uncollected) draftState(context).peers = new Map(peers).set(id, { ...peer, uncollected });
+  const { monotonicMs } = context.now;
+  const collector = current.phase.collectScheduled ? collectorOf(context, currentRound(context)) : null;
+  for (const [id, peer] of peers) {
+    let { uncollected } = peer;
+    if (id === collector) uncollected = current.phase.isUncollected ? uncollected + 1 : 0;
+    else if (uncollected >= UNCOLLECTED_MAX && monotonicMs - peer.uncollectedMs >= RETRY_MS) uncollected--;
+    if (uncollected === peer.uncollected) continue;
+    const state = draftState(context);
+    state.peers = new Map(state.peers).set(id, { ...peer, uncollected, uncollectedMs: monotonicMs });
+  }
 }
 
 /** A certificate was made here, of votes. */

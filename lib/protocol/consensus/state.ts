@@ -156,6 +156,8 @@ export interface PeerState {
   readonly isNear: boolean;
   /** So many rounds in a row it has proposed and not collected the votes (P35). */
   readonly uncollected: number;
+  /** When that number last changed, on the monotonic clock. */
+  readonly uncollectedMs: number;
   /** When its last Status messages were answered, newest last, at most {@link STATUS_ANSWERS_PER_SECOND_MAX}. */
   readonly answeredAtMs: readonly number[];
 }

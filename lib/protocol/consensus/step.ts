@@ -80,6 +80,7 @@ function apply(context: StepContext, input: Input): void {
         seat: input.seat,
         isNear: false,
         uncollected: 0,
+        uncollectedMs: 0,
         answeredAtMs: [],
       });
       draftState(context).peers = peers;
