@@ -61,7 +61,7 @@ test("who slept himself gives the others the rest of their time anew", () => {
 });
 
 test("at a table of 64 seats both sides wait four times as long, at one of 16 as long as ever", () => {
-  expect([1, 4, 16, 17, 64].map(slownessOf)).toEqual([1, 1, 1, 2, 4]);
+  expect([1, 8, 9, 32, 33, 64].map(slownessOf)).toEqual([1, 1, 2, 2, 3, 4]);
   const heart = { ...createHeartbeat(0), slowness: 4 };
   beat(heart, 0);
   expect([beat(heart, 4 * PING_MS - 1), beat(heart, 4 * PING_MS)]).toEqual([undefined, 2]);

@@ -17,13 +17,16 @@ export const SILENT_MS = 15_000;
 const BUSY_PATIENCE = 4;
 
 /** With up to so many seats these times hold. */
-const QUICK_SEATS = 16;
+const QUICK_SEATS = 8;
+/** Above that they are twice as long at least, and grow by their own length for every so many seats. */
+const SEATS_PER_STEP = 16;
 
 /**
  * By how much they are longer at a larger table. A seat has a link to every other one, and would else spend more on pings
  * than on votes.
  */
-export const slownessOf = (seats: number): number => Math.max(1, Math.ceil(seats / QUICK_SEATS));
+export const slownessOf = (seats: number): number =>
+  seats <= QUICK_SEATS ? 1 : Math.max(2, Math.ceil(seats / SEATS_PER_STEP));
 
 export interface Heartbeat {
   /** See {@link slownessOf}. */
