@@ -22,7 +22,7 @@ import {
 } from "./peerSet";
 import type { ConnectionId } from "./ports";
 import { type Member, supersedes } from "./roster";
-import { withSealed } from "./sdp";
+import { withFeatures } from "./sdp";
 import { offers } from "./topology";
 import { isRelayed, loseWay, onRelayed, sealedLinks } from "./ways";
 
@@ -58,7 +58,7 @@ export function connect(
       slowness: () => slownessOf(seatCount(set)),
     },
     {
-      signal: (kind, body) => path.send(member.session, kind, id, kind === "candidate" ? body : withSealed(body)),
+      signal: (kind, body) => path.send(member.session, kind, id, kind === "candidate" ? body : withFeatures(body)),
       live: () => onLive(set, reporting()),
       message: (lane, bytes) => onMessage(set, reporting(), lane, bytes),
       ended: (reason) => onEnded(set, reporting(), reason),
@@ -131,8 +131,8 @@ function onLive(set: PeerSet, connection: Connection): void {
   set.asked.delete(connection.member.session);
   // The claimed key: who has none of the seats may get one while the link lives.
   const { session, claimedKey: seatKey } = connection.member;
-  const direct = connection.peerLink.isDirect;
-  deps.emit({ type: "linkUp", peer: peerOf(connection), session, seatKey, direct });
+  const { isDirect: direct, readsBundles } = connection.peerLink;
+  deps.emit({ type: "linkUp", peer: peerOf(connection), session, seatKey, direct, readsBundles: readsBundles() });
   for (const other of others) if (replaces(connection, other)) drop(set, other, REPLACED);
 }
 

@@ -1,5 +1,5 @@
 /** Two paths over a pair of channels in memory, each with the sharp edges that real ones have. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import type { DataChannel, LinkDownReason, Priority } from "@/lib/port/mesh";
 import { createDataPath, type DataPath, HELD_BYTES_MAX } from "./dataPath";
@@ -88,6 +88,27 @@ describe("messages", () => {
     expect(ada.got).toEqual([{ lane: "votes", bytes: bytes(1) }]);
     expect(ada.path.stats().bytesOut).toBe(ben.path.stats().bytesIn);
     expect(ada.channel.binaryType).toBe("arraybuffer");
+  });
+
+  test.each([
+    [true, 1],
+    [false, 2],
+  ])("of one moment share a send only if the other side reads bundles: %s", async (readsBundles, sends) => {
+    const { ada, ben } = pair();
+    for (const { path, channel } of [ada, ben]) {
+      path.open(readsBundles);
+      channel.open();
+    }
+    const send = vi.spyOn(ada.channel, "send");
+    ada.path.send("blocks", bytes(2));
+    ada.path.send("votes", bytes(1));
+    await settled();
+    expect(ben.got).toEqual([
+      { lane: "blocks", bytes: bytes(2) },
+      { lane: "votes", bytes: bytes(1) },
+    ]);
+    expect(send).toHaveBeenCalledTimes(sends);
+    expect(ada.path.stats().bytesOut).toBe(ben.path.stats().bytesIn);
   });
 
   test("wait until the channel is open", async () => {

@@ -7,6 +7,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { DataChannel, LinkDownReason, Priority } from "@/lib/port/mesh";
 import type { LinkDownCode, LinkStats } from "@/lib/trace/linkFacts";
+import { createBundler, framesIn } from "./bundles";
 import { type After, watchBuffer } from "./drain";
 import { decodeFrame, type Frame } from "./frames";
 import { isOfPages } from "./lanes";
@@ -17,8 +18,8 @@ import type { ConnectionId } from "./ports";
 export const HELD_BYTES_MAX = 1024 * 1024;
 
 export interface DataPath {
-  /** The peer is authenticated: held frames are read, and sending begins. */
-  open(): void;
+  /** The peer is authenticated: held frames are read, and sending begins. @param readsBundles see bundles.ts */
+  open(readsBundles?: boolean): void;
   /** Returns false if the queue is full and the message was dropped. `bytes` must not change afterwards. */
   send(lane: Priority, bytes: Uint8Array): boolean;
   consumed(lane: Priority, bytes: number): void;
@@ -46,12 +47,13 @@ export function createDataPath(channel: DataChannel, deps: DataPathDeps, events:
   const path: Path = { channel, events, mux: null, held: [], heldBytes: 0, bytesIn: 0, bytesOut: 0, ended: false };
   const buffer = watchBuffer(channel, deps.after, () => path.ended, pump);
   let isOpen = false;
+  function send(message: Bytes): void {
+    path.bytesOut += message.length;
+    trySend(path, message);
+    buffer.sent(message.length);
+  }
   const link = {
-    send(frame: Bytes): void {
-      path.bytesOut += frame.length;
-      trySend(path, frame);
-      buffer.sent(frame.length);
-    },
+    send,
     get bufferedBytes() {
       // A channel that is not open yet cannot send.
       isOpen ||= channel.readyState === "open";
@@ -68,10 +70,11 @@ export function createDataPath(channel: DataChannel, deps: DataPathDeps, events:
   }
   listen(path, pump);
   return {
-    open() {
+    open(readsBundles = false) {
       if (path.ended) return;
+      if (readsBundles) link.send = createBundler(send);
       path.mux = mux;
-      for (const frame of path.held.splice(0)) onFrame(path, frame);
+      for (const message of path.held.splice(0)) onMessage(path, message);
       if (!path.ended) pump();
     },
     send: (lane, bytes) => !path.ended && mux.send(lane, bytes),
@@ -118,13 +121,19 @@ function listen(path: Path, pump: () => void): void {
   });
 }
 
-function onBytes(path: Path, frame: Bytes): void {
-  path.bytesIn += frame.length;
-  if (path.mux !== null) return onFrame(path, frame);
-  path.heldBytes += frame.length;
+function onBytes(path: Path, message: Bytes): void {
+  path.bytesIn += message.length;
+  if (path.mux !== null) return onMessage(path, message);
+  path.heldBytes += message.length;
   if (path.heldBytes > HELD_BYTES_MAX)
     return end(path, "handshake", `got more than ${HELD_BYTES_MAX} bytes before the handshake was over`);
-  path.held.push(frame);
+  path.held.push(message);
+}
+
+function onMessage(path: Path, message: Bytes): void {
+  const frames = framesIn(message);
+  if (!frames.ok) return end(path, "fault", frames.error);
+  for (const frame of frames.value) onFrame(path, frame);
 }
 
 function onFrame(path: Path, bytes: Bytes): void {

@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes the frames of a link: handshake, heartbeat, chunks of messages, credit. One frame is one `send`
- * on the channel and has exactly one encoding. Which frames are allowed when is decided by handshake.ts, peerLink.ts
- * and mux.ts.
+ * on the channel, or part of a bundle (bundles.ts), and has exactly one encoding. Which frames are allowed when is decided
+ * by handshake.ts, peerLink.ts and mux.ts.
  */
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";

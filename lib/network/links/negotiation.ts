@@ -9,7 +9,7 @@ import { PULSE_MS } from "@/lib/port/mesh";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";
-import { type LinkSignalKind, parseSignal } from "./sdp";
+import { type LinkSignalKind, parseSignal, saysBundles } from "./sdp";
 
 /**
  * Timeout of an answer that is sure to come, and from there of an open channel; ICE over bad networks takes several
@@ -43,6 +43,8 @@ export interface Negotiation {
   tick(): void;
   /** SHA-256 of the certificates, as the descriptions gave them. */
   readonly fingerprints: { readonly self: string | null; readonly remote: string | null };
+  /** The other side has said that it reads bundles (bundles.ts). */
+  readsBundles(): boolean;
 }
 
 export function createNegotiation({ role, isMutual, link, nowMs, signal, failed }: NegotiationDeps): Negotiation {
@@ -52,6 +54,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
   let waitedMs = 0;
   let tickedAtMs = nowMs();
   let candidates = 0;
+  let readsBundles = false;
 
   function repeat(): void {
     if (said === null || (role === "offerer" && fingerprints.remote !== null)) return;
@@ -81,6 +84,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
       const isExpected = heard.type === (role === "offerer" ? "answer" : "offer");
       if (!isExpected || fingerprints.remote !== null) return;
       fingerprints.remote = heard.fingerprint;
+      readsBundles = saysBundles(body);
       waitedMs = 0;
       link().signal(heard);
     },
@@ -95,5 +99,6 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
       else if (!isAnswered && said !== null && nowMs() - said.atMs >= ANSWER_MS) repeat();
     },
     fingerprints,
+    readsBundles: () => readsBundles,
   };
 }

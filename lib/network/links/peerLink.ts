@@ -60,6 +60,7 @@ export interface PeerLink {
   readonly isLive: boolean;
   /** The worker has the data channel: only the lanes of the pages pass through here. */
   readonly isDirect: boolean;
+  readonly readsBundles: Negotiation["readsBundles"];
   readonly health: Health;
   /** A message there and back has taken little time once (P35). */
   readonly isNear: boolean;
@@ -112,6 +113,7 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
     tick: () => tick(core),
     close: () => stop(core),
     isDirect: core.link.data !== null && core.data === null,
+    readsBundles: core.negotiation.readsBundles,
     get isLive() {
       return core.stage.type === "live";
     },
@@ -181,7 +183,7 @@ function onProven(core: Core): void {
   });
   core.stage = { type: "live", mux, heart: createHeartbeat(world.nowMs()) };
   core.events.live();
-  core.data?.open();
+  core.data?.open(core.negotiation.readsBundles());
 }
 
 function onMessage(core: Core, lane: Lane, bytes: Bytes): void {

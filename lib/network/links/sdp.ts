@@ -47,8 +47,13 @@ export const candidateBody = ({ candidate, sdpMid, sdpMLineIndex }: Omit<Candida
 /** The body of an offer or answer for a sealed link. @param publicKey 64 hexadecimal digits */
 export const sealedBody = (publicKey: string): string => `sealed ${publicKey}`;
 
-/** Says in an offer or answer that this side understands sealed links. Whoever does not know the line passes over it. */
-export const withSealed = (body: string): string => (isSealedBody(body) ? body : `${body}${SEALED_LINE}`);
+/**
+ * Says in an offer or answer that this side understands bundles and sealed links. Whoever does not know a line passes over
+ * it. That of sealed links is looked for at the end.
+ */
+export const withFeatures = (body: string): string => (isSealedBody(body) ? body : body + BUNDLES_LINE + SEALED_LINE);
+
+export const saysBundles = (body: string): boolean => body.includes(BUNDLES_LINE);
 
 export const saysSealed = (body: string): boolean => isSealedBody(body) || body.endsWith(SEALED_LINE);
 
@@ -98,6 +103,7 @@ function jsonObject(body: string): Record<string, unknown> | undefined {
   }
 }
 
+const BUNDLES_LINE = "a=x-roundtable-bundles\r\n";
 const SEALED_LINE = "a=x-roundtable-sealed\r\n";
 const SEALED = /^sealed ([0-9a-f]{64})$/;
 const PRINTABLE_LINES = /^(?:[\x20-\x7e]*\r\n)*$/;

@@ -19,7 +19,7 @@ export const direct =
       if (message.type === "channel") take(message.peer, message.channel);
       else receive(paths, message, onMessage);
       // Opened only after the validator knows the peer.
-      if (message.type === "linkUp" && message.direct) begin(message.peer);
+      if (message.type === "linkUp" && message.direct) begin(message);
     });
 
     function take(peer: PeerId, channel: Extract<MeshToNode, { type: "channel" }>["channel"]): void {
@@ -34,11 +34,11 @@ export const direct =
       paths.set(peer, path);
     }
 
-    function begin(peer: PeerId): void {
+    function begin({ peer, readsBundles }: Extract<MeshToNode, { type: "linkUp" }>): void {
       const path = paths.get(peer);
       if (path === undefined)
         port.broken(peer, { code: "closed", detail: "its channel was gone before it was proven" });
-      else path.open();
+      else path.open(readsBundles);
     }
 
     return {

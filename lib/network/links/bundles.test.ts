@@ -1,0 +1,56 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { type Bytes, toHex } from "@/lib/base/bytes";
+import { BUNDLE_FRAMES_MAX, createBundler, framesIn } from "./bundles";
+import { FRAME_BYTES_MAX } from "./frames";
+import { saysBundles, saysSealed, withFeatures } from "./sdp";
+
+async function sent(frames: readonly Bytes[]): Promise<Bytes[]> {
+  const messages: Bytes[] = [];
+  const send = createBundler((message) => messages.push(message));
+  for (const frame of frames) send(frame);
+  await Promise.resolve();
+  return messages;
+}
+
+test("frames of one moment are one message, and one alone stays as it is", async () => {
+  const [one, other] = [Uint8Array.of(32, 1), Uint8Array.of(33)];
+  expect(await sent([one, other])).toEqual([Uint8Array.of(64, 0, 2, 32, 1, 0, 1, 33)]);
+  expect(await sent([one])).toEqual([one]);
+});
+
+test("frames of any sizes arrive whole and in order, in messages that browsers carry", async () => {
+  const sizes = fc
+    .constantFrom(300, FRAME_BYTES_MAX)
+    .chain((max) => fc.array(fc.integer({ min: 1, max }), { maxLength: 40, size: "max" }));
+  await fc.assert(
+    fc.asyncProperty(sizes, async (all) => {
+      const frames = all.map((size, i) => new Uint8Array(size).fill(i));
+      const messages = await sent(frames);
+      expect(messages.filter(({ length }) => length > FRAME_BYTES_MAX)).toEqual([]);
+      const read = messages.map(framesIn).flatMap((each) => (each.ok ? each.value.map(toHex) : each.error));
+      expect(read).toEqual(frames.map(toHex));
+    }),
+    { numRuns: 50 },
+  );
+});
+
+test.each<[string, number[]]>([
+  ["no frame", []],
+  ["one frame", [0, 1, 3]],
+  ["half a length", [0, 1, 3, 0]],
+  ["a frame that is cut off", [0, 1, 3, 0, 2, 3]],
+  ["too many frames", Array.from({ length: BUNDLE_FRAMES_MAX + 1 }, () => [0, 1, 3]).flat()],
+  ["too many bytes", [0, 1, 3, 64, 0, ...new Uint8Array(FRAME_BYTES_MAX)]],
+])("P23: a bundle with %s is refused", (_, rest) => {
+  expect(framesIn(Uint8Array.from([64, ...rest]))).toEqual({
+    ok: false,
+    error: expect.stringMatching(/^got .+, want/),
+  });
+});
+
+test("a description says that bundles are read, which that of an earlier release does not", () => {
+  const descriptions = [withFeatures("v=0\r\n"), "v=0\r\na=x-roundtable-sealed\r\n", "v=0\r\n"];
+  expect(descriptions.map(saysBundles)).toEqual([true, false, false]);
+  expect(descriptions.map(saysSealed)).toEqual([true, true, false]);
+});
