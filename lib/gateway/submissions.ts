@@ -1,18 +1,15 @@
 /** Reads transactions that somebody submits: as JSON, one or many, or the bare payload. */
 import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
+import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type ApiRefusal, refuse } from "./problems";
 import type { Submission } from "./schemas";
 
 export type GivenTransaction = Omit<Transaction, "version">;
 
-/** Half a surrogate pair has no bytes in UTF-8: another text than the given one would be ordered. */
-const LONE_SURROGATE = /\p{Cs}/u;
-
 export function transactionOf({ payload, text, namespace, salt }: Submission): Result<GivenTransaction, ApiRefusal> {
-  if (text !== undefined && LONE_SURROGATE.test(text))
-    return err(refuse("malformed", "text: got half a character, want well-formed text"));
+  if (text !== undefined && hasHalfCharacter(text)) return err(refuse("malformed", `text: ${HALF_CHARACTER}`));
   const bytes: Bytes = payload === undefined ? new TextEncoder().encode(text ?? "") : fromHex(payload);
   return ok({ namespace, salt: fromHex(salt), payload: bytes });
 }

@@ -15,6 +15,7 @@ test.each<readonly [string, () => unknown, RegExp]>([
   ["a namespace", () => open().submit("x", -1), /got namespace -1, want an integer from 0/],
   ["a namespace as text", () => open().submit("x", "7" as unknown as number), /got namespace "7", want an integer/],
   ["a payload", () => open().submit({} as string), /got a payload of type object/],
+  ["a text", () => open().submit("pay \ud83d"), /got half a character/],
   ["an empty one", () => open().submit(""), /got an empty payload/],
 ])("%s that cannot be is refused with what is wanted", async (_what, call, why) => {
   await expect(async () => call()).rejects.toThrow(why);

@@ -3,6 +3,7 @@
  * never makes two of one.
  */
 import { toHex } from "@/lib/base/bytes";
+import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { TRANSACTION_VERSION, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { faultForm, read, submittedForm } from "./answers";
@@ -21,6 +22,7 @@ const SALT_BYTES_MAX = 16;
 export function transactionOf({ payload, namespace = 0, salt = new Uint8Array(0) }: Submission): Transaction {
   if (typeof payload !== "string" && !(payload instanceof Uint8Array))
     throw malformed(`got a payload of type ${typeof payload}, want a text or a Uint8Array`);
+  if (typeof payload === "string" && hasHalfCharacter(payload)) throw malformed(HALF_CHARACTER);
   namespaceOf(namespace);
   if (!(salt instanceof Uint8Array) || salt.length > SALT_BYTES_MAX)
     throw malformed(`got another salt than a Uint8Array of up to ${SALT_BYTES_MAX} bytes`);

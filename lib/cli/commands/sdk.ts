@@ -40,7 +40,7 @@ async function buildModule(outfile: string): Promise<number> {
     bundle: true,
     minify: true,
     // Node prints the whole line that threw an error which nobody catches.
-    lineLimit: 500,
+    lineLimit: 800,
     format: "esm",
     platform: "neutral",
     mainFields: ["module", "main"],

@@ -4,7 +4,7 @@ import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { txId, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceEvent, TraceFact, TxStatus } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX } from "@/lib/trace/view";
-import { createSubmissions, stepReached } from "./submissions";
+import { createSubmissions, stepReached, submitted } from "./submissions";
 
 const at = (ms: number, fact: TraceFact): TraceEvent => ({ ...fact, seq: ms, at: ms, causeSeq: null });
 const status = (ms: number, type: TxStatus): TraceEvent => at(ms, { type: "tx", id: txId(7), status: type });
@@ -125,4 +125,17 @@ describe("own transactions", () => {
     for (let n = 0; n < TRACKED_TXS_MAX + 5; n++) submissions.add(`${hexId(n % 256)}${n}` as TxId, "x", n, n);
     expect(submissions.store.getState()).toHaveLength(TRACKED_TXS_MAX);
   });
+});
+
+test("a text with half a character is not sent as another text, and a whole emoji is sent", async () => {
+  const submissions = createSubmissions();
+  const send = async () => ({ txId: txId(7), duplicate: false });
+  const refused = await submitted(
+    submissions,
+    "pay \ud83d",
+    () => 0,
+    () => expect.unreachable("it was sent"),
+  );
+  expect(refused).toMatchObject({ ok: false, error: { title: "This text has half a character" } });
+  expect(await submitted(submissions, "pay 😀", () => 0, send)).toMatchObject({ ok: true });
 });

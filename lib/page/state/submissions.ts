@@ -4,6 +4,7 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { err, ok, type Result } from "@/lib/base/result";
+import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import { lineOf } from "@/lib/page/selectors/payload";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
@@ -59,6 +60,7 @@ export async function submitted(
   nowMs: () => number,
   send: () => Promise<{ readonly txId: TxId; readonly duplicate: boolean }>,
 ): Promise<Result<Accepted, UserError>> {
+  if (hasHalfCharacter(text)) return err(userErrorOf("half-character", HALF_CHARACTER));
   const submittedAt = nowMs();
   try {
     const { txId, duplicate } = await send();
@@ -135,10 +137,13 @@ const advanced = (all: readonly Submission[], id: TxId, status: TxStatus, at: nu
     RANKS[status.type] < RANKS[known.status.type] ? known : withStatus(known, status, at),
   );
 
+/** Whether the event may be a step of an own transaction. */
+export const concernsOwn = (event: TraceEvent): boolean =>
+  event.type === "tx" || (event.type === "message" && event.direction === "out" && carriesTxs(event.kind));
+
 function after(all: readonly Submission[], event: TraceEvent): readonly Submission[] {
   if (event.type === "tx") return advanced(all, event.id, event.status, event.at);
-  const { type } = event;
-  if (type !== "message" || event.direction !== "out" || !carriesTxs(event.kind)) return all;
+  if (event.type !== "message" || !concernsOwn(event)) return all;
   // Ignores observers and other tabs of this seat. A new link may lead to a seat that already has it.
   const { from, to, at } = event;
   return to === null || to === from ? all : all.map((it) => sentTo(it, to, at));

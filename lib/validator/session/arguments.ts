@@ -4,6 +4,7 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { hexIn, numberIn } from "@/lib/base/pasted";
+import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import type { Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -14,6 +15,7 @@ class WrongArgument extends TypeError {
 }
 
 export function parsePayload(payload: unknown): Bytes {
+  if (typeof payload === "string" && hasHalfCharacter(payload)) throw new WrongArgument(HALF_CHARACTER);
   if (typeof payload === "string") return new TextEncoder().encode(payload);
   // By name and not by instanceof: a Uint8Array of another frame has another constructor.
   const kind = Object.prototype.toString.call(payload);

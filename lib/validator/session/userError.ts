@@ -10,6 +10,11 @@ const WORDS: Readonly<Record<string, Words>> = {
     "A code is kept for a day after the last person has left, and comes back with anybody who was seated. Check it, or start a table of your own.",
     "home",
   ],
+  "half-character": [
+    "This text has half a character",
+    "Perhaps an emoji was cut in two when it was copied. Delete what is left of it, and submit again.",
+    "none",
+  ],
   "room-closed": [
     "This table has closed",
     "It stood empty for a day. Whoever has its link and was seated can open it again; you can start another one.",
