@@ -95,9 +95,9 @@ function SplitButton() {
   const { faults } = useTab();
   const [isOpen, setOpen] = useState(false);
   const n = useLiveView(({ table }) => table?.n ?? 0);
-  // Renders again with each block, because practice seats may come and go.
-  useLiveView(({ tip }) => tip.height);
-  if (n < 2 || faults.seats().length === 0) return null;
+  // Asked again whenever something has happened, because practice seats may come and go.
+  const hasSeats = useLiveView(() => faults.seats().length > 0);
+  if (n < 2 || !hasSeats) return null;
   return (
     <>
       <Button variant="ghost" size="sm" aria-label="Split the table" onClick={() => setOpen(true)}>

@@ -5,7 +5,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createDisplayedView } from "./displayedView";
-import { followOwn } from "./followOwn";
+import { followOwn, WAITING_MAX } from "./followOwn";
 import { createSubmissions } from "./submissions";
 
 const pooled = (number: number): TraceEvent => ({
@@ -21,7 +21,12 @@ const pooled = (number: number): TraceEvent => ({
 function stage() {
   let isVisible = true;
   let draw = (): void => {};
-  const visibility = { isVisible: () => isVisible, onVisible: () => () => {} };
+  let show = (): void => {};
+  const onVisible = (run: () => void) => {
+    show = run;
+    return () => {};
+  };
+  const visibility = { isVisible: () => isVisible, onVisible };
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
   const clock = {
     dateMs: () => 1_000,
@@ -46,6 +51,8 @@ function stage() {
     hide() {
       isVisible = false;
     },
+    show: () => show(),
+    type: (number: number) => submissions.add(txId(number), "pay ada", 0, 0),
     draw: () => draw(),
     report(number: number) {
       const { id, status, at } = pooled(number) as Extract<TraceEvent, { type: "tx" }>;
@@ -67,9 +74,26 @@ test("many own transactions change the page once, when it is drawn, each with it
   expect(page.known()[0]).toEqual([txId(20), { stored: 20 }]);
 });
 
-test("a page that is not drawn keeps no list of what happened", () => {
+test("a hidden page is not changed by what programs submit until it is shown, and has the times then", () => {
   const page = stage();
   page.hide();
   page.report(1);
+  expect(page.changes()).toBe(0);
+  page.show();
+  expect(page.known()).toEqual([[txId(1), { stored: 1 }]]);
+});
+
+test("a hidden page follows at once while a typed transaction is not final", () => {
+  const page = stage();
+  page.type(1);
+  page.hide();
+  page.report(2);
+  expect(page.known()[0]).toEqual([txId(2), { stored: 2 }]);
+});
+
+test("a hidden page keeps a bounded list of what happened", () => {
+  const page = stage();
+  page.hide();
+  for (let count = 0; count <= WAITING_MAX; count++) page.report(1);
   expect(page.known()).toEqual([[txId(1), { stored: 1 }]]);
 });

@@ -5,8 +5,11 @@
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import type { DisplayedView } from "./displayedView";
-import type { Submissions } from "./submissions";
+import { concernsOwn, type Submission, type Submissions } from "./submissions";
 import type { Visibility } from "./visibility";
+
+/** Events that a hidden page keeps until it is drawn again. */
+export const WAITING_MAX = 2_000;
 
 /** Returns how to stop. */
 export function followOwn(
@@ -31,12 +34,15 @@ export function followOwn(
   const stops = [
     beforeDraw(tell),
     onEvents((events) => {
-      waiting.push(...events.filter(({ type }) => type === "tx" || type === "message"));
-      // Nothing is drawn then, and events come once a second.
-      if (!visibility.isVisible()) tell();
+      waiting.push(...events.filter(concernsOwn));
+      if (visibility.isVisible()) return;
+      // Nothing is drawn then, but whoever has typed a transaction is told when it is final (news.ts).
+      if (waiting.length > WAITING_MAX || submissions.store.getState().some(isAwaited)) tell();
     }),
   ];
   return () => {
     for (const stop of stops) stop();
   };
 }
+
+const isAwaited = ({ text, status }: Submission): boolean => text !== null && status.type !== "final";
