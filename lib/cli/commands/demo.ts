@@ -4,11 +4,12 @@
  * that was accepted is lost or doubled, or if none was accepted. `--save` keeps the figures in bench/demo.json and in
  * docs/performance.md.
  */
-import { chromium } from "playwright";
+import { type BrowserContext, chromium } from "playwright";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { commandNow, originNow } from "@/lib/cli/bench/origin";
 import { keepFigures, readFigures } from "@/lib/cli/bench/pages";
+import { countProcessorTime, type ProcessorTime } from "@/lib/cli/bench/processorTime";
 import type { BrowserLaunch } from "@/lib/cli/browser";
 import { runWith } from "@/lib/cli/command";
 import { type Figures, isAsPromised, judge } from "@/lib/cli/demo/figures";
@@ -33,12 +34,12 @@ const QUIET_MS = 30_000;
 process.exitCode = await runWith("demo", OPTIONS, demo);
 
 async function demo(options: Options<typeof OPTIONS>): Promise<number> {
-  const say = options.json ? () => {} : (line: string) => console.log(line);
+  const say = options.json ? null : (line: string) => console.log(line);
   return onStage(async ({ url }, launch) => {
     const tabs = options.hidden ? await startOwnBrowser() : await launchBrowser(launch);
     try {
       const table = await openTable(tabs.context, url, options, say);
-      const figures = await run(table, options, say);
+      const figures = await run(tabs.context, table, options, say);
       console.log(JSON.stringify(figures, null, 2));
       if (options.save && isAsPromised(figures)) keep(figures, tabs.context.browser()?.version() ?? "");
       return isAsPromised(figures) ? 0 : 1;
@@ -55,17 +56,23 @@ async function launchBrowser(launch: BrowserLaunch): Promise<Pick<OwnBrowser, "c
 }
 
 async function run(
+  context: BrowserContext,
   table: Table,
   options: { readonly seconds: number; readonly rate: number; readonly bytes: number },
-  say: (line: string) => void,
-): Promise<Figures> {
-  say(
+  say: ((line: string) => void) | null,
+): Promise<Figures & { readonly processorMsPerBlock: ProcessorTime | null }> {
+  say?.(
     `${countOf(table.tabs.length, "tab validates", "tabs validate")}; submitting ${countOf(options.rate, "transaction")} a second for ${options.seconds} s`,
   );
   const perTab = options.rate / table.tabs.length;
+  const first = await table.height();
+  const usedPer = await countProcessorTime(context);
   await Promise.all(table.tabs.map((tab) => tab.load(perTab, options.bytes, options.seconds)));
+  const blocks = (await table.height()) - first;
+  const processorMsPerBlock = blocks > 0 ? await usedPer(blocks) : null;
   const height = await table.drain(QUIET_MS);
-  return judge(await Promise.all(table.tabs.map((tab) => tab.report(height))), options.seconds, height);
+  const reports = await Promise.all(table.tabs.map((tab) => tab.report(height)));
+  return { ...judge(reports, options.seconds, height), processorMsPerBlock };
 }
 
 /** In place of the figures that the same command gave before. */

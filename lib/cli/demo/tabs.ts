@@ -11,6 +11,8 @@ export interface Tab {
 
 export interface Table {
   readonly tabs: readonly Tab[];
+  /** Of the newest final block in the first tab. */
+  height(): Promise<number>;
   /**
    * Waits until every accepted transaction is final in the tab it was submitted to, and every tab has come as far as
    * that; or until no tab has had anything new for `quietMs`. Resolves to a height that all tabs have.
@@ -22,11 +24,12 @@ const JOIN_MS = 180_000;
 const SETTLE_POLL_MS = 500;
 const CLOCK_PATH = "/demo-clock.js";
 
+/** @param say is told of each block, which takes the browser time; null: nobody is */
 export async function openTable(
   context: BrowserContext,
   url: string,
   { validators, preset }: { readonly validators: number; readonly preset: string },
-  say: (line: string) => void,
+  say: ((line: string) => void) | null,
 ): Promise<Table> {
   // tsx keeps the names of functions by a helper that the page does not have.
   await context.addInitScript("globalThis.__name = (named) => named");
@@ -49,6 +52,7 @@ export async function openTable(
         page.evaluate((load) => window.demo.load(...load), [CLOCK_PATH, rate, bytes, seconds] as const),
       report: (height) => page.evaluate((at) => window.demo.report(at), height),
     })),
+    height: async () => (await pages[0]?.evaluate(() => window.demo.height)) ?? 0,
     drain: (quietMs) => drain(pages, quietMs),
   };
 }

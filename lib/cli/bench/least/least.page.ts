@@ -38,7 +38,7 @@ const ask = <T extends Told>(asked: Asked): Promise<T> =>
 
 /** Only the task that made a channel may transfer it. */
 const give = (peer: number, channel: RTCDataChannel): void =>
-  worker.postMessage({ type: "channel", peer, channel } satisfies Asked, [channel as unknown as Transferable]);
+  worker.postMessage({ type: "channel", peer, channel } satisfies Asked, [channel]);
 
 window.least = {
   open: (seat, seats) => ask({ type: "open", seat, seats }),

@@ -9,7 +9,10 @@ import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { mayBeCollected } from "@/lib/protocol/consensus/collect";
-import { vrfKey, vrfKeygen, vrfProve, vrfVerify } from "@/lib/protocol/crypto/ecvrf";
+import { vrfKey, vrfKeygen, vrfProofToHash, vrfProve, vrfVerify } from "@/lib/protocol/crypto/ecvrf";
+import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
+import { createMessageVerifier, type MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { openBrowserFiles } from "@/lib/validator/storage/journal/browserFiles";
 import type { JournalFile } from "@/lib/validator/storage/journal/journal";
 import type { Asked, Keys, Told } from "./messages";
@@ -31,7 +34,8 @@ const channels = new Map<number, RTCDataChannel>();
 
 const isCollected = (): boolean => mayBeCollected(seats, PRESETS.fast.roundMs);
 
-let signers: readonly CryptoKey[] = [];
+let verifier: MessageVerifier;
+let signers: readonly Bytes[] = [];
 let vrfKeys: readonly Uint8Array[] = [];
 let height = 0;
 /** Who has proposed at this height. */
@@ -68,9 +72,8 @@ async function open(seat: number, count: number): Promise<Keys> {
 }
 
 async function meet(keys: readonly Keys[]): Promise<undefined> {
-  signers = await Promise.all(
-    keys.map(({ signing }) => crypto.subtle.importKey("raw", new Uint8Array(signing), "Ed25519", false, ["verify"])),
-  );
+  verifier = createMessageVerifier(createVerifier(crypto.subtle), await loadWasmCurve());
+  signers = keys.map(({ signing }) => new Uint8Array(signing));
   vrfKeys = keys.map((each) => new Uint8Array(each.vrf));
   while (channels.size < seats - 1 || [...channels.values()].some(({ readyState }) => readyState !== "open"))
     await new Promise((look) => setTimeout(look, 20));
@@ -83,31 +86,38 @@ async function meet(keys: readonly Keys[]): Promise<undefined> {
 function enter(next: number): undefined {
   height = next;
   votes.clear();
-  if (next % seats === own) void say(KIND.commit, vrfProve(vrf, heightBytes(next)), false);
+  if (next % seats === own) void say(KIND.commit, vrfProve(vrf, heightBytes(next), verifier.curve), false);
   for (const message of early.splice(0)) void receive(message);
 }
 
 async function receive(message: Bytes): Promise<void> {
-  const [kind = 0, seat = 0] = message;
   const at = new DataView(message.buffer).getUint32(2);
   if (at > height) return void early.push(message);
   if (at < height) return;
-  if (kind === KIND.certificate) {
-    for (let from = HEADER_BYTES; from < message.length; from += VOTE_BYTES)
-      await receive(message.slice(from, from + VOTE_BYTES));
-    return;
-  }
-  const signature = message.subarray(HEADER_BYTES, HEADER_BYTES + SIGNATURE_BYTES);
-  const signed = concatBytes(message.subarray(0, HEADER_BYTES), message.subarray(HEADER_BYTES + SIGNATURE_BYTES));
-  const isValid = await crypto.subtle.verify("Ed25519", present(signers[seat], "a seat"), signature, signed);
-  assert(isValid, "all are honest here");
-  if (at === height) await take(kind as Kind, seat, message);
+  const signed = message[0] === KIND.certificate ? votesIn(message) : [message];
+  assert(await verifier.verifyAll(signed.map(checkOf)), "all are honest here");
+  for (const each of signed) if (at === height) await take(each[0] as Kind, each[1] ?? 0, each);
 }
+
+const votesIn = (certificate: Bytes): Bytes[] =>
+  Array.from({ length: quorum(seats) }, (_, i) =>
+    certificate.subarray(HEADER_BYTES + i * VOTE_BYTES).subarray(0, VOTE_BYTES),
+  );
+
+const checkOf = (message: Bytes) => ({
+  key: present(signers[message[1] ?? 0], "a seat"),
+  signature: message.subarray(HEADER_BYTES, HEADER_BYTES + SIGNATURE_BYTES),
+  bytes: concatBytes(message.subarray(0, HEADER_BYTES), message.subarray(HEADER_BYTES + SIGNATURE_BYTES)),
+});
 
 async function take(kind: Kind, seat: number, message: Bytes): Promise<void> {
   if (kind === KIND.commit) {
     const value = message.subarray(HEADER_BYTES + SIGNATURE_BYTES);
-    const drawn = vrfVerify(present(vrfKeys[seat], "a seat"), heightBytes(height), value);
+    const { curve } = verifier;
+    const drawn =
+      seat === own
+        ? vrfProofToHash(value, curve)
+        : vrfVerify(present(vrfKeys[seat], "a seat"), heightBytes(height), value, curve);
     assert(drawn.ok, "all are honest here");
     if ((drawn.value[0] ?? 0) % seats === own) await say(KIND.propose, heightBytes(height));
   } else if (kind === KIND.propose) {

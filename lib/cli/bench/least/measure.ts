@@ -3,8 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import type { BrowserContext } from "playwright";
-import { present } from "@/lib/base/assert";
+import { countProcessorTime } from "@/lib/cli/bench/processorTime";
 import { startOwnBrowser } from "@/lib/cli/ownBrowser";
 import { bundleForPage } from "@/lib/cli/pageBundle";
 import type { LeastRun } from "./results";
@@ -46,30 +45,24 @@ export async function measureLeast(seats: number, seconds: number): Promise<Leas
     await Promise.all(pages.map((page) => page.evaluate(() => window.least.begin())));
     const look = async () => ({
       blocks: Math.min(...(await Promise.all(pages.map((page) => page.evaluate(() => window.least.blocks()))))),
-      processorMs: await processorMsOf(browser.context),
       atMs: performance.now(),
     });
     await pause(WARM_MS);
     const before = await look();
+    const usedPer = await countProcessorTime(browser.context);
     await pause(seconds * 1_000);
     const after = await look();
     const blocks = after.blocks - before.blocks;
+    const { all, ...threads } = await usedPer(blocks);
     return {
       seats,
       blocks,
       msPerBlock: (after.atMs - before.atMs) / blocks,
-      processorMsPerBlock: (after.processorMs - before.processorMs) / blocks,
+      processorMsPerBlock: all,
+      threads,
     };
   } finally {
     await browser.close();
     server.close();
   }
-}
-
-/** Of all its processes since they started. */
-async function processorMsOf(context: BrowserContext): Promise<number> {
-  const session = await present(context.browser(), "the browser").newBrowserCDPSession();
-  const { processInfo } = await session.send("SystemInfo.getProcessInfo");
-  await session.detach();
-  return 1_000 * processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0);
 }

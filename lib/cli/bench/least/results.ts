@@ -1,5 +1,6 @@
 /** The figures of `npm run bench:least`, and their lines in docs/performance.md. */
 import { medianOf } from "@/lib/cli/bench/measure";
+import type { ProcessorTime } from "@/lib/cli/bench/processorTime";
 import type { Origin } from "@/lib/cli/bench/results";
 import { markdownTable } from "@/lib/cli/bench/table";
 
@@ -9,6 +10,7 @@ export interface LeastRun {
   readonly msPerBlock: number;
   /** Over all tabs and the rest of the browser. */
   readonly processorMsPerBlock: number;
+  readonly threads: Omit<ProcessorTime, "all">;
 }
 
 export interface LeastResults extends Origin {

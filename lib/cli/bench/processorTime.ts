@@ -1,0 +1,66 @@
+/** The processor time that a Chromium has used: in all, and on Linux by what its threads do. */
+import { readdirSync, readFileSync } from "node:fs";
+import type { BrowserContext } from "playwright";
+import { present } from "@/lib/base/assert";
+
+/** By the type of a process and the name of a thread, of which Linux keeps 15 characters. The first match counts. */
+const KINDS = [
+  ["workers", /^renderer DedicatedWorker/],
+  ["pages", /^renderer main$/],
+  ["channels", /^network\.|^renderer (WebRTC|Chrome_ChildIOT)/],
+  ["compositing", /^GPU |^renderer Compositor/],
+  ["pools", /^renderer /],
+  ["browser", /./],
+] as const;
+
+type Kind = (typeof KINDS)[number][0];
+
+/** Milliseconds. Threads that have ended count in `all` alone. */
+export type ProcessorTime = { readonly all: number } & Readonly<Partial<Record<Kind, number>>>;
+
+/** Starts to count. The function that it resolves to says what was used since, divided by `per`. */
+export async function countProcessorTime(context: BrowserContext): Promise<(per: number) => Promise<ProcessorTime>> {
+  const before = await usedSoFar(context);
+  return async (per) => {
+    const sums: { all: number } & Partial<Record<Kind, number>> = { all: 0 };
+    for (const [id, { kind, ms }] of await usedSoFar(context))
+      sums[kind] = (sums[kind] ?? 0) + ms - (before.get(id)?.ms ?? 0);
+    for (const [kind, ms] of Object.entries(sums)) sums[kind as Kind] = Math.round((10 * ms) / per) / 10;
+    return sums;
+  };
+}
+
+type Used = readonly [id: string, { readonly kind: Kind | "all"; readonly ms: number }];
+
+async function usedSoFar(context: BrowserContext): Promise<ReadonlyMap<Used[0], Used[1]>> {
+  const session = await present(context.browser(), "the browser").newBrowserCDPSession();
+  const { processInfo } = await session.send("SystemInfo.getProcessInfo");
+  await session.detach();
+  return new Map(
+    processInfo.flatMap(({ id, type, cpuTime }): Used[] => [
+      [`${id}`, { kind: "all", ms: 1_000 * cpuTime }],
+      ...threadsOf(id, type),
+    ]),
+  );
+}
+
+const threadsOf = (pid: number, type: string): Used[] =>
+  orNone(() => readdirSync(`/proc/${pid}/task`)).flatMap((tid) =>
+    orNone((): Used[] => {
+      const read = (file: string): string => readFileSync(`/proc/${pid}/task/${tid}/${file}`, "utf8").trim();
+      const name = `${type} ${tid === `${pid}` ? "main" : read("comm")}`;
+      const [kind] = present(
+        KINDS.find(([, pattern]) => pattern.test(name)),
+        "a kind of thread",
+      );
+      return [[`${pid}/${tid}`, { kind, ms: Number.parseInt(read("schedstat"), 10) / 1e6 }]];
+    }),
+  );
+
+function orNone<T>(read: () => T[]): T[] {
+  try {
+    return read();
+  } catch {
+    return []; // This is not Linux, or the thread has just ended.
+  }
+}
