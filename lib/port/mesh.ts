@@ -54,8 +54,19 @@ export type NodeToMesh =
   | { readonly type: "fault"; readonly peer: PeerId; readonly code: string; readonly detail: string }
   /** The data channel that the worker was given has failed: the link is closed. */
   | { readonly type: "broken"; readonly peer: PeerId; readonly reason: LinkDownReason }
-  /** Sent every PULSE_MS while the worker is alive; drives the heartbeats, timeouts and retries of the mesh. */
-  | { readonly type: "pulse" };
+  /**
+   * Sent every PULSE_MS while the worker is alive; drives the heartbeats, timeouts and retries of the mesh.
+   * `traffic`: of the data channels that the worker was given, where there was any.
+   */
+  | { readonly type: "pulse"; readonly traffic?: PeersTraffic };
+
+/** Whether anything has gone over a data channel since the last pulse. */
+export interface Traffic {
+  readonly hasReceived: boolean;
+  readonly hasSent: boolean;
+}
+
+export type PeersTraffic = ReadonlyMap<PeerId, Traffic>;
 
 /** The timer is the worker's because browsers throttle a hidden page's timers to one a second or a minute. */
 export const PULSE_MS = 500;
@@ -76,7 +87,7 @@ export interface MeshPort {
   consumed(peer: PeerId, priority: Priority, bytes: number): void;
   fault(peer: PeerId, code: string, detail: string): void;
   broken(peer: PeerId, reason: LinkDownReason): void;
-  pulse(): void;
+  pulse(traffic?: PeersTraffic): void;
 }
 
 /** The members of RTCDataChannel that are used. */
@@ -135,7 +146,7 @@ export function openMeshPort(
     consumed: (peer, priority, bytes) => post(out, { type: "consumed", peer, priority, bytes }),
     fault: (peer, code, detail) => post(out, { type: "fault", peer, code, detail }),
     broken: (peer, reason) => post(out, { type: "broken", peer, reason }),
-    pulse: () => post(out, { type: "pulse" }),
+    pulse: (traffic) => post(out, traffic === undefined ? { type: "pulse" } : { type: "pulse", traffic }),
   };
 }
 

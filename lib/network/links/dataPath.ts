@@ -5,7 +5,7 @@
  * the peer; frames that arrive before it is done are held here.
  */
 import type { Bytes } from "@/lib/base/bytes";
-import type { DataChannel, LinkDownReason, Priority } from "@/lib/port/mesh";
+import type { DataChannel, LinkDownReason, Priority, Traffic } from "@/lib/port/mesh";
 import type { LinkDownCode, LinkStats } from "@/lib/trace/linkFacts";
 import { createBundler, framesIn } from "./bundles";
 import { type After, watchBuffer } from "./drain";
@@ -23,7 +23,8 @@ export interface DataPath {
   /** Returns false if the queue is full and the message was dropped. `bytes` must not change afterwards. */
   send(lane: Priority, bytes: Uint8Array): boolean;
   consumed(lane: Priority, bytes: number): void;
-  tick(): void;
+  /** Checks timeouts, and says what has happened since the last call. */
+  tick(): Traffic;
   close(): void;
   stats(): Pick<LinkStats, "bytesIn" | "bytesOut" | "queuedBytes" | "dropped">;
 }
@@ -47,6 +48,7 @@ export function createDataPath(channel: DataChannel, deps: DataPathDeps, events:
   const path: Path = { channel, events, mux: null, held: [], heldBytes: 0, bytesIn: 0, bytesOut: 0, ended: false };
   const buffer = watchBuffer(channel, deps.after, () => path.ended, pump);
   let isOpen = false;
+  let ticked = { bytesIn: 0, bytesOut: 0 };
   function send(message: Bytes): void {
     path.bytesOut += message.length;
     trySend(path, message);
@@ -83,6 +85,9 @@ export function createDataPath(channel: DataChannel, deps: DataPathDeps, events:
     },
     tick() {
       if (!path.ended && path.mux !== null) mux.tick();
+      const [before, { bytesIn, bytesOut }] = [ticked, path];
+      ticked = { bytesIn, bytesOut };
+      return { hasReceived: bytesIn > before.bytesIn, hasSent: bytesOut > before.bytesOut };
     },
     close() {
       path.ended = true;

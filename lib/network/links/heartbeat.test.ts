@@ -5,10 +5,12 @@ import {
   createHeartbeat,
   health,
   heard,
+  MEASURED_EVERY,
   PING_MS,
   SILENT_MS,
   SUSPECT_MS,
   slownessOf,
+  spoke,
 } from "./heartbeat";
 
 const TICK_MS = 500;
@@ -20,6 +22,17 @@ test("pings at once and then every two seconds", () => {
     if (beat(heart, nowMs) !== undefined) pingedAtMs.push(nowMs);
   }
   expect(pingedAtMs).toEqual([0, PING_MS, 2 * PING_MS, 3 * PING_MS]);
+});
+
+test("messages stand for pings, but for those that measure, and pings go on when the messages end", () => {
+  const heart = createHeartbeat(0);
+  const [measuredMs, lastMs] = [MEASURED_EVERY * PING_MS, (MEASURED_EVERY + 2) * PING_MS];
+  const pingedAtMs: number[] = [];
+  for (let nowMs = 0; nowMs <= lastMs + 2 * PING_MS; nowMs += TICK_MS) {
+    if (nowMs <= lastMs) spoke(heart, nowMs);
+    if (beat(heart, nowMs) !== undefined) pingedAtMs.push(nowMs);
+  }
+  expect(pingedAtMs).toEqual([0, measuredMs, lastMs + PING_MS, lastMs + 2 * PING_MS]);
 });
 
 test.each([

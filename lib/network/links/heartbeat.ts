@@ -1,10 +1,13 @@
 /**
  * Whether the other end of a link is alive, as pure state. WebRTC reports a lost connection late and may take it back,
- * so an application heartbeat decides. Pings are sent only on the worker's `pulse`, and only pings and message chunks
- * count as signs of life. Pongs do not: a page answers pings even when its worker is dead.
+ * so an application heartbeat decides. Pings are sent only on the worker's `pulse`, and only pings and messages count
+ * as signs of life. Pongs do not: a page answers pings even when its worker is dead. Who has just sent a message can leave
+ * its ping out; at a large busy table pings and pongs would be a quarter of all messages.
  */
 
 export const PING_MS = 2_000;
+/** One ping in so many is never left out, since it measures the round trip. */
+export const MEASURED_EVERY = 8;
 /** Three pings missed: a replacement is dialled, and the link stays until that is live. */
 export const SUSPECT_MS = 6_000;
 /** The link is closed. */
@@ -36,6 +39,8 @@ export interface Heartbeat {
   /** The last ping sent; the first one goes out at once. */
   pingId: number;
   pingedAtMs: number;
+  /** When the last message went out that stands for a ping. */
+  spokeAtMs: number;
   /** Round-trip time of the last answered ping; null before the first. */
   rttMs: number | null;
   /** The shortest so far. */
@@ -50,6 +55,7 @@ export const createHeartbeat = (nowMs: number): Heartbeat => ({
   tickedAtMs: nowMs,
   pingId: 0,
   pingedAtMs: Number.NEGATIVE_INFINITY,
+  spokeAtMs: Number.NEGATIVE_INFINITY,
   rttMs: null,
   leastRttMs: null,
 });
@@ -59,6 +65,11 @@ export function heard(heart: Heartbeat, nowMs: number): void {
   heart.heardAtMs = nowMs;
 }
 
+/** A message went out that the other side takes for a sign of life. */
+export function spoke(heart: Heartbeat, nowMs: number): void {
+  heart.spokeAtMs = nowMs;
+}
+
 /** The id of a ping to send now, or undefined. */
 export function beat(heart: Heartbeat, nowMs: number, slowness = heart.slowness): number | undefined {
   heart.slowness = slowness;
@@ -66,7 +77,9 @@ export function beat(heart: Heartbeat, nowMs: number, slowness = heart.slowness)
   if (nowMs - heart.tickedAtMs >= SUSPECT_MS)
     heart.heardAtMs = Math.max(heart.heardAtMs, nowMs - SUSPECT_MS * heart.slowness);
   heart.tickedAtMs = nowMs;
-  if (nowMs - heart.pingedAtMs < PING_MS * heart.slowness) return undefined;
+  const everyMs = PING_MS * heart.slowness;
+  const waitMs = nowMs - heart.spokeAtMs < everyMs ? MEASURED_EVERY * everyMs : everyMs;
+  if (nowMs - heart.pingedAtMs < waitMs) return undefined;
   heart.pingId = (heart.pingId + 1) >>> 0;
   heart.pingedAtMs = nowMs;
   return heart.pingId;

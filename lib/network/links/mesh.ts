@@ -81,7 +81,7 @@ function obey(peers: Peers, command: NodeToMesh): void {
     case "broken":
       return peers.broken(command.peer, command.reason);
     case "pulse":
-      return peers.tick();
+      return peers.tick(command.traffic);
     default:
       return unreachable(command);
   }

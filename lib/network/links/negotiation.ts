@@ -9,7 +9,7 @@ import { PULSE_MS } from "@/lib/port/mesh";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";
-import { type LinkSignalKind, parseSignal, saysBundles } from "./sdp";
+import { type LinkSignalKind, parseSignal, saysBundles, saysTraffic } from "./sdp";
 
 /**
  * Timeout of an answer that is sure to come, and from there of an open channel; ICE over bad networks takes several
@@ -45,6 +45,8 @@ export interface Negotiation {
   readonly fingerprints: { readonly self: string | null; readonly remote: string | null };
   /** The other side has said that it reads bundles (bundles.ts). */
   readsBundles(): boolean;
+  /** And that it takes what comes on the data channel for a sign of life (heartbeat.ts). */
+  hearsTraffic(): boolean;
 }
 
 export function createNegotiation({ role, isMutual, link, nowMs, signal, failed }: NegotiationDeps): Negotiation {
@@ -55,6 +57,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
   let tickedAtMs = nowMs();
   let candidates = 0;
   let readsBundles = false;
+  let hearsTraffic = false;
 
   function repeat(): void {
     if (said === null || (role === "offerer" && fingerprints.remote !== null)) return;
@@ -85,6 +88,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
       if (!isExpected || fingerprints.remote !== null) return;
       fingerprints.remote = heard.fingerprint;
       readsBundles = saysBundles(body);
+      hearsTraffic = saysTraffic(body);
       waitedMs = 0;
       link().signal(heard);
     },
@@ -100,5 +104,6 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
     },
     fingerprints,
     readsBundles: () => readsBundles,
+    hearsTraffic: () => hearsTraffic,
   };
 }

@@ -6,12 +6,12 @@
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import type { LinkDownReason } from "@/lib/port/mesh";
+import type { LinkDownReason, Traffic } from "@/lib/port/mesh";
 import type { LinkDownCode, LinkStats } from "@/lib/trace/linkFacts";
 import type { DataPath, OpenData } from "./dataPath";
 import { BUFFER_HIGH_BYTES, decodeFrame, encodeFrame, type Frame, NONCE_BYTES } from "./frames";
 import { createHandshake, HANDSHAKE_MS, type Handshake, type HandshakeFrame, type Role } from "./handshake";
-import { answered, beat, createHeartbeat, type Health, type Heartbeat, health, heard } from "./heartbeat";
+import { answered, beat, createHeartbeat, type Health, type Heartbeat, health, heard, spoke } from "./heartbeat";
 import { isOfPages, type Lane } from "./lanes";
 import { createMux, type Mux } from "./mux";
 import { createNegotiation, type Negotiation } from "./negotiation";
@@ -55,7 +55,8 @@ export interface PeerLink {
   /** Only while live. Returns false if the queue is full and the message was dropped. */
   send(lane: Lane, bytes: Uint8Array): boolean;
   consumed(lane: Lane, bytes: number): void;
-  tick(): void;
+  /** @param direct what the worker has seen on the data channel, if it has that */
+  tick(direct?: Traffic): void;
   close(): void;
   readonly isLive: boolean;
   /** The worker has the data channel: only the lanes of the pages pass through here. */
@@ -110,7 +111,7 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
     consumed(lane, bytes) {
       if (core.stage.type === "live") pathOf(core, core.stage.mux, lane).consumed(lane, bytes);
     },
-    tick: () => tick(core),
+    tick: (direct) => tick(core, direct),
     close: () => stop(core),
     isDirect: core.link.data !== null && core.data === null,
     readsBundles: core.negotiation.readsBundles,
@@ -121,10 +122,7 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
       return core.stage.type === "live" ? healthOf(core, core.stage) : "well";
     },
     get isNear() {
-      const { stage, link } = core;
-      if (stage.type !== "live") return false;
-      const { leastRttMs } = stage.heart;
-      return [link.roundTripMs, leastRttMs].some((ms) => ms !== null && ms <= NEAR_MS);
+      return core.stage.type === "live" && isNear(core, core.stage.heart);
     },
     stats: () => statsOf(core),
   };
@@ -244,20 +242,27 @@ function onLiveFrame(core: Core, { mux, heart }: Stage & { type: "live" }, frame
   }
 }
 
-function tick(core: Core): void {
+function tick(core: Core, direct?: Traffic): void {
   const { stage } = core;
   const nowMs = core.deps.world.nowMs();
   if (stage.type === "connecting") return core.negotiation.tick();
   if (stage.type === "proving" && nowMs - stage.sinceMs >= HANDSHAKE_MS)
     return end(core, "handshake", `no proof within ${HANDSHAKE_MS} ms`);
   if (stage.type !== "live") return;
+  const traffic = core.data?.tick() ?? direct;
+  if (core.stage !== stage) return;
+  if (traffic?.hasReceived) heard(stage.heart, nowMs);
+  // Until a neighbour is known to be near, each ping may show that it is.
+  if (traffic?.hasSent && core.negotiation.hearsTraffic() && isNear(core, stage.heart)) spoke(stage.heart, nowMs);
   const ping = beat(stage.heart, nowMs, core.deps.slowness());
   if (healthOf(core, stage) === "silent")
     return end(core, "silent", `heard nothing for ${Math.round(nowMs - stage.heart.heardAtMs)} ms`);
   if (ping !== undefined) sendFrame(core, encodeFrame({ type: "ping", id: ping }));
   stage.mux.tick();
-  core.data?.tick();
 }
+
+const isNear = ({ link }: Core, { leastRttMs }: Heartbeat): boolean =>
+  [link.roundTripMs, leastRttMs].some((ms) => ms !== null && ms <= NEAR_MS);
 
 const healthOf = ({ deps, link }: Core, { heart }: Extract<Stage, { type: "live" }>): Health =>
   health(heart, deps.world.nowMs(), link.isReached);

@@ -5,7 +5,7 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import type { LinkDownReason } from "@/lib/port/mesh";
+import type { LinkDownReason, PeersTraffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { LinkStats } from "@/lib/trace/linkFacts";
 import { admitUnknownPeer, forgetEarly, onEnvelope, type Verdict } from "./calls";
@@ -50,7 +50,7 @@ export interface Peers {
   /** The worker lost the data channel: closes the link. */
   broken(peer: PeerId, reason: LinkDownReason): void;
   /** Runs heartbeats, timeouts and retries; called every PULSE_MS. */
-  tick(): void;
+  tick(traffic?: PeersTraffic): void;
   /** Closes all links before it returns. */
   close(): void;
   /** Sessions with a healthy live link. */
@@ -115,7 +115,7 @@ export function createPeers(deps: PeersDeps): Peers {
       const connection = set.connections.get(peer);
       if (connection !== undefined) drop(set, connection, reason);
     },
-    tick: () => tick(set),
+    tick: (traffic) => tick(set, traffic),
     close() {
       set.isClosed = true;
       for (const connection of [...set.connections.values()])
@@ -153,9 +153,9 @@ function admitPresence(set: PeerSet, presence: MeshPresence): void {
     drop(set, connection, { code: "replaced", detail: "its presence claims another seat now" });
 }
 
-function tick(set: PeerSet): void {
+function tick(set: PeerSet, traffic?: PeersTraffic): void {
   const { deps } = set;
-  for (const { peerLink } of [...set.connections.values()]) peerLink.tick();
+  for (const connection of [...set.connections.values()]) connection.peerLink.tick(traffic?.get(peerOf(connection)));
   for (const link of [...set.sealed.values()]) link.tick();
   tellNear(set);
   forgetEarly(set);

@@ -48,12 +48,15 @@ export const candidateBody = ({ candidate, sdpMid, sdpMLineIndex }: Omit<Candida
 export const sealedBody = (publicKey: string): string => `sealed ${publicKey}`;
 
 /**
- * Says in an offer or answer that this side understands bundles and sealed links. Whoever does not know a line passes over
- * it. That of sealed links is looked for at the end.
+ * Says in an offer or answer that this side understands bundles and sealed links, and takes traffic for a sign of life.
+ * Whoever does not know a line passes over it. That of sealed links is looked for at the end.
  */
-export const withFeatures = (body: string): string => (isSealedBody(body) ? body : body + BUNDLES_LINE + SEALED_LINE);
+export const withFeatures = (body: string): string =>
+  isSealedBody(body) ? body : body + BUNDLES_LINE + TRAFFIC_LINE + SEALED_LINE;
 
 export const saysBundles = (body: string): boolean => body.includes(BUNDLES_LINE);
+
+export const saysTraffic = (body: string): boolean => body.includes(TRAFFIC_LINE);
 
 export const saysSealed = (body: string): boolean => isSealedBody(body) || body.endsWith(SEALED_LINE);
 
@@ -104,6 +107,7 @@ function jsonObject(body: string): Record<string, unknown> | undefined {
 }
 
 const BUNDLES_LINE = "a=x-roundtable-bundles\r\n";
+const TRAFFIC_LINE = "a=x-roundtable-traffic\r\n";
 const SEALED_LINE = "a=x-roundtable-sealed\r\n";
 const SEALED = /^sealed ([0-9a-f]{64})$/;
 const PRINTABLE_LINES = /^(?:[\x20-\x7e]*\r\n)*$/;

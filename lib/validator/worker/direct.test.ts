@@ -48,7 +48,7 @@ function open() {
         consumed: (peer, priority, bytes) => void through.push({ type: "consumed", peer, priority, bytes }),
         fault: (peer, code, detail) => void through.push({ type: "fault", peer, code, detail }),
         broken: (peer, reason) => void through.push({ type: "broken", peer, reason }),
-        pulse: () => void through.push({ type: "pulse" }),
+        pulse: (traffic = new Map()) => void through.push({ type: "pulse", traffic }),
       };
     },
     { nowMs: () => 0, after: () => undefined },
@@ -104,6 +104,27 @@ test("a link whose channel was gone before it came up is ended", () => {
   handlers.get("close")?.({ data: null });
   up(ADA, true);
   expect(through.map((command) => command.type)).toEqual(["broken", "broken"]);
+});
+
+test("a pulse tells the page which channels have carried something since the last one", () => {
+  const { mesh, through, up, page } = open();
+  const [ada, ben] = [createChannel(), createChannel()];
+  page({ type: "channel", peer: ADA, channel: ada.channel });
+  page({ type: "channel", peer: BEN, channel: ben.channel });
+  up(ADA, true);
+  up(BEN, true);
+  mesh.send([ADA], "votes", new Uint8Array([1]));
+  ben.hear(vote(new Uint8Array([9])));
+  mesh.pulse();
+  mesh.pulse();
+  const traffic = new Map([
+    [ADA, { hasReceived: false, hasSent: true }],
+    [BEN, { hasReceived: true, hasSent: false }],
+  ]);
+  expect(through).toEqual([
+    { type: "pulse", traffic },
+    { type: "pulse", traffic: new Map() },
+  ]);
 });
 
 test("the figures of a link count both its channels", () => {

@@ -56,8 +56,8 @@ export const direct =
         else path.consumed(priority, bytes);
       },
       pulse() {
-        for (const path of [...paths.values()]) path.tick();
-        port.pulse();
+        const traffic = [...paths].map(([peer, path]) => [peer, path.tick()] as const);
+        port.pulse(new Map(traffic.filter(([, { hasReceived, hasSent }]) => hasReceived || hasSent)));
       },
     };
   };

@@ -8,7 +8,7 @@ import type { PeerId } from "@/lib/base/peer";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
 import type { MeshEnvelope, MeshEvent, MeshPresence, SessionKeys } from "@/lib/network/links/ports";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import { PULSE_MS } from "@/lib/port/mesh";
+import { PULSE_MS, type Traffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { createChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
@@ -29,6 +29,8 @@ export interface Tab {
   crash(): void;
   /** Its worker is too busy to say anything for so long; the browser answers as before. */
   toil(ms: number): void;
+  /** What its worker says of every link's data channel from now on. */
+  report(traffic: Traffic | null): void;
 }
 
 export interface MemoryTable {
@@ -119,6 +121,7 @@ function open(table: Table, name: string, seat: string | null): Tab {
   const seatKey = seat === null ? null : seatKeyOf(seat);
   let isAlive = true;
   let busyUntilMs = 0;
+  let reported: Traffic | null = null;
   let seq = 0;
   let onPageHide = (): void => undefined;
   const mesh: Mesh = createMesh({
@@ -158,6 +161,9 @@ function open(table: Table, name: string, seat: string | null): Tab {
     toil(ms) {
       busyUntilMs = time.nowMs() + ms;
     },
+    report(traffic) {
+      reported = traffic;
+    },
   };
   function leave(): void {
     isAlive = false;
@@ -165,12 +171,15 @@ function open(table: Table, name: string, seat: string | null): Tab {
   }
   mesh.on((event) => observe(tab, event));
   time.every(PULSE_MS, () => {
-    if (isAlive && time.nowMs() >= busyUntilMs) mesh.obey({ type: "pulse" });
+    if (isAlive && time.nowMs() >= busyUntilMs) mesh.obey({ type: "pulse", traffic: onAllLinks(tab, reported) });
   });
   table.tabs.set(session, tab);
   join(table, tab, { session, seatKey, issuedAtMs: time.nowMs() });
   return tab;
 }
+
+const onAllLinks = ({ links }: Tab, traffic: Traffic | null) =>
+  new Map(traffic === null ? [] : [...links.keys()].map((peer) => [peer, traffic]));
 
 function observe(tab: Tab, event: MeshEvent): void {
   tab.events.push(event);
