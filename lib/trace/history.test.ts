@@ -36,6 +36,28 @@ describe("the history of a tab", () => {
     );
   });
 
+  test("goes on from a view that it is offered, unless that is of another moment than its last", () => {
+    const history = createHistory(null);
+    const marked = (seq: number) => ({ ...folded(seq), storageFull: true });
+    history.take(EVENTS.slice(0, SEGMENT_EVENTS_MAX - 10));
+    history.offer(marked(SEGMENT_EVENTS_MAX - 5));
+    history.offer(folded(SEGMENT_EVENTS_MAX - 10));
+    history.take(EVENTS.slice(SEGMENT_EVENTS_MAX - 10, 2 * SEGMENT_EVENTS_MAX));
+    expect(history.stateAt(SEGMENT_EVENTS_MAX + 1)).toEqual(folded(SEGMENT_EVENTS_MAX + 1));
+    history.offer(marked(2 * SEGMENT_EVENTS_MAX));
+    history.take(EVENTS.slice(2 * SEGMENT_EVENTS_MAX, 2 * SEGMENT_EVENTS_MAX + 1));
+    expect(history.stateAt(2 * SEGMENT_EVENTS_MAX + 1)?.storageFull).toBe(true);
+  });
+
+  test("forgets the view that it was offered when another session begins", () => {
+    const history = createHistory(null);
+    history.take(EVENTS.slice(0, 500));
+    history.offer({ ...folded(500), storageFull: true });
+    history.restart(BEFORE_ALL);
+    history.take(EVENTS.slice(0, SEGMENT_EVENTS_MAX + 1));
+    expect(history.stateAt(SEGMENT_EVENTS_MAX + 1)).toEqual(folded(SEGMENT_EVENTS_MAX + 1));
+  });
+
   test.each([
     ["without databases", null],
     ["where opening one throws", { open: () => raise(new DOMException("denied", "SecurityError")) }],

@@ -1,4 +1,4 @@
-import { BEFORE_ALL } from "./reduce";
+import { BEFORE_ALL, reduce } from "./reduce";
 import { pushMark, type RoundMark } from "./roundMarks";
 import { append, createTraceSegment, eventAt, lastSeq, stateAt, type TraceSegment } from "./segment";
 import type { TraceEvent } from "./trace";
@@ -30,6 +30,8 @@ export interface History {
   opening(): number;
   /** @param events numbered on from the last one */
   take(events: readonly TraceEvent[]): void;
+  /** The view after the last event, from somebody who has it anyway: it need not be computed here again. */
+  offer(view: View): void;
   /** The view after that event; undefined if it is not in memory. */
   stateAt(seq: number): View | undefined;
   eventAt(seq: number): TraceEvent | undefined;
@@ -54,6 +56,8 @@ export function createHistory(archive: Archive | null): History {
   let archived: number[] = [];
   /** The segment that was read last from the archive: scrubbing reads it many times. */
   let opened: TraceSegment | null = null;
+  /** The latest view that is known: the base of the newest segment, or one within that. */
+  let latest = BEFORE_ALL;
 
   const newest = (): TraceSegment => segments.at(-1) as TraceSegment;
   const firstKept = (): number => (archived[0] ?? (segments[0] as TraceSegment).base.seq + 1) as number;
@@ -61,14 +65,10 @@ export function createHistory(archive: Archive | null): History {
   const segmentOf = (seq: number): TraceSegment | undefined =>
     [...(opened === null ? [] : [opened]), ...segments].find((segment) => holds(segment, seq));
 
-  function read<T>(seq: number, from: (segment: TraceSegment, seq: number) => T | undefined): T | undefined {
-    const segment = segmentOf(seq);
-    return segment === undefined ? undefined : from(segment, seq);
-  }
-
   function startSegment(): void {
     const full = newest();
-    segments.push(createTraceSegment(stateAt(full, lastSeq(full)) as View));
+    latest = full.events.slice(latest.seq - full.base.seq).reduce(reduce, latest);
+    segments.push(createTraceSegment(latest));
     // The newest segment is not full, so it does not count.
     if (archive === null || segments.length <= SEGMENTS_IN_MEMORY_MAX + 1) return;
     const [old] = segments.splice(0, 1) as [TraceSegment];
@@ -95,9 +95,12 @@ export function createHistory(archive: Archive | null): History {
         if (event.type === "began") opening ??= event.seq;
       }
     },
+    offer(view) {
+      if (view.seq > latest.seq && view.seq === lastSeq(newest())) latest = view;
+    },
     opening: () => Math.max(firstKept() - 1, opening ?? 0),
-    stateAt: (seq) => read(seq, stateAt),
-    eventAt: (seq) => read(seq, eventAt),
+    stateAt: (seq) => read(segmentOf(seq), seq, stateAt),
+    eventAt: (seq) => read(segmentOf(seq), seq, eventAt),
     async load(seq) {
       const segment = segmentOf(seq) ?? (await open(seq));
       return (segment === null ? undefined : stateAt(segment, seq)) ?? null;
@@ -105,20 +108,27 @@ export function createHistory(archive: Archive | null): History {
     async pieceBefore(seq) {
       const kept = segments.find((segment) => seq - 1 > segment.base.seq && seq - 1 <= lastSeq(segment));
       const first = archived.findLast((start) => start < seq);
-      const piece = kept ?? (await pieceOf(archive, first));
-      const events = piece?.events.slice(0, Math.max(0, seq - 1 - piece.base.seq)) ?? [];
-      return piece === null || events.length === 0 ? null : { base: piece.base, events };
+      return cutBefore(kept ?? (await pieceOf(archive, first)), seq);
     },
     marks: () => marks,
     restart(base) {
       archive?.clear();
       segments = [createTraceSegment(base)];
+      latest = base;
       [marks, archived, opened, opening] = [[], [], null, base.table === null ? null : base.seq];
     },
   };
 }
 
 const holds = (segment: TraceSegment, seq: number): boolean => seq >= segment.base.seq && seq <= lastSeq(segment);
+
+const read = <T>(segment: TraceSegment | undefined, seq: number, from: (segment: TraceSegment, seq: number) => T) =>
+  segment === undefined ? undefined : from(segment, seq);
+
+function cutBefore(piece: Piece | null, seq: number): Piece | null {
+  const events = piece?.events.slice(0, Math.max(0, seq - 1 - piece.base.seq)) ?? [];
+  return piece === null || events.length === 0 ? null : { base: piece.base, events };
+}
 
 const pieceOf = async (archive: Archive | null, first: number | undefined): Promise<Piece | null> =>
   archive === null || first === undefined ? null : archive.get(first);

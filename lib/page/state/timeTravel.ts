@@ -60,7 +60,9 @@ export function createTimeTravel(
         meter.restart();
         player.live();
       }
-      if (state.view !== before.view) backfill.reach(state.view.seq);
+      if (state.view === before.view) return;
+      backfill.reach(state.view.seq);
+      history.offer(state.view);
     }),
   ];
   return {
