@@ -1,6 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
-import type { AttestationCertificate, Certificate, FinalityCertificate, NullificationCertificate } from "./certificate";
+import {
+  type AttestationCertificate,
+  type Certificate,
+  type FinalityCertificate,
+  type NullificationCertificate,
+  votesIn,
+} from "./certificate";
 import { type CheckContext, type Checks, checksOf, mintVerified } from "./checks";
 import { blockIdOf, type Header } from "./header";
 import type { BlockId, Seat, Seed, TxId } from "./ids";
@@ -89,6 +95,7 @@ const context = (known: CheckedCommitment | null = null, held: Certificate | nul
   seed: SEED,
   commitment: (round) => (known?.round === round ? known : undefined),
   holds: (certificate) => certificate === held,
+  counted: () => null,
 });
 
 function asked(message: ConsensusMessage, given = context()): Checks {
@@ -135,6 +142,24 @@ describe("a message is checked by", () => {
     );
     expect(asked(message, context(null, certificate)).signatures).toEqual([]);
   });
+
+  const skipped = nullified([0, 1, 3]);
+  const [{ 1: attestation }, { 1: nullification }] = [votesIn(attested([0, 1, 3])), votesIn(skipped)];
+  test.each([
+    ["the same attestation", attested([0, 1, 3]), attestation, [0, 3]],
+    ["the same vote to nullify", skipped, nullification, [0, 3]],
+    ["another signature", attested([0, 1, 3]), { ...attestation, signature: new Uint8Array(64) }, [0, 1, 3]],
+    ["another block", attested([0, 1, 3]), { ...attestation, blockId: hashOf("other") }, [0, 1, 3]],
+    ["another reason", skipped, { ...nullification, reason: 2 }, [0, 1, 3]],
+  ])(
+    "P23: the signatures of a certificate that are new: seat 1 was counted with %s",
+    (_, certificate, known, seats) => {
+      const given = { ...context(), counted: ({ seat }: Vote) => (seat === 1 ? (known as Vote) : null) };
+      expect(asked({ type: "certificate", certificate }, given).signatures.map(({ key }) => toHex(key))).toEqual(
+        seats.map((seat) => table.genesis.validators[seat]?.signingKey),
+      );
+    },
+  );
 
   test("the signatures of proposal, commitment and certificates in a bundle, and one VRF proof", () => {
     const bundle = bundleOf({ attestation: attested([0, 1, 2]), nullifications: [nullified([1, 2, 3])] });

@@ -16,7 +16,7 @@ import { approvalCheck, changeIdOf, consentCheck, type SeatMessage } from "./sea
 import { vrfAlpha } from "./seed";
 import type { Status } from "./status";
 import { idsFault } from "./validity";
-import { type Commitment, type SignatureCheck, type SignedMessage, signedBytes } from "./votes";
+import { type Commitment, type SignatureCheck, type SignedMessage, sameValue, signedBytes, type Vote } from "./votes";
 
 export interface VrfCheck {
   readonly key: Bytes;
@@ -43,6 +43,8 @@ export interface CheckContext {
   commitment(round: Round): CheckedCommitment | undefined;
   /** True if an equal certificate is known, so that the signatures of this one need no check. */
   holds(certificate: Certificate): boolean;
+  /** The vote that was counted of the same seat, height, round and kind: an own one, or one that was verified. */
+  counted(like: Vote): Vote | null;
 }
 
 export function checksOf(
@@ -155,10 +157,18 @@ function certificateChecks(certificates: readonly Certificate[], context: CheckC
   for (const certificate of certificates) {
     const fault = certificateFault(certificate, context.tableAt(certificate.height));
     if (fault !== undefined) return err(reject("bad-certificate", fault));
-    if (!context.holds(certificate)) votes.push(...votesIn(certificate));
+    if (context.holds(certificate)) continue;
+    for (const vote of votesIn(certificate)) if (!isSameVote(context.counted(vote), vote)) votes.push(vote);
   }
   return signatures(votes, context);
 }
+
+/** Byte for byte: a certificate is passed on, so each signature in it must hold, and not only say what is known. */
+const isSameVote = (known: Vote | null, vote: Vote): boolean =>
+  known !== null &&
+  sameValue(known, vote) &&
+  (known.type !== "nullify" || vote.type !== "nullify" || known.reason === vote.reason) &&
+  equalBytes(known.signature, vote.signature);
 
 function signatures(messages: readonly SignedMessage[], { tableAt }: CheckContext): Result<Checks, Rejection> {
   const checks: SignatureCheck[] = [];

@@ -11,7 +11,7 @@ import { wantBlock } from "./blocks";
 import { sendCertificate } from "./collect";
 import { haltIfForked } from "./fork";
 import { failsDoubleSignCheck } from "./memory";
-import { EVIDENCE_PER_SEAT_MAX, FUTURE_ROUNDS_MAX, type RoundState, withSeat } from "./state";
+import { EVIDENCE_PER_SEAT_MAX, FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
 import {
   type Draft,
   draftHeight,
@@ -91,6 +91,12 @@ function certify(context: StepContext, vote: Vote, votes: readonly (Vote | null)
 
 export const votesOf = (at: RoundState, type: Vote["type"]): Vote[] =>
   votesBySeat(at, type).filter((vote) => vote !== null);
+
+/** The counted vote of the same seat, height, round and kind, if there is one. */
+export function countedVote({ current }: State, { type, height, round, seat }: Vote): Vote | null {
+  const at = height === current.height ? current.rounds.get(round) : undefined;
+  return at === undefined ? null : (votesBySeat(at, type)[seat] ?? null);
+}
 
 /** Takes over a certificate of the current height from a peer or from the store. */
 export function takeCertificate(context: StepContext, certificate: Certificate): void {

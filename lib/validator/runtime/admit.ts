@@ -15,6 +15,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { changeIdOf, type SeatChange } from "@/lib/protocol/chain/seatChange";
 import { type SignedMessage, sameValue } from "@/lib/protocol/chain/votes";
 import { FUTURE_ROUNDS_MAX, heldCertificate } from "@/lib/protocol/consensus/state";
+import { countedVote } from "@/lib/protocol/consensus/tally";
 import { isAwaited } from "@/lib/protocol/sync/sync";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { ASK_RATE } from "./seatingState";
@@ -154,11 +155,8 @@ function isKnown({ core }: NodeState, message: ConsensusMessage): boolean {
     );
   }
   if (message.type !== "vote") return false;
-  const { vote } = message;
-  const at = rounds.get(vote.round);
-  const field = vote.type === "attest" ? "attestations" : vote.type === "finality" ? "finalities" : "nullifications";
-  const known = at?.[field][vote.seat];
-  return !!known && sameValue(known, vote);
+  const known = countedVote(core, message.vote);
+  return known !== null && sameValue(known, message.vote);
 }
 
 function admitCertificate(node: NodeState, from: PeerId, certificate: Certificate): Admission {
@@ -233,4 +231,5 @@ export const checkContextOf = (node: NodeState): CheckContext => ({
   seed: node.core.tip.seed,
   commitment: (round) => node.core.current.rounds.get(round)?.commitment ?? undefined,
   holds: (certificate) => isHeld(node, certificate),
+  counted: (like) => countedVote(node.core, like),
 });

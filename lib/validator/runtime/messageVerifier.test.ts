@@ -40,6 +40,7 @@ async function commitmentOf(
     seed: SEED,
     commitment: () => undefined,
     holds: () => false,
+    counted: () => null,
   });
   if (!checks.ok) throw new Error(checks.error.detail);
   return { checks: checks.value, beta, mint: (verified) => mintVerified(message, checks.value, verified) };
