@@ -4,7 +4,7 @@ import { keysIn } from "./cometbftLoad";
 
 const run = (rate: number, ours: number, theirs: number, visible = false): BesideRun => ({
   ...{ rate, visible },
-  ours: { tps: rate, lost: 0, finalityMs: { p50: ours, p99: 2 * ours } },
+  ours: { tps: rate, lost: 0, finalityMs: { p50: ours, p99: 2 * ours }, roundsNullified: 1, longestTaskMs: ours / 2 },
   theirs: { tps: 2 * rate, lost: 0, finalityMs: { p50: theirs, p99: theirs } },
 });
 
@@ -21,6 +21,8 @@ test("the median of the runs' ratios counts, and not the ratio of the medians", 
     "100 / 400",
     "200 / 400",
     "50 / 100",
+    "3",
+    "50",
     "",
   ]);
 });

@@ -1,4 +1,5 @@
 /** The figures of `npm run bench:beside`: those of the tabs, divided by those of the nodes beside them. */
+import type { Figures } from "@/lib/cli/demo/figures";
 import type { LoadFigures } from "./cometbftLoad";
 import { medianOf } from "./measure";
 import type { Origin } from "./results";
@@ -8,7 +9,7 @@ export interface BesideRun {
   readonly rate: number;
   /** All tabs were visible; else one was. */
   readonly visible: boolean;
-  readonly ours: LoadFigures;
+  readonly ours: LoadFigures & Pick<Figures, "roundsNullified" | "longestTaskMs">;
   readonly theirs: LoadFigures;
 }
 
@@ -37,10 +38,12 @@ export function besideTable({ runs }: Pick<BesideResults, "runs">): string {
       String(alike.length),
       ...[p50, p99, tps].map(ratio),
       ...[p50, p99, tps].map(both),
+      String(alike.reduce((sum, { ours }) => sum + ours.roundsNullified, 0)),
+      figure(medianOf(alike.map(({ ours }) => ours.longestTaskMs).sort((a, b) => a - b))),
     ];
   });
   const head = ["offered, 1/s", "runs", "p50", "p99", "final/s", "p50, ms", "p99, ms", "final/s, both"];
-  return markdownTable([head, ...rows]);
+  return markdownTable([[...head, "rounds failed", "longest task, ms"], ...rows]);
 }
 
 type Of = (figures: LoadFigures) => number;

@@ -15,6 +15,8 @@ const KINDS = [
 
 type Kind = (typeof KINDS)[number][0];
 
+export const THREAD_KINDS: readonly Kind[] = KINDS.map(([kind]) => kind);
+
 /** Milliseconds. Threads that have ended count in `all` alone. */
 export type ProcessorTime = { readonly all: number } & Readonly<Partial<Record<Kind, number>>>;
 

@@ -2,19 +2,15 @@
  * `npm run bench:beside`: four tabs and four nodes of CometBFT on the same machine, by turns, under the same load. It
  * prints the tabs' figures divided by the nodes'. `--save` keeps them in bench/beside.json and in docs/performance.md.
  */
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { type BesideRun, besideTable, withRuns } from "@/lib/cli/bench/beside";
 import { buildCometBft, startCometBft } from "@/lib/cli/bench/cometbft";
 import { type LoadFigures, loadCometBft } from "@/lib/cli/bench/cometbftLoad";
 import { originNow } from "@/lib/cli/bench/origin";
 import { keepFigures, readFigures } from "@/lib/cli/bench/pages";
-import { endWithUs } from "@/lib/cli/children";
 import { EXIT_USAGE, runWith } from "@/lib/cli/command";
-import type { Figures } from "@/lib/cli/demo/figures";
+import { runDemo } from "@/lib/cli/demo/run";
 import { EXIT_UNAVAILABLE } from "@/lib/cli/stage";
-import { programArgs, ROOT } from "@/lib/cli/tools";
 
 const OPTIONS = {
   rates: {
@@ -72,16 +68,8 @@ async function runNodes(program: string, rate: number, seconds: number): Promise
   }
 }
 
-/** The demo in a process of its own, as a person starts it. It fails if a transaction was lost, and still says so. */
-async function runTabs(rate: number, { seconds, visible }: Options<typeof OPTIONS>): Promise<LoadFigures> {
-  const load = ["--rate", rate, "--seconds", seconds, "--bytes", BYTES].map(String);
-  const args = [...programArgs("lib/cli/commands/demo.ts"), ...load, "--json"];
-  const demo = promisify(execFile)(process.execPath, visible ? args : [...args, "--hidden"], { cwd: ROOT });
-  endWithUs(demo.child);
-  const said = await demo.catch((failed: { readonly stdout: string; readonly stderr: string }) => failed);
-  // A build that was out of date speaks first.
-  const from = said.stdout.search(/^\{/m);
-  if (from < 0) throw new Error(`The demo gave no figures. It said:\n${said.stderr}`);
-  const { tps, lost, finalityMs } = JSON.parse(said.stdout.slice(from)) as Figures;
-  return { tps, lost, finalityMs };
+async function runTabs(rate: number, { seconds, visible }: Options<typeof OPTIONS>): Promise<BesideRun["ours"]> {
+  const figures = await runDemo({ validators: 4, rate, seconds, bytes: BYTES, visible });
+  const { tps, lost, finalityMs, roundsNullified, longestTaskMs } = figures;
+  return { tps, lost, finalityMs, roundsNullified, longestTaskMs };
 }

@@ -9,10 +9,10 @@ import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { commandNow, originNow } from "@/lib/cli/bench/origin";
 import { keepFigures, readFigures } from "@/lib/cli/bench/pages";
-import { countProcessorTime, type ProcessorTime } from "@/lib/cli/bench/processorTime";
+import { countProcessorTime } from "@/lib/cli/bench/processorTime";
 import type { BrowserLaunch } from "@/lib/cli/browser";
 import { runWith } from "@/lib/cli/command";
-import { type Figures, isAsPromised, judge } from "@/lib/cli/demo/figures";
+import { type Figures, isAsPromised, judge, type PrintedFigures } from "@/lib/cli/demo/figures";
 import { openTable, type Table } from "@/lib/cli/demo/tabs";
 import { type OwnBrowser, startOwnBrowser } from "@/lib/cli/ownBrowser";
 import { onStage } from "@/lib/cli/stage";
@@ -60,7 +60,7 @@ async function run(
   table: Table,
   options: { readonly seconds: number; readonly rate: number; readonly bytes: number },
   say: ((line: string) => void) | null,
-): Promise<Figures & { readonly processorMsPerBlock: ProcessorTime | null }> {
+): Promise<PrintedFigures> {
   say?.(
     `${countOf(table.tabs.length, "tab validates", "tabs validate")}; submitting ${countOf(options.rate, "transaction")} a second for ${options.seconds} s`,
   );
@@ -72,7 +72,7 @@ async function run(
   const processorMsPerBlock = blocks > 0 ? await usedPer(blocks) : null;
   const height = await table.drain(QUIET_MS);
   const reports = await Promise.all(table.tabs.map((tab) => tab.report(height)));
-  return { ...judge(reports, options.seconds, height), processorMsPerBlock };
+  return { ...judge(reports, options.seconds, height), blocksUnderLoad: blocks, processorMsPerBlock };
 }
 
 /** In place of the figures that the same command gave before. */

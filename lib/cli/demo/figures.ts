@@ -1,5 +1,6 @@
 /** The figures of a demo, out of what its tabs report. */
 
+import type { ProcessorTime } from "@/lib/cli/bench/processorTime";
 import { percentile, percentiles } from "@/lib/cli/bench/statistics";
 import type { PageReport } from "./page";
 
@@ -25,6 +26,14 @@ export interface Figures {
   readonly longestTaskMs: number;
   /** All tabs have the same block at the height they were compared at, and the same transactions in the same order. */
   readonly sameTip: boolean;
+}
+
+/** What the command prints. */
+export interface PrintedFigures extends Figures {
+  /** Those that became final during the load. */
+  readonly blocksUnderLoad: number;
+  /** Null if there was none. */
+  readonly processorMsPerBlock: ProcessorTime | null;
 }
 
 export function judge(reports: readonly PageReport[], seconds: number, height: number): Figures {
