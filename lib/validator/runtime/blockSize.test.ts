@@ -9,9 +9,9 @@ describe("P7: the size of an own block", () => {
     expect(firstSize(table)).toBe(1_024);
     expect([1, 8, 16, 64].map((n) => firstSize(sampleTable(n)))).toEqual([1_024, 512, 256, 256]);
     expect(firstSize(sampleTable(4, { maxBlockTxs: 10 }))).toBe(10);
-    expect(sizeAfter(table, 10_000, 4_000, 600)).toBe(10_000);
+    expect(sizeAfter(table, 10_000, 4_000, 400)).toBe(10_000);
     expect(txsInBlock(table, 10_000, 0)).toBe(10_000);
-    expect(sizeAfter(table, 10_000, 4_000, 1_200)).toBe(2_000);
+    expect(sizeAfter(table, 10_000, 4_000, 800)).toBe(2_000);
   });
 
   test("halves with each failed round, down to a minimum", () => {
@@ -26,9 +26,20 @@ describe("P7: the size of an own block", () => {
       return size;
     };
     const slow = settled(10_000, 1);
-    expect(slow).toBeGreaterThan(400);
-    expect(slow).toBeLessThan(800);
+    expect(slow).toBeGreaterThan(280);
+    expect(slow).toBeLessThan(400);
     expect(settled(slow, 0.01)).toBe(10_000);
+  });
+
+  test("leaves a round the time for a block that takes twice as long as those before it", () => {
+    const tookMs = (txs: number): number => 50 + 0.2 * txs;
+    let [size, longestMs] = [firstSize(table), 0];
+    for (let height = 0; height < 50; height++) {
+      longestMs = Math.max(longestMs, tookMs(size));
+      size = sizeAfter(table, size, size, tookMs(size));
+    }
+    expect(2 * longestMs).toBeLessThan(table.params.roundMs);
+    expect(size).toBeGreaterThan(firstSize(table));
   });
 
   test("is not changed by small blocks, which say nothing about large ones", () => {

@@ -11,10 +11,13 @@ export const BLOCK_TXS_MIN = 256;
 const BLOCK_TXS_FIRST = 4 * BLOCK_TXS_MIN;
 /** More seats than this begin with less: they may share a machine, and each handles every transaction. */
 const FIRST_SEATS = 4;
-/** The share of `roundMs` that a full block may take; the rest is for machines that are busy for a moment. */
-const ROUND_SHARE = 0.6;
-/** After a full block that was quick enough the next one may be larger by this much. */
-const GROWTH = 1.5;
+/** The share of `roundMs` that a full block may take: at a full table one in ten takes twice as long as the others. */
+const ROUND_SHARE = 0.4;
+/**
+ * After a full block that was quick enough the next one may be larger by this much. The pool then takes in more too, for
+ * several blocks at once (submissions.ts), and the round must have the time for that.
+ */
+const GROWTH = 1.2;
 
 export const firstSize = ({ params, n }: ChainConfig): number =>
   Math.min(params.maxBlockTxs, Math.max(BLOCK_TXS_MIN, Math.floor(BLOCK_TXS_FIRST * Math.min(1, FIRST_SEATS / n))));
