@@ -34,9 +34,10 @@ const NPM = { npm_config_audit: "false", npm_config_fund: "false" };
 export function openShell(folder: string, commands: readonly string[] = []): Shell {
   mkdirSync(folder, { recursive: true });
   const path = [...commands, dirname(process.execPath), process.env.PATH ?? ""].join(delimiter);
-  // What npm told the tests about this repository says nothing about other folders.
+  // What npm told the tests about this repository says nothing about other folders. Playwright forces colours, of
+  // which Node warns in every command's output where NO_COLOR is set.
   const outer = Object.entries(process.env).filter(
-    ([name]) => !/^(npm_(command|package|lifecycle|config_(local|include))|INIT_CWD)/.test(name),
+    ([name]) => !/^(npm_(command|package|lifecycle|config_(local|include))|INIT_CWD|FORCE_COLOR)/.test(name),
   );
   const env = { ...Object.fromEntries(outer), ...NPM, NODE_ENV: process.env.NODE_ENV, PATH: path };
   const start = (command: string, more: Readonly<Record<string, string>> = {}) =>
