@@ -3,7 +3,7 @@
  * several gateways may share. Ids and encodings are bytes, heights and places in the log are whole numbers.
  */
 
-import { type ColumnDataType, Kysely, PostgresDialect, type SqliteDatabase, SqliteDialect } from "kysely";
+import { type ColumnDataType, Kysely, PostgresDialect, SqliteDialect } from "kysely";
 import Sqlite from "libsql";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Result } from "@/lib/base/result";
@@ -60,7 +60,7 @@ export async function openSqlite(path: string): Promise<Database> {
   // Another gateway may write into the same file.
   file.pragma("busy_timeout = 10000");
   const database = new Kysely<ArchiveTables>({
-    dialect: new SqliteDialect({ database: file as unknown as SqliteDatabase }),
+    dialect: new SqliteDialect({ database: file }),
   });
   await createTables(database, "blob");
   return database;

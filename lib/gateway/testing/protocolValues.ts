@@ -5,8 +5,15 @@ import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
-export const headerIn = (json: HeaderJson): Header =>
-  ({ ...json, commitmentProof: fromHex(json.commitmentProof) }) as unknown as Header;
+export const headerIn = (json: HeaderJson): Header => ({
+  ...json,
+  parentId: json.parentId as Header["parentId"],
+  commitmentProof: fromHex(json.commitmentProof),
+  seedAfter: json.seedAfter as Header["seedAfter"],
+  logRoot: json.logRoot as Header["logRoot"],
+  namespaceRoot: json.namespaceRoot as Header["namespaceRoot"],
+  seatsAfter: json.seatsAfter as Header["seatsAfter"],
+});
 
 export const certificateIn = (json: CertificateJson): FinalityCertificate => ({
   ...json,
