@@ -119,6 +119,7 @@ test.describe("at a table of two", () => {
     const { page } = ada;
     await openView(page, "Pool");
     const pool = page.getByRole("region", { name: "Pool", exact: true });
+    await expect(page.getByRole("img", { name: /over two minutes$/ }).locator("canvas")).toHaveCount(2);
     await pool.getByText("Hex", { exact: true }).click();
     await pool.getByLabel("Payload").fill("abc");
     await expect(pool.getByText("Two digits for each byte, at least one byte.")).toBeVisible();

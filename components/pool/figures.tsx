@@ -4,7 +4,8 @@ import { Section } from "@/components/inspect/rows";
 import type { Second } from "@/lib/page/selectors/poolMeter";
 import { useTab } from "@/lib/page/state/useTab";
 import { useThrottledView } from "@/lib/page/state/useThrottledView";
-import { Chart, type Series } from "./chart";
+import { Chart } from "./chart";
+import type { Series } from "./plot";
 
 /** Seconds in a chart. */
 const SPAN = 120;

@@ -77,6 +77,7 @@ test("a table whose server has gone has every view, list and menu", async ({ net
     await expect(page.getByRole("main", { name })).toBeVisible();
     await expect(page.getByText("This view has a fault")).toBeHidden();
     await expect(page.getByRole("main")).not.toBeEmpty();
+    if (name === "Pool") await expect(page.getByRole("main").locator(".uplot canvas")).toHaveCount(2);
   }
   await page.getByRole("button", { name: "Split the table" }).click();
   await expect(page.getByRole("dialog")).toBeVisible();
