@@ -35,6 +35,16 @@ test("messages stand for pings, but for those that measure, and pings go on when
   expect(pingedAtMs).toEqual([0, measuredMs, lastMs + PING_MS, lastMs + 2 * PING_MS]);
 });
 
+test("a slow round trip is measured again with the next ping, however many messages go out", () => {
+  const heart = createHeartbeat(0);
+  answered(heart, beat(heart, 0) ?? -1, 399);
+  spoke(heart, PING_MS);
+  answered(heart, beat(heart, PING_MS) ?? -1, PING_MS + 3);
+  expect(heart.rttMs).toBe(3);
+  spoke(heart, 2 * PING_MS);
+  expect(beat(heart, 2 * PING_MS)).toBeUndefined();
+});
+
 test.each([
   [0, "well"],
   [SUSPECT_MS - 1, "well"],

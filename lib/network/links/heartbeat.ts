@@ -8,6 +8,8 @@
 export const PING_MS = 2_000;
 /** One ping in so many is never left out, since it measures the round trip. */
 export const MEASURED_EVERY = 8;
+/** Nor is the one after a longer round trip. That is mostly a page that was busy, and would stay on the screen. */
+const DOUBTFUL_MS = 100;
 /** Three pings missed: a replacement is dialled, and the link stays until that is live. */
 export const SUSPECT_MS = 6_000;
 /** The link is closed. */
@@ -78,7 +80,8 @@ export function beat(heart: Heartbeat, nowMs: number, slowness = heart.slowness)
     heart.heardAtMs = Math.max(heart.heardAtMs, nowMs - SUSPECT_MS * heart.slowness);
   heart.tickedAtMs = nowMs;
   const everyMs = PING_MS * heart.slowness;
-  const waitMs = nowMs - heart.spokeAtMs < everyMs ? MEASURED_EVERY * everyMs : everyMs;
+  const mayLeaveOut = nowMs - heart.spokeAtMs < everyMs && (heart.rttMs ?? 0) <= DOUBTFUL_MS;
+  const waitMs = mayLeaveOut ? MEASURED_EVERY * everyMs : everyMs;
   if (nowMs - heart.pingedAtMs < waitMs) return undefined;
   heart.pingId = (heart.pingId + 1) >>> 0;
   heart.pingedAtMs = nowMs;
