@@ -3,7 +3,7 @@
  * checks and charges requests (gate.ts), and answers refusals itself. Answers to an address that is refused too often
  * are delayed, which slows down a flood (responseDelay.ts). Accepted requests are queued fairly between addresses
  * (lanes.ts), but for what the front answers itself: the files of the build (files.ts) and keep-alives (alive.ts). What is
- * for the gateway is handed on (gatewayDoor.ts).
+ * for the gateway is forwarded (forward.ts).
  */
 import type { IncomingMessage, Server, ServerOptions, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
@@ -16,8 +16,9 @@ import { type Buckets, createBuckets } from "./buckets";
 import { ALIVE_PATH, bodyBytesMax, FAULT_BUCKET } from "./costs";
 import { addressKey, CHARGED_HEADER, nearestOf, receiptOf } from "./door";
 import type { AnswerFile } from "./files";
+import { handOn } from "./forward";
 import { createGate, type Gate } from "./gate";
-import { handOn, isForGateway, serveShared } from "./gatewayDoor";
+import { isForGateway, serveShared } from "./gatewayDoor";
 import type { Hub } from "./hub";
 import { createLanes, type Lanes } from "./lanes";
 import { answerClientError, answerRefusal, answerTooBusy } from "./refusals";
