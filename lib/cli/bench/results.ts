@@ -135,11 +135,14 @@ export function headlineLines({ runs }: DemoResults, { idle }: PageResults): str
     runs.find(({ command }) => command.includes("--hidden")),
     "a run of the demo with one visible tab",
   );
-  const most = Math.max(...runs.map(({ tps }) => tps));
+  const most = runs.reduce((best, run) => (run.tps > best.tps ? run : best));
+  const waitSeconds = (
+    present(most.finalityMs.p50, "the latency of the run with the highest throughput") / 1_000
+  ).toFixed(1);
   return [
-    `- **${calm.finalityMs.p50} ms** from submitting a transaction until it is final, with one tab visible (median, at ${calm.tps} transactions a second)`,
-    `- **${figure(most)}** transactions final a second, none lost or doubled`,
-    `- **${idle.resting.frontPercent} %** of a processor for the visible tab of a table in idle mode, with reduced motion`,
+    `- **${calm.finalityMs.p50} ms** from submitting a transaction until it is final, with one tab visible (preset \`fast\`, median at ${calm.tps} transactions a second)`,
+    `- **${figure(most.tps)}** transactions final a second under overload, at a median latency of **${waitSeconds} s**, none lost or doubled (preset \`fast\`)`,
+    `- **${idle.resting.frontPercent} %** of a CPU for the visible tab of a table in idle mode, with reduced motion (preset \`live\`)`,
   ].join("\n");
 }
 
