@@ -1,7 +1,6 @@
 /**
  * A table's peer for comparison: four nodes of CometBFT with its own key-value store, on this machine. Go fetches and
- * builds it once. Its settings are the quickest that it has, not its defaults: a commit is followed by the next height
- * at once, and gossip sleeps for 5 ms instead of 100.
+ * builds it once. The nodes run with {@link SETTINGS}, because CometBFT's defaults wait far longer than loopback needs.
  */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -79,9 +78,18 @@ export async function startCometBft(program: string): Promise<CometBft> {
   }
 }
 
+/** docs/performance.md lists these settings beside the figures. */
 const SETTINGS = {
   "consensus.timeout_commit": "0s",
+  "consensus.skip_timeout_commit": "true",
   "consensus.peer_gossip_sleep_duration": "5ms",
+  // The default holds every message for up to 100 ms on each hop, which alone makes a block take about 400 ms.
+  "p2p.flush_throttle_timeout": "1ms",
+  "p2p.send_rate": "512000000",
+  "p2p.recv_rate": "512000000",
+  "p2p.max_packet_msg_payload_size": "65536",
+  "tx_index.indexer": "null",
+  "mempool.recheck": "false",
   "mempool.size": "100000",
   "mempool.cache_size": "200000",
   "p2p.pex": "false",
