@@ -21,17 +21,28 @@ async function give(seat: number, by: readonly Actor[]): Promise<void> {
   }
 }
 
-/** Everything that this tab has accepted has reached another one, so that it may close. */
-const expectHeard = (other: Actor, ids: readonly string[]): Promise<void> =>
-  expect
-    .poll(() =>
-      other.page.evaluate(async (all) => {
-        const api = window.roundtable as NonNullable<typeof window.roundtable>;
-        const known = await Promise.all(all.map((id) => api.transaction(id)));
-        return known.filter(({ type }) => type === "unknown").length;
-      }, ids),
-    )
-    .toBe(0);
+/** The state of each of these transactions at each of these tabs, one line per transaction. */
+async function statesAt(actors: readonly Actor[], ids: readonly string[]): Promise<string[]> {
+  const states = await Promise.all(
+    actors.map(async ({ page, name }) => {
+      const known = await page.evaluate((all) => Promise.all(all.map((id) => window.roundtable?.transaction(id))), ids);
+      return known.map((status) => `${name} ${JSON.stringify(status)}`);
+    }),
+  );
+  return ids.map((id, i) => `${id}: ${states.map((ofActor) => ofActor[i]).join(", ")}`);
+}
+
+/** Resolves to the height by which all are final at the first tab. A failure lists the missing ones at every tab. */
+async function expectFinal(actors: readonly Actor[], ids: readonly string[]): Promise<number> {
+  const first = actors[0] as Actor;
+  try {
+    return await expectAllFinal(first, ids);
+  } catch (cause) {
+    const states = await statesAt([first], ids);
+    const missing = ids.filter((_, i) => !states[i]?.includes('"final"'));
+    throw new Error(`not final at ${first.name}:\n${(await statesAt(actors, missing)).join("\n")}`, { cause });
+  }
+}
 
 test("four newcomers replace the four founders under load, and every transaction is final once", async ({
   network,
@@ -49,7 +60,8 @@ test("four newcomers replace the four founders under load, and every transaction
     await standIn(newcomer);
     const ids = await endLoad(leaver);
     seated = seated.filter((actor) => actor !== leaver);
-    await expectHeard(seated[0] as Actor, ids);
+    // An accepted transaction is on one disk only, so the tab stays open until its transactions are final.
+    await expectFinal([...seated, leaver, newcomer], ids);
     sent.push(...ids);
     await leaver.page.close();
     await give(seat, seated);
@@ -59,14 +71,14 @@ test("four newcomers replace the four founders under load, and every transaction
     seated.push(newcomer);
   }
   for (const actor of seated) sent.push(...(await endLoad(actor)));
-  const height = await expectAllFinal(seated[0] as Actor, sent);
+  const height = await expectFinal(seated, sent);
   await expectSameTip(...seated);
   const orders = await Promise.all(seated.map((actor) => actor.order(height)));
   expect(new Set(orders.map(String)).size, "one order").toBe(1);
   const order = orders[0] ?? [];
   expect(new Set(order).size, "nothing is there twice").toBe(order.length);
   const missing = sent.filter((id) => !order.includes(id));
-  expect(missing, "everything is there").toEqual([]);
+  expect(await statesAt(seated, missing), "everything is there").toEqual([]);
   // Who knows only the signed genesis follows the chain through all changes, to the first transaction and the last.
   const [reader, teller] = [seated[0] as Actor, seated[3] as Actor];
   await runInPage(reader.page, "e2e/checker.page.ts");

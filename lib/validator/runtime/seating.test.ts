@@ -112,3 +112,24 @@ describe("P31: a seat that somebody left", () => {
     expect(stops).toEqual([]);
   }, 300_000);
 });
+
+describe("P32: a validator with pending transactions", () => {
+  const ways = {
+    "hands its seat over": (leaver: TestHost) => leaver.runner.handOver(),
+    "gives its seat to a newcomer": (leaver: TestHost, newcomer: TestHost) => leaver.runner.vouch(keyOf(newcomer), 0),
+  };
+
+  test.each(Object.entries(ways))("%s only when they are final", async (_, leave) => {
+    // One transaction a block: the handover would overtake most of them.
+    network = await createTestNetwork(4, { awayMs: 0, maxBlockTxs: 1 }, 1);
+    const [leaver, stayer, eve] = [hostAt(network, 0), hostAt(network, 1), hostAt(network, 4)];
+    await network.until(() => network?.hosts.slice(0, 4).every((host) => isKnown(host, eve)) === true);
+    for (const { runner } of network.hosts.slice(1, 4)) runner.vouch(keyOf(eve), null);
+    const accepted = await Promise.all(Array.from({ length: 12 }, (_, i) => leaver.runner.submit(txOf(`last ${i}`))));
+    leave(leaver, eve);
+    await network.until(() => stayer.runner.node.table.from > 1);
+    const { from } = stayer.runner.node.table;
+    const heights = accepted.map(({ id }) => stayer.tables.places.get(present(id, "an id"))?.height ?? from);
+    expect(heights.filter((height) => height >= from)).toEqual([]);
+  });
+});

@@ -18,6 +18,7 @@ import {
   type SeatMessage,
 } from "@/lib/protocol/chain/seatChange";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
+import { isOwn, ownIds } from "@/lib/protocol/mempool/pool";
 import { isAway, LOOK_MS, presentSeats, silentSince, welcome } from "./absence";
 import { type Context, feed, neighbours, sendTo, trace } from "./context";
 import type { SeatingPurpose } from "./effect";
@@ -98,7 +99,7 @@ export function lookAtAsks(context: Context): void {
   for (const [id, ask] of node.seating.asks) {
     const word = wordFor(context, ask);
     const { seat } = node.core;
-    if (word === null || seat === null || ask.approvals.has(seat)) continue;
+    if (word === null || seat === null || ask.approvals.has(seat) || awaitsOwn(node, ask)) continue;
     const unsigned = { seat, vouched: word === "vouched" };
     out.push({
       type: "signSeating",
@@ -140,6 +141,16 @@ function wordFor({ node, now }: Context, { change, approvals }: Ask): "vouched" 
   const mayGo = change.type === "replace" && (isAsked || isAway(node, change.seat, now.monotonicMs));
   if (!mayGo) return null;
   return word === undefined ? "unvouched" : "vouched";
+}
+
+/**
+ * P32: a validator approves the end of its own seat only when the transactions that it has accepted are final, because its
+ * disk may have the only copy. Later submissions are not awaited, so a steady load cannot prevent the handover.
+ */
+function awaitsOwn({ core, pool }: NodeState, ask: Ask): boolean {
+  if (ask.change.type === "add" || ask.change.seat !== core.seat) return false;
+  ask.awaited = (ask.awaited ?? ownIds(pool)).filter((id) => isOwn(pool, id));
+  return ask.awaited.length > 0;
 }
 
 /** What must hold for every approval, whoever gives it. */

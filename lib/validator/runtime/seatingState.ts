@@ -34,6 +34,8 @@ export interface Ask {
   readonly change: SeatChange;
   readonly consent: Bytes;
   readonly approvals: Map<Seat, Approval>;
+  /** If the change takes this validator's seat: its own transactions that must be final before it approves. */
+  awaited?: readonly TxId[];
 }
 
 export interface OwnAsk {

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import { err } from "@/lib/base/result";
+import { txOf } from "@/lib/validator/runtime/testing/testChain";
 import { createTestNetwork, finalHeight, type TestHost } from "@/lib/validator/runtime/testing/testNetwork";
 import { StorageError } from "@/lib/validator/storage/store";
 import { answerTo } from "./answers";
@@ -19,4 +21,19 @@ test("a damaged record fails the answer, and the validator goes on", async () =>
   network.stop();
   expect(answer).toEqual({ type: "error", code: "storage-failed", detail: expect.stringContaining("is damaged") });
   expect(host.stops).toEqual([]);
+});
+
+test("P19: a transaction is unknown while only its ID has arrived, in a proposal", async () => {
+  const network = await createTestNetwork(4, { roundMs: 3_000 });
+  const [sender, ...others] = network.hosts as [TestHost, TestHost, ...TestHost[]];
+  for (const { runner } of others) {
+    const { packet } = runner;
+    runner.packet = (peer, priority, bytes) => (priority === "blocks" ? undefined : packet(peer, priority, bytes));
+  }
+  const txId = present((await sender.runner.submit(txOf("on one disk"))).id, "the id");
+  const [{ runner, tracer }] = others;
+  await network.until(() => runner.node.assembly.missing.has(txId));
+  const answer = await answerTo({ type: "transaction", txId }, { runner, tracer, injector: NO_FAULTS });
+  network.stop();
+  expect(answer).toEqual({ type: "transaction", status: { type: "unknown" } });
 });

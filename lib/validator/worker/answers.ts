@@ -15,6 +15,7 @@ import type { Runner } from "@/lib/validator/runtime/runner";
 import { isUnreadable } from "@/lib/validator/runtime/serve";
 import type { NodeState } from "@/lib/validator/runtime/state";
 import type { Tracer } from "@/lib/validator/runtime/tracer";
+import { withUnstored } from "@/lib/validator/runtime/unstored";
 import type { Store } from "@/lib/validator/storage/store";
 
 export interface Answering {
@@ -110,17 +111,21 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
 const countOf = ({ count = RANGE_BLOCKS_MAX }: Extract<Question, { type: "blocks" }>): number =>
   Math.min(count, RANGE_BLOCKS_MAX);
 
-/** Pooled, proposed, attested or final, as this validator knows it (P19). */
+/**
+ * Pooled, proposed, attested or final, as this validator knows it (P19). A proposal lists only IDs, so a transaction is
+ * unknown until its bytes are in the mempool here: the proposer may have the only copy.
+ */
 async function statusOf(node: NodeState, store: Store, txId: TxId): Promise<TxStatus> {
-  const place = await placeOf(store, txId);
+  const stored = await placeOf(store, txId);
+  // A final transaction leaves the mempool before its block is stored (P12).
+  const [place = null] = withUnstored(node.unstored, [txId], [stored]);
   if (place !== null) return { type: "final", ...place };
+  if (pooledTx(node.pool, txId) === undefined) return { type: "unknown" };
   const { height, rounds } = node.core.current;
   const inBlock = (blockId: BlockId) => node.assembly.blocks.get(blockId)?.position.has(txId) ?? false;
   for (const [round, { attested }] of rounds)
     if (attested !== null && inBlock(attested.blockId)) return { type: "attested", height, round };
   for (const [round, { proposal }] of rounds)
     if (proposal !== null && inBlock(proposal.proposal.blockId)) return { type: "proposed", height, round };
-  return pooledTx(node.pool, txId) === undefined
-    ? { type: "unknown" }
-    : { type: "pooled", own: isOwn(node.pool, txId) };
+  return { type: "pooled", own: isOwn(node.pool, txId) };
 }
