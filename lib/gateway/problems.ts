@@ -22,6 +22,7 @@ const PROBLEMS = {
   "not-ready": [503, "The gateway is not ready", true],
   "not-certified": [503, "No certificate is known yet", true],
   "server-full": [503, "The gateway is full", true],
+  "table-down": [503, "The gateway cannot follow this table at present", true],
   halted: [503, "The table has two final blocks of one height and takes nothing more", false],
 } as const satisfies Record<string, ProblemKind>;
 

@@ -27,6 +27,8 @@ export interface Archive {
    * @param networkId the only one that counts; null for any
    */
   find(room: string, networkId: NetworkId | null): Promise<TableArchive | null>;
+  /** The sealed records of a room code or a network id, the newest first. No table is opened. */
+  records(of: { readonly room: string } | { readonly networkId: NetworkId }): Promise<readonly SignedGenesis[]>;
   /** The table of this record, made if it is new. The caller has checked the record's signatures. */
   open(sealed: SignedGenesis): Promise<TableArchive>;
   /** Whether it has no table at all. */
@@ -63,20 +65,26 @@ export async function openArchive(folder: string, url: string | undefined): Prom
   const database = url === undefined ? await openSqlite(resolve(folder, "archive.db")) : await openPostgres(url);
   return {
     async find(room, networkId) {
-      const rows = await database.selectFrom("tables").select("sealed").where("room", "=", room).execute();
-      const records = rows.flatMap(({ sealed }) => {
-        const record = sealedRecordCodec.decode(bytesOf(sealed));
-        return record.ok ? [record.value] : [];
-      });
-      const [newest] = records
-        .filter(({ genesis }) => networkId === null || networkIdOf(genesis) === networkId)
-        .toSorted((a, b) => b.genesis.genesisTimeMs - a.genesis.genesisTimeMs);
+      const records = await readRecords(database, { room });
+      const newest = records.find(({ genesis }) => networkId === null || networkIdOf(genesis) === networkId);
       return newest === undefined ? null : openTable(database, newest);
     },
+    records: (of) => readRecords(database, of),
     open: (sealed) => openTable(database, sealed),
     isEmpty: async () => (await database.selectFrom("tables").select("room").limit(1).executeTakeFirst()) === undefined,
     close: () => database.destroy(),
   };
+}
+
+async function readRecords(database: Database, of: Parameters<Archive["records"]>[0]): Promise<SignedGenesis[]> {
+  const all = database.selectFrom("tables").select("sealed");
+  const wanted = "room" in of ? all.where("room", "=", of.room) : all.where("network_id", "=", fromHex(of.networkId));
+  return (await wanted.execute())
+    .flatMap(({ sealed }) => {
+      const record = sealedRecordCodec.decode(bytesOf(sealed));
+      return record.ok ? [record.value] : [];
+    })
+    .toSorted((a, b) => b.genesis.genesisTimeMs - a.genesis.genesisTimeMs);
 }
 
 async function openTable(database: Database, sealed: SignedGenesis): Promise<TableArchive> {
