@@ -3,12 +3,11 @@
  * Looks up the block of a transaction whose id is searched, because events list only some of a block's transactions.
  */
 import { useEffect, useState } from "react";
-import { hexIn } from "@/lib/base/pasted";
+import { hashIn } from "@/lib/base/pasted";
 import type { Term } from "@/lib/page/selectors/eventQuery";
 import type { Selection } from "@/lib/page/state/selection";
 import { useTab } from "@/lib/page/state/useTab";
 
-const ID_DIGITS = 64;
 type Selected = Extract<Selection, { readonly type: "transaction" }>;
 
 export function usePlaced(terms: readonly Term[]): readonly Term[] {
@@ -17,8 +16,8 @@ export function usePlaced(terms: readonly Term[]): readonly Term[] {
   useEffect(() => {
     let isAsked = true;
     const place = async (term: Term): Promise<Term> => {
-      const txId = term.key === "text" ? hexIn(term.text) : null;
-      if (term.key !== "text" || txId?.length !== ID_DIGITS) return term;
+      const txId = term.key === "text" ? hashIn(term.text) : null;
+      if (term.key !== "text" || txId === null) return term;
       const { status } = await session.node().ask({ type: "transaction", txId: txId as Selected["id"] });
       return status.type === "final" ? { ...term, height: status.height } : term;
     };

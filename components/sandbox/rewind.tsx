@@ -2,6 +2,7 @@
 /** Displays the current event of a sandbox, and goes to any other. */
 import { useCallback, useEffect, useRef } from "react";
 import { Button } from "@/components/ui/button";
+import { numberIn } from "@/lib/base/pasted";
 import type { Sandbox, SandboxState } from "@/lib/page/state/sandboxClient";
 import { useSandboxState } from "@/lib/page/state/useTab";
 
@@ -16,8 +17,8 @@ const EPOCH_MS = 1_800_000_000_000;
 
 export function Rewind({ sandbox }: RewindProps) {
   const go = (text: string) => {
-    const to = Number(text);
-    if (Number.isInteger(to) && to >= 0) sandbox.seek(to);
+    const to = numberIn(text);
+    if (to !== null) sandbox.seek(to);
   };
   const back = () => go(String(Math.max(0, eventsOf(sandbox.store.getState()) - BACK)));
   return (

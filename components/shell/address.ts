@@ -3,13 +3,15 @@
  * The state that is stored in the address: the view, and the selected object. `/r/<room>?v=live&sel=v3` shows everybody
  * the same.
  */
-import { createParser, parseAsStringLiteral, useQueryState } from "nuqs";
+import { createParser, useQueryState } from "nuqs";
 import { useCallback } from "react";
 import { formatSelection, parseSelection, type Selection, sameSelection } from "@/lib/page/state/selection";
-import { VIEW_IDS, type ViewId } from "./viewIds";
+import { type ViewId, viewIdIn } from "./viewIds";
 
 /** Each view is an entry in the browser's history, so that Back leads to the previous view. */
-export const view = parseAsStringLiteral(VIEW_IDS).withDefault("live").withOptions({ history: "push" });
+export const view = createParser<ViewId>({ parse: viewIdIn, serialize: String })
+  .withDefault("live")
+  .withOptions({ history: "push" });
 export const selection = createParser<Selection>({
   parse: parseSelection,
   serialize: formatSelection,

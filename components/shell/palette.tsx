@@ -11,6 +11,7 @@ import { useFocusReturn } from "@/components/ui/focusReturn";
 import { Kbd } from "@/components/ui/kbd";
 import { keyOf, type SearchResult } from "@/lib/page/selectors/finds";
 import { shortHash } from "@/lib/page/selectors/hashes";
+import { folded } from "@/lib/page/selectors/textMatch";
 import { type Command, groupsOf, useCommands } from "./commands";
 import { takeTyped } from "./earlyTyping";
 import { useShell } from "./shellState";
@@ -123,10 +124,9 @@ function useEarlyEnter(typed: string, first: (() => void) | undefined): (event: 
 
 /** Whether every typed word is in the title or the group. */
 const matchesName = ({ group, title }: Command, typed: string): boolean =>
-  typed
-    .toLowerCase()
-    .split(/\s+/)
-    .every((word) => `${group} ${title}`.toLowerCase().includes(word));
+  folded(typed)
+    .split(" ")
+    .every((word) => folded(`${group} ${title}`).includes(word));
 
 function FoundLine({ found }: { readonly found: SearchResult }) {
   if (found.type === "block") return `Block #${found.height}`;

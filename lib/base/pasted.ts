@@ -1,7 +1,8 @@
 /**
  * Codes, ids, numbers and links as people copy them: with the marks of the sentence that stood round them, with spaces in
  * between, in either letter case, with signs that nobody sees. Each reader returns the one spelling that the program
- * compares, or null; whoever asked says what was wanted.
+ * compares, or null; the caller reports what it expected. Every entry point for typed text calls these readers (names:
+ * `tidyName` in protocol/chain/names.ts). Signed and stored data is never normalised.
  */
 
 /** A table's code: 8 characters of Crockford's base32. */
@@ -11,18 +12,45 @@ const CODE_IN_SENTENCE =
 
 /** A table's code, also as it is dictated: O is 0, I and L are 1. */
 export function codeIn(text: string): string | null {
-  const spelled = bare(text)
-    .replace(/[\s\p{Pd}]/gu, "")
+  const spelled = base32In(text);
+  return CODE.test(spelled) ? spelled : null;
+}
+
+const base32In = (text: string): string =>
+  bare(text)
+    .replace(/[\s\p{Pd}\u2212]/gu, "")
     .toUpperCase()
     .replace(/O/g, "0")
     .replace(/[IL]/g, "1");
-  return CODE.test(spelled) ? spelled : null;
-}
 
 /** Hexadecimal digits in lower case without `0x`, however many: an id, a hash, a key, or the beginning of one. */
 export function hexIn(text: string): string | null {
   const digits = bare(text).replace(/\s/g, "").toLowerCase().replace(/^0x/, "");
   return /^[0-9a-f]+$/.test(digits) ? digits : null;
+}
+
+/** A whole network ID, transaction ID, block ID or public key: 64 hexadecimal digits. */
+export const hashIn = (text: string): string | null => wholeHexIn(text, 64);
+
+/** The ID that pairs a presenter's page with a phone: 32 hexadecimal digits. */
+export const remoteIdIn = (text: string): string | null => wholeHexIn(text, 32);
+
+/** The key of a shared moment, from the part of its link after `#`: 32 hexadecimal digits. */
+export function momentKeyIn(fragment: string): string | null {
+  const written = decoded(fragment);
+  // More of the sentence may follow.
+  return wholeHexIn(written, 32) ?? wholeHexIn(/[0-9a-z]+/i.exec(visible(written))?.[0] ?? "", 32);
+}
+
+function wholeHexIn(text: string, length: number): string | null {
+  const digits = hexIn(text);
+  return digits?.length === length ? digits : null;
+}
+
+/** The ID of a shared moment: 16 characters of Crockford's base32 in lower case. */
+export function momentIdIn(text: string): string | null {
+  const spelled = base32In(text);
+  return /^[0-9A-Z]{16}$/.test(spelled) ? spelled.toLowerCase() : null;
 }
 
 /** A whole number, zero or more, also with its thousands apart: `4 294 967 295`, `4,294,967,295`, `#12`. */
@@ -54,9 +82,12 @@ export interface TableLink {
   readonly place?: string;
 }
 
+/** Path, query and fragment. White space ends the path, except between the two halves of the code. */
+const LINK = /\/r\/((?:[0-9a-z]{4}\s+(?=[0-9a-z]{4}(?![0-9a-z])))?[^\s?#]+)(?:\?([^\s#]*))?(?:#(.*))?/isu;
+
 /** The table that a text leads to: a link somewhere in it, or a code. */
 export function tableLinkIn(text: string): TableLink | null {
-  const [, path, query = "", rest = ""] = /\/r\/([^\s?#]+)(?:\?([^\s#]*))?(?:#(.*))?/isu.exec(text) ?? [];
+  const [, path, query = "", rest = ""] = LINK.exec(visible(text)) ?? [];
   if (path !== undefined) {
     const [first = "", ...parts] = decoded(path).split("/");
     const code = codeIn(first);
@@ -72,32 +103,33 @@ export function tableLinkIn(text: string): TableLink | null {
 export function identityIn(fragment: string): string {
   // A browser's "link to highlighted text" appends its own part.
   const [written = ""] = decoded(fragment).split(":~:");
-  const whole = hexIn(written);
-  if (whole?.length === IDENTITY_DIGITS) return whole;
+  const whole = hashIn(written);
+  if (whole !== null) return whole;
   // More of the sentence may follow.
   const [first = ""] = written.trim().split(/\s/);
-  const alone = hexIn(first);
-  if (alone?.length === IDENTITY_DIGITS) return alone;
-  const given = bare(first);
-  return WITH_BLOCK.test(given) ? given.toLowerCase() : given;
+  return hashIn(first) ?? withBlockIn(first) ?? withBlockIn(written) ?? bare(first);
 }
 
-const WITH_BLOCK = /^[0-9a-f]{64}\.\d+\.[0-9a-f]{64}$/i;
-
-const IDENTITY_DIGITS = 64;
+/** `<network ID>.<height>.<block ID>`, which is long enough for mail programs to break it across lines. */
+function withBlockIn(text: string): string | null {
+  const [network = "", height = "", block = "", ...more] = bare(text).replace(/\s/g, "").split(".");
+  const [networkId, blockId] = [hashIn(network), hashIn(block)];
+  const isWhole = networkId !== null && blockId !== null && /^\d+$/.test(height) && more.length === 0;
+  return isWhole ? `${networkId}.${height}.${blockId}` : null;
+}
 
 /** Nothing is seen of these: byte order marks, zero-width spaces, direction marks, soft hyphens, fillers. */
 const UNSEEN = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
 /** Without unseen signs, and with digits and letters of full width as plain ones. */
-const visible = (text: string): string =>
+export const visible = (text: string): string =>
   text.replace(UNSEEN, "").replace(/[\uFF01-\uFF5E]/g, (wide) => String.fromCharCode(wide.charCodeAt(0) - 0xfee0));
 
 /** From the first letter or digit to the last one, in time that grows with the text's length and no faster. */
 const bare = (text: string): string => /[\p{L}\p{N}](?:.*[\p{L}\p{N}])?/su.exec(visible(text))?.[0] ?? "";
 
 /** Without percent signs, if they are an encoding. */
-function decoded(text: string): string {
+export function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {

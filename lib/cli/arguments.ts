@@ -2,6 +2,7 @@
  * Command-line options as values. Each command declares those it takes; anything else is refused with what is wanted.
  */
 import { parseArgs } from "node:util";
+import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type CommandName, type HelpRow, helpText } from "./help";
 
@@ -100,7 +101,14 @@ function readOption(
     return option.of.includes(String(given))
       ? ok(String(given))
       : err(`got --${name} ${given}, want one of ${option.of.join(", ")}`);
-  const value = Number(given);
+  const value = integerIn(String(given));
   const fits = Number.isSafeInteger(value) && value >= option.min && value <= option.max;
   return fits ? ok(value) : err(`got --${name} ${given}, want an integer from ${option.min} to ${option.max}`);
 }
+
+/**
+ * A number as it is pasted, or in JavaScript's notation (`1e6`, `0x10`). `Number` would read an empty text as 0 and
+ * `2.000` as 2, so both are NaN here.
+ */
+const integerIn = (text: string): number =>
+  numberIn(text) ?? (/^\s*(\d{1,3}\.\d{3})?\s*$/.test(text) ? Number.NaN : Number(text));

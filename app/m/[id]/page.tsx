@@ -3,13 +3,15 @@ import type { Metadata } from "next";
 import { originsHere } from "@/app/origins";
 import { SharedMoment } from "@/components/replay/sharedMoment";
 import { OriginsProvider } from "@/components/shell/origins";
+import { decoded, momentIdIn } from "@/lib/base/pasted";
 
 export const metadata: Metadata = { title: "A moment at a Roundtable" };
 
 export default async function MomentPage({ params }: PageProps<"/m/[id]">) {
+  const id = decoded((await params).id);
   return (
     <OriginsProvider value={await originsHere()}>
-      <SharedMoment id={(await params).id} />
+      <SharedMoment id={momentIdIn(id) ?? id} />
     </OriginsProvider>
   );
 }

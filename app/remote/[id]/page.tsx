@@ -2,11 +2,11 @@
 import type { Metadata } from "next";
 import { NoSuchPage } from "@/components/landing/noSuchPage";
 import { Phone } from "@/components/present/phone";
-import { isRemoteId } from "@/lib/network/signaling/remote";
+import { decoded, remoteIdIn } from "@/lib/base/pasted";
 
 export const metadata: Metadata = { title: "Presenting" };
 
 export default async function RemotePage({ params }: PageProps<"/remote/[id]">) {
-  const { id } = await params;
-  return isRemoteId(id) ? <Phone id={id} /> : <NoSuchPage />;
+  const id = remoteIdIn(decoded((await params).id));
+  return id === null ? <NoSuchPage /> : <Phone id={id} />;
 }

@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { readTable, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
-import { nameFault } from "@/lib/protocol/chain/names";
+import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 
 const OPTIONS = {
@@ -26,8 +26,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const table = readTable({ room, server });
   if (!table.ok) return table;
   const { query, ...place } = table.value;
-  const shown = name === "" ? machineName() : name;
-  const fault = nameFault(shown);
+  const shown = name === "" ? machineName() : tidyName(name);
+  const fault = nameFault(shown === "" ? name : shown);
   if (fault !== undefined) return err(`--name: ${fault}`);
   return ok({
     ...place,
@@ -40,6 +40,6 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
 
 /** The machine's name if it is a valid name for a validator. */
 function machineName(): string {
-  const name = hostname().slice(0, 40);
+  const name = tidyName(hostname().slice(0, 40));
   return nameFault(name) === undefined ? name : "headless";
 }

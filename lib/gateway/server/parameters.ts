@@ -1,5 +1,6 @@
 /** Reads what a request asks for: parameters of its path and query, and JSON. Refusals say what was got and wanted. */
 import { z } from "@hono/zod-openapi";
+import { hashIn, numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { HEIGHT_MAX, NAMESPACE_MAX } from "@/lib/gateway/schemas";
@@ -10,16 +11,15 @@ import { ROOM_CODE } from "@/lib/protocol/chain/names";
 export const wholeParam = (min: number, max: number) =>
   z
     .string()
-    .regex(/^\d{1,16}$/, `want a whole number from ${min} to ${max}`)
-    .transform(Number)
+    .transform((text) => numberIn(text) ?? Number.NaN)
     .refine((value) => value >= min && value <= max, `want a whole number from ${min} to ${max}`)
     .openapi({ type: "integer", minimum: min, maximum: max });
 
 /** 32 bytes, as `window.roundtable` takes them: in either letter case, also after `0x`. */
 export const hashParam = z
   .string()
-  .regex(/^(0x)?[0-9a-f]{64}$/i, "want 64 hexadecimal digits")
-  .transform((text) => text.replace(/^0x/i, "").toLowerCase())
+  .transform((text) => hashIn(text) ?? "")
+  .refine((hash) => hash !== "", "want 64 hexadecimal digits")
   .openapi({ type: "string", pattern: "^[0-9a-f]{64}$" });
 
 export const flagParam = z

@@ -2,6 +2,7 @@
  * The signaling API as functions from Request to Response; app/api maps them to paths. Each handler checks in the same
  * order: the rate limit of the address, the origin of the request, the body; then it calls the hub.
  */
+import { codeIn, momentIdIn, remoteIdIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countField, parse, type RoomCode, streamField } from "@/lib/network/signaling/fields";
 import { REPORTS_LINKS_HEADER } from "@/lib/network/signaling/links";
@@ -58,10 +59,10 @@ export type Methods = Readonly<Record<Method, Handler>>;
  */
 export function createRoutes(hubOf: () => Hub): Readonly<Record<Endpoint, Methods>> {
   const serve =
-    (handle: (hub: Hub, request: ApiRequest, code: RoomCode) => Promise<Result<Response, Refusal>>): Handler =>
+    (handle: (hub: Hub, request: ApiRequest, code: RoomCode) => Answer, read = codeIn): Handler =>
     async (request, context) => {
       const code = (await context.params)?.code ?? "";
-      const answer = await handle(hubOf(), request, code).catch(unreached);
+      const answer = await handle(hubOf(), request, read(code) ?? code).catch(unreached);
       return answer.ok ? answer.value : problemResponse(answer.error);
     };
   return {
@@ -73,8 +74,8 @@ export function createRoutes(hubOf: () => Hub): Readonly<Record<Endpoint, Method
     events: methods({ GET: serve(eventsHandler) }),
     health: methods({ GET: serve(healthHandler) }),
     moments: methods({ POST: serve(keepHandler) }),
-    moment: methods({ GET: serve(momentHandler) }),
-    remote: methods({ GET: serve(hearHandler), POST: serve(sayHandler) }),
+    moment: methods({ GET: serve(momentHandler, momentIdIn) }),
+    remote: methods({ GET: serve(hearHandler, remoteIdIn), POST: serve(sayHandler, remoteIdIn) }),
     nowhere: everyMethod(serve(nowhereHandler)),
   };
 }

@@ -4,6 +4,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { NumberKey, NumberTerm, Term } from "./eventQuery";
 import { eventLine } from "./eventWords";
+import { folded } from "./textMatch";
 
 export const matches = (terms: readonly Term[], event: TraceEvent, table: View["table"]): boolean =>
   terms.every((term) => holds(term, event, table) !== term.not);
@@ -16,7 +17,7 @@ function holds(term: Term, event: TraceEvent, table: View["table"]): boolean {
       return okOf(event) === term.value;
     case "text":
       return (
-        eventLine(event, table).text.toLowerCase().includes(term.text.toLowerCase()) ||
+        folded(eventLine(event, table).text).includes(folded(term.text)) ||
         names(event, term.text) ||
         (event.type === "final" && event.block.height === term.height)
       );

@@ -70,6 +70,37 @@ describe("a query", () => {
   });
 
   test.each([
+    ...["“final”", "„final“", "«final»", "»final«", "「final」", "'final'", "‘final’", '“final"', "＂final＂"].map(
+      (typed) => [typed, '"final"'],
+    ),
+    ...["Height:2", "HEIGHT:2", "height: 2", "height : 2", "height=2", "height:#2", "ｈｅｉｇｈｔ：２"].map((typed) => [
+      typed,
+      "height:2",
+    ]),
+    ["\u200eheight:\u00a02\u200e", "height:2"],
+    ["round: > 2 bytes ≥ 1,200", "round:>2 bytes:>=1200"],
+    ["height:1,000", "height:1000"],
+    ["height: 2, 3, Type: Final, PEERUP", "height:2,3 type:final,peerUp"],
+    ["type:“final” OK: True", "type:final ok:true"],
+    ["–type:final −“pay ada”", '-type:final -"pay ada"'],
+    ["From: “quick  otter”, V0", "from:2,0"],
+    ["to:‘Quick Otter’", "to:2"],
+    ['"said “no” – twice" it’s', '"said “no” – twice" "it’s"'],
+  ])("%s means %s", (typed, plain) => {
+    const parsed = parseQuery(typed, SEATS);
+    expect(parsed.ok && formatQuery(parsed.value)).toBe(plain);
+  });
+
+  test("marks a mistake where it was typed", () => {
+    expect(parseQuery("\u200e“a” Round: two", SEATS)).toMatchObject({ ok: false, error: { at: 5, length: 10 } });
+  });
+
+  test("finds a name whatever its accents, apostrophes and commas", () => {
+    const parsed = parseQuery('from:zoe\u0308,O’Brien,"Levi, Noa"', ["Zo\u00eb", "O'Brien", "Levi, Noa"]);
+    expect(parsed).toMatchObject({ ok: true, value: [{ numbers: [0, 1, 2] }] });
+  });
+
+  test.each([
     ["from:3", [3]],
     ["from:v3", [3]],
     ["from:ada", [0]],

@@ -3,8 +3,11 @@
  * a comma means or. A seat is given by its number or its name; a text may be an id or its beginning. An invalid query
  * is refused with the place of the mistake and what was expected.
  */
+import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { EVENT_TYPES } from "@/lib/trace/traceEvents";
+import { piecesOf } from "./queryPieces";
+import { folded } from "./textMatch";
 
 export type Term = WordTerm | NumberTerm | OkTerm | TextTerm;
 
@@ -65,10 +68,9 @@ export function parseQuery(text: string, seats: readonly string[] = []): Result<
       detail: `got ${text.length} characters, want at most ${QUERY_CHARS_MAX}`,
     });
   const terms: Term[] = [];
-  // A term is a quoted text or name, or anything without a space; a quote that is not closed reaches to the end.
-  for (const piece of text.matchAll(/-?[a-z]+:(?:"[^"]*"?|[^\s"])+|-?"[^"]*"?|\S+/g)) {
-    const term = parseTerm(piece[0], seats);
-    if (!term.ok) return err({ at: piece.index, length: piece[0].length, detail: term.error });
+  for (const { piece, at, length } of piecesOf(text, KEYS)) {
+    const term = parseTerm(piece, seats);
+    if (!term.ok) return err({ at, length, detail: term.error });
     terms.push(term.value);
   }
   return ok(terms);
@@ -86,32 +88,40 @@ function parseTerm(piece: string, seats: readonly string[]): Result<Term, string
   const value = rest.slice(colon + 1);
   const ofSeat = SEAT_KEYS.find((each) => each === key);
   if (ofSeat !== undefined) return parseSeats(ofSeat, value, not, seats);
-  if (rest.includes('"')) return err(`got ${rest}, want quotes round the whole text`);
-  if (colon < 0) return ok({ key: "text", not, text: rest });
   if (key === "type") return parseWords(value, not);
   if (key === "ok") return parseOk(value, not);
   const numeric = NUMBER_KEYS.find((each) => each === key);
   if (numeric !== undefined) return parseNumbers(numeric, value, not);
+  if (rest.includes('"')) return err(`got ${rest}, want quotes round the whole text`);
+  if (colon < 0) return ok({ key: "text", not, text: rest });
   return err(`got ${key}:, want one of ${KEYS.map((each) => `${each}:`).join(" ")}`);
 }
 
+/** The items of a list, without their quotes. A comma between quotes belongs to its item. */
+const itemsOf = (list: string): readonly string[] =>
+  list.match(/(?:"[^"]*"?|[^",])+/g)?.map((item) => item.replaceAll('"', "").trim()) ?? [""];
+
 function parseWords(value: string, not: boolean): Result<Term, string> {
-  const words = value.split(",");
+  const words = itemsOf(value).map((item) => TYPE_WORDS.find((word) => folded(word) === folded(item)) ?? item);
   const unknown = words.find((word) => !TYPE_WORDS.includes(word));
   if (unknown === undefined) return ok({ key: "type", not, words });
-  const near = TYPE_WORDS.filter((word) => unknown.length > 1 && word.startsWith(unknown.slice(0, 2)));
+  const near = TYPE_WORDS.filter((word) => unknown.length > 1 && word.startsWith(folded(unknown).slice(0, 2)));
   return err(`got type:${unknown}, want ${near.length > 0 ? near.join(", ") : "an event's type"}`);
 }
 
 function parseOk(value: string, not: boolean): Result<Term, string> {
-  if (value !== "true" && value !== "false") return err(`got ok:${value}, want ok:true or ok:false`);
-  return ok({ key: "ok", not, value: value === "true" });
+  const word = folded(itemsOf(value).join());
+  if (word !== "true" && word !== "false") return err(`got ok:${value}, want ok:true or ok:false`);
+  return ok({ key: "ok", not, value: word === "true" });
 }
 
 function parseNumbers(key: NumberKey, value: string, not: boolean): Result<Term, string> {
-  const [, compare = "", list = ""] = /^(>=|<=|>|<|)(.*)$/.exec(value) ?? [];
-  const numbers = list.split(",").map((item) => Number(/^\d{1,15}$/.exec(item)?.[0]));
-  if (numbers.some(Number.isNaN)) return err(`got ${key}:${value}, want a number, ${key}:2 or ${key}:>2`);
+  const [, compare = "", list = ""] = /^(>=|<=|>|<|)(.*)$/s.exec(value) ?? [];
+  // A comma means "or", unless that is impossible: after a comparison, or before a leading zero as in `1,000`.
+  const grouped = compare !== "" || /,0\d/.test(list) ? numberIn(list) : null;
+  const numbers = grouped === null ? itemsOf(list).map(numberIn) : [grouped];
+  if (!numbers.every((number) => number !== null))
+    return err(`got ${key}:${value}, want a number, ${key}:2 or ${key}:>2`);
   if (compare !== "" && numbers.length > 1) return err(`got ${key}:${value}, want one number after ${compare}`);
   return ok({ key, not, compare: (compare === "" ? "=" : compare) as Compare, numbers });
 }
@@ -121,21 +131,16 @@ function parseNumbers(key: NumberKey, value: string, not: boolean): Result<Term,
  * both.
  */
 function parseSeats(key: NumberKey, value: string, not: boolean, seats: readonly string[]): Result<Term, string> {
-  const bare = value.replace(/(^|,)v(?=\d)/g, "$1");
+  const bare = value.replace(/(^|,)v(?=\d)/gi, "$1");
   if (/^[<>=\d,]+$/.test(bare)) return parseNumbers(key, bare, not);
-  const named = value.split(",").flatMap((item) => seatsCalled(item, seats));
+  const named = itemsOf(value).flatMap((item) => seatsCalled(item, seats));
   if (named.every((seat) => seat !== null)) return ok({ key, not, compare: "=", numbers: named });
   const names = seats.length === 0 ? "" : `: ${seats.map((name, seat) => `${seat} ${name}`).join(", ")}`;
   return err(`got ${key}:${value}, want a seat's number or name${names}`);
 }
 
-/** [null] if nobody at the table has that name. */
+/** The seats with that name, or else the seat with that number; [null] if the item is neither. */
 function seatsCalled(item: string, seats: readonly string[]): readonly (number | null)[] {
-  if (/^v?\d{1,15}$/.test(item)) return [Number(item.replace("v", ""))];
-  const wanted = plain(item.replaceAll('"', ""));
-  const found = seats.flatMap((name, seat) => (plain(name) === wanted ? [seat] : []));
-  return found.length === 0 ? [null] : found;
+  const found = seats.flatMap((name, seat) => (folded(name).trim() === folded(item) ? [seat] : []));
+  return found.length === 0 ? [numberIn(item.replace(/^v/i, ""))] : found;
 }
-
-/** Ignores letter case and the Unicode form of accents. */
-const plain = (name: string): string => name.normalize("NFKC").toLowerCase().trim();

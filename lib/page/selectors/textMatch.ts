@@ -26,8 +26,14 @@ const AROUND = /^["'`“”„‘’«»‹›]{1,4}|(?:["'`“”„‘’«»�
 const JSON_SIGNS = /[{}[\]":,]/;
 const UNSEEN = /[\p{Cf}\p{Default_Ignorable_Code_Point}]/gu;
 
-/** Full width, ligatures and composed letters have one form each (Unicode TR15, NFKC). */
+/** Full width, ligatures and composed letters have one form each (Unicode TR15, NFKC), and so have quotes. */
 export const folded = (text: string): string =>
-  text.normalize("NFKC").replace(UNSEEN, "").toLowerCase().replace(/\s+/g, " ");
+  text
+    .replace(UNSEEN, "")
+    .normalize("NFKC")
+    .toLowerCase()
+    .replace(/\s+/g, " ")
+    .replace(/[‘’]/g, "'")
+    .replace(/[“”„]/g, '"');
 
 const squeezed = (text: string): string => text.replace(/\s/g, "");

@@ -3,6 +3,7 @@
  * button work. Blocks and transactions have addresses of their own: see tableAddress.ts.
  */
 import { isHex } from "@/lib/base/bytes";
+import { hexIn, numberIn } from "@/lib/base/pasted";
 import { ID_DIGITS, ID_DIGITS_MIN } from "@/lib/page/selectors/finds";
 import type { TxId } from "@/lib/protocol/chain/ids";
 
@@ -30,11 +31,11 @@ export function formatChainPage(page: ChainPage): string {
 /** Null if the text is not valid: an address may have been typed. */
 export function parseChainPage(text: string): ChainPage | null {
   if (text === "file") return { type: "file" };
-  const [, height] = /^b(\d{1,15})$/.exec(text) ?? [];
-  if (height !== undefined) return { type: "block", height: Number(height) };
+  const height = /^b/i.test(text) ? numberIn(text.slice(1)) : null;
+  if (height !== null) return { type: "block", height };
   // Links to a proof name the height of its block too: `p12.<id>`.
-  const [, id] = /^(?:t|p\d{1,15}\.)([0-9a-f]+)$/.exec(text) ?? [];
-  return id === undefined ? null : txPage(id);
+  const id = hexIn(/^(?:t|p\d{1,15}\.)(.+)$/is.exec(text)?.[1] ?? "");
+  return id === null ? null : txPage(id);
 }
 
 /** The page for an id or its beginning, in lower case. */

@@ -2,7 +2,8 @@
  * Links to a shared moment. It is compressed and encrypted here; the server keeps what it cannot read, and the key is in
  * the part of the link that browsers do not send.
  */
-import { type Bytes, concatBytes, fromHex, isHex, toHex } from "@/lib/base/bytes";
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { momentKeyIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { parse } from "@/lib/network/signaling/fields";
 import { MOMENT_BYTES_MAX, type SharedMoment, sharedMomentSchema } from "@/lib/network/signaling/moment";
@@ -82,7 +83,7 @@ export async function openMoment(
   id: string,
   hash: string,
 ): Promise<Result<string, MomentFault>> {
-  const key = keyIn(hash);
+  const key = momentKeyIn(hash);
   if (key === null) return err(momentFault("wrong-key", `got ${hash.length} characters that are no key`));
   try {
     const response = await fetch(`/api/moments/${encodeURIComponent(id)}`, { signal: AbortSignal.timeout(REQUEST_MS) });
@@ -94,7 +95,7 @@ export async function openMoment(
           : unreachable(`got status ${response.status}`),
       );
     }
-    const packed = await decryptOnce(subtle, key, new Uint8Array(await response.arrayBuffer()));
+    const packed = await decryptOnce(subtle, fromHex(key), new Uint8Array(await response.arrayBuffer()));
     if (packed === null) return err(momentFault("wrong-key", "got another moment's key"));
     return ok(await decompress(packed));
   } catch (cause) {
@@ -161,10 +162,4 @@ async function bytesOf(stream: ReadableStream<Uint8Array>, limit: number): Promi
     parts.push(next.value);
   }
   return concatBytes(...parts);
-}
-
-/** The key in a link, without the punctuation of a sentence around it; null if it is none. */
-function keyIn(hash: string): Bytes | null {
-  const [digits = ""] = /[0-9a-z]+/i.exec(hash) ?? [];
-  return isHex(digits, AES_KEY_BYTES) ? fromHex(digits) : null;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { destinationOf, halves } from "./roomCode";
+import { addressOfPath, destinationOf, halves } from "./roomCode";
 
 const ID = "ab".repeat(32);
 
@@ -25,4 +25,18 @@ describe("a table's code", () => {
   ])("%j leads to %j", (typed, where) => expect(destinationOf(typed)).toBe(where));
 
   test("is read in two halves", () => expect(halves("7QK4MZ2X")).toBe("7QK4 MZ2X"));
+});
+
+test.each([
+  ["7QK4%20MZ2X", "v=chain", "/r/7QK4MZ2X?v=chain"],
+  ["7QK4%2520MZ2X", "", "/r/7QK4MZ2X"],
+  ["7QK4MZ2X%20come%20in", "", "/r/7QK4MZ2X"],
+  ["7qk4%20mz2x/Block/1%20000", "", "/r/7QK4MZ2X/block/1000"],
+  ["7QK4MZ2X/block/14%20look", "", "/r/7QK4MZ2X/block/14"],
+  [`7QK4MZ2X%23${ID}`, "v=chain", `/r/7QK4MZ2X?v=chain#${ID}`],
+  ["7QK4MZ2X%3Fwatch", "v=chain", "/r/7QK4MZ2X?watch&v=chain"],
+  ["7QK4MZ2X/elsewhere", "", null],
+  ["7QK4%ZZ", "", null],
+])("the path /r/%s with the query %j leads to %s", (path, query, address) => {
+  expect(addressOfPath(path.split("/"), query)).toBe(address);
 });

@@ -1,5 +1,5 @@
 /** Parses a table's code as people type, dictate and paste it. */
-import { tableLinkIn } from "@/lib/base/pasted";
+import { decoded, tableLinkIn } from "@/lib/base/pasted";
 import { askedFor } from "./invite";
 import { pathOf, placeIn } from "./tableAddress";
 
@@ -15,6 +15,23 @@ export function destinationOf(typed: string): `/r/${string}` | null {
   // Whoever was sent a damaged address of a block has not asked for a seat either.
   const watches = askedFor(link.query).watch || (place === null && link.place !== undefined);
   return `/r/${link.code}${place === null ? "" : pathOf(place)}${watches ? "?watch" : ""}${link.identity === "" ? "" : `#${link.identity}`}`;
+}
+
+/**
+ * The canonical address for a requested path, or null if the path names no page.
+ * @param parts the percent-encoded segments after `/r/`
+ * @param query the request's query without `?`, which is kept
+ */
+export function addressOfPath(parts: readonly string[], query = ""): `/r/${string}` | null {
+  const path = `/r/${decoded(parts.join("/"))}`;
+  // A space belongs to the code or the height (`7QK4 MZ2X`, `1 000`), or else the rest of a sentence follows it.
+  const address = [path.replace(/\s/g, "%20"), path].map(destinationOf).find((found) => {
+    return found !== null && (parts.length === 1 || /^\/r\/\w+\/(block|tx)\//.test(found));
+  });
+  if (address == null) return null;
+  const { pathname, search, hash } = new URL(address, "http://table.invalid");
+  const queries = [search.slice(1), query].filter((it) => it !== "").join("&");
+  return `/r/${pathname.slice("/r/".length)}${queries === "" ? "" : `?${queries}`}${hash}`;
 }
 
 /** The code in two halves, for reading aloud. */

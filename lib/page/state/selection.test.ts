@@ -26,7 +26,7 @@ describe("a selection in the address", () => {
     );
   });
 
-  test.each(["", "v", "vx", "v1.2", "r128", "r1.", "b-1", "t12", "x3", "v1 ", "m1e5"])("%j is none", (text) => {
+  test.each(["", "v", "vx", "v1.2", "r128", "r1.", "b-1", "t12", "x3", "v1 2", "m1e5"])("%j is none", (text) => {
     expect(parseSelection(text)).toBeNull();
   });
 

@@ -1,5 +1,5 @@
 /** The selected object, and its form in the address. */
-import { isHex } from "@/lib/base/bytes";
+import { hashIn, numberIn } from "@/lib/base/pasted";
 import type { TxId } from "@/lib/protocol/chain/ids";
 
 export type Selection =
@@ -27,14 +27,21 @@ export function formatSelection(selection: Selection): string {
 
 /** Null if the text is not valid: an address may have been typed. */
 export function parseSelection(text: string): Selection | null {
-  const [, kind, first = "", second] = /^([vmbrt])([0-9a-f]{1,64})(?:\.(\d{1,10}))?$/.exec(text) ?? [];
-  if (kind === "t") return isHex(first, 32) && second === undefined ? { type: "transaction", id: first as TxId } : null;
-  if (!/^\d{1,15}$/.test(first) || (second !== undefined) !== (kind === "r")) return null;
-  const number = Number(first);
+  const [kind, value] = [text.charAt(0).toLowerCase(), text.slice(1)];
+  if (kind === "t") {
+    const id = hashIn(value);
+    return id === null ? null : { type: "transaction", id: id as TxId };
+  }
+  if (kind === "r") {
+    const [, first = "", second = ""] = /^([^.]*)\.(.*)$/.exec(value) ?? [];
+    const [height, round] = [numberIn(first), numberIn(second)];
+    return height === null || round === null ? null : { type: "round", height, round };
+  }
+  const number = numberIn(value);
+  if (number === null) return null;
   if (kind === "v") return { type: "validator", seat: number };
   if (kind === "m") return { type: "message", seq: number };
-  if (kind === "b") return { type: "block", height: number };
-  return kind === "r" ? { type: "round", height: number, round: Number(second) } : null;
+  return kind === "b" ? { type: "block", height: number } : null;
 }
 
 export const sameSelection = (a: Selection | null, b: Selection | null): boolean =>

@@ -11,7 +11,8 @@ export type Place = Exclude<ChainPage, { type: "file" }>;
 
 /** `block/14`, as the last parts of a path, in any spelling in which people paste it; null if it is neither. */
 export function placeIn(parts: readonly string[]): Place | null {
-  const [kind, value = "", ...rest] = parts;
+  const [word = "", value = "", ...rest] = parts;
+  const kind = word.toLowerCase();
   if (rest.some((part) => part !== "")) return null;
   if (kind === "block") {
     const height = numberIn(value);

@@ -11,8 +11,11 @@ const NAME_CHARS_MAX = 40;
 const NAME_BYTES_MAX = 256;
 /** Control characters, line breaks, and direction marks, which can make one name look like another. */
 const FORBIDDEN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u061C\u200E\u200F\u202A-\u202E\u2066-\u2069]/u;
-/** Invisible characters that no script needs between letters. */
-const UNSEEN = /[\u061C\u200B\u200E\u200F\u2060\uFEFF\u00AD]/g;
+/**
+ * Invisible characters that no script needs between letters: every direction control, zero-width spaces, the soft hyphen,
+ * and the placeholder for a picture in copied text. Joiners, variation selectors and the tags of flags stay.
+ */
+const UNSEEN = /[\u00AD\u061C\u200B\u200E\u200F\u202A-\u202E\u2060-\u206F\uFEFF\uFFF9-\uFFFC]/g;
 const BLANK = /^[\p{Z}\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]*$/u;
 
 /**
@@ -20,7 +23,12 @@ const BLANK = /^[\p{Z}\p{Cc}\p{Cf}\p{Default_Ignorable_Code_Point}\u2800]*$/u;
  * visible. {@link nameFault} checks the result.
  */
 export function tidyName(typed: string): string {
-  const name = typed.normalize("NFC").replace(UNSEEN, "").replace(/\s+/g, " ").trim();
+  // NFC comes last, because a removed character may have stood between a letter and its accent.
+  const name = typed
+    .replace(UNSEEN, "")
+    .replace(/[\s\u0085]+/g, " ")
+    .trim()
+    .normalize("NFC");
   return BLANK.test(name) ? "" : name;
 }
 

@@ -3,7 +3,7 @@
  * anything reaches the validator. Ids and numbers may have the spaces, quotes and prefixes that people copy along.
  */
 import type { Bytes } from "@/lib/base/bytes";
-import { hexIn, numberIn } from "@/lib/base/pasted";
+import { hashIn, numberIn } from "@/lib/base/pasted";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import type { Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
@@ -32,13 +32,13 @@ export const parseHeight = (height: unknown): Height =>
   wholeNumber(height, Number.MAX_SAFE_INTEGER) ?? fail(height, "a height: a whole number, 0 or more");
 
 export function parseTxId(id: unknown): TxId {
-  const digits = typeof id === "string" ? hexIn(id) : null;
-  return digits?.length === 64 ? (digits as TxId) : fail(id, "64 hexadecimal digits");
+  const digits = typeof id === "string" ? hashIn(id) : null;
+  return digits !== null ? (digits as TxId) : fail(id, "64 hexadecimal digits");
 }
 
 export function parseKey(key: unknown): PublicKey {
-  const digits = typeof key === "string" ? hexIn(key) : null;
-  return digits?.length === 64 ? (digits as PublicKey) : fail(key, "a signing key: 64 hexadecimal digits");
+  const digits = typeof key === "string" ? hashIn(key) : null;
+  return digits !== null ? (digits as PublicKey) : fail(key, "a signing key: 64 hexadecimal digits");
 }
 
 export function parseEventType(type: unknown): TraceEvent["type"] {

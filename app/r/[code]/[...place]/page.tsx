@@ -6,8 +6,7 @@ import { redirect } from "next/navigation";
 import { originsHere } from "@/app/origins";
 import { NoSuchPage } from "@/components/landing/noSuchPage";
 import { Room } from "@/components/room/room";
-import { destinationOf } from "@/lib/page/state/roomCode";
-import { isPlace } from "@/lib/page/state/tableAddress";
+import { addressOfPath } from "@/lib/page/state/roomCode";
 
 interface Props {
   readonly params: Promise<{ readonly code: string; readonly place?: readonly string[] }>;
@@ -16,17 +15,18 @@ interface Props {
 
 export default async function RoomPage({ params, searchParams }: Props) {
   const { code, place = [] } = await params;
-  const asked = [code, ...place].join("/");
-  const address = destinationOf(`/r/${decodeURIComponent(asked)}`);
+  const parts = [code, ...place];
+  const query = queryOf(await searchParams);
+  const address = addressOfPath(parts, query);
   // Not by `notFound`: Next renders that without the layout, and so without the nonce that lets scripts load.
-  if (address === null || (place.length > 0 && !isPlace(address))) return <NoSuchPage />;
+  if (address === null) return <NoSuchPage />;
   // A code may be typed in several spellings; they are redirected to one address.
-  if (address !== `/r/${asked}`) redirect(`${address}${queryOf(await searchParams)}`);
+  if (addressOfPath(parts) !== `/r/${parts.join("/")}`) redirect(address);
   return <Room code={code} origins={await originsHere()} />;
 }
 
 /** The query of the requested address. */
 function queryOf(asked: Awaited<Props["searchParams"]>): string {
   const pairs = Object.entries(asked).flatMap(([name, values]) => [values].flat().map((value) => [name, value ?? ""]));
-  return pairs.length === 0 ? "" : `?${new URLSearchParams(pairs)}`;
+  return String(new URLSearchParams(pairs));
 }
