@@ -1,40 +1,82 @@
 /** Real sockets, on loopback. */
-import { createSocket } from "node:dgram";
+import { createSocket, type RemoteInfo } from "node:dgram";
 import { once } from "node:events";
-import { expect, test } from "vitest";
-import { listenStun, readStunPort, type StunPlace } from "./stunSocket";
+import { networkInterfaces } from "node:os";
+import { describe, expect, test } from "vitest";
+import { type Addresses, listenStun, readStunPort, type StunPlace } from "./stunSocket";
 
 const BINDING_REQUEST = Buffer.from("000100002112a442b7e7a701bc34d686fa87dfae", "hex");
 
-async function placeOf(port: number, hostname: string): Promise<StunPlace> {
-  const place = await listenStun(port, hostname, false);
+/** Only Linux has all of 127.0.0.0/8 on its loopback interface. */
+const hasManyLoopbacks = process.platform === "linux";
+const hasIpv6 = Object.values(networkInterfaces()).some((own) => own?.some(({ address }) => address === "::1"));
+
+/** A machine with these addresses; the list may be changed later. */
+const machineWith = (addresses: readonly string[]): Addresses => ({
+  scanMs: 20,
+  interfaces: () => ({
+    lo: addresses.map((address) => {
+      const about = { address, cidr: null, internal: true, mac: "", netmask: "" };
+      return address.includes(":") ? { ...about, family: "IPv6", scopeid: 0 } : { ...about, family: "IPv4" };
+    }),
+  }),
+});
+
+async function placeOf(hostname: string, addresses = ["127.0.0.1"], trustsProxy = false): Promise<StunPlace> {
+  const place = await listenStun(0, hostname, trustsProxy, machineWith(addresses));
   if (!place.ok) throw new Error(place.error);
   return place.value;
 }
 
-test.each([
-  ["udp4", "127.0.0.1", "127.0.0.1"],
-  ["udp4", "0.0.0.0", "127.0.0.1"],
-] as const)("over %s, a server that listens on %s tells a caller its port", async (type, hostname, to) => {
-  const { port } = await placeOf(0, hostname);
-  const caller = createSocket(type);
-  caller.send(BINDING_REQUEST, port, to);
-  const [answer] = (await once(caller, "message")) as [Buffer];
-  expect(answer.readUInt16BE(26) ^ 0x2112).toBe(caller.address().port);
-  caller.close();
+/** Repeats a request as a browser does. Resolves to the source of the response, which must name the client's port. */
+async function responderOf(port: number, to: string): Promise<string> {
+  const client = to.includes(":") ? createSocket("udp6").bind(0, "::1") : createSocket("udp4").bind(0, "127.0.0.1");
+  const repeating = setInterval(() => client.send(BINDING_REQUEST, port, to), 20);
+  const [response, from] = (await once(client, "message")) as [Buffer, RemoteInfo];
+  clearInterval(repeating);
+  expect([from.port, response.readUInt16BE(26) ^ 0x2112]).toEqual([port, client.address().port]);
+  client.close();
+  return from.address;
+}
+
+test.each(["127.0.0.1", "0.0.0.0", "::"])("a server that listens on %s tells a client its port", async (hostname) => {
+  expect(await responderOf((await placeOf(hostname)).port, "127.0.0.1")).toBe("127.0.0.1");
 });
 
-test("a port that is taken is said in a line, with a way out", async () => {
-  const { port } = await placeOf(0, "127.0.0.1");
-  const second = await listenStun(port, "127.0.0.1", false);
-  expect(second).toEqual({
+describe.runIf(hasManyLoopbacks)("a response comes from the address that was asked (RFC 8489 §6.3.1.2)", () => {
+  test("on a machine with several addresses, one of which cannot be bound", async () => {
+    const usable = ["127.0.0.1", "127.0.0.2", "127.0.0.3", ...(hasIpv6 ? ["::1"] : [])];
+    const { port } = await placeOf("0.0.0.0", ["192.0.2.1", ...usable]);
+    for (const address of usable) expect(await responderOf(port, address)).toBe(address);
+  });
+
+  test("on an address that appears later; one that disappears is released", async () => {
+    const addresses = ["127.0.0.1", "127.0.0.2"];
+    const { port } = await placeOf("0.0.0.0", addresses);
+    addresses[1] = "127.0.0.3";
+    expect(await responderOf(port, "127.0.0.3")).toBe("127.0.0.3");
+    expect(await listenStun(port, "127.0.0.2", false)).toMatchObject({ ok: true });
+  });
+
+  test("a port that is taken on one address is held on none", async () => {
+    const { port } = await placeOf("127.0.0.2");
+    expect(await listenStun(port, "0.0.0.0", false, machineWith(["127.0.0.1", "127.0.0.2"]))).toMatchObject({
+      ok: false,
+    });
+    expect(await listenStun(port, "127.0.0.1", false)).toMatchObject({ ok: true });
+  });
+});
+
+test.each(["127.0.0.1", "0.0.0.0"])("on %s a port that is taken is reported, with a way out", async (hostname) => {
+  const { port } = await placeOf("127.0.0.1");
+  expect(await listenStun(port, hostname, false, machineWith(["127.0.0.1"]))).toEqual({
     ok: false,
-    error: `No STUN: UDP port ${port} is taken. Tabs on different networks may not find each other. Choose another: STUN_PORT=${port + 1} npm start`,
+    error: `No STUN: UDP port ${port} is taken. Tabs on different networks may not find each other. Choose another port: STUN_PORT=${port + 1}`,
   });
 });
 
 test("behind a proxy of this machine the port is open to all, as a proxy carries no UDP", async () => {
-  expect(await listenStun(0, "127.0.0.1", true)).toMatchObject({ ok: true, value: { address: "0.0.0.0" } });
+  expect(await placeOf("127.0.0.1", ["127.0.0.1"], true)).toMatchObject({ address: "0.0.0.0" });
 });
 
 test.each([

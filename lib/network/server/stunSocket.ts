@@ -5,10 +5,11 @@
  */
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { networkInterfaces } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type BucketSize, createBuckets } from "./buckets";
 import { addressKey } from "./door";
-import { isEveryInterface, isLoopback } from "./reach";
+import { type Interfaces, isEveryInterface, isLoopback } from "./reach";
 import { answerStun } from "./stun";
 
 /** The port registered for STUN. */
@@ -40,6 +41,15 @@ export function readStunPort(iceServers = "", text = ""): Result<number | null, 
   return ok(iceServers.trim() === "" ? port : null);
 }
 
+/** The machine's addresses, and how often they are read again. */
+export interface Addresses {
+  readonly interfaces: () => Interfaces;
+  readonly scanMs: number;
+}
+
+/** Browsers repeat an unanswered request for longer than this, so a new address costs a link no more than a delay. */
+const MACHINE: Addresses = { interfaces: networkInterfaces, scanMs: 1_000 };
+
 /**
  * Listens on the address of the web server. A proxy forwards no UDP, so behind one on this machine all interfaces are
  * used.
@@ -49,25 +59,89 @@ export async function listenStun(
   port: number,
   hostname: string,
   trustsProxy: boolean,
+  addresses = MACHINE,
 ): Promise<Result<StunPlace, string>> {
   const isOpen = isEveryInterface(hostname) || (trustsProxy && isLoopback(hostname));
+  const listen = createListener();
   try {
-    const socket = await (isOpen ? bindEverywhere(port) : bind(port, hostname));
-    serve(socket);
-    return ok({ address: isOpen ? "0.0.0.0" : hostname, port: socket.address().port });
+    if (isOpen) return ok({ address: "0.0.0.0", port: await listenOnEach(listen, port, addresses) });
+    return ok({ address: hostname, port: (await listen(port, hostname)).address().port });
   } catch (failure) {
     return err(failureLine(failure as NodeJS.ErrnoException, port));
   }
 }
 
-/** One socket for IPv6 and IPv4, or for IPv4 only where the system has no IPv6. */
-async function bindEverywhere(port: number): Promise<Socket> {
-  try {
-    return await bind(port, "::");
-  } catch (failure) {
-    if ((failure as NodeJS.ErrnoException).code === "EADDRINUSE") throw failure;
-    return bind(port, "0.0.0.0");
+type Listen = (port: number, address: string) => Promise<Socket>;
+
+/**
+ * Keeps one socket on each address of the machine. A response must come from the address that the request was sent to
+ * (RFC 8489 §6.3.1.2), or the client's router drops it. A wildcard socket cannot ensure that, because Node does not report
+ * a datagram's destination.
+ * @returns the port
+ * @throws Error if the port is taken on one of the addresses, or cannot be bound on any
+ */
+async function listenOnEach(listen: Listen, wanted: number, { interfaces, scanMs }: Addresses): Promise<number> {
+  const sockets = new Map<string, Socket>();
+  let port = wanted;
+  /** Resolves to the failures. The next scan tries again: a new IPv6 address cannot be bound in its first second. */
+  async function scan(): Promise<readonly NodeJS.ErrnoException[]> {
+    const present = addressesOf(interfaces());
+    const failures: NodeJS.ErrnoException[] = [];
+    for (const [address, socket] of sockets) {
+      if (present.includes(address)) continue;
+      sockets.delete(address);
+      socket.close();
+    }
+    for (const address of present) {
+      if (sockets.has(address)) continue;
+      try {
+        const socket = await listen(port, address);
+        sockets.set(address, socket);
+        port = socket.address().port;
+      } catch (failure) {
+        failures.push(failure as NodeJS.ErrnoException);
+      }
+    }
+    return failures;
   }
+  const failures = await scan();
+  const taken = wanted === 0 ? undefined : failures.find(({ code }) => code === "EADDRINUSE");
+  if (taken !== undefined || sockets.size === 0) {
+    for (const socket of sockets.values()) socket.close();
+    throw taken ?? failures[0] ?? new Error("this machine has no address");
+  }
+  // If the system fails to list its interfaces, the sockets stay as they are.
+  const scanLater = (): void => void setTimeout(() => scan().then(scanLater, scanLater), scanMs).unref();
+  scanLater();
+  return port;
+}
+
+/** A link-local IPv6 address is bound with its zone (RFC 4007 §11): the interface's name, on Windows its number. */
+const addressesOf = (interfaces: Interfaces): readonly string[] =>
+  Object.entries(interfaces).flatMap(([name, addresses = []]) =>
+    addresses.map(({ address, scopeid }) =>
+      scopeid ? `${address}%${process.platform === "win32" ? scopeid : name}` : address,
+    ),
+  );
+
+/** All sockets of one listener share its rate limits. */
+function createListener(): Listen {
+  const askers = createBuckets(ASKER_BUCKET);
+  const total = createBuckets(TOTAL_BUCKET);
+  return async (port, address) => {
+    const socket = await bind(port, address);
+    socket.on("message", (request, asker) => {
+      const nowMs = performance.now();
+      const isDue = askers.take(addressKey(asker.address), 1, nowMs) === 0 && total.take("", 1, nowMs) === 0;
+      // `send` throws for port 0, which a forged datagram can name as its source.
+      const answer = isDue && asker.port !== 0 ? answerStun(request, asker) : undefined;
+      // Send errors are ignored: clients repeat unanswered requests.
+      if (answer !== undefined) socket.send(answer, asker.port, asker.address, () => undefined);
+    });
+    // Network errors are temporary. `unref`: the socket must not keep a stopping process alive.
+    socket.on("error", () => undefined);
+    return socket.unref();
+  };
 }
 
 async function bind(port: number, address: string): Promise<Socket> {
@@ -82,20 +156,5 @@ async function bind(port: number, address: string): Promise<Socket> {
   }
 }
 
-function serve(socket: Socket): void {
-  const askers = createBuckets(ASKER_BUCKET);
-  const total = createBuckets(TOTAL_BUCKET);
-  socket.on("message", (request, asker) => {
-    const nowMs = performance.now();
-    const isDue = askers.take(addressKey(asker.address), 1, nowMs) === 0 && total.take("", 1, nowMs) === 0;
-    const answer = isDue ? answerStun(request, asker) : undefined;
-    // Send errors are ignored: clients repeat unanswered requests.
-    if (answer !== undefined) socket.send(answer, asker.port, asker.address, () => undefined);
-  });
-  // Network errors are temporary. `unref`: the socket must not keep a stopping process alive.
-  socket.on("error", () => undefined);
-  socket.unref();
-}
-
 const failureLine = ({ code, message }: NodeJS.ErrnoException, port: number): string =>
-  `No STUN: UDP port ${port} ${code === "EADDRINUSE" ? "is taken" : `cannot be had (${message})`}. Tabs on different networks may not find each other. Choose another: STUN_PORT=${port < PORT_MAX ? port + 1 : PORT_DEFAULT} npm start`;
+  `No STUN: UDP port ${port} ${code === "EADDRINUSE" ? "is taken" : `cannot be had (${message})`}. Tabs on different networks may not find each other. Choose another port: STUN_PORT=${port < PORT_MAX ? port + 1 : PORT_DEFAULT}`;
