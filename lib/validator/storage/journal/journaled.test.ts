@@ -12,7 +12,7 @@ import {
   samplePoolEntry,
   samplePublicKey,
 } from "@/lib/validator/storage/contract/samples";
-import { flipBit } from "@/lib/validator/storage/contract/subjects";
+import { flipBits } from "@/lib/validator/storage/contract/subjects";
 import type { DurableStore } from "@/lib/validator/storage/durable";
 import { slotKey } from "@/lib/validator/storage/keys";
 import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
@@ -147,7 +147,7 @@ describe("a seat with a journal", () => {
     const store = await open();
     await store.write({ slots: [attestation(1, 0, "a")] });
     store.close();
-    await flipBit(name, "marks", "journal");
+    await flipBits(name, "marks", "journal");
     const again = await open();
     expect((await again.boot()).intact).toBe(false);
     await again.write({ voteFloor: 4, forgot: false });
@@ -159,7 +159,7 @@ describe("a seat with a journal", () => {
     const database = await openDB(name);
     await database.delete("marks", "forgot");
     database.close();
-    await flipBit(name, "marks", "journal");
+    await flipBits(name, "marks", "journal");
     const last = await open();
     expect((await last.write({ slots: [attestation(4, 0, "a")] })).slots).toEqual([attestation(4, 0, "a")]);
   });

@@ -1,0 +1,96 @@
+/** P17: on a disk that keeps what was flushed, crashes lose no acknowledged write and never mark a seat as forgetful. */
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/contract/files";
+import type { Reader, TableName } from "@/lib/validator/storage/engine";
+import { numberKey } from "@/lib/validator/storage/keys";
+import { readForgot } from "@/lib/validator/storage/readSet";
+import type { JournalFile } from "./journal";
+import { type Closable, openJournaled } from "./journaled";
+import { createPatch, type Patch } from "./patch";
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] }));
+afterEach(() => void vi.useRealTimers());
+
+interface Disk {
+  readonly rows: Patch;
+  files: readonly [MemoryFile, MemoryFile];
+  readonly acknowledged: (readonly [TableName, string])[];
+}
+
+const NOTHING: Reader = {
+  get: async () => undefined,
+  entries: async () => [],
+  keys: async () => [],
+  lastKey: async () => undefined,
+};
+
+/** More than one run takes: it opens, writes, rests, and writes again. */
+const STEPS = 24;
+
+test("whichever steps two runs crash at, the next runs have every write", async () => {
+  for (let first = 0; first < STEPS; first += first < 8 ? 1 : 3)
+    for (let second = 0; second < STEPS; second++) {
+      const disk: Disk = { rows: createPatch(), files: [createMemoryFile(), createMemoryFile()], acknowledged: [] };
+      for (const steps of [first, second, first, STEPS, 0]) await live(disk, steps, `crashes at ${first}, ${second}`);
+    }
+});
+
+/** One run, which crashes after so many steps that touch the disk. */
+async function live(disk: Disk, steps: number, story: string): Promise<void> {
+  let left = steps;
+  const crash = new Error("crashed");
+  const step = (): void => {
+    if (left-- <= 0) throw crash;
+  };
+  const [one, other] = disk.files;
+  disk.files = [createMemoryFile(one.durable), createMemoryFile(other.durable)];
+  try {
+    const files = [crashing(disk.files[0], step), crashing(disk.files[1], step)] as const;
+    const engine = await openJournaled(databaseOn(disk.rows, step), files);
+    const found = await engine.read([], (reader) => Promise.all(disk.acknowledged.map((it) => reader.get(...it))));
+    expect([found.includes(undefined), await engine.read(["marks"], readForgot)], story).toEqual([false, false]);
+    for (const table of ["slots", "blocks", null, "slots", null, null, "slots"] as const) {
+      if (table === null) {
+        await vi.advanceTimersToNextTimerAsync();
+        continue;
+      }
+      const key = numberKey(disk.acknowledged.length + 1);
+      const changes = [{ type: "put", table, key, value: new Uint8Array(100) }] as const;
+      await engine.write([table], "strict", async () => ({ changes, value: undefined }));
+      disk.acknowledged.push([table, key]);
+    }
+  } catch (fault) {
+    if (fault !== crash && !(fault instanceof Error && fault.cause === crash)) throw fault;
+  }
+  left = 0;
+  vi.clearAllTimers();
+}
+
+/** A write that the crash interrupts leaves its first half on the disk. */
+const crashing = (file: MemoryFile, step: () => void): JournalFile => ({
+  ...file,
+  write(bytes, at) {
+    step();
+    file.write(bytes.subarray(0, bytes.length / 2), at);
+    file.flush();
+    return file.write(bytes, at);
+  },
+  flush() {
+    step();
+    file.flush();
+  },
+});
+
+const databaseOn = (rows: Patch, step: () => void): Closable => ({
+  read: (_tables, body) => body(rows.over(NOTHING)),
+  async write(_tables, _durability, body) {
+    const { changes, value } = await body(rows.over(NOTHING));
+    step();
+    for (const change of changes) rows.add(change);
+    step();
+    return value;
+  },
+  usage: async () => ({ usedBytes: 0, quotaBytes: null }),
+  onClosed: () => undefined,
+  close: () => undefined,
+});
