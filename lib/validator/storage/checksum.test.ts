@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ascii } from "@/lib/protocol/crypto/hash";
-import { crc32, guard, unguard } from "./checksum";
+import { correct, crc32, guard, unguard } from "./checksum";
 
 test("the check value of CRC-32 is 0xcbf43926", () => {
   expect(crc32(ascii("123456789"))).toBe(0xcbf43926);
@@ -30,4 +30,26 @@ test("a flipped bit, a lost end and another place are noticed", () => {
       for (const length of [0, 1, 2, 3]) expect(unguard("slots/1", guarded.slice(0, length))).toBeUndefined();
     }),
   );
+});
+
+function withFlipped(guarded: Uint8Array, ...bits: readonly number[]): Uint8Array<ArrayBuffer> {
+  const flipped = new Uint8Array(guarded);
+  for (const bit of bits) flipped[bit >>> 3] = (flipped[bit >>> 3] as number) ^ (1 << (bit & 7));
+  return flipped;
+}
+
+test("one flipped bit is corrected, and two are never taken for one", () => {
+  fc.assert(
+    fc.property(bytes, fc.nat(), fc.nat(), (record, first, second) => {
+      const guarded = guard("slots/1", record);
+      const [one, other] = [first % (8 * guarded.length), second % (8 * guarded.length)];
+      expect(correct("slots/1", withFlipped(guarded, one))).toEqual(record);
+      expect(correct("slots/2", guarded)).toBeUndefined();
+      if (one !== other) expect(correct("slots/1", withFlipped(guarded, one, other))).toBeUndefined();
+    }),
+  );
+});
+
+test("a large record is not corrected", () => {
+  expect(correct("ids/0", withFlipped(guard("ids/0", new Uint8Array(11_451)), 0))).toBeUndefined();
 });

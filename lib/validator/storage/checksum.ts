@@ -25,6 +25,33 @@ export function unguard(place: string, guarded: Bytes): Bytes | undefined {
   return sum(place, bytes) === want ? bytes : undefined;
 }
 
+/**
+ * Up to 91,607 bits, any two messages with their CRC-32 differ in at least four bits. So two flipped bits are never taken for
+ * one, and heavier damage is in at most one case of 46,000. A full tile of the log fits.
+ */
+const CORRECTED_BYTES_MAX = 11_450;
+const POLYNOMIAL = 0xedb88320;
+
+/** The bytes without their checksum, if exactly one bit of a small record has flipped; else undefined. */
+export function correct(place: string, guarded: Bytes): Bytes | undefined {
+  const length = guarded.length - SUM_BYTES;
+  if (length < 0 || length > CORRECTED_BYTES_MAX) return undefined;
+  const bytes = guarded.slice(0, length);
+  // The sum is linear: its difference depends only on the distance of the flipped bit from the end.
+  const difference = sum(place, bytes) ^ new DataView(guarded.buffer, guarded.byteOffset).getUint32(length);
+  const isInSum = (difference & (difference - 1)) === 0;
+  if (isInSum) return bytes;
+  for (let bit = 8 * length - 1, effect = POLYNOMIAL | 0; bit >= 0; bit--, effect = shifted(effect)) {
+    if (effect !== difference) continue;
+    bytes[bit >>> 3] = byteAt(bytes, bit >>> 3) ^ (1 << (bit & 7));
+    return bytes;
+  }
+  return undefined;
+}
+
+/** The register after one more zero bit. */
+const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1);
+
 const sum = (place: string, bytes: Uint8Array): number => crc32(bytes, crc32(ascii(place)));
 
 /** The CRC-32 of `bytes`; `before` continues the sum of what came before them. Four bytes at a time, and then the rest. */
@@ -48,6 +75,6 @@ const after = (zeros: number, crc: number): number => TABLE[256 * zeros + (crc &
 const TABLE = new Uint32Array(4 * 256);
 for (let i = 0; i < TABLE.length; i++) {
   let crc = i < 256 ? i : (TABLE[i - 256] as number);
-  for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0xedb88320 : crc >>> 1;
+  for (let bit = 0; bit < 8; bit++) crc = shifted(crc);
   TABLE[i] = crc;
 }

@@ -14,6 +14,7 @@ import { type Placed, readLogPart } from "./logReads";
 import { createPoolIndex, type PoolIndex } from "./poolIndex";
 import { loadReadSet, readFloor, scopeOf } from "./readSet";
 import { readBlocks, readLastBlock, readMissing, readTile, readTip } from "./reads";
+import { rebuilding } from "./rebuild";
 import { open, poolRecord } from "./records";
 import { createReserve, isQuota, type Reserve } from "./reserve";
 import { fillBlocks, restoreBlock } from "./restore";
@@ -40,13 +41,15 @@ export async function openDurableStore(
   options: DurableOptions = {},
 ): Promise<DurableStore> {
   const { vrfSecret } = birth.identity;
-  const index = openIdIndex(engine, vrfSecret, options.shape);
+  const rebuilt = <T>(read: () => Promise<T>): Promise<T> => rebuilding(engine, read);
+  const stored = openIdIndex(engine, vrfSecret, options.shape);
+  const index: IdIndex = { ...stored, find: (ids) => rebuilt(() => stored.find(ids)) };
   const pool = await openPoolIndex(engine, index);
   const floor = await engine.read(["marks"], readFloor);
   const memory: Memory = {
     index,
     pool,
-    tip: await engine.read(["blocks", "ids"], readTip),
+    tip: await rebuilt(() => engine.read(["blocks", "ids"], readTip)),
     voteFloor: floor === "damaged" ? Number.POSITIVE_INFINITY : floor,
   };
   const reserve = createReserve(engine, options.reservePauseMs);
@@ -56,18 +59,18 @@ export async function openDurableStore(
   );
   return {
     async boot() {
-      const image = await readBootImage(engine, birth, pool);
+      const image = await rebuilt(() => readBootImage(engine, birth, pool));
       // Submissions that were final already when they were written are removed here.
       await dropFinal(memory, image.pool);
       return { ...image, pool: image.pool.filter(({ id }) => pool.has(id)) };
     },
     write: (batch) => writes.submit(batch),
-    block: async (height) => (await readBlocks(engine, height, 1, 0))[0] ?? null,
-    blocks: (from, countMax, bytesMax) => readBlocks(engine, from, countMax, bytesMax),
+    block: async (height) => (await rebuilt(() => readBlocks(engine, height, 1, 0)))[0] ?? null,
+    blocks: (from, countMax, bytesMax) => rebuilt(() => readBlocks(engine, from, countMax, bytesMax)),
     find: index.find,
-    lastBlock: (span, logSizeMax) => readLastBlock(engine, span, logSizeMax),
-    log: (from, until) => readLogPart(engine, from, until),
-    tile: (tier, column) => readTile(engine, tier, column),
+    lastBlock: (span, logSizeMax) => rebuilt(() => readLastBlock(engine, span, logSizeMax)),
+    log: (from, until) => rebuilt(() => readLogPart(engine, from, until)),
+    tile: (tier, column) => rebuilt(() => readTile(engine, tier, column)),
     prune(height) {
       // Bodies above the tip are those of candidates, and votes rest on them.
       const until = Math.min(height, (memory.tip?.header.height ?? 0) + 1);

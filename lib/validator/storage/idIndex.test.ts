@@ -13,7 +13,7 @@ import {
   sampleTx,
   sampleTxId,
 } from "./contract/samples";
-import { flipBit } from "./contract/subjects";
+import { flipBits } from "./contract/subjects";
 import type { DurableStore } from "./durable";
 import { runKey } from "./runs";
 import { createSeat, openSeat, seatName } from "./seats";
@@ -77,7 +77,7 @@ describe("the index", () => {
   test("is made again where a filter is damaged", async () => {
     await store.settled();
     for (const key of await keysIn("runs")) {
-      await flipBit(database, "runs", key);
+      await flipBits(database, "runs", key);
       await expectAllFound(await reopen());
     }
   });
@@ -86,7 +86,7 @@ describe("the index", () => {
     await store.settled();
     for (const key of (await keysIn("buckets")).filter((_, i) => i % 3 === 0)) {
       if (!(await keysIn("buckets")).includes(key)) continue;
-      await flipBit(database, "buckets", key);
+      await flipBits(database, "buckets", key);
       await expectAllFound(store);
     }
     await store.settled();
@@ -123,7 +123,7 @@ describe("the index", () => {
     let tip = chain.at(-1) ?? null;
     for (let round = 0; round < 5; round++) {
       for (const key of (await keysIn("buckets")).filter((_, i) => i % 5 === round))
-        await flipBit(database, "buckets", key);
+        await flipBits(database, "buckets", key);
       const blocks: Candidate[] = [];
       for (let i = 0; i < 10; i++) {
         tip = sampleBlock(tip, [`late/${round}/${i}/0`, `late/${round}/${i}/1`]);
@@ -148,7 +148,7 @@ describe("the index", () => {
     await store.settled();
     // Without the first run all of it is made again, which takes many more transactions than a block.
     const [first = ""] = (await keysIn("buckets")).filter((key) => key.startsWith(runKey({ level: 2, number: 0 })));
-    await flipBit(database, "buckets", first);
+    await flipBits(database, "buckets", first);
     let isMade = false;
     const found = store.find(ids.slice()).finally(() => {
       isMade = true;
@@ -165,7 +165,7 @@ describe("the index", () => {
   test("leaves runs alone that could not be merged when they were four", async () => {
     await store.settled();
     const spoiled = (await keysIn("buckets")).filter((key) => key.startsWith(runKey({ level: 0, number: 20 })));
-    for (const key of spoiled) await flipBit(database, "buckets", key);
+    for (const key of spoiled) await flipBits(database, "buckets", key);
     const more = sampleBlock(
       chain.at(-1) ?? null,
       Array.from({ length: 32 }, (_, i) => `more/${i}`),

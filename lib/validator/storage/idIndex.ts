@@ -57,12 +57,18 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
   let reloading: Promise<void> | undefined;
 
   function load(): Promise<void> {
-    if (reloading === undefined) {
-      reloading = serially(() => reload(index));
-      // Whoever looks something up is told.
-      reloading.catch(ignoreFault);
-    }
-    return reloading;
+    return reloading ?? begin(() => reload(index));
+  }
+
+  /** The look-ups that wait for a failed load get its error. The next look-up loads again. */
+  function begin(task: () => Promise<void>): Promise<void> {
+    const begun = serially(task);
+    reloading = begun;
+    begun.catch((fault) => {
+      if (reloading === begun) reloading = undefined;
+      ignoreFault(fault);
+    });
+    return begun;
   }
 
   /** Writes full runs. If that fails, their ids stay in memory until the next block. */
@@ -84,7 +90,7 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
         });
         const damaged = await confirm(index, suspectsOf(index, ids, places), places);
         if (damaged === undefined) return places;
-        reloading = serially(() => replace(index, damaged));
+        void begin(() => replace(index, damaged));
       }
       throw new StorageError("failed", "the index of transaction ids cannot be read");
     },

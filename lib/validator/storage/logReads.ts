@@ -5,8 +5,7 @@ import { cutFilled, type LogPart } from "@/lib/protocol/chain/logPart";
 import type { Engine, Reader } from "./engine";
 import { type IdsRecord, idsRecord, TX_ID_BYTES, unpackIds } from "./idsRecord";
 import { below, between, numberKey, numberOf } from "./keys";
-import { open } from "./records";
-import { StorageError } from "./store";
+import { DamagedRecord, open } from "./records";
 
 export interface Placed {
   /** The log position of its first id. */
@@ -41,7 +40,7 @@ export async function findRecords(reader: Reader, from: number, until: number): 
 /** The same where none of them is damaged. @throws StorageError `failed` if one is */
 export async function recordsAt(reader: Reader, from: number, until: number): Promise<readonly Placed[]> {
   const { records, damaged } = await findRecords(reader, from, until);
-  if (damaged.length > 0) throw new StorageError("failed", `record ids/${damaged[0]} is damaged`);
+  if (damaged[0] !== undefined) throw new DamagedRecord("ids", damaged[0]);
   return records;
 }
 

@@ -20,7 +20,7 @@ import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { type Transaction, transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX, validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import { slotMessagePart } from "@/lib/protocol/chain/votes";
-import { guard, unguard } from "./checksum";
+import { correct, guard, unguard } from "./checksum";
 import type { Change, Entry, Put, TableName } from "./engine";
 import { idsPart } from "./idsRecord";
 import { blockKey, numberKey, numberOf } from "./keys";
@@ -96,7 +96,21 @@ export const put = <T>(table: TableName, key: string, record: Codec<T>, value: T
   value: guard(`${table}/${key}`, record.encode(value)),
 });
 
-/** The value of a record, `damaged` if its checksum or form is wrong, undefined if there is none. */
+/** A record that a read needs fails its checksum. rebuild.ts rebuilds some kinds. */
+export class DamagedRecord extends StorageError {
+  readonly table: TableName;
+  readonly key: string;
+  constructor(table: TableName, key: string) {
+    super("failed", `record ${table}/${key} is damaged`);
+    this.table = table;
+    this.key = key;
+  }
+}
+
+/**
+ * The value of a record, `damaged` if its checksum or form is wrong, undefined if there is none. One flipped bit in a small
+ * record is corrected, because no peer has a copy of a key, a vote floor or a submission.
+ */
 export function open<T>(
   table: TableName,
   key: string,
@@ -104,7 +118,8 @@ export function open<T>(
   guarded: Bytes | undefined,
 ): T | "damaged" | undefined {
   if (guarded === undefined) return undefined;
-  const bytes = unguard(`${table}/${key}`, guarded);
+  const place = `${table}/${key}`;
+  const bytes = unguard(place, guarded) ?? correct(place, guarded);
   const opened = bytes && record.decode(bytes);
   return opened?.ok ? opened.value : "damaged";
 }
@@ -117,7 +132,7 @@ export function openWhole<T>(
   guarded: Bytes | undefined,
 ): T | undefined {
   const value = open(table, key, record, guarded);
-  if (value === "damaged") throw new StorageError("failed", `record ${table}/${key} is damaged`);
+  if (value === "damaged") throw new DamagedRecord(table, key);
   return value as T | undefined;
 }
 

@@ -2,7 +2,7 @@
 import "fake-indexeddb/auto";
 import { beforeEach, describe, expect, test } from "vitest";
 import { finalOf, sampleChain, sampleIdentity, samplePublicKey } from "./contract/samples";
-import { flipBit } from "./contract/subjects";
+import { flipBits } from "./contract/subjects";
 import type { DurableStore } from "./durable";
 import { numberKey } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";
@@ -27,7 +27,7 @@ beforeEach(async ({ task }) => {
   await first.write({ final: { skipped, blocks: FINAL.slice(39), tiles: [] } });
   await first.settled();
   first.close();
-  await flipBit(database, "ids", numberKey(0));
+  await flipBits(database, "ids", numberKey(0));
   store = await openSeat(database, { shape });
 });
 

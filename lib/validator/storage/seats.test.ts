@@ -13,7 +13,7 @@ import {
   samplePoolEntry,
   samplePublicKey,
 } from "./contract/samples";
-import { flipBit } from "./contract/subjects";
+import { flipBits } from "./contract/subjects";
 import { blockKey } from "./keys";
 import { createSeat, deleteSeat, listSeats, openSeat, seatName } from "./seats";
 import type { Identity, StorageError } from "./store";
@@ -166,7 +166,7 @@ describe("memory loss", () => {
     const connection = await openDB(name);
     const [key] = (await connection.getAllKeys(table)) as string[];
     connection.close();
-    await flipBit(name, table, key ?? "");
+    await flipBits(name, table, key ?? "");
     const { intact, slots } = await (await openSeat(name)).boot();
     expect([intact, slots]).toEqual([false, voted.slots]);
   });
@@ -178,7 +178,7 @@ describe("memory loss", () => {
     const [key] = (await connection.getAllKeys("bodies")) as string[];
     connection.close();
     expect(key?.startsWith(blockKey(1, block.blockId))).toBe(true);
-    await flipBit(name, "bodies", key ?? "");
+    await flipBits(name, "bodies", key ?? "");
     await expect(store.block(1)).rejects.toMatchObject({ code: "failed" });
     expect((await store.boot()).intact).toBe(true);
   });

@@ -45,7 +45,7 @@ export const indexedDbSubject = (shape: Shape): Subject => ({
       crash: reopen,
       second: reopen,
       async damage(slot) {
-        await flipBit(database, "slots", slotKey(slot));
+        await flipBits(database, "slots", slotKey(slot));
         return reopen();
       },
       remove: () => deleteSeat(database),
@@ -53,13 +53,13 @@ export const indexedDbSubject = (shape: Shape): Subject => ({
   },
 });
 
-/** Flips the lowest bit of a record's first byte, behind the store's back. */
-export async function flipBit(database: string, table: string, key: string): Promise<void> {
+/** Flips bits of a record's first byte, behind the store's back. Two are more than a store corrects. */
+export async function flipBits(database: string, table: string, key: string, bits = 0b11): Promise<void> {
   const connection = await openDB(database);
   const record: unknown = await connection.get(table, key);
   if (!(record instanceof Uint8Array)) throw new Error(`there is no record ${table}/${key}`);
   const flipped = record.slice();
-  flipped[0] = (flipped[0] ?? 0) ^ 1;
+  flipped[0] = (flipped[0] ?? 0) ^ bits;
   await connection.put(table, flipped, key);
   connection.close();
 }
@@ -86,7 +86,7 @@ export const journaledSubject = (shape: Shape): Subject => ({
       async damage(slot) {
         // Opened again, the database has what the journal had.
         (await crash()).close();
-        await flipBit(database, "slots", slotKey(slot));
+        await flipBits(database, "slots", slotKey(slot));
         return crash();
       },
       remove: () => deleteSeat(database),

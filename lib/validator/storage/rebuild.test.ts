@@ -1,0 +1,113 @@
+/** Each record of a store is damaged in turn, and the store answers as before. */
+import "fake-indexeddb/auto";
+import { openDB } from "idb";
+import { expect, test } from "vitest";
+import { fromHex } from "@/lib/base/bytes";
+import { configOf } from "@/lib/protocol/chain/genesis";
+import { txIdsOf } from "@/lib/protocol/chain/transaction";
+import { leafHash } from "@/lib/protocol/merkle/hasher";
+import { EMPTY_RANGE } from "@/lib/protocol/merkle/range";
+import { appendToTiles, dirtyTiles, tileKey } from "@/lib/protocol/merkle/tiles";
+import {
+  attestation,
+  attestationCertificate,
+  finalOf,
+  lastOf,
+  sampleBlock,
+  sampleChain,
+  sampleIdentity,
+  samplePoolEntry,
+  samplePublicKey,
+  sealedRecordOf,
+} from "./contract/samples";
+import { flipBits } from "./contract/subjects";
+import { TABLES, type TableName } from "./engine";
+import { createSeat, openSeat, seatName } from "./seats";
+
+const SEALED = sealedRecordOf("a table", 0);
+const { networkId, validators } = configOf(SEALED.genesis);
+/** The IDs of the third block are too many for a bit to be corrected, and the log has two tiers of tiles. */
+const COUNTS = [3, 0, 400, 0, 0, 2, 5];
+const CHAIN = sampleChain(COUNTS.length, (i) => Array.from({ length: COUNTS[i] ?? 0 }, (_, at) => `${i}/${at}`), 1).map(
+  (block, i) => {
+    const body = block.body.map((tx, at) => ({ ...tx, namespace: 1_000 * i + at }));
+    return finalOf({ ...block, body, txIds: txIdsOf(networkId, body) });
+  },
+);
+const IDS = CHAIN.flatMap(({ txIds }) => txIds);
+const TILES = dirtyTiles(0, IDS.length).map(({ tile }) => tile);
+const OPTIONS = { shape: { runIds: 256, bucketIds: 256, levels: 2 } };
+
+/** A seat with every kind of record. @param skipped so many blocks were skipped at first, and share a record of IDs */
+async function fill(name: string, skipped: number): Promise<string> {
+  const store = await createSeat(sampleIdentity(name), samplePublicKey(name), OPTIONS);
+  const leaves = IDS.map((id) => leafHash(fromHex(id)));
+  const { tiles: bytes } = appendToTiles(EMPTY_RANGE, leaves, new Map());
+  const tiles = TILES.map((tile) => ({ ...tile, bytes: bytes.get(tileKey(tile)) ?? new Uint8Array(0) }));
+  const early = CHAIN.slice(0, skipped);
+  const filled = early.map(({ header }) => ({ height: header.height, count: header.txCount }));
+  const part = { filled: filled.filter(({ count }) => count > 0), ids: early.flatMap(({ txIds }) => txIds) };
+  const next = CHAIN.length + 1;
+  await store.write({ sealed: SEALED, promisedAttempt: 0, promisedNetwork: networkId, voteFloor: next });
+  const final = { blocks: CHAIN.slice(skipped), tiles, set: { from: next, seats: validators } };
+  await store.write({ final: skipped === 0 ? final : { ...final, skipped: part } });
+  await store.fill(early, { from: 1, until: skipped + 1 });
+  await store.write({
+    slots: [attestation(next, 0, "a")],
+    certificates: [attestationCertificate(next, 0, "a")],
+    candidates: [sampleBlock({ ...lastOf(CHAIN), body: [] }, ["a"])],
+    pool: [samplePoolEntry("p")],
+  });
+  await store.settled();
+  store.close();
+  return seatName(sampleIdentity(name).roomCode, samplePublicKey(name));
+}
+
+async function answersOf(seat: string): Promise<unknown> {
+  const store = await openSeat(seat, OPTIONS);
+  const answers = {
+    image: await store.boot(),
+    tiles: await Promise.all(TILES.map(({ tier, column }) => store.tile(tier, column))),
+    places: await store.find(IDS),
+    log: await store.log(0, IDS.length),
+    blocks: await store.blocks(1, CHAIN.length, Number.POSITIVE_INFINITY),
+  };
+  await store.settled();
+  store.close();
+  return JSON.stringify(answers);
+}
+
+async function recordsOf(seat: string, tables: readonly TableName[]): Promise<(readonly [TableName, string])[]> {
+  const database = await openDB(seat);
+  const keys = await Promise.all(tables.map((table) => database.getAllKeys(table)));
+  database.close();
+  return tables.flatMap((table, i) => (keys[i] ?? []).map((key) => [table, String(key)] as const));
+}
+
+test("one flipped bit in any record changes no answer", async () => {
+  const seat = await fill("one bit", 0);
+  const before = await answersOf(seat);
+  const records = await recordsOf(seat, TABLES);
+  expect(new Set(records.map(([table]) => table)).size).toBe(TABLES.length - 1); // All but evidence.
+  for (const [table, key] of records) await flipBits(seat, table, key, 0b1000);
+  expect(await answersOf(seat)).toBe(before);
+});
+
+test.each([0, 6])("IDs and tiles are rebuilt after any damage, where %i blocks were backfilled", async (skipped) => {
+  const seat = await fill(`rebuilt ${skipped}`, skipped);
+  const before = await answersOf(seat);
+  const records = await recordsOf(seat, ["ids", "tiles"]);
+  for (const record of records) {
+    await flipBits(seat, ...record);
+    expect(await answersOf(seat), record.join("/")).toBe(before);
+  }
+  for (const record of records) await flipBits(seat, ...record);
+  expect(await answersOf(seat), "all at once").toBe(before);
+});
+
+test("IDs whose body is damaged too are an error, not a wrong answer", async () => {
+  const seat = await fill("both", 0);
+  const [ids, body] = [await recordsOf(seat, ["ids"]), await recordsOf(seat, ["bodies"])];
+  for (const record of [...ids.slice(0, 1), ...body.slice(0, 1)]) await flipBits(seat, ...record);
+  await expect(answersOf(seat)).rejects.toMatchObject({ code: "failed" });
+});
