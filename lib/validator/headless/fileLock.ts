@@ -7,6 +7,7 @@
 import * as fs from "node:fs/promises";
 import { toHex } from "@/lib/base/bytes";
 import { StorageError } from "@/lib/validator/storage/store";
+import { FILE_MODE } from "./privateFiles";
 import { codeOf, PROCESSES } from "./processes";
 
 export interface FileLock {
@@ -23,7 +24,7 @@ export async function acquireLock(path: string): Promise<FileLock> {
   const word = toHex(crypto.getRandomValues(new Uint8Array(16)));
   const mine = [process.pid, word, PROCESSES.birthOf(process.pid)].join(" ").trimEnd();
   try {
-    await fs.writeFile(path, mine, { flag: "wx" });
+    await fs.writeFile(path, mine, { flag: "wx", mode: FILE_MODE });
   } catch (fault) {
     if (codeOf(fault) !== "EEXIST") throw fault;
     await takeOver(path, mine, word);
@@ -43,7 +44,7 @@ async function takeOver(path: string, mine: string, word: string): Promise<void>
   const alive = owner === process.pid ? held.has(path) : await isAlive(path, owner, birth);
   if (alive) throw new StorageError("blocked", `the folder is open in process ${owner}`);
   const claim = `${path}.${word}`;
-  await fs.writeFile(claim, mine, { flag: "wx" });
+  await fs.writeFile(claim, mine, { flag: "wx", mode: FILE_MODE });
   await fs.rename(claim, path);
   if ((await readLock(path)) !== mine) throw new StorageError("blocked", "another process was faster");
 }

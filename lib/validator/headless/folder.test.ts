@@ -2,7 +2,17 @@
 
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -127,3 +137,30 @@ test.skipIf(process.platform !== "linux")(
     shell.kill("SIGKILL");
   },
 );
+
+const modeOf = (...parts: readonly string[]): string => (statSync(join(...parts)).mode & 0o777).toString(8);
+const fileModes = (): readonly string[] => readdirSync(path).map((name) => modeOf(path, name));
+
+test.skipIf(process.platform === "win32")(
+  "keys are private to their owner, also those of earlier releases",
+  async () => {
+    const store = await folder.seats.create(...(await identity("ABCD2345")));
+    folder.memory.setItem("a", "1");
+    // The seat, its log, the lock and the session storage.
+    expect([modeOf(path), ...fileModes()]).toEqual(["700", "600", "600", "600", "600"]);
+    store.close();
+    await folder.release();
+    chmodSync(path, 0o755);
+    for (const name of readdirSync(path)) chmodSync(join(path, name), 0o644);
+    folder = await openFolder(path);
+    expect([modeOf(path), ...fileModes()]).toEqual(["700", "600", "600", "600"]);
+  },
+);
+
+test.skipIf(process.platform === "win32")("a folder that also holds other files keeps its mode", async () => {
+  await folder.release();
+  writeFileSync(join(path, "notes.txt"), "");
+  for (const entry of [path, join(path, "notes.txt")]) chmodSync(entry, 0o755);
+  folder = await openFolder(path);
+  expect([modeOf(path), modeOf(path, "notes.txt")]).toEqual(["755", "755"]);
+});

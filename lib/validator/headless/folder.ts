@@ -2,15 +2,17 @@
  * The data folder of a headless validator: a lock for one process at a time, a file for each seat, and the file that
  * stands for a tab's session storage.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { toHex } from "@/lib/base/bytes";
 import type { TabMemory } from "@/lib/validator/session/platform";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { acquireLock } from "./fileLock";
 import { importFolder } from "./folders/importFolder";
-import { codeOf } from "./processes";
+import { FILE_MODE, makeFolder, makePrivate } from "./privateFiles";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "./seats/sqliteSeat";
+
+export { makeFolder };
 
 export interface SeatFolder {
   readonly seats: Seats;
@@ -28,6 +30,7 @@ export async function openFolder(path: string): Promise<SeatFolder> {
   makeFolder(root);
   const lock = await acquireLock(join(root, "lock"));
   try {
+    tighten(root);
     for (const seat of seatsIn(root, /(\.imported)?$/)) await importFolder(join(root, seat));
   } catch (fault) {
     await lock.release();
@@ -50,22 +53,16 @@ function seatsIn(root: string, ending: RegExp): readonly string[] {
   return [...new Set(readdirSync(root).flatMap((name) => pattern.exec(name)?.[1] ?? []))].toSorted();
 }
 
-/**
- * Makes missing parents too. Node's option `recursive` never returns where the system reports a missing folder although
- * its parent exists, as /proc does.
- */
-export function makeFolder(path: string): void {
-  if (isFolder(path)) return;
-  const parent = dirname(path);
-  if (parent !== path) makeFolder(parent);
-  try {
-    mkdirSync(path);
-  } catch (fault) {
-    if (codeOf(fault) !== "EEXIST" || !isFolder(path)) throw fault; // Another process was faster.
-  }
-}
+/** The entries that a validator creates in its folder. */
+const OWN_ENTRY = /^([0-9A-Z]{8}-[0-9a-f]{64}|memory\.json$|memory\.json\.new$|lock$|lock\.[0-9a-f]{32}$)/;
 
-const isFolder = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+/** Earlier releases left keys readable by all users. A folder that also holds other files, such as /tmp, keeps its mode. */
+function tighten(root: string): void {
+  const entries = readdirSync(root);
+  const own = entries.filter((name) => OWN_ENTRY.test(name));
+  for (const name of own) makePrivate(join(root, name));
+  if (own.length === entries.length) makePrivate(root);
+}
 
 /** Names a seat after its room and key. The lock of the data folder covers all seats. */
 function createSeats(root: string, open: Map<string, SqliteStore>): Seats {
@@ -100,7 +97,7 @@ function createSeats(root: string, open: Map<string, SqliteStore>): Seats {
 function createMemory(path: string): TabMemory {
   const kept = new Map(readMemory(path));
   function save(): void {
-    writeFileSync(`${path}.new`, JSON.stringify([...kept]));
+    writeFileSync(`${path}.new`, JSON.stringify([...kept]), { mode: FILE_MODE });
     renameSync(`${path}.new`, path);
   }
   return {

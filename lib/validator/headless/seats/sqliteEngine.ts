@@ -2,17 +2,23 @@
  * The engine of lib/validator/storage on a SQLite file, with one table for all records. One transaction runs at a time,
  * reads included: the file is locked for this engine alone. A commit waits for the disk in another thread, and the
  * validator goes on meanwhile.
+ *
+ * The file is attached to a connection in memory. Prepared statements keep a closed connection, with its file and its
+ * lock, until their objects are collected (https://github.com/tursodatabase/libsql-js/issues/228), and Windows neither
+ * renames nor removes an open file. Detaching closes the file at once.
  */
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import Sqlite from "libsql/promise";
 import type { Bytes } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
+import { makeFile } from "@/lib/validator/headless/privateFiles";
+import { codeOf } from "@/lib/validator/headless/processes";
 import type { Change, Engine, Reader } from "@/lib/validator/storage/engine";
 import { StorageError } from "@/lib/validator/storage/store";
 
 export interface SqliteEngine extends Engine {
-  /** Resolves when the file can be opened again. */
+  /** Resolves when the file is closed: it can be opened again, renamed or removed. */
   closed(): Promise<void>;
 }
 
@@ -33,13 +39,18 @@ type Value = string | number | Uint8Array;
 interface Row {
   readonly key: string;
   readonly value: ArrayBuffer;
+  readonly user_version?: number;
 }
 
+/** These apply to a file that is attached afterwards. On macOS only F_FULLFSYNC flushes the cache of the drive. */
+const BEFORE_ATTACH = ["locking_mode = EXCLUSIVE", "fullfsync = ON", "checkpoint_fullfsync = ON"];
 /** FULL: a commit waits until the disk has it. What is removed is overwritten, as keys have to be (P32). */
-const SETTINGS = ["locking_mode = EXCLUSIVE", "journal_mode = WAL", "synchronous = FULL", "secure_delete = FAST"];
+const SETTINGS = ["journal_mode = WAL", "synchronous = FULL", "secure_delete = FAST"];
+/** The `user_version` of the files that this release reads. A release that changes the format raises it. */
+const FORMAT = 0;
 
 /** A row has its place in the order of writing, so the values of a table lie beside those of the same time. */
-const SCHEMA = `create table if not exists records (
+const SCHEMA = `create table if not exists seat.records (
   tbl text not null, key text not null, value blob not null, primary key (tbl, key)) strict`;
 
 const WITHIN = "where tbl = ? and key >= ? and key < ?";
@@ -50,16 +61,28 @@ const WITHIN = "where tbl = ? and key >= ? and key < ?";
  * @throws StorageError `blocked` while it is open elsewhere, `quota`, `failed`
  */
 export async function openSqliteEngine(path: string, pagesMax?: number): Promise<SqliteEngine> {
-  const database: Connection = new Sqlite(path, {});
+  const database: Connection = new Sqlite(":memory:", {});
   try {
-    for (const setting of SETTINGS) await database.exec(`pragma ${setting}`);
-    if (pagesMax !== undefined) await database.exec(`pragma max_page_count = ${pagesMax}`);
+    // SQLite would create the file readable by all users. Its log gets the mode of the file.
+    makeFile(path);
+    for (const setting of BEFORE_ATTACH) await database.exec(`pragma ${setting}`);
+    await database.exec(`attach '${path.replaceAll("'", "''")}' as seat`);
+    await refuseLaterFormat(database);
+    for (const setting of SETTINGS) await database.exec(`pragma seat.${setting}`);
+    if (pagesMax !== undefined) await database.exec(`pragma seat.max_page_count = ${pagesMax}`);
     await database.exec(SCHEMA);
+    return createEngine(path, database, await createRecords(database));
   } catch (fault) {
-    database.close();
+    // Detaching fails if the file was never attached.
+    await detach(database).catch(() => undefined);
     throw explain(fault);
   }
-  return createEngine(path, database, await createRecords(database));
+}
+
+async function refuseLaterFormat(database: Connection): Promise<void> {
+  const [row] = await (await database.prepare("pragma seat.user_version")).all([]);
+  if (row?.user_version === FORMAT) return;
+  throw new StorageError("failed", `got format ${row?.user_version} of a later release, want ${FORMAT}`);
 }
 
 interface Records {
@@ -143,7 +166,7 @@ function createEngine(path: string, database: Connection, { reader, change }: Re
     },
     close() {
       broken ??= new StorageError("lost", "the store was closed");
-      closing ??= serially(() => release(database)).catch(rethrow);
+      closing ??= serially(() => detach(database)).catch(rethrow);
       // `closed` reports a failure.
       closing.catch(() => {});
     },
@@ -162,16 +185,10 @@ async function undo(database: Connection): Promise<boolean> {
   }
 }
 
-/**
- * Prepared statements keep a closed connection, and its lock, until their objects are collected
- * (https://github.com/tursodatabase/libsql-js/issues/228). So the lock is given up first, which SQLite does with the next
- * access after the mode has changed. It also leaves one file, without a log beside it.
- */
-async function release(database: Connection): Promise<void> {
+/** Closes the file. SQLite moves its log into it and removes the log, unless the disk is full. */
+async function detach(database: Connection): Promise<void> {
   try {
-    await database.exec("pragma journal_mode = DELETE");
-    await database.exec("pragma locking_mode = NORMAL");
-    await database.exec("select 1 from records limit 1");
+    await database.exec("detach seat");
   } finally {
     database.close();
   }
@@ -180,10 +197,12 @@ async function release(database: Connection): Promise<void> {
 /** https://sqlite.org/rescode.html */
 function explain(fault: unknown): StorageError {
   if (fault instanceof StorageError) return fault;
-  const code = fault instanceof Error && "code" in fault ? fault.code : undefined;
+  const code = codeOf(fault);
   const detail = fault instanceof Error ? fault.message : String(fault);
-  if (code === "SQLITE_FULL") return new StorageError("quota", "the disk is full", { cause: fault });
-  if (code === "SQLITE_BUSY") return new StorageError("blocked", "the file is open elsewhere", { cause: fault });
+  if (code === "SQLITE_FULL" || code === "ENOSPC" || code === "EDQUOT")
+    return new StorageError("quota", "the disk is full", { cause: fault });
+  if (code?.startsWith("SQLITE_BUSY"))
+    return new StorageError("blocked", "the file is open elsewhere", { cause: fault });
   return new StorageError("failed", detail, { cause: fault });
 }
 

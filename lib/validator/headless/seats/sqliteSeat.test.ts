@@ -154,11 +154,36 @@ describe("a store in a SQLite file", () => {
       await end(again);
       return [slots.length, intact];
     }
-    expect(await openWith(0)).toEqual([0, true]); // As if there were no log.
+    // The magic number, a salt in the head, and a salt in the first frame.
+    for (const at of [0, 16, 40]) expect(await openWith(at)).toEqual([0, false]);
     expect(await openWith(log.length - 1)).toEqual([2, true]);
     const [left, isIntact] = await openWith(log.length / 2);
     expect(left).toBeLessThan(2);
     expect(isIntact).toBe(false);
+  });
+
+  test.skipIf(process.platform !== "linux")("is closed when its store is, so that Windows can rename it", async () => {
+    const path = pathFor();
+    await end(await create(path));
+    const targets = (await fs.readdir("/proc/self/fd")).map((fd) => fs.readlink(`/proc/self/fd/${fd}`).catch(() => ""));
+    expect((await Promise.all(targets)).filter((target) => target.startsWith(path))).toEqual([]);
+  });
+
+  test("is blocked while another store has it open, and opens after that", async () => {
+    const path = join(home, "it's mine.db");
+    const store = await create(path);
+    await expect(openSqliteSeat(path, OPTIONS)).rejects.toMatchObject({ code: "blocked" });
+    await end(store);
+    await end(await openSqliteSeat(path, OPTIONS));
+  });
+
+  test("of a later format is refused", async () => {
+    const path = pathFor();
+    await end(await create(path));
+    const file = new Sqlite(path);
+    file.exec("pragma user_version = 1");
+    file.close();
+    await expect(openSqliteSeat(path, OPTIONS)).rejects.toThrow("got format 1 of a later release");
   });
 
   test("P32: given away, its key is on the disk no more", async () => {

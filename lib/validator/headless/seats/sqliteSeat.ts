@@ -5,6 +5,7 @@
 import { existsSync } from "node:fs";
 import * as fs from "node:fs/promises";
 import { dirname } from "node:path";
+import { codeOf } from "@/lib/validator/headless/processes";
 import { FIRST_MARKS, retiredIdentity } from "@/lib/validator/storage/birth";
 import { type DurableOptions, type DurableStore, openDurableStore } from "@/lib/validator/storage/durable";
 import type { Change, Reader } from "@/lib/validator/storage/engine";
@@ -54,6 +55,7 @@ export async function openSqliteSeat(path: string, options: SqliteOptions = {}):
     return { ...store, closed: engine.closed, retire: () => retire(engine) };
   } catch (fault) {
     engine.close();
+    await engine.closed();
     throw fault;
   }
 }
@@ -101,6 +103,9 @@ export async function syncFolder(path: string): Promise<void> {
   const folder = await fs.open(path, "r");
   try {
     await folder.sync();
+  } catch (fault) {
+    // Some network and virtual file systems cannot flush a folder.
+    if (codeOf(fault) !== "EINVAL" && codeOf(fault) !== "ENOTSUP") throw fault;
   } finally {
     await folder.close();
   }

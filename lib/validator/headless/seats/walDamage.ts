@@ -13,17 +13,22 @@ const MAGIC = 0x377f0682;
 /** @param path of the log of a file that is not open */
 export function isWalDamaged(path: string): boolean {
   const bytes = existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
-  if (bytes.length < HEAD_BYTES || (bytes.readUInt32BE(0) & ~1) >>> 0 !== MAGIC) return false;
-  const pageBytes = bytes.readUInt32BE(8);
-  const salts = bytes.subarray(16, 24);
-  const step = FRAME_HEAD_BYTES + pageBytes;
+  if (bytes.length <= HEAD_BYTES) return false;
   const sum = checksum((bytes.readUInt32BE(0) & 1) === 1);
   let before: Sum = sum([0, 0], bytes.subarray(0, 24));
+  const isHeadWhole = before[0] === bytes.readUInt32BE(24) && before[1] === bytes.readUInt32BE(28);
+  // The head is flushed before the first frame is written. SQLite ignores the whole log if its head is damaged.
+  if ((bytes.readUInt32BE(0) & ~1) >>> 0 !== MAGIC || !isHeadWhole) return true;
+  const salts = bytes.subarray(16, 24);
+  const step = FRAME_HEAD_BYTES + bytes.readUInt32BE(8);
   let isTorn = false;
   let hasEnded = false;
   for (let at = HEAD_BYTES; at + step <= bytes.length; at += step) {
-    // Frames with other salts are left from before the log was begun anew.
-    if (!bytes.subarray(at + 8, at + 16).equals(salts)) return false;
+    // Frames with other salts are left from before the log was begun anew, or damaged: then later frames tell.
+    if (!bytes.subarray(at + 8, at + 16).equals(salts)) {
+      isTorn = true;
+      continue;
+    }
     if (hasEnded) return true;
     if (!isTorn) {
       before = sum(sum(before, bytes.subarray(at, at + 8)), bytes.subarray(at + FRAME_HEAD_BYTES, at + step));
