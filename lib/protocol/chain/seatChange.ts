@@ -158,10 +158,9 @@ export function pendingChange(
   height: Height,
   first: Transaction | undefined,
 ): PendingChange | null {
-  if (table.setHash === null || first?.namespace !== CHANGES_NAMESPACE) return null;
-  const decoded = approvedChangeCodec.decode(first.payload);
-  if (!decoded.ok) return null;
-  const { change, consent, approvals } = decoded.value;
+  const approved = table.setHash === null ? null : changeIn(first);
+  if (approved === null) return null;
+  const { change, consent, approvals } = approved;
   if (changeFault(table, change, height) !== undefined || !isQuorum(table, approvals)) return null;
   const id = changeIdOf(table.networkId, change);
   const checks = approvals.map((approval) => approvalCheck(table, id, approval));
@@ -170,8 +169,15 @@ export function pendingChange(
   return { set: changedSet(table, change, height), checks };
 }
 
+/** The change that a transaction encodes, unchecked; null if it encodes none. */
+export function changeIn(tx: Transaction | undefined): ApprovedChange | null {
+  if (tx?.namespace !== CHANGES_NAMESPACE) return null;
+  const decoded = approvedChangeCodec.decode(tx.payload);
+  return decoded.ok ? decoded.value : null;
+}
+
 /** Exactly q seats, each once, ascending, and enough of them vouch. */
-function isQuorum(table: ChainConfig, approvals: readonly Approval[]): boolean {
+export function isQuorum(table: ChainConfig, approvals: readonly Approval[]): boolean {
   const { n, q } = table;
   if (approvals.length !== q) return false;
   if (approvals.some(({ seat }, i) => seat >= n || (i > 0 && seat <= (approvals[i - 1] as Approval).seat)))

@@ -8,7 +8,7 @@ import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import { extensionOf } from "@/lib/protocol/chain/namespaces";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import { CHANGES_NAMESPACE, pendingChange } from "@/lib/protocol/chain/seatChange";
+import { pendingChange } from "@/lib/protocol/chain/seatChange";
 import { nextSeed, vrfAlpha } from "@/lib/protocol/chain/seed";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
@@ -19,18 +19,24 @@ import { got, want } from "@/lib/protocol/gossip/fetcher";
 import { type Pooled, pooledTx, takeFromPool } from "@/lib/protocol/mempool/pool";
 import type { TxPlace } from "@/lib/validator/storage/store";
 import { txsInBlock } from "./blockSize";
+import { awaitsVerdicts } from "./changes";
 import { type Context, feed, seatedPeers } from "./context";
 import { growLog } from "./log";
 import { judgeChange } from "./sets";
 import type { Build } from "./state";
 
 /** P7: a new block from the pool, round-robin over its lanes. */
-export function buildBlock(context: Context, { height, round, commitment, wallMs }: Build): void {
+export function buildBlock(context: Context, build: Build): void {
   const { node } = context;
+  const { height, round, commitment, wallMs } = build;
   const { tip } = node.core;
   const { params } = node.table;
   const txs = Math.min(txsInBlock(node.table, node.blockTxsMax, round), params.maxLogSize - tip.logSize);
   const taken = takeFromPool(node.pool, { txs, bytes: params.maxBlockBytes }, height);
+  if (awaitsVerdicts(context, taken, height)) {
+    node.gathering = build;
+    return;
+  }
   const { txIds, seatsAfter } = withChange(context, taken, height);
   const grown = growLog(node.log, txIds);
   const header: Header = {
@@ -57,15 +63,19 @@ export function buildBlock(context: Context, { height, round, commitment, wallMs
   feed(context, { type: "built", height, round, block: { blockId, header, txIds } });
 }
 
-/**
- * P29: a change of the set that is ready goes first, where it takes effect. One whose signatures are still being verified
- * is left for a later block, since what the header must say depends on them.
- */
+/** Builds the own block that has waited for transactions or for verdicts, unless its round is over. */
+export function resumeBuild(context: Context): void {
+  const { node, now } = context;
+  const { height, round } = node.core.current;
+  const build = node.gathering;
+  node.gathering = null;
+  if (build?.height === height && build.round === round) buildBlock(context, { ...build, wallMs: now.wallMs });
+}
+
+/** P29: a verified change of the set goes first, where it takes effect. */
 function withChange(context: Context, taken: readonly Pooled[], height: Height) {
   const { node } = context;
-  const isOpen = ({ id, tx }: Pooled) => judgeChange(context, id, tx, height)?.verdict === "checking";
-  const rest = taken.filter((pooled) => pooled.tx.namespace !== CHANGES_NAMESPACE || !isOpen(pooled));
-  const txIds = rest.map(({ id }) => id);
+  const txIds = taken.map(({ id }) => id);
   for (const [id, verdict] of node.changes) {
     const change = verdict === "valid" ? pendingChange(node.table, height, pooledTx(node.pool, id)) : null;
     if (change === null) continue;
@@ -188,6 +198,7 @@ export function onChangeVerified(context: Context, id: TxId, valid: boolean): vo
   if (!node.changes.has(id)) return;
   node.changes.set(id, valid ? "valid" : "invalid");
   for (const { blockId, txIds } of node.assembly.blocks.values()) if (txIds[0] === id) proceed(context, blockId);
+  if (![...node.changes.values()].includes("checking")) resumeBuild(context);
 }
 
 function fetchBodies({ node }: Context, { txIds, body }: Assembling, holders: readonly PeerId[]): void {

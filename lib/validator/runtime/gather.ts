@@ -1,7 +1,7 @@
 /** P7: an own block waits for transactions on a busy machine (gatherTime.ts). */
 import { poolSize } from "@/lib/protocol/mempool/pool";
 import { txsInBlock } from "./blockSize";
-import { buildBlock } from "./blocks";
+import { buildBlock, resumeBuild } from "./blocks";
 import type { Context } from "./context";
 import { gatherMs } from "./gatherTime";
 import type { Build } from "./state";
@@ -18,10 +18,4 @@ export function gatherBlock(context: Context, build: Build): void {
 }
 
 /** The time is over, and perhaps the round is too. */
-export function onGathered(context: Context): void {
-  const { node, now } = context;
-  const { height, round } = node.core.current;
-  const build = node.gathering;
-  node.gathering = null;
-  if (build?.height === height && build.round === round) buildBlock(context, { ...build, wallMs: now.wallMs });
-}
+export const onGathered = (context: Context): void => resumeBuild(context);

@@ -1,0 +1,38 @@
+/**
+ * P29: the changes of the validator set that a proposer verifies before it builds a block. Any client can submit forged
+ * changes, so the work per block is bounded, and no transaction is held back because it looks like a change.
+ */
+import { equalBytes } from "@/lib/base/bytes";
+import type { Height } from "@/lib/protocol/chain/ids";
+import { CHANGES_NAMESPACE, changeIdOf, changeIn, isQuorum } from "@/lib/protocol/chain/seatChange";
+import type { Pooled } from "@/lib/protocol/mempool/pool";
+import type { Context } from "./context";
+import { judgeChange } from "./sets";
+import type { NodeState } from "./state";
+
+/** Changes verified for one own block, besides one whose approvals this validator has collected (P23). */
+export const CHANGES_PER_BLOCK_MAX = 4;
+
+/**
+ * Requests the signature checks that a block of these transactions depends on. True while one of them is under way. The
+ * first transaction is always checked if it is a change, because the header depends on its verdict.
+ */
+export function awaitsVerdicts(context: Context, taken: readonly Pooled[], height: Height): boolean {
+  const changes = taken.filter(({ tx }) => tx.namespace === CHANGES_NAMESPACE);
+  const approved = changes.find((pooled) => isApprovedHere(context.node, pooled));
+  return [...(approved === undefined ? [] : [approved]), ...changes.slice(0, CHANGES_PER_BLOCK_MAX)]
+    .map(({ id, tx }) => judgeChange(context, id, tx, height)?.verdict)
+    .includes("checking");
+}
+
+/** Whether a quorum approves the change with signatures that were verified here before (P31). No forgery meets this. */
+function isApprovedHere({ table, seating }: NodeState, { tx }: Pooled): boolean {
+  const approved = seating.asks.size === 0 ? null : changeIn(tx);
+  if (approved === null || !isQuorum(table, approved.approvals)) return false;
+  const ask = seating.asks.get(changeIdOf(table.networkId, approved.change));
+  if (ask === undefined || !equalBytes(ask.consent, approved.consent)) return false;
+  return approved.approvals.every(({ seat, vouched, signature }) => {
+    const held = ask.approvals.get(seat);
+    return held?.vouched === vouched && equalBytes(held.signature, signature);
+  });
+}
