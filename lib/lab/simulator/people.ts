@@ -5,7 +5,7 @@
  */
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
-import { newcomersOf } from "@/lib/validator/runtime/seating";
+import { newcomersOf } from "@/lib/validator/runtime/asks";
 import type { NodeState } from "@/lib/validator/runtime/state";
 import type { SeatingDials } from "./dials";
 import { injectFault } from "./draws";

@@ -6,7 +6,7 @@ import type { Outline, Range, RangeBlock } from "@/lib/protocol/wire/message";
 
 /** What is there to be had, what was asked for, and what has come. */
 export interface Coverage {
-  /** The highest final height that each peer is known to have. */
+  /** The highest final height that each peer has reported, possibly unproven (P33). Use it only to choose whom to ask. */
   readonly heads: Map<PeerId, Height>;
   readonly requests: Map<PeerId, Request>;
   /** Ranges that have arrived and wait for the blocks before them, by first height. */

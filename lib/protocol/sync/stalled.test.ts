@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
 import { countIn } from "./gaps";
-import { arrive, createSync, dropPeer, nextRange, noteHead, requestsDue } from "./sync";
+import { ageGoal, arrive, createSync, dropPeer, nextRange, noteClaim, noteHead, requestsDue } from "./sync";
 import { due, peer, rangeOf } from "./testing/neighbours";
 
 const TARGET = 10_000;
@@ -89,5 +89,29 @@ describe("P22: what follows the tip", () => {
     expect(requestsDue(sync, 1, 300).map(({ to }) => to)).toEqual(["c", "d", "a", "b"]);
     dropPeer(sync, peer("c"));
     expect(sync.paces.has(peer("c"))).toBe(false);
+  });
+});
+
+describe("P33: a height that is not proven", () => {
+  test("does not make a peer with a proven one wait, however often its requests have timed out", () => {
+    const sync = createSync();
+    for (let nowMs = 0; nowMs <= 200_000; nowMs += 1_000) {
+      noteClaim(sync, peer("liar"), 1_000);
+      requestsDue(sync, 0, nowMs);
+    }
+    expect(sync.timeoutMs).toBe(80_000);
+    const askedAtMs = sync.requests.get(peer("liar"))?.askedAtMs ?? 0;
+    noteHead(sync, peer("honest"), 100);
+    expect(due(sync, 0, askedAtMs + 2_500)).toEqual(["honest 1+100"]);
+  });
+
+  test("is what a proven one becomes when too few of its signers may be left", () => {
+    const sync = createSync();
+    noteHead(sync, peer("former validators"), 1e9);
+    expect([ageGoal(sync, 2, 10), sync.goal]).toEqual([false, 1e9]);
+    noteHead(sync, peer("honest"), 100);
+    expect([ageGoal(sync, 2, 20), sync.goal]).toEqual([true, 20]);
+    noteHead(sync, peer("honest"), 100);
+    expect([ageGoal(sync, 2, 30), sync.goal]).toEqual([false, 100]);
   });
 });

@@ -34,8 +34,10 @@ export interface Sync extends Reach, Coverage {
   lacked: Height;
   /** Expected response time of each peer in milliseconds; the quickest free peer is asked first. */
   readonly paces: Map<PeerId, number>;
-  /** The highest final height that any peer has reported. */
+  /** The highest final height that a peer has proven with a certificate. */
   goal: Height;
+  /** Changes of the validator set since that certificate was verified. */
+  goalAge: number;
   /** How long an answer may take before another peer is asked. */
   timeoutMs: number;
   /** The newest blocks, asked for before all those in between; null while these are few. */
@@ -75,14 +77,25 @@ export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER })
   lacked: 0,
   paces: new Map(),
   goal: 0,
+  goalAge: 0,
   timeoutMs: TIMEOUT_MIN_MS,
   newest: null,
 });
 
+/** A peer has proven that this height is final. */
 export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
-  sync.goal = Math.max(sync.goal, height);
-  if (sync.banned.has(peer)) return;
-  sync.heads.set(peer, Math.max(height, sync.heads.get(peer) ?? 0));
+  if (height >= sync.goal) [sync.goal, sync.goalAge] = [height, 0];
+  if (!sync.banned.has(peer)) setHead(sync, peer, Math.max(height, sync.heads.get(peer) ?? 0));
+}
+
+/**
+ * P34: the validator set has changed. After `changesMax` changes the certificate of the goal may be by former validators
+ * and faulty ones alone, so the goal is dropped until a peer proves it again. True if it was above the tip.
+ */
+export function ageGoal(sync: Sync, changesMax: number, tipHeight: Height): boolean {
+  if (++sync.goalAge < changesMax || sync.goal <= tipHeight) return false;
+  sync.goal = tipHeight;
+  return true;
 }
 
 /**
@@ -90,7 +103,13 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
  * count for the goal, which only proven heights raise.
  */
 export function noteClaim(sync: Sync, peer: PeerId, height: Height): void {
-  if (!sync.banned.has(peer) && !sync.heads.has(peer)) sync.heads.set(peer, height);
+  if (!sync.banned.has(peer) && !sync.heads.has(peer)) setHead(sync, peer, height);
+}
+
+function setHead(sync: Sync, peer: PeerId, height: Height): void {
+  // A silent peer may have driven the timeout up. A peer that was never asked does not wait that long for its turn.
+  if (!sync.heads.has(peer) && !sync.paces.has(peer)) sync.timeoutMs = TIMEOUT_MIN_MS;
+  sync.heads.set(peer, height);
 }
 
 /** The link is closed. Peer ids are never reused, so everything about the peer is forgotten. */

@@ -18,6 +18,7 @@ import { FUTURE_ROUNDS_MAX, heldCertificate } from "@/lib/protocol/consensus/sta
 import { countedVote } from "@/lib/protocol/consensus/tally";
 import { isAwaited } from "@/lib/protocol/sync/sync";
 import type { WireMessage } from "@/lib/protocol/wire/message";
+import { isAskedBy } from "./asks";
 import { ASK_RATE } from "./seatingState";
 import { tableAt } from "./sets";
 import { AHEAD_PER_PEER_MAX, type Neighbour, type NodeState } from "./state";
@@ -91,8 +92,9 @@ function admitAsk({ table, seating }: NodeState, peer: Neighbour, change: SeatCh
   if (change.before !== table.setHash) return LATE;
   if (seating.asks.has(changeIdOf(table.networkId, change))) return KNOWN;
   // What is refused costs nothing: asks are repeated, and would never be paid off.
-  if (tokensAt(peer.asks, ASK_RATE, nowMs) < 1) return TOO_MANY;
-  spend(peer.asks, ASK_RATE, 1, nowMs);
+  const bucket = isAskedBy(peer, change) ? peer.ownAsks : peer.asks;
+  if (tokensAt(bucket, ASK_RATE, nowMs) < 1) return TOO_MANY;
+  spend(bucket, ASK_RATE, 1, nowMs);
   return "verify";
 }
 

@@ -34,6 +34,7 @@ export function pumpSync(context: Context): void {
   const newest = newestDue(node.sync, height, now.monotonicMs);
   for (const { to, from, count } of [...newest, ...requestsDue(node.sync, height, now.monotonicMs, appliedTo(node))])
     sendTo(context, [to], { type: "wantRange", from, count });
+  if (node.sync.heads.size === 0) node.settledHeight = height;
   tellUnserved(context);
   if (node.writing !== null) return;
   if (node.applying !== null) return finish(context);

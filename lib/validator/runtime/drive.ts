@@ -97,8 +97,9 @@ function broadcast(context: Context, message: ConsensusMessage): void {
 
 /** Every validator is one block behind for a moment. More than that is traced, each time the distance grows. */
 function onBehind(context: Context, peer: PeerId, height: Height): void {
-  const { sync, core } = context.node;
-  const known = Math.max(core.tip.height + 1, ...sync.heads.values());
+  const { sync, core, isUnserved } = context.node;
+  const isNewSource = isUnserved && !sync.heads.has(peer);
+  const known = Math.max(core.tip.height + 1, isNewSource ? 0 : sync.goal);
   noteHead(sync, peer, height);
   if (height > known && sync.heads.has(peer)) trace(context, { type: "behind", by: height - core.tip.height });
 }

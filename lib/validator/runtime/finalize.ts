@@ -13,8 +13,9 @@ import { type Tip, tipOf } from "@/lib/protocol/chain/validity";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { forgetNeeded, got } from "@/lib/protocol/gossip/fetcher";
 import { removeFromPool } from "@/lib/protocol/mempool/pool";
+import { ageGoal } from "@/lib/protocol/sync/sync";
 import type { FinalBlock } from "@/lib/validator/storage/store";
-import { sizeAfter } from "./blockSize";
+import { adaptSize } from "./blockSize";
 import { type Context, feed, trace } from "./context";
 import type { WritePurpose } from "./effect";
 import { renewSeating } from "./seating";
@@ -121,9 +122,10 @@ function settleFinal(
   for (const [i, block] of blocks.entries())
     settle(context, block, block.blockId === tip.id ? certificate : null, synced, i === 0 ? skipped : null);
   if (!synced) {
-    const tookMs = context.now.monotonicMs - node.core.current.enteredAtMs;
-    node.blockTxsMax = sizeAfter(node.table, node.blockTxsMax, node.lastFinal.txIds.length, tookMs);
+    adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs);
+    node.settledHeight = tip.height;
   }
+  node.isBacklogged = proposable(node) > 0;
   forgetHeight(context);
   node.seating.decidedMs = context.now.monotonicMs;
   const pool = { type: "pool", waiting: proposable(node) } as const;
@@ -134,6 +136,7 @@ function settleFinal(
     const before = node.table;
     // P22: they may have signed the newest blocks, which could not be proven until now.
     node.sync.newest = null;
+    if (ageGoal(node.sync, before.q - before.f, tip.height)) trace(context, { type: "behind", by: 0 });
     // Nothing of the old height may be judged by the new set, so the core enters the next height first.
     feed(context, { type: "decided", tip, certificate, seating: enterSet(node, set) });
     feed(context, pool);

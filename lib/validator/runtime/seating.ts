@@ -17,9 +17,9 @@ import {
   type SeatChange,
   type SeatMessage,
 } from "@/lib/protocol/chain/seatChange";
-import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { isOwn, ownIds } from "@/lib/protocol/mempool/pool";
 import { isAway, LOOK_MS, presentSeats, silentSince, welcome } from "./absence";
+import { isAskedBy, keepAsk, keysOf, linkedNewcomers } from "./asks";
 import { type Context, feed, neighbours, sendTo, trace } from "./context";
 import type { SeatingPurpose } from "./effect";
 import { ASK_HEIGHTS_MAX, ASKS_MAX, type Ask, LAG_MAX } from "./seatingState";
@@ -36,25 +36,26 @@ export function onSeatMessage(context: Context, from: PeerId, message: SeatMessa
     case "approval":
       return takeApproval(context, from, message.id, message.approval);
     case "invite":
-      return onInvite(context, message.seat);
+      return onInvite(context, from, message.seat);
   }
 }
 
 /** A change that somebody asks for, its consent verified: kept, and forwarded once. */
 function takeAsk(context: Context, from: PeerId | null, message: Extract<SeatMessage, { type: "ask" }>): void {
   const { node } = context;
-  const { asks, knownSince } = node.seating;
+  const { asks } = node.seating;
   const { change, consent } = message;
   const id = changeIdOf(node.table.networkId, change);
   if (asks.has(id)) return;
   // A newcomer has one ask at a time: the latest. Of two that were passed on, the older one may come last.
   const earlier = [...asks].filter(([, ask]) => isOfSame(ask.change, change));
-  if (!isByItself(node, from, change) && earlier.some(([, ask]) => ask.change.until >= change.until)) return;
+  // A removal is unsigned, so only the seat's own validator can replace one.
+  const isKept = (held: SeatChange): boolean => held.type === "remove" || held.until >= change.until;
+  const isFirstHand = from === null || isAskedBy(node.peers.get(from), change);
+  if (!isFirstHand && earlier.some(([, ask]) => isKept(ask.change))) return;
   for (const [other] of earlier) asks.delete(other);
   if (earlier.length === 0) inviteAgain(context, change);
-  remember(asks, id, { change, consent, approvals: new Map() }, ASKS_MAX);
-  if (change.type !== "remove" && !knownSince.has(keysOf(change.newcomer)))
-    remember(knownSince, keysOf(change.newcomer), node.core.tip.height, 2 * ASKS_MAX);
+  keepAsk(node, id, { change, consent, approvals: new Map() });
   sendTo(
     context,
     neighbours(context).filter((peer) => peer !== from),
@@ -65,17 +66,10 @@ function takeAsk(context: Context, from: PeerId | null, message: Extract<SeatMes
   lookAtAsks(context);
 }
 
-/** Whether it came from whom it is about, and not by way of others. */
-const isByItself = ({ peers }: NodeState, from: PeerId | null, change: SeatChange): boolean =>
-  from === null || (change.type !== "remove" && peers.get(from)?.key === change.newcomer.signingKey);
-
 const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
   a.type === "remove" || b.type === "remove"
     ? a.type === b.type && a.seat === b.seat
     : a.newcomer.signingKey === b.newcomer.signingKey;
-
-/** Signing and VRF key: a newcomer that changes one of them is another one, lest it choose the keys to suit the draw. */
-const keysOf = ({ signingKey, vrfKey }: Validator): string => `${signingKey}/${vrfKey}`;
 
 function takeApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
   const ask = context.node.seating.asks.get(id);
@@ -201,7 +195,7 @@ export function onLeave(context: Context): void {
   const { seat } = node.core;
   if (seat === null) return;
   node.seating.isLeaving = true;
-  const [first] = newcomersOf(node);
+  const [first] = linkedNewcomers(node);
   const ask = first === undefined ? giveUp(node, seat) : null;
   if (first !== undefined) invite(context, first.signingKey, seat);
   if (ask !== null) takeAsk(context, null, ask);
@@ -233,15 +227,11 @@ export function renewSeating(node: NodeState, before: ChainConfig, nowMs: number
   const { seating, table } = node;
   welcome(node, before, nowMs);
   seating.asks.clear();
-  seating.invited = null;
+  seating.invitations.clear();
   const isAsBefore = (seat: Seat): boolean =>
     before.validators[seat]?.signingKey === table.validators[seat]?.signingKey;
   for (const [key, seat] of seating.words) if (seat !== null && !isAsBefore(seat)) seating.words.set(key, null);
 }
-
-/** Those who would take a seat, in the order in which they were heard of. */
-export const newcomersOf = ({ seating }: NodeState): readonly Validator[] =>
-  [...seating.asks.values()].flatMap(({ change }) => (change.type === "remove" ? [] : [change.newcomer]));
 
 function invite(context: Context, key: PublicKey, seat: Seat): void {
   const to = [...context.node.peers]

@@ -23,8 +23,8 @@ export interface SeatingState {
   awakeMs: number;
   /** What this validator itself asks for. */
   own: OwnAsk | null;
-  /** The seat that this validator was invited to take. */
-  invited: Seat | null;
+  /** The seat that this validator was last invited to take, by the seat of each validator that invited it. */
+  readonly invitations: Map<Seat, Seat>;
   /** Limits how often this validator asks. */
   readonly bucket: TokenBucket;
   timerScheduled: boolean;
@@ -71,7 +71,7 @@ export const createSeatingState = (nowMs: number): SeatingState => ({
   decidedMs: nowMs,
   awakeMs: nowMs,
   own: null,
-  invited: null,
+  invitations: new Map(),
   bucket: fullBucket(),
   timerScheduled: false,
 });

@@ -76,13 +76,13 @@ export function enterSet(node: NodeState, set: ValidatorSet): Seating {
 
 /**
  * P34: whether too few signers of a contradicting certificate sit now for it to have any weight: then old keys are at
- * work. A validator that has yet to reach its neighbours cannot tell which block came first, unless its own chain has a
- * later block that its invitation names.
+ * work. For a block of a sync that is still under way, a validator cannot tell which block came first, unless its own chain
+ * has a later block that its invitation names. No height that a peer claims reopens a block that was settled before.
  */
 export function isByFormerOwners(node: NodeState, { height, signers }: FinalityCertificate): boolean {
   const { checkpoint } = node;
   if (checkpoint !== null && height <= checkpoint.height && checkpoint.height <= node.core.tip.height) return true;
-  if ([...node.sync.heads.values()].some((head) => head > node.core.tip.height)) return false;
+  if (height > node.settledHeight) return false;
   const { validators } = tableAt(node, height);
   const sitting = signers.filter(
     (seat) => seatOf(node.table, present(validators[seat], "a signer").signingKey) !== null,

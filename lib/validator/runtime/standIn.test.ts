@@ -3,13 +3,17 @@ import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
-import { noteHead } from "@/lib/protocol/sync/sync";
+import { noteClaim, noteHead } from "@/lib/protocol/sync/sync";
+import { hear } from "./absence";
+import type { Context } from "./context";
 import type { NodeEffect } from "./effect";
 import { LAG_MAX } from "./seatingState";
-import { consentedAsk, pursue } from "./standIn";
+import { consentedAsk, onInvite, pursue, TURN_MS } from "./standIn";
 import type { NodeState } from "./state";
 import { chainOf } from "./testing/testChain";
 import { createTestNode, effectsOf } from "./testing/testNode";
+
+const OBSERVER = 9;
 
 test.each([
   ["asks while the next blocks are on their way", LAG_MAX, 1],
@@ -18,6 +22,47 @@ test.each([
   const node = newcomer();
   noteHead(node.sync, peerOf(0), node.core.tip.height + ahead);
   expect(asked(node)).toHaveLength(asks);
+});
+
+test("P33: a height that a peer claims without proof does not keep a newcomer from asking", () => {
+  const node = newcomer();
+  noteClaim(node.sync, peerOf(OBSERVER), 1e9);
+  expect(asked(node)).toHaveLength(1);
+});
+
+test.each<readonly [string, readonly (readonly [from: number, seat: number])[], readonly number[]]>([
+  ["only for the silent seat if an observer invites it", [[OBSERVER, 1]], [3]],
+  ["for the silent seat too if one validator invites it", [[0, 1]], [1, 3]],
+  [
+    "for the last invitation of each validator",
+    [
+      [0, 1],
+      [2, 2],
+      [0, 4],
+    ],
+    [2, 3, 4],
+  ],
+  [
+    "only for the seat that more than f validators name",
+    [
+      [0, 1],
+      [1, 4],
+      [2, 4],
+    ],
+    [4],
+  ],
+])("a newcomer asks %s", (_what, invitations, seats) => {
+  const node = newcomer();
+  const at = (monotonicMs: number): Context => ({ node, now: { monotonicMs, wallMs: 0 }, out: [], queue: [] });
+  for (const [from, seat] of invitations) onInvite(at(1_000), peerOf(from), seat);
+  const wanted = new Set<number | undefined>();
+  for (let nowMs = 60_000; nowMs < 60_000 + 3 * TURN_MS; nowMs += TURN_MS) {
+    for (const seat of [0, 1, 2]) hear(node, seat, nowMs);
+    node.seating.decidedMs = nowMs;
+    pursue(at(nowMs));
+    wanted.add(node.seating.own?.seat);
+  }
+  expect([...wanted].sort()).toEqual(seats);
 });
 
 test("P29: a consent that was signed while others took over is not sent", () => {
@@ -33,7 +78,8 @@ test("P29: a consent that was signed while others took over is not sent", () => 
 function newcomer(): NodeState {
   const params = { awayMs: 0 };
   const { table } = createTestNode({ params });
-  const { node } = createTestNode({ params, seat: null, chain: chainOf(table, [["a"], ["b"]]) });
+  const { node, link } = createTestNode({ params, seat: null, chain: chainOf(table, [["a"], ["b"]]) });
+  for (const peer of [0, 1, 2, OBSERVER]) link(peer);
   const founder = present(table.validators[0], "a founder");
   return Object.assign(node, { newcomer: { ...founder, signingKey: "ab".repeat(32), name: "eve" } });
 }

@@ -1,8 +1,9 @@
 /**
  * P31, the newcomer's side: who has keys and no seat asks for one, gathers approvals, and submits the approved change as a
- * transaction. It asks for the seat that it was invited to, else for that of whoever is silent for longest.
+ * transaction. It asks for a seat that a validator invited it to, or for the seat that has been silent for longest.
  */
 import type { Bytes } from "@/lib/base/bytes";
+import type { PeerId } from "@/lib/base/peer";
 import { spend, tokensAt } from "@/lib/base/tokenBucket";
 import { isChanging } from "@/lib/protocol/chain/genesis";
 import type { ChangeId, Seat } from "@/lib/protocol/chain/ids";
@@ -28,6 +29,8 @@ type AskMessage = Extract<SeatMessage, { type: "ask" }>;
 
 /** How long a seat is silent before a newcomer asks for it: others may know earlier or later. */
 const SILENT_MS = 30_000;
+/** How long a newcomer asks for one of several possible seats: several times what approvals and a repetition take. */
+export const TURN_MS = 20_000;
 /** An ask is renewed when so few heights are left to it. */
 const HEIGHTS_LEFT_MIN = 32;
 /** A submission of this validator itself: nobody waits for the answer. */
@@ -40,13 +43,15 @@ const isStandingIn = ({ newcomer, core, table, sets }: NodeState): boolean =>
   isChanging(table) &&
   !sets.some(({ seats }) => seats.some(({ signingKey }) => signingKey === newcomer.signingKey));
 
-const isBehind = ({ sync, core }: NodeState): boolean =>
-  [...sync.heads.values()].some((height) => height > core.tip.height + LAG_MAX);
+/** Only a proven height counts (P33). */
+const isBehind = ({ sync, core }: NodeState): boolean => sync.goal > core.tip.height + LAG_MAX;
 
-/** A seat would approve if this validator asked for it. */
-export function onInvite(context: Context, seat: Seat): void {
-  if (!isStandingIn(context.node) || seat > context.node.table.n) return;
-  context.node.seating.invited = seat;
+/** A peer says that it would approve a request for this seat. Only a validator's invitation counts. */
+export function onInvite(context: Context, from: PeerId, seat: Seat): void {
+  const { node } = context;
+  const inviter = node.peers.get(from)?.seat ?? null;
+  if (inviter === null || !isStandingIn(node) || seat > node.table.n) return;
+  node.seating.invitations.set(inviter, seat);
   pursue(context);
 }
 
@@ -79,18 +84,33 @@ export function pursue(context: Context): void {
   out.push({ type: "signSeating", bytes, purpose: { type: "consent", change } });
 }
 
+/**
+ * An invitation by more than f validators decides. Fewer may all be faulty, so their invitations and the silent seat take
+ * turns: a false invitation delays the newcomer by one turn.
+ */
 function wantedSeat(node: NodeState, nowMs: number): Seat {
   const { seating, table } = node;
-  if (seating.invited !== null) return seating.invited;
-  let wanted: Seat | null = null;
+  const own = seating.own?.before === table.setHash ? seating.own : null;
+  if (own !== null && own.txId !== null && pooledTx(node.pool, own.txId) !== undefined) return own.seat;
+  const invited = [...seating.invitations.values()];
+  const invitersOf = (seat: Seat): number => invited.filter((each) => each === seat).length;
+  const [favourite] = invited.toSorted((a, b) => invitersOf(b) - invitersOf(a));
+  if (favourite !== undefined && invitersOf(favourite) > table.f) return favourite;
+  const silent = silentLongest(node, nowMs);
+  const possible = silent === null ? invited : [...invited, silent];
+  // Before any seat is free the ask only makes the keys known.
+  return possible[Math.floor(nowMs / TURN_MS) % possible.length] ?? own?.seat ?? 0;
+}
+
+function silentLongest(node: NodeState, nowMs: number): Seat | null {
+  let silent: Seat | null = null;
   let longestMs = SILENT_MS;
-  for (let seat = 0; seat < table.n; seat++) {
+  for (let seat = 0; seat < node.table.n; seat++) {
     const sinceMs = silentSince(node, seat);
     if (sinceMs === null || nowMs - sinceMs < longestMs) continue;
-    [wanted, longestMs] = [seat, nowMs - sinceMs];
+    [silent, longestMs] = [seat, nowMs - sinceMs];
   }
-  // Before anybody is away the ask only makes the keys known.
-  return wanted ?? (seating.own?.before === table.setHash ? seating.own.seat : 0);
+  return silent;
 }
 
 /**

@@ -17,7 +17,7 @@ import { createPool, type GuestLane, type Pool, poolSize } from "@/lib/protocol/
 import { type Arrived, IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { createSync, type Sync } from "@/lib/protocol/sync/sync";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import { firstSize } from "./blockSize";
+import { firstSize, type SlowBlock } from "./blockSize";
 import type { Grown, Log } from "./log";
 import { nothingToPassOn, type PassOn } from "./passOnState";
 import { createSeatingState, type SeatingState } from "./seatingState";
@@ -46,6 +46,8 @@ export interface NodeState {
   readonly txWants: Fetcher<TxId>;
   readonly blockWants: Fetcher<BlockId>;
   readonly sync: Sync;
+  /** The tip at the start, or when this validator was last not catching up (P34). */
+  settledHeight: Height;
   /** The range being checked and stored, one at a time. */
   applying: Applying | null;
   newest: NewestBlocks | null;
@@ -71,9 +73,13 @@ export interface NodeState {
   storageFull: boolean;
   /** The bound on transactions in an own block that follows from how long others took (blockSize.ts). */
   blockTxsMax: number;
+  /** The slow blocks since the last full one that was quick, oldest first (blockSize.ts). */
+  slowBlocks: readonly SlowBlock[];
+  /** Whether transactions were waiting when this height began, so that its duration includes no wait for them. */
+  isBacklogged: boolean;
   /** How late timers are on average (gatherTime.ts). */
   latenessMs: number;
-  /** The own block that waits for transactions. */
+  /** The own block that waits for transactions, or for the verdicts on changes among them. */
   gathering: Build | null;
   /** Whether the signatures of a change of the set hold, by its transaction (P29); a bounded number of them. */
   readonly changes: Map<TxId, "checking" | "valid" | "invalid">;
@@ -98,6 +104,8 @@ export interface Neighbour {
   height: Height;
   /** What it asks for on behalf of newcomers (P31). */
   readonly asks: TokenBucket;
+  /** What it asks for itself. Requests of others that it forwards do not use this up. */
+  readonly ownAsks: TokenBucket;
   /** Store look-ups under way for its announcements and transactions; large ones count as several. */
   lookUps: number;
 }
@@ -171,6 +179,7 @@ export function createNodeState(
     txWants: createFetcher(),
     blockWants: createFetcher(),
     sync: createSync({ landmark: about.checkpoint?.height ?? 0, wholeUntil: inOrder ? IN_ORDER : 0 }),
+    settledHeight: core.tip.height,
     applying: null,
     newest: null,
     writing: null,
@@ -187,6 +196,8 @@ export function createNodeState(
     recentIds: new Map(),
     storageFull: false,
     blockTxsMax: firstSize(about.table),
+    slowBlocks: [],
+    isBacklogged: false,
     latenessMs: 0,
     gathering: null,
     changes: new Map(),

@@ -119,6 +119,7 @@ function neighbourOf({ table, peers }: NodeState, { seat, key }: Extract<NodeInp
     ahead: [],
     height: 0,
     asks: fullBucket(),
+    ownAsks: fullBucket(),
     lookUps: 0,
   };
 }
