@@ -73,11 +73,10 @@ test("a full disk refuses transactions; without room for votes the seat stops; n
   await setQuota(allowed, 1);
   await ada.resume();
   await ben.resume();
-  await expectTrouble(dee, "storage");
+  await expectTrouble(dee, "disk-full");
   await expectRole(dee, "stopped");
   await expectBlocks(ada, 2);
   await setQuota(allowed, null);
-  await dee.reload();
   await expectRole(dee, "validating");
   expect((await dee.status()).seat).toBe(seat);
   for (const id of accepted) for (const actor of [...actors, dee]) await expectFinal(actor, id);

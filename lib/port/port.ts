@@ -94,6 +94,8 @@ export type FromNode =
   /** The seat that this tab asked for was in use and is free now. */
   | { readonly type: "seatFree" }
   | { readonly type: "failed"; readonly code: FailureCode; readonly detail: string }
+  /** A problem of the storage that is no failure. Null: the wait for a store or for room on the disk is over. */
+  | { readonly type: "warning"; readonly warning: StorageWarning | null }
   | { readonly type: "presenceSigned"; readonly id: number; readonly signature: Bytes }
   | {
       readonly type: "acknowledged";
@@ -115,6 +117,12 @@ export type FromNode =
   | { readonly type: "events"; readonly events: readonly TraceEvent[] }
   /** Answers that are ready in the same task, in one message: a page may submit thousands of transactions. */
   | { readonly type: "answers"; readonly answers: readonly { readonly id: number; readonly answer: Answer }[] };
+
+export interface StorageWarning {
+  /** The validator waits while a store is busy or the disk is full. It runs without a store that is unreadable. */
+  readonly code: "store-busy" | "disk-full" | "store-unreadable";
+  readonly detail: string;
+}
 
 export type FailureCode = "storage" | "seat-lost" | "crash" | "no-worker";
 

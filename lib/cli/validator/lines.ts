@@ -59,6 +59,9 @@ const WORDS: Readonly<Record<string, string>> = {
   "room-sealed": "the table has started with others, so it watches",
   "wrong-network": "this is not the table that the link names",
   storage: "the seat's files cannot be read or written",
+  "store-busy": "waiting until another process closes the store",
+  "disk-full": "waiting until the disk has room",
+  "store-unreadable": "continuing without stored data that cannot be read",
   "seat-lost":
     "the seat's file has lost its key, and nobody can take that seat again: choose another folder with --data",
 };

@@ -11,6 +11,8 @@ export function modeNotices(view: View): readonly (Notice | null)[] {
     case "halted":
       return [haltedNotice(view)];
     case "stopped":
+      // The notice of the tab's warning says that the validator waits for room.
+      if (mode.code === "storage-quota") return [];
       return [
         {
           kind: "stopped",

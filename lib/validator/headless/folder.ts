@@ -2,10 +2,11 @@
  * The data folder of a headless validator: a lock for one process at a time, a file for each seat, and the file that
  * stands for a tab's session storage.
  */
-import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { toHex } from "@/lib/base/bytes";
 import type { TabMemory } from "@/lib/validator/session/platform";
+import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { acquireLock } from "./fileLock";
 import { importFolder } from "./folders/importFolder";
@@ -37,10 +38,12 @@ export async function openFolder(path: string): Promise<SeatFolder> {
     throw fault;
   }
   const open = new Map<string, SqliteStore>();
+  let isReleased = false;
   return {
-    seats: createSeats(root, open),
+    seats: createSeats(root, open, () => isReleased),
     memory: createMemory(join(root, "memory.json")),
     async release() {
+      isReleased = true;
       await Promise.all(Array.from(open.values(), (store) => store.closed()));
       await lock.release();
     },
@@ -65,26 +68,37 @@ function tighten(root: string): void {
 }
 
 /** Names a seat after its room and key. The lock of the data folder covers all seats. */
-function createSeats(root: string, open: Map<string, SqliteStore>): Seats {
+function createSeats(root: string, open: Map<string, SqliteStore>, isReleased: () => boolean): Seats {
+  /** A validator that waits for a store may outlive its session. */
+  const refuseReleased = (): void => {
+    if (isReleased()) throw new StorageError("lost", "the folder was released");
+  };
   const keep = (name: string, store: SqliteStore): SqliteStore => {
     open.set(name, store);
+    if (isReleased()) store.close();
+    refuseReleased();
     return store;
   };
   const nameOf: Seats["nameOf"] = (roomCode, publicKey) => join(root, `${roomCode}-${toHex(publicKey)}`);
   return {
     // Files hold raw bytes only.
     subtle: undefined,
+    isOfProcess: true,
     nameOf,
     list: async (roomCode) =>
-      seatsIn(root, /\.db$/)
+      seatsIn(root, /(\.db)?$/)
         .filter((name) => name.startsWith(`${roomCode}-`))
-        .map((name) => join(root, name)),
+        .map((name) => join(root, name))
+        // A folder of an earlier version that still has a key file was not imported, because that file is damaged.
+        .filter((name) => existsSync(`${name}.db`) || existsSync(join(name, "identity"))),
     async open(name) {
       // Waits for the writes under way.
       await open.get(name)?.closed();
+      refuseReleased();
       return keep(name, await openSqliteSeat(`${name}.db`));
     },
     async create(identity, publicKey) {
+      refuseReleased();
       const name = nameOf(identity.roomCode, publicKey);
       return keep(name, await createSqliteSeat(`${name}.db`, identity));
     },

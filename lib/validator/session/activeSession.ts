@@ -17,6 +17,7 @@ import { createLinks, type TabLinks } from "./links";
 import { createNodeClient, type NodeClient, NodeError, type Report, type WorkerLike } from "./node";
 import type { TabPlatform } from "./platform";
 import { createPresenceMaker } from "./presence";
+import { showStorageWarning } from "./storageWarning";
 import { type BatchSink, createBatchSink, type TabStore } from "./store";
 
 export interface SessionOptions {
@@ -70,7 +71,7 @@ export async function openActiveSession(
   const { port1, port2 } = new MessageChannel();
   const node = createNodeClient(spawn(platform));
   const { networkId } = store.getState();
-  const opened = await openNode(node, {
+  const opened = await openNode(node, store, {
     type: "open",
     roomCode,
     networkId,
@@ -156,7 +157,11 @@ function spawn(platform: TabPlatform): WorkerLike {
 }
 
 /** Resolves with the worker's report of its seat; later reports wait in the client until it has a handler. */
-function openNode(node: NodeClient, open: Parameters<NodeClient["post"]>[0] & { type: "open" }): Promise<Opened> {
+function openNode(
+  node: NodeClient,
+  store: TabStore,
+  open: Parameters<NodeClient["post"]>[0] & { type: "open" },
+): Promise<Opened> {
   return new Promise((resolve, reject) => {
     const rest: Report[] = [];
     node.onReport = (report) => {
@@ -164,6 +169,7 @@ function openNode(node: NodeClient, open: Parameters<NodeClient["post"]>[0] & { 
         node.onReport = null;
         resolve(report);
       } else if (report.type === "failed") reject(new NodeError(report.code, report.detail));
+      else if (report.type === "warning") showStorageWarning(store, report.warning);
       else rest.push(report);
     };
     node.post(open, [open.mesh]);

@@ -5,6 +5,7 @@ import type { SignatureHex } from "@/lib/network/signaling/fields";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { ActiveSession } from "./activeSession";
 import type { Report } from "./node";
+import { showStorageWarning, storageWarningIn } from "./storageWarning";
 import { userErrorOf } from "./userError";
 
 export async function onReport(
@@ -34,6 +35,8 @@ export async function onReport(
     }
     case "started":
       return onStarted(active, report);
+    case "warning":
+      return showStorageWarning(store, report.warning);
     case "failed":
       return store.setState({ trouble: userErrorOf(report.code, report.detail) });
   }
@@ -46,7 +49,8 @@ async function onStarted(
 ): Promise<void> {
   const { store, signaling } = active;
   active.networkId = networkId as NetworkId;
-  store.setState({ networkId: active.networkId, record, acknowledged: null, trouble: null });
+  const trouble = storageWarningIn(store.getState().trouble);
+  store.setState({ networkId: active.networkId, record, acknowledged: null, trouble });
   signaling.announceSealed(record);
   await active.refresh();
 }

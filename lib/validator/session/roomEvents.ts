@@ -5,6 +5,7 @@ import type { ProvenRecord } from "@/lib/network/signaling/checks";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { Joined, RoomView, SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { ActiveSession } from "./activeSession";
+import { storageWarningIn } from "./storageWarning";
 import type { TabStore } from "./store";
 import { userErrorOf, userErrorOfProblem } from "./userError";
 
@@ -84,7 +85,10 @@ async function onFreed(active: RoomSide, freed: Extract<SignalingEvent, { type: 
 function onJoined(active: RoomSide, { room, tookMs }: Joined): void {
   const { trouble } = active.store.getState();
   // Joining clears earlier errors, except that the link names another network: `consider` clears that.
-  active.store.setState({ online: true, trouble: trouble?.code === "wrong-network" ? trouble : null });
+  active.store.setState({
+    online: true,
+    trouble: trouble?.code === "wrong-network" ? trouble : storageWarningIn(trouble),
+  });
   adopt(active.store, room);
   active.store.setState({ clockOffMs: clockOff(Date.now() - room.nowMs, tookMs) });
 }

@@ -92,6 +92,21 @@ const WORDS: Readonly<Record<string, Words>> = {
     "A validator writes its votes down before it sends them, so it cannot vote here. It can watch, from memory.",
     "watch",
   ],
+  "disk-full": [
+    "This disk is full",
+    "A validator writes its votes down before it sends them. It continues by itself when the disk has room again.",
+    "none",
+  ],
+  "store-busy": [
+    "This seat's data is open elsewhere",
+    "The validator continues by itself when it is closed there.",
+    "none",
+  ],
+  "store-unreadable": [
+    "Some stored data of this table cannot be read",
+    "It may hold a seat, or transactions that are not final yet. This tab continues without it.",
+    "none",
+  ],
   "seat-lost": [
     "This seat's memory is gone",
     "Its key and its votes were deleted together, so nobody can take the seat again. You can watch.",

@@ -87,6 +87,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     candidates: candidates.values,
     sets: image.sets,
     pool: image.submitted.values.flat().filter(({ id }) => pool.has(id)),
+    ...(image.submitted.damaged > 0 && { isPoolDamaged: true }),
     evidence: evidence.values,
   };
 }

@@ -122,6 +122,8 @@ export interface BootImage {
   readonly sets: readonly ValidatorSet[];
   /** In the order of submission. */
   readonly pool: readonly PoolEntry[];
+  /** Set if accepted transactions are missing from `pool`, because their record is damaged. */
+  readonly isPoolDamaged?: true;
   readonly evidence: readonly Evidence[];
 }
 

@@ -13,6 +13,8 @@ const platform: IdentityPlatform = {
   seats: { ...browserSeats(undefined, crypto.subtle), hold: async () => () => undefined },
   subtle: crypto.subtle,
   nowMs: () => 0,
+  warn: () => undefined,
+  pause: async () => undefined,
 };
 
 afterEach(async () => {

@@ -127,6 +127,20 @@ describe("P16: a disk that fails", () => {
     expect(failuresOf(ada)).toEqual([]);
   });
 
+  test("for lack of room stops the validator, which says so and goes on by itself when there is room", async () => {
+    const { tabs, until, pass } = await open(1);
+    const ada = tabs[0] as TestTab;
+    const warning = () => ada.said.findLast((said) => said.type === "warning")?.warning;
+    await until(() => ada.finalHeight() >= 2);
+    ada.setFull(true);
+    await pass(30_000);
+    await until(() => warning()?.code === "disk-full");
+    const before = ada.finalHeight();
+    ada.setFull(false);
+    await until(() => ada.finalHeight() >= before + 2);
+    expect([await ada.mode(), warning(), failuresOf(ada)]).toEqual(["validating", null, []]);
+  });
+
   test("again and again, with no block between, is given up", async () => {
     const { tabs, until, pass } = await open(1);
     const ada = tabs[0] as TestTab;

@@ -26,7 +26,7 @@ import { createLinks, type Links, type OpenMesh } from "./links";
 import { createLobby, type Introducer, type Lobby } from "./lobby";
 import { begin, close, createSupervisor, restart, type Supervisor, setPaused } from "./supervisor";
 
-export interface Platform extends IdentityPlatform {
+export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   readonly clock: Clock;
   readonly post: (message: FromNode) => void;
   readonly defer: Defer;
@@ -50,12 +50,20 @@ interface Host {
 
 type Answered = Extract<FromNode, { type: "answers" }>["answers"][number];
 
+/** Between attempts to open a store that is locked, or whose disk is full. */
+const OPEN_AGAIN_MS = 500;
+
 /** Opens the seat and returns what handles the page's further messages. */
 export async function createHost(
   open: Extract<ToNode, { type: "open" }>,
   platform: Platform,
 ): Promise<(message: ToNode) => Promise<void>> {
-  const [opened, curve] = await Promise.all([openIdentity(open.roomCode, open.wish, platform), loadWasmCurve()]);
+  const opening = openIdentity(open.roomCode, open.wish, {
+    ...platform,
+    warn: (warning) => platform.post({ type: "warning", warning }),
+    pause: () => new Promise((resolve) => platform.clock.schedule(OPEN_AGAIN_MS, resolve)),
+  });
+  const [opened, curve] = await Promise.all([opening, loadWasmCurve()]);
   const verifier = createVerifier(platform.subtle);
   const wallMs = () => platform.clock.now().wallMs;
   const tracer = createTracer(emptyView(null, null, { height: 0, id: "" as BlockId }), wallMs);

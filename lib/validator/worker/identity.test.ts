@@ -76,5 +76,5 @@ function platformOf(): IdentityPlatform {
       return new Promise((resolve) => waiting.push(() => resolve(release)));
     },
   };
-  return { seats, subtle: undefined, nowMs: () => 0 };
+  return { seats, subtle: undefined, nowMs: () => 0, warn: () => undefined, pause: async () => undefined };
 }

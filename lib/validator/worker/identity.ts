@@ -12,9 +12,10 @@ import { generateSigningKey, openSigningKey, type SigningKey } from "@/lib/proto
 import type { ObserverReason } from "@/lib/trace/trace";
 import { isKeyRefused } from "@/lib/validator/storage/keyRefusal";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
-import type { BootImage, Identity, Store } from "@/lib/validator/storage/store";
+import { type BootImage, type Identity, StorageError, type Store } from "@/lib/validator/storage/store";
 import { emptyTables } from "@/lib/validator/storage/tables";
-import type { Seats } from "./seats";
+import { boot, createSearch, type Held, type Search, type SearchDeps } from "./search";
+import { takeStranded } from "./stranded";
 
 export interface Opened {
   readonly store: Store;
@@ -36,8 +37,7 @@ export interface Opened {
   readonly seatFree?: Promise<void>;
 }
 
-export interface IdentityPlatform {
-  readonly seats: Seats;
+export interface IdentityPlatform extends SearchDeps {
   readonly subtle: SubtleCrypto | undefined;
   readonly nowMs: () => number;
 }
@@ -45,30 +45,51 @@ export interface IdentityPlatform {
 /** After a reload, the old worker needs a moment to release its lock. */
 const LOCK_WAIT_MS = 2_000;
 
-/** @throws StorageError if the seat this tab had is gone or its database does not open. */
+/** The platform, and the search for one wish. */
+interface Opening extends IdentityPlatform {
+  readonly roomCode: string;
+  readonly search: Search;
+}
+
+/**
+ * @throws StorageError if the seat this tab had is gone or its database does not open, or if a process would have to start
+ * an empty store beside one that does not open.
+ */
 export async function openIdentity(roomCode: string, wish: Wish, platform: IdentityPlatform): Promise<Opened> {
+  const search = createSearch(roomCode, platform, platform.seats.isOfProcess === true || wish.type !== "watch");
+  const opened = await openWished(wish, { ...platform, roomCode, search });
+  search.report();
+  if (opened.image.isPoolDamaged)
+    platform.warn({
+      code: "store-unreadable",
+      detail: "a record of accepted transactions is damaged: submit them again",
+    });
+  return opened;
+}
+
+async function openWished(wish: Wish, opening: Opening): Promise<Opened> {
   switch (wish.type) {
     case "return": {
-      const name = platform.seats.nameOf(roomCode, fromHex(wish.signingKey));
-      const release = await platform.seats.hold(name, LOCK_WAIT_MS);
-      if (release === null) return watchMeanwhile(roomCode, name, platform);
-      const opened = await openExisting(name, release, platform);
+      const name = opening.seats.nameOf(opening.roomCode, fromHex(wish.signingKey));
+      const release = await opening.seats.hold(name, LOCK_WAIT_MS);
+      if (release === null) return watchMeanwhile(name, opening);
+      const opened = await openExisting(name, release, opening);
       // P32: its key was erased when somebody else got the seat.
       const isReplaced = opened.keys === null && hadSeat(opened.image, wish.signingKey);
       return isReplaced ? { ...opened, why: "replaced" } : opened;
     }
     case "join":
       return (
-        (await openFree(roomCode, isSeated, platform)) ??
-        (await openFree(roomCode, isUnsealed, platform)) ??
-        (wish.lobbyOpen ? createNew(roomCode, "seat", platform) : watch(roomCode, "no-seat", platform))
+        (await openFree(isSeated, opening)) ??
+        (await openFree(isUnsealed, opening)) ??
+        (wish.lobbyOpen ? createNew("seat", opening) : watch("no-seat", opening))
       );
     case "new":
-      return createNew(roomCode, wish.purpose, platform);
+      return createNew(wish.purpose, opening);
     case "standIn":
-      return (await openFree(roomCode, isWaiting, platform)) ?? createNew(roomCode, "seat", platform);
+      return (await openFree(isWaiting, opening)) ?? createNew("seat", opening);
     case "watch":
-      return watch(roomCode, wish.why, platform);
+      return watch(wish.why, opening);
   }
 }
 
@@ -100,44 +121,51 @@ const isUnsealed = ({ image }: Opened): boolean => image.identity.purpose === "s
 
 const isObserver = ({ image }: Opened): boolean => image.identity.purpose === "observer";
 
+/** An observer that has followed the table, and may have accepted transactions. */
+const isFollowing = (opened: Opened): boolean => isObserver(opened) && opened.image.sealed !== null;
+
 /** A store of this room that no tab has open. */
-async function openFree(
-  roomCode: string,
-  fits: (opened: Opened) => boolean,
-  platform: IdentityPlatform,
-): Promise<Opened | null> {
-  for (const name of await seatsHere(roomCode, platform.seats)) {
-    const release = await platform.seats.hold(name, 0);
-    if (release === null) continue;
-    try {
-      const opened = await openExisting(name, release, platform);
-      if (fits(opened)) return opened;
-      opened.store.close();
-    } catch {
-      // Tries the next one.
-    }
-    release();
+async function openFree(fits: (opened: Opened) => boolean, opening: Opening): Promise<Opened | null> {
+  for await (const held of opening.search.free()) {
+    const opened = await closingOnError(held, () => withKeys(held, opening));
+    if (fits(opened)) return withStranded(held, opened, opening);
+    held.store.close();
+    held.release();
   }
   return null;
 }
 
-const seatsHere = async (roomCode: string, seats: Seats): Promise<readonly string[]> => {
-  try {
-    return await seats.list(roomCode);
-  } catch {
-    return []; // Storage is forbidden, so there are no seats.
-  }
-};
+async function openExisting(name: string, release: () => void, opening: Opening): Promise<Opened> {
+  const { seats, search } = opening;
+  const booted = await search
+    .patiently(name, () => boot(seats, name))
+    .catch((fault) => {
+      release();
+      throw fault;
+    });
+  const held = { ...booted, name, release };
+  return withStranded(held, await closingOnError(held, () => withKeys(held, opening)), opening);
+}
 
-async function openExisting(name: string, release: () => void, platform: IdentityPlatform): Promise<Opened> {
-  const reopen = async () => {
-    const store = await platform.seats.open(name);
-    return { store, image: await store.boot() };
-  };
-  const { store, image } = await reopen();
+/** A tab with a seat does not look: another tab that returns to its own store meanwhile would find it locked. */
+async function withStranded(held: Held, opened: Opened, { seats, search }: Opening): Promise<Opened> {
+  if (!seats.isOfProcess && !isObserver(opened)) return opened;
+  const { isPoolDamaged } = opened.image;
+  const image = await closingOnError(held, () => takeStranded(held.name, held, search));
+  return { ...opened, image: isPoolDamaged ? { ...image, isPoolDamaged } : image };
+}
+
+const closingOnError = <T>({ store, release }: Held, attempt: () => Promise<T>): Promise<T> =>
+  attempt().catch((fault) => {
+    store.close();
+    release();
+    throw fault;
+  });
+
+async function withKeys({ name, store, image, release }: Held, platform: IdentityPlatform): Promise<Opened> {
   const { signingKey, vrfSecret, purpose } = image.identity;
   const signing = await openSigningKey(signingKey, platform.subtle);
-  if (!signing.ok) throw new Error(`${signing.error.code}: ${signing.error.detail}`);
+  if (!signing.ok) throw new StorageError("failed", `the key in ${name} does not open: ${signing.error.detail}`);
   const keys = purpose === "observer" ? null : { signing: signing.value, vrf: vrfKey(vrfSecret) };
   return {
     store,
@@ -146,7 +174,7 @@ async function openExisting(name: string, release: () => void, platform: Identit
     why: keys === null ? "asked" : null,
     durable: true,
     isKeyReadable: keys !== null && signingKey.type === "raw",
-    reopen,
+    reopen: () => boot(platform.seats, name),
     release,
     retire: async () => platform.seats.retire?.(name),
     ...(purpose === "practice" ? { forget: async () => platform.seats.remove?.(name) } : {}),
@@ -154,68 +182,66 @@ async function openExisting(name: string, release: () => void, platform: Identit
 }
 
 /** With a non-extractable key, where the browser can store one. */
-async function createNew(roomCode: string, purpose: Identity["purpose"], platform: IdentityPlatform): Promise<Opened> {
-  const { subtle } = platform.seats;
+async function createNew(purpose: Identity["purpose"], opening: Opening): Promise<Opened> {
+  const { subtle } = opening.seats;
+  opening.search.refuseNew();
   try {
-    return await createWith(subtle, roomCode, purpose, platform);
+    return await createWith(subtle, purpose, opening);
   } catch (fault) {
     if (subtle === undefined || !isKeyRefused(fault)) throw fault;
-    return createWith(undefined, roomCode, purpose, platform);
+    return createWith(undefined, purpose, opening);
   }
 }
 
 async function createWith(
   subtle: SubtleCrypto | undefined,
-  roomCode: string,
   purpose: Identity["purpose"],
-  platform: IdentityPlatform,
+  opening: Opening,
 ): Promise<Opened> {
-  const { seats } = platform;
+  const { seats, roomCode, search } = opening;
   const signing = await generateSigningKey(subtle);
   const identity: Identity = {
     roomCode,
     signingKey: signing.stored,
     vrfSecret: vrfKeygen(),
     purpose,
-    createdAtMs: platform.nowMs(),
+    createdAtMs: opening.nowMs(),
   };
   const name = seats.nameOf(roomCode, signing.publicKey);
   const release = (await seats.hold(name, 0)) ?? (() => {});
-  const store = await seats.create(identity, signing.publicKey).catch((fault) => {
-    release();
-    throw fault;
-  });
-  store.close();
-  return openExisting(name, release, platform);
+  try {
+    (await search.patiently(name, () => seats.create(identity, signing.publicKey))).close();
+  } catch (fault) {
+    // An attempt that found the disk full may have created the store and only failed to open it.
+    if (!(fault instanceof StorageError && fault.code === "conflict")) {
+      release();
+      throw fault;
+    }
+  }
+  return openExisting(name, release, opening);
 }
 
 /**
  * Watches until the seat is free: its lock is held by the worker from before a reload, or by the tab this is a copy of.
  */
-async function watchMeanwhile(roomCode: string, name: string, platform: IdentityPlatform): Promise<Opened> {
-  const opened = await watch(roomCode, "seat-in-use", platform);
-  const held = platform.seats.hold(name, Number.POSITIVE_INFINITY);
+async function watchMeanwhile(name: string, opening: Opening): Promise<Opened> {
+  const opened = await watch("seat-in-use", opening);
+  const held = opening.seats.hold(name, Number.POSITIVE_INFINITY);
   return { ...opened, seatFree: held.then((release) => release?.()) };
 }
 
-/**
- * An observer stores the chain too, so that a reload need not fetch it again; without storage it keeps it in memory.
- */
-async function watch(roomCode: string, why: ObserverReason, platform: IdentityPlatform): Promise<Opened> {
+/** An observer stores the chain too, so that a reload need not fetch it again. A tab without storage keeps it in memory. */
+async function watch(why: ObserverReason, opening: Opening): Promise<Opened> {
   try {
-    const opened =
-      (await openFree(roomCode, isObserver, platform)) ?? (await createNew(roomCode, "observer", platform));
-    return { ...opened, why };
-  } catch {
-    return watchFromMemory(roomCode, why, platform);
+    const found = (await openFree(isFollowing, opening)) ?? (await openFree(isObserver, opening));
+    return { ...(found ?? (await createNew("observer", opening))), why };
+  } catch (fault) {
+    if (opening.seats.isOfProcess) throw fault;
+    return watchFromMemory(why, opening);
   }
 }
 
-async function watchFromMemory(
-  roomCode: string,
-  why: ObserverReason,
-  { subtle, nowMs }: IdentityPlatform,
-): Promise<Opened> {
+async function watchFromMemory(why: ObserverReason, { roomCode, subtle, nowMs }: Opening): Promise<Opened> {
   const { stored } = await generateSigningKey(subtle);
   const tables = emptyTables({
     roomCode,

@@ -8,6 +8,11 @@ import type { Identity, Store } from "@/lib/validator/storage/store";
 export interface Seats {
   /** WebCrypto whose keys can be stored here; undefined where only raw bytes can be. */
   readonly subtle: SubtleCrypto | undefined;
+  /**
+   * Set for the files of a process, which an operator can repair. A locked store is waited for, and neither a new store nor
+   * memory takes the place of a store that does not open.
+   */
+  readonly isOfProcess?: true;
   nameOf(roomCode: string, publicKey: Bytes): string;
   /** Names of the room's seats. */
   list(roomCode: string): Promise<readonly string[]>;

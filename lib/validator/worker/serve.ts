@@ -22,7 +22,11 @@ export function serveHost(about: Pick<Platform, "seats" | "subtle" | "post">): S
   const platform = platformOf(about);
   let host: Promise<(message: ToNode) => Promise<void>> | null = null;
   function fail(reason: unknown): void {
-    platform.post({ type: "failed", code: failureOf(reason), detail: String(reason) });
+    platform.post({
+      type: "failed",
+      code: failureOf(reason),
+      detail: reason instanceof StorageError ? reason.message : String(reason),
+    });
   }
   return {
     receive(message) {

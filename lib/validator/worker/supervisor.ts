@@ -48,10 +48,17 @@ export interface Supervisor {
   modeBeforePause: Mode;
   /** Restarts after failed writes, in a row. */
   restarts: number;
+  /** Cancels the wait for room on the disk; null if the validator does not wait for it. */
+  stopWaiting: (() => void) | null;
+  isClosed: boolean;
 }
 
 /** After this many failed writes without a final block between them, the disk counts as broken. */
 const RESTARTS_MAX = 5;
+/** Between two looks at a full disk. */
+const LOOK_MS = 2_000;
+/** After so many looks the validator is started in any case: votes need less room than the store keeps in reserve. */
+const LOOKS_MAX = 10;
 
 export function createSupervisor(deps: SupervisorDeps): Supervisor {
   const supervisor: Supervisor = {
@@ -68,6 +75,8 @@ export function createSupervisor(deps: SupervisorDeps): Supervisor {
     isPaused: false,
     modeBeforePause: { type: "waiting" },
     restarts: 0,
+    stopWaiting: null,
+    isClosed: false,
   };
   return supervisor;
 }
@@ -84,6 +93,8 @@ export const restart = (supervisor: Supervisor): Promise<void> => supervisor.inT
 
 /** Stops the validator and closes its store; nothing is signed after that. */
 export async function close(supervisor: Supervisor): Promise<void> {
+  supervisor.isClosed = true;
+  supervisor.stopWaiting?.();
   supervisor.injector.close();
   supervisor.running?.runner.stop();
   await supervisor.inTurn(async () => undefined);
@@ -165,7 +176,7 @@ async function run(
   links.attach(runner);
 }
 
-/** Restarts after a failed write (P16). Any other stop is final and shown to the page. */
+/** Restarts after a failed write (P16), on a full disk once there is room. Any other stop is final and shown to the page. */
 async function onStopped(supervisor: Supervisor, stop: Stop, from: Height): Promise<void> {
   const { tracer, links, post } = supervisor.deps;
   links.detach();
@@ -173,21 +184,50 @@ async function onStopped(supervisor: Supervisor, stop: Stop, from: Height): Prom
   if (stop.type === "halt") return;
   if (stop.type === "assertion") return post({ type: "failed", code: "crash", detail: detailOf(stop) });
   if ((supervisor.running?.runner.node.core.tip.height ?? from) > from) supervisor.restarts = 0;
-  if (supervisor.restarts++ < RESTARTS_MAX && stop.error.code !== "quota") await restart(supervisor);
+  if (stop.error.code === "quota") awaitRoom(supervisor, stop.error);
+  else if (supervisor.restarts++ < RESTARTS_MAX) await restart(supervisor);
   else post({ type: "failed", code: "storage", detail: stop.error.message });
+}
+
+/** Restarts when the store has its reserve again (P22). The same wait serves for a store that is locked. */
+function awaitRoom(supervisor: Supervisor, error: StorageError, looks = 1): void {
+  const { clock, post } = supervisor.deps;
+  if (supervisor.isClosed) return;
+  const code = error.code === "quota" ? "disk-full" : "store-busy";
+  if (looks === 1) post({ type: "warning", warning: { code, detail: error.message } });
+  const stopWaiting = clock.schedule(LOOK_MS, () => void look());
+  supervisor.stopWaiting = stopWaiting;
+
+  async function look(): Promise<void> {
+    // A store that was closed for a failed restart does not answer: only the next restart tells.
+    const usage = await supervisor.running?.runner.store.usage().catch(() => undefined);
+    if (supervisor.stopWaiting !== stopWaiting) return;
+    const isFull = usage !== undefined && usage.quotaBytes !== null && usage.usedBytes >= usage.quotaBytes;
+    if (isFull && looks < LOOKS_MAX) awaitRoom(supervisor, error, looks + 1);
+    else await restart(supervisor);
+  }
 }
 
 async function runAgain(supervisor: Supervisor): Promise<void> {
   const { running } = supervisor;
   const { opened, links, post } = supervisor.deps;
-  if (running === null) return;
+  if (running === null || supervisor.isClosed) return;
+  supervisor.stopWaiting?.();
+  const hasWaited = supervisor.stopWaiting !== null;
+  supervisor.stopWaiting = null;
   running.runner.stop();
   links.detach();
+  let reopened: Pick<Opened, "store" | "image"> | undefined;
   try {
     await running.runner.stored();
     running.runner.store.close();
-    await run(supervisor, running.table, running.sealed, true, await opened.reopen());
+    reopened = await opened.reopen();
+    if (hasWaited) post({ type: "warning", warning: null });
+    await run(supervisor, running.table, running.sealed, true, reopened);
   } catch (error) {
+    reopened?.store.close();
+    if (error instanceof StorageError && (error.code === "quota" || error.code === "blocked"))
+      return awaitRoom(supervisor, error);
     const lost = error instanceof StorageError && error.code === "lost";
     post({ type: "failed", code: lost ? "seat-lost" : "storage", detail: String(error) });
   }

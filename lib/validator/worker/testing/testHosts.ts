@@ -26,6 +26,8 @@ export interface TestTab {
   readonly said: FromNode[];
   /** Its next writes of votes fail, and nothing of them is stored. */
   failingWrites: number;
+  /** Every write finds its disk full. */
+  setFull(isFull: boolean): void;
   post(message: ToNode): Promise<void>;
   ask(question: Question): Promise<Answer>;
   finalHeight(): number;
@@ -99,7 +101,7 @@ const isOf =
 
 async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise<Tab> {
   const said: FromNode[] = [];
-  const disk: Disk = { tables: null, failingWrites: 0 };
+  const disk: Disk = { tables: null, failingWrites: 0, isFull: false };
   const links = new Map<number, PeerId>();
   let tell: Tab["tell"] = () => undefined;
   const platform: Platform = {
@@ -130,6 +132,9 @@ async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise
     set failingWrites(count) {
       disk.failingWrites = count;
     },
+    setFull(isFull) {
+      disk.isFull = isFull;
+    },
     finalHeight: () => disk.tables?.blocks.length ?? 0,
     async mode() {
       const answer = await ask({ type: "trace", fromSeq: 0 });
@@ -153,6 +158,7 @@ function createAsk(post: Tab["post"], said: readonly FromNode[]): Tab["ask"] {
 interface Disk {
   tables: MemoryTables | null;
   failingWrites: number;
+  isFull: boolean;
 }
 
 /** One seat at most; its disk takes a moment for each write. */
@@ -163,6 +169,7 @@ function seatsOn(disk: Disk, clock: Clock): Seats {
       ...store,
       async write(batch) {
         await new Promise<void>((resolve) => clock.schedule(WRITE_MS, resolve));
+        if (disk.isFull) throw new StorageError("quota", "the disk is full");
         if (batch.slots?.length && disk.failingWrites-- > 0) throw new StorageError("failed", "the disk had a hiccup");
         return store.write(batch);
       },

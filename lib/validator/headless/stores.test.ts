@@ -1,0 +1,111 @@
+/** Which store a process opens when one in its folder is locked, damaged, or left behind. */
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { toHex } from "@/lib/base/bytes";
+import type { StorageWarning, Wish } from "@/lib/port/port";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import {
+  finalOf,
+  sampleBlock,
+  sampleIdentity,
+  samplePoolEntry,
+  samplePublicKey,
+  sealedRecordOf,
+} from "@/lib/validator/storage/contract/samples";
+import type { WriteBatch } from "@/lib/validator/storage/store";
+import { type Opened, openIdentity } from "@/lib/validator/worker/identity";
+import { openFolder, type SeatFolder } from "./folder";
+import { createSqliteSeat, openSqliteSeat } from "./seats/sqliteSeat";
+
+const { roomCode } = sampleIdentity("any");
+const WATCH: Wish = { type: "watch", why: "asked" };
+const JOIN: Wish = { type: "join", lobbyOpen: true };
+const sealed = sealedRecordOf("a table", 0);
+
+let path: string;
+let folder: SeatFolder;
+let warnings: (StorageWarning["code"] | null)[];
+beforeEach(async () => {
+  path = mkdtempSync(join(tmpdir(), "roundtable-stores-"));
+  folder = await openFolder(path);
+  warnings = [];
+});
+afterEach(async () => {
+  await folder.release();
+  rmSync(path, { recursive: true });
+});
+
+/** Resolves to the file of a closed observer's store. */
+async function leaveStore(name: string, batch: WriteBatch): Promise<string> {
+  const file = `${folder.seats.nameOf(roomCode, samplePublicKey(name))}.db`;
+  const store = await createSqliteSeat(file, { ...sampleIdentity(name), purpose: "observer" });
+  await store.write(batch);
+  store.close();
+  await store.closed();
+  return file;
+}
+
+/** Resolves to the store that is chosen, closed again. */
+async function open(wish: Wish, pause = async (): Promise<void> => undefined): Promise<Opened> {
+  const warn = (warning: StorageWarning | null): void => void warnings.push(warning?.code ?? null);
+  const opened = await openIdentity(roomCode, wish, {
+    seats: folder.seats,
+    subtle: undefined,
+    nowMs: () => 0,
+    warn,
+    pause,
+  });
+  opened.store.close();
+  return opened;
+}
+
+const stores = (): number => readdirSync(path).filter((name) => name.endsWith(".db")).length;
+
+test("a locked store is waited for, with a warning", async () => {
+  const pool = [samplePoolEntry("accepted")];
+  const holder = await openSqliteSeat(await leaveStore("first", { sealed, pool }));
+  const { image } = await open(WATCH, async () => {
+    if (warnings.length === 2) holder.close();
+    await holder.closed();
+  });
+  expect([image.pool, warnings, stores()]).toEqual([pool, ["store-busy", "store-busy", null], 1]);
+});
+
+test.each([
+  ["no database", "these are no pages of SQLite".repeat(200)],
+  ["empty", ""],
+])("no new store is started beside one that is %s", async (_, content) => {
+  const file = await leaveStore("first", { sealed });
+  writeFileSync(file, content);
+  for (const wish of [WATCH, JOIN, { type: "standIn" } as const])
+    await expect(open(wish)).rejects.toThrow(`${file.replace(/\.db$/, "")} does not open`);
+  expect(stores()).toBe(1);
+});
+
+test("a damaged store beside a good one is reported", async () => {
+  writeFileSync(await leaveStore("first", { sealed }), "");
+  await leaveStore("second", { sealed });
+  expect([(await open(WATCH)).image.sealed, warnings]).toEqual([sealed, ["store-unreadable"]]);
+});
+
+test("pending transactions of the same network are taken over from stores that were left behind", async () => {
+  const [final, one, two] = [samplePoolEntry("final"), samplePoolEntry("one"), samplePoolEntry("two")];
+  await leaveStore("own", {
+    sealed,
+    pool: [one],
+    final: { blocks: [finalOf(sampleBlock(null, ["final"]))], tiles: [] },
+  });
+  await leaveStore("left", { sealed, pool: [final, one, two] });
+  await leaveStore("foreign", { sealed: sealedRecordOf("another table", 0), pool: [samplePoolEntry("foreign")] });
+  const signingKey = toHex(samplePublicKey("own")) as PublicKey;
+  expect((await open({ type: "return", signingKey })).image.pool).toEqual([one, two]);
+});
+
+test("an observer has the pending transactions of all observers' stores, whichever it opens", async () => {
+  const pools = ["a", "b", "c"].map((name) => [samplePoolEntry(name)]);
+  for (const [i, pool] of pools.entries()) await leaveStore(`store ${i}`, { sealed, pool });
+  await leaveStore("never sealed", {});
+  expect(new Set((await open(WATCH)).image.pool)).toEqual(new Set(pools.flat()));
+});
