@@ -1,35 +1,71 @@
 import { expect, test } from "vitest";
-import { ALONE_MAX_MS, createAttendance, LOOK_MS } from "./attendance";
+import { ALONE_MAX_MS, createAttendance, STALLED_MS, STAY_MIN_MS } from "./attendance";
 
-test("after a day alone the observer leaves the room, and returns within a minute of the first seat", async () => {
+/** An attendance with two observers, and tables that say when theirs enters and leaves. */
+function setUp() {
   const said: string[] = [];
-  let [nowMs, isSeatHere] = [0, true];
-  const attendance = createAttendance({
-    isSeatHere: () => isSeatHere,
-    isSeatBack: async () => isSeatHere,
-    leave: () => void said.push(`left at ${nowMs}`),
-    rejoin: async () => void said.push(`returned at ${nowMs}`),
-    nowMs: () => nowMs,
-    waits: false,
-  });
-  const pass = async (ms: number): Promise<void> => {
-    for (const end = nowMs + ms; nowMs < end; ) {
-      nowMs += LOOK_MS;
-      await attendance.look();
-    }
+  const clock = { nowMs: 0 };
+  const table = (name: string, isSealed: boolean, hasSeat: boolean) => {
+    const made = {
+      isSeatHere: hasSeat,
+      hasSeat: (): boolean => made.isSeatHere,
+      isSealed: () => isSealed,
+      enter: () => void said.push(`+${name}`),
+      leave: () => void said.push(`-${name}`),
+    };
+    return made;
   };
-  await pass(2 * ALONE_MAX_MS);
-  isSeatHere = false;
-  const aloneFromMs = nowMs;
-  await pass(ALONE_MAX_MS - LOOK_MS);
-  // Somebody looked in for a moment: the day begins anew.
-  isSeatHere = true;
-  await pass(LOOK_MS);
-  isSeatHere = false;
-  await pass(3 * ALONE_MAX_MS);
-  const leftMs = aloneFromMs + 2 * ALONE_MAX_MS;
-  expect([said, attendance.isAway]).toEqual([[`left at ${leftMs}`], true]);
-  isSeatHere = true;
-  await pass(10 * LOOK_MS);
-  expect(said.slice(1)).toEqual([`returned at ${aloneFromMs + 4 * ALONE_MAX_MS + LOOK_MS}`]);
+  return { said, clock, table, attendance: createAttendance(() => clock.nowMs, 2) };
+}
+
+test("running tables take the observers of deserted tables first, then of lobbies, and never of each other", () => {
+  const { said, table, attendance } = setUp();
+  for (const each of [table("lobby", false, true), table("deserted", true, false)]) attendance.request(each);
+  expect(attendance.isFull()).toBe(false);
+  const granted = ["a", "b", "c"].map((name) => attendance.request(table(name, true, true)));
+  expect([granted, said.slice(2)]).toEqual([
+    [true, true, false],
+    ["-deserted", "+a", "-lobby", "+b"],
+  ]);
+  expect([attendance.isFull(), attendance.request(table("lobby", false, true))]).toEqual([true, false]);
+});
+
+test("a table without a quorum gives its observer to another table", () => {
+  const { said, clock, table, attendance } = setUp();
+  const [running, stalled, next] = [
+    table("running", true, true),
+    table("stalled", true, true),
+    table("next", true, true),
+  ];
+  for (const each of [running, stalled]) attendance.request(each);
+  clock.nowMs = STALLED_MS - 1;
+  attendance.progressed(running);
+  expect(attendance.request(next)).toBe(false);
+  clock.nowMs = STALLED_MS;
+  expect([attendance.request(next), said.slice(2)]).toEqual([true, ["-stalled", "+next"]]);
+});
+
+test("requests for deserted tables replace the least recently requested observer, and not in rapid succession", () => {
+  const { said, clock, table, attendance } = setUp();
+  const [a, b, c] = [table("a", true, false), table("b", true, false), table("c", true, false)];
+  expect([a, b, c].map(attendance.request)).toEqual([true, true, false]);
+  clock.nowMs = STAY_MIN_MS;
+  expect([[a, c].map(attendance.request), said.slice(2)]).toEqual([
+    [true, true],
+    ["-b", "+c"],
+  ]);
+});
+
+test("an observer leaves after a day without a validator, counted from the last one", () => {
+  const { said, clock, table, attendance } = setUp();
+  const visited = table("visited", true, false);
+  attendance.request(visited);
+  const lookAt = (nowMs: number, isSeatHere: boolean) => {
+    [clock.nowMs, visited.isSeatHere] = [nowMs, isSeatHere];
+    attendance.look();
+    return said.at(-1);
+  };
+  expect(lookAt(ALONE_MAX_MS - 1, true)).toBe("+visited");
+  expect(lookAt(2 * ALONE_MAX_MS - 2, false)).toBe("+visited");
+  expect(lookAt(2 * ALONE_MAX_MS - 1, false)).toBe("-visited");
 });

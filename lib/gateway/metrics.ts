@@ -72,6 +72,19 @@ function addTableGauges(registry: Registry, tables: Tables): void {
       },
     });
   gauge("head_height", "Height of the last block in the archive", ({ archive }) => archive?.tip.height);
+  gauge("table_observed", "1 while the table has an observer", ({ observer }) => Number(observer.isInRoom()));
+  new Gauge({
+    name: "roundtable_table_fault",
+    help: "1 while the table is halted, or its observer or its archive fails",
+    labelNames: ["table", "fault"],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const table of tables.all())
+        for (const [fault, isThere] of Object.entries(table.faults()))
+          this.set({ table: table.room, fault }, Number(isThere));
+    },
+  });
   gauge("mempool_transactions", "Transactions that wait", ({ observer }) => observer.view().pool.waiting);
   gauge("archive_lag_blocks", "Final blocks that are not in the archive yet", ({ archive, observer }) =>
     archive === null ? undefined : Math.max(0, observer.view().tip.height - archive.tip.height),
@@ -82,7 +95,8 @@ function addTableGauges(registry: Registry, tables: Tables): void {
     async collect() {
       this.reset();
       for (const table of tables.all()) {
-        const lastMs = await lastBlockMs(table);
+        // One table whose archive fails must not cost the figures of all others.
+        const lastMs = await lastBlockMs(table).catch(() => null);
         if (lastMs !== null) this.set({ table: table.room }, lastMs / 1_000);
       }
     },
@@ -93,7 +107,7 @@ function addTableGauges(registry: Registry, tables: Tables): void {
     async collect() {
       this.reset();
       for (const { room, observer } of tables.all()) {
-        const pool = await observer.ask({ type: "pool" }).catch(() => null);
+        const pool = observer.isRunning() ? await observer.ask({ type: "pool" }).catch(() => null) : null;
         if (pool !== null) this.set({ table: room }, pool.bytes);
       }
     },
@@ -144,7 +158,7 @@ function createWatch(registry: Registry): Metrics["watch"] {
   });
   return ({ room: table, observer, grown, submissions }) => {
     const acceptedMs = new Map<string, number>();
-    evidence.inc({ table }, 0);
+    observer.onSealed(() => evidence.inc({ table }, 0));
     submissions.add((result) => {
       const word = result.ok ? (result.value.duplicate ? "duplicate" : "accepted") : result.error.code;
       submitted.inc({ table, result: word });

@@ -1,96 +1,188 @@
-/** The observer of a table: a session without a seat (lib/validator/headless), as much of it as a gateway uses. */
-import { join } from "node:path";
-import { ok, type Result } from "@/lib/base/result";
-import { parse } from "@/lib/network/signaling/fields";
-import { snapshotSchema } from "@/lib/network/signaling/messages";
-import type { Presence } from "@/lib/network/signaling/presence";
-import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
-import type { NetworkId } from "@/lib/protocol/chain/ids";
+/**
+ * The observer of a table, as the rest of the gateway sees it. Its session (observerSession.ts) comes and goes: the
+ * observer enters and leaves the room when it is told to (attendance.ts), and after a failure it opens a new session by
+ * itself. Subscriptions outlive sessions.
+ */
+import { err, ok, type Result } from "@/lib/base/result";
+import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
-import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
-import { openHeadless } from "@/lib/validator/headless/headless";
+import { BEFORE_ALL } from "@/lib/trace/reduce";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { RoundtableApi } from "@/lib/validator/session/api";
-import type { NodeClient } from "@/lib/validator/session/node";
-import { createAttendance, LOOK_MS } from "./attendance";
+import { type NodeClient, NodeError } from "@/lib/validator/session/node";
+import type { ObserverSession, SessionHandlers } from "./observerSession";
 
 export interface Observer extends Pick<RoundtableApi, "status" | "view" | "on"> {
-  /** @throws NodeError where the validator refuses, or there is none yet */
+  /** @throws NodeError where the validator refuses, or there is none */
   readonly ask: NodeClient["ask"];
-  /** False while it stays out of a room without seats (attendance.ts). */
+  /** Whether it is meant to be in the room; true also while it recovers from a fault. */
   isInRoom(): boolean;
+  /** Whether its validator runs, so that `ask` can be answered. */
+  isRunning(): boolean;
   /** False if its disk can't keep what is submitted over a restart. */
   isDurable(): boolean;
-  /** Called once, when the table is sealed and known. */
+  /** Why its last session failed, until a new one works; else null. */
+  fault(): string | null;
+  /** Called whenever a session has started to follow the sealed table. */
   onSealed(run: (sealed: SignedGenesis) => void): void;
   close(): Promise<void>;
 }
 
-export interface ObserverOptions {
-  readonly room: string;
-  /** The only network to follow; null for the one that the server introduces. */
-  readonly networkId: NetworkId | null;
-  /** A block that its chain has; null where no link named one (P34). */
-  readonly checkpoint: Checkpoint | null;
-  /** The server's origin, without a slash at the end. */
-  readonly origin: string;
-  /** Observers have folders of their own in it. */
-  readonly folder: string;
-  /** It stays out of the room until a seat is there. */
-  readonly waits: boolean;
+export interface KeptObserver extends Observer {
+  /** Resolves when a session is open, or to the reason why none is. In that case the observer keeps trying. */
+  enter(): Promise<Result<void, string>>;
+  /** Closes the session and unlocks its folder. Accepted transactions stay in the folder. */
+  leave(): Promise<void>;
+  /** Whether a validator of the table is present; null if the observer cannot tell at present. */
+  hasSeat(): boolean | null;
 }
 
-/** Resolves to a sentence where it can't open. @param tell what happens to it, block by block */
-export async function openObserver(
-  { room, networkId, checkpoint, origin, folder, waits }: ObserverOptions,
-  tell: (event: HeadlessEvent) => void,
-): Promise<Result<Observer, string>> {
-  const opened = await openHeadless({
-    ...{ roomCode: room, networkId, checkpoint, origin, folder: join(folder, room) },
-    ...{ name: "gateway", watch: true, inOrder: true },
-  });
-  if (!opened.ok) return opened;
-  const { session, api, close } = opened.value;
-  report(session, tell);
-  const attendance = createAttendance({
-    isSeatHere: () => session.store.getState().members.some(isSeat),
-    isSeatBack: () => askForSeat(origin, room),
-    leave: session.leave,
-    rejoin: session.rejoin,
-    nowMs: () => performance.now(),
-    waits,
-  });
-  const looking = setInterval(() => void attendance.look(), LOOK_MS);
-  return ok({
-    status: api.status,
-    view: api.view,
-    on: api.on,
-    ask: async (question) => session.node().ask(question),
-    isInRoom: () => !attendance.isAway,
-    isDurable: () => session.store.getState().self?.durable !== false,
-    onSealed(run) {
-      session.store.subscribe(({ record }, before) => {
-        if (record !== null && before.record === null) run(record);
-      });
-      if (!waits) void session.start();
-    },
-    async close() {
-      clearInterval(looking);
-      await close();
-    },
-  });
+export interface ObserverDeps {
+  readonly open: (handlers: SessionHandlers) => Promise<Result<ObserverSession, string>>;
+  /** Gets the events of every session. */
+  readonly tell: (event: HeadlessEvent) => void;
 }
 
-const isSeat = ({ role }: Pick<Presence, "role">): boolean => role === "seat";
+/** The pause before a new session doubles with each failure in a row. */
+const REOPEN_MS = { first: 500, most: 15_000 };
+/** After a session that lasted this long, the pause is the first one again. */
+const STEADY_MS = 60_000;
 
-/** Whether the room has a seat in it; a server that is away, or has forgotten the room, knows of none. */
-async function askForSeat(origin: string, room: string): Promise<boolean> {
-  try {
-    const answer = await fetch(`${origin}/api/rooms/${room}`, { signal: AbortSignal.timeout(REQUEST_MS) });
-    const snapshot = answer.ok ? parse(snapshotSchema, await answer.json()) : null;
-    return snapshot?.ok === true && snapshot.value.members.some(isSeat);
-  } catch {
-    return false;
+/** Warnings of a session that waits for its store. The session goes on by itself. */
+const STORE_WAITS: readonly string[] = ["store-busy", "disk-full"];
+
+interface Subscription {
+  readonly start: (session: ObserverSession) => () => void;
+  stop: (() => void) | undefined;
+}
+
+interface State extends ObserverDeps {
+  /** Sessions open and close one at a time, because they use one folder. */
+  readonly inTurn: SerialQueue;
+  readonly subscriptions: Set<Subscription>;
+  readonly sealedHandlers: ((sealed: SignedGenesis) => void)[];
+  session: ObserverSession | null;
+  isInRoom: boolean;
+  isRunning: boolean;
+  fault: string | null;
+  pauseMs: number;
+  openedMs: number;
+  retry: ReturnType<typeof setTimeout> | undefined;
+}
+
+export function keepObserver(deps: ObserverDeps): KeptObserver {
+  const state: State = {
+    ...deps,
+    inTurn: createSerialQueue(),
+    subscriptions: new Set(),
+    sealedHandlers: [],
+    session: null,
+    isInRoom: false,
+    isRunning: false,
+    fault: null,
+    pauseMs: REOPEN_MS.first,
+    openedMs: 0,
+    retry: undefined,
+  };
+  return {
+    status: () => sessionOf(state).status(),
+    view: () => state.session?.view() ?? BEFORE_ALL,
+    on: (type, handler) => subscribe(state, (session) => session.on(type, handler)),
+    ask: async (question) => sessionOf(state).ask(question),
+    isInRoom: () => state.isInRoom,
+    isRunning: () => state.isRunning,
+    isDurable: () => state.session?.isDurable() ?? true,
+    fault: () => state.fault,
+    hasSeat: () => state.session?.hasSeat() ?? null,
+    onSealed: (run) => void state.sealedHandlers.push(run),
+    enter() {
+      state.isInRoom = true;
+      return state.inTurn(() => openSession(state));
+    },
+    leave: () => leave(state),
+    close: () => leave(state),
+  };
+}
+
+function sessionOf({ session, fault, isInRoom }: State): ObserverSession {
+  if (session !== null) return session;
+  if (fault !== null) throw new NodeError("table-down", OBSERVER_DOWN);
+  if (isInRoom) throw new NodeError("not-ready", "got a request while the table's observer is starting");
+  throw new NodeError("server-full", "got a request that needs an observer of the table, and none is free");
+}
+
+function subscribe({ session, subscriptions }: State, start: Subscription["start"]): () => void {
+  const subscription: Subscription = { start, stop: session === null ? undefined : start(session) };
+  subscriptions.add(subscription);
+  return () => {
+    subscriptions.delete(subscription);
+    subscription.stop?.();
+  };
+}
+
+async function openSession(state: State): Promise<Result<void, string>> {
+  if (!state.isInRoom || state.session !== null) return ok(undefined);
+  state.openedMs = performance.now();
+  const opened = await state
+    .open({ onEvent: (event) => onEvent(state, event), onSealed: (sealed) => onSealed(state, sealed) })
+    .catch((thrown: unknown) => err(String(thrown)));
+  if (!opened.ok) {
+    onFailure(state, "not-served", opened.error);
+    return opened;
   }
+  state.session = opened.value;
+  for (const subscription of state.subscriptions) subscription.stop = subscription.start(opened.value);
+  opened.value.start();
+  return ok(undefined);
 }
 
-const REQUEST_MS = 10_000;
+function onEvent(state: State, event: HeadlessEvent): void {
+  // A halted session stays open, because it still has the evidence.
+  if (event.event === "failed" && event.code !== "halted") return onFailure(state, event.code, event.detail);
+  if (event.event === "warning" && !state.isRunning && STORE_WAITS.includes(event.code)) state.fault = event.detail;
+  // A lobby has no validator that could start.
+  if (event.event === "joined") recover(state);
+  state.tell(event);
+}
+
+function onSealed(state: State, sealed: SignedGenesis): void {
+  state.isRunning = true;
+  recover(state);
+  for (const run of state.sealedHandlers) run(sealed);
+}
+
+function recover(state: State): void {
+  if (state.fault !== null) state.tell({ event: "warning", code: "recovered", detail: "the observer works again" });
+  state.fault = null;
+}
+
+function onFailure(state: State, code: string, detail: string): void {
+  if (!state.isInRoom) return;
+  const isNew = state.fault !== detail;
+  [state.isRunning, state.fault] = [false, detail];
+  if (state.retry === undefined) {
+    if (performance.now() - state.openedMs >= STEADY_MS) state.pauseMs = REOPEN_MS.first;
+    void state.inTurn(() => closeSession(state));
+    state.retry = setTimeout(() => {
+      state.retry = undefined;
+      void state.inTurn(() => openSession(state));
+    }, state.pauseMs);
+    state.pauseMs = Math.min(2 * state.pauseMs, REOPEN_MS.most);
+  }
+  if (isNew) state.tell({ event: "failed", code, detail });
+}
+
+function leave(state: State): Promise<void> {
+  clearTimeout(state.retry);
+  [state.isInRoom, state.isRunning, state.retry, state.fault] = [false, false, undefined, null];
+  return state.inTurn(() => closeSession(state));
+}
+
+async function closeSession(state: State): Promise<void> {
+  const { session, tell } = state;
+  [state.session, state.isRunning] = [null, false];
+  await session?.close().catch((thrown: unknown) => tell({ event: "warning", code: "close", detail: String(thrown) }));
+}
+
+/** For clients. The reason may name paths of the server, so it goes to the log alone. */
+export const OBSERVER_DOWN = "got a table whose observer has failed and is being restarted; the gateway's log says why";

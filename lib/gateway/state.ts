@@ -6,18 +6,21 @@ import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
 import { receiptOf } from "./receipt";
 import type { TransactionStateJson } from "./schemas";
-import { type GatewayTable, refusalOf } from "./table";
+import { type GatewayTable, observerRefusal, refusalOf } from "./table";
 
 type State = Result<Json<TransactionStateJson>, ApiRefusal>;
 
 export async function stateOf(table: GatewayTable, archive: TableArchive, id: TxId): Promise<State> {
-  const final = await finalState(archive, id);
+  const final = await finalState(table, archive, id);
   if (final !== null) return final;
+  const refusal = observerRefusal(table);
+  if (refusal !== undefined) return err(refusal);
   try {
     const { status } = await table.observer.ask({ type: "transaction", txId: id });
-    if (status.type === "final")
-      // The archive follows within milliseconds.
-      return (await finalState(archive, id)) ?? err(refuse("not-ready", NOT_ARCHIVED, { retryAfterMs: 100 }));
+    if (status.type === "final") {
+      await table.archived(status.height);
+      return (await finalState(table, archive, id)) ?? err(NOT_ARCHIVED);
+    }
     const isFull = archive.tip.logSize >= archive.config.params.maxLogSize;
     if (status.type === "pooled" && isFull)
       return ok({ id, type: "refused", code: "log-full", detail: "the log ended before its turn" });
@@ -27,11 +30,16 @@ export async function stateOf(table: GatewayTable, archive: TableArchive, id: Tx
   }
 }
 
-const NOT_ARCHIVED = "got a transaction that has just become final, want its block in the archive first";
+const NOT_ARCHIVED = refuse("not-ready", "got a transaction that is final, want its block in the archive first", {
+  retryAfterMs: 100,
+});
 
-async function finalState(archive: TableArchive, id: TxId): Promise<State | null> {
+async function finalState(table: GatewayTable, archive: TableArchive, id: TxId): Promise<State | null> {
   const place = await archive.find(id);
   if (place === null) return null;
+  // In a shared archive another gateway may have written the block a moment before this one.
+  await table.archived(place.height);
+  if (place.height > archive.tip.height) return err(observerRefusal(table) ?? NOT_ARCHIVED);
   const receipt = await receiptOf(archive, id);
   return receipt.ok ? ok({ id, type: "final", ...place, receipt: receipt.value }) : receipt;
 }

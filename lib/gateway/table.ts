@@ -5,19 +5,20 @@
 import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { err, ok, type Result } from "@/lib/base/result";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
-import type { TxId } from "@/lib/protocol/chain/ids";
+import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
-import { createVerifier } from "@/lib/protocol/crypto/verifier";
-import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
-import type { ArchivableBlock, Archive, TableArchive } from "./archive/archive";
-import { createFollower, type Follower } from "./follower";
-import type { Observer } from "./observer";
+import type { ArchivableBlock, TableArchive } from "./archive/archive";
+import { type ArchivingDeps, catchUp, createArchiving, startArchiving, untilArchived } from "./archiving";
+import { OBSERVER_DOWN, type Observer } from "./observer";
 import { type ApiRefusal, isApiCode, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
 
 export interface GatewayTable {
+  /** Its room code; its network id if another network is served under that code. */
   readonly room: string;
   /** Null until the table is sealed. */
+  readonly networkId: NetworkId | null;
+  /** Null until the table is sealed and its part of the archive is open. */
   readonly archive: TableArchive | null;
   readonly observer: Observer;
   /** Told of each block once it is in the archive. */
@@ -25,91 +26,100 @@ export interface GatewayTable {
   /** Told what came of each submission. */
   readonly submissions: Listeners<Result<Submitted, ApiRefusal>>;
   submit(tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>>;
+  /** What is wrong with this table at present. */
+  faults(): Readonly<Record<TableFault, boolean>>;
+  /** Opens the archive of a verified record, if none is open. Resolves after the first try; later ones follow. */
+  follow(sealed: SignedGenesis): Promise<void>;
+  /** Resolves when that first try, if one is under way, has ended. */
+  opened(): Promise<void>;
+  /** Resolves when `archive.tip` has reached a height, or after a few seconds. */
+  archived(height: Height): Promise<void>;
+  /** Takes over the blocks that other gateways have written into a shared archive, as {@link archived} does. */
+  catchUp(): Promise<void>;
   close(): Promise<void>;
 }
+
+/** `halted`: two final blocks of one height are known (P24). The other two pass when their cause does. */
+export type TableFault = "halted" | "observer" | "archive";
 
 export interface Submitted {
   readonly id: TxId;
   readonly duplicate: boolean;
 }
 
-export interface TableDeps {
+export interface TableDeps extends ArchivingDeps {
   readonly room: string;
-  readonly observer: Observer;
-  readonly archive: Archive;
-  /** What the archive has of it from before. */
-  readonly known: TableArchive | null;
-  /** Reports what the gateway gets over, or has to live with, as a code and a sentence. */
-  readonly warn: (code: string, detail: string) => void;
-  /** The archive can't be used at all. */
-  readonly fail: (fault: Error) => void;
 }
 
-export function createTable({ room, observer, archive: archives, known, warn, fail }: TableDeps): GatewayTable {
-  const mistake = (fault: unknown): void => warn("listener", String(fault));
-  const grown = createListeners<ArchivableBlock>(mistake);
-  const submissions = createListeners<Result<Submitted, ApiRefusal>>(mistake);
-  let archive = known;
-  let follower: Follower | null = null;
-  /** Two final blocks of one height are known (P24). */
-  let isHalted = false;
+export function createTable(deps: TableDeps): GatewayTable {
+  const { room, observer, warn } = deps;
+  const archiving = createArchiving(deps);
+  const submissions = createListeners<Result<Submitted, ApiRefusal>>((fault) => warn("listener", String(fault)));
+  let networkId: NetworkId | null = null;
+  let opening: Promise<void> | undefined;
 
-  async function follow(sealed: SignedGenesis): Promise<void> {
-    archive = known?.config.networkId === networkIdOf(sealed.genesis) ? known : await archives.open(sealed);
-    follower = createFollower({
-      archive,
-      blocksFrom: async (from) => (await observer.ask({ type: "blocks", from })).blocks,
-      verifier: createMessageVerifier(createVerifier(crypto.subtle)),
-      onBlock: grown.tell,
-      onFault(fault, willRetry) {
-        isHalted ||= !willRetry;
-        warn(willRetry ? "archive" : "halted", fault.message);
-      },
-      after(delayMs, run) {
-        const timer = setTimeout(run, delayMs);
-        return () => clearTimeout(timer);
-      },
-    });
-    follower.wake();
-  }
-
-  observer.on("final", () => follower?.wake());
-  observer.on("halted", () => {
-    isHalted = true;
-  });
-  observer.onSealed((sealed) => void follow(sealed).catch(fail));
-
-  return {
+  const table: GatewayTable = {
     room,
     observer,
-    grown,
     submissions,
-    get archive() {
-      return archive;
+    grown: archiving.grown,
+    get networkId() {
+      return networkId;
     },
+    get archive() {
+      return archiving.archive;
+    },
+    follow(sealed) {
+      networkId ??= networkIdOf(sealed.genesis);
+      opening ??= startArchiving(archiving, sealed);
+      return opening;
+    },
+    opened: async () => opening,
+    archived: (height) => untilArchived(archiving, height),
+    catchUp: () => catchUp(archiving),
+    faults: () => ({
+      halted: archiving.isHalted,
+      observer: observer.fault() !== null,
+      archive: archiving.fault !== null,
+    }),
     async submit(tx) {
-      const result = isHalted ? err(HALTED) : await submitTo(observer, tx);
+      const refusal = observerRefusal(table);
+      const result = refusal === undefined ? await submitTo(observer, tx) : err(refusal);
       submissions.tell(result);
       return result;
     },
     async close() {
-      follower?.close();
+      archiving.isClosed = true;
+      archiving.follower?.close();
       await observer.close();
     },
   };
+  observer.on("final", () => archiving.follower?.wake());
+  observer.on("halted", () => {
+    archiving.isHalted = true;
+  });
+  observer.onSealed((sealed) => void table.follow(sealed).then(() => archiving.follower?.wake()));
+  return table;
+}
+
+/** Why the table takes no transactions and can't tell of pending ones; undefined if it may be asked. */
+export function observerRefusal(table: GatewayTable): ApiRefusal | undefined {
+  const { halted, observer } = table.faults();
+  if (halted) return refuse("halted", `got table ${table.room}, which has two final blocks of one height`);
+  return observer ? refuse("table-down", OBSERVER_DOWN, { retryAfterMs: RETRY_AFTER_MS }) : undefined;
 }
 
 /** Why a table is not ready, as a sentence; undefined if it is. */
 export function readyFault({ room, archive, observer }: GatewayTable): string | undefined {
-  const { tip, peers } = observer.view();
+  const { tip, peers, behindBy } = observer.view();
   if (archive === null) return `got table ${room}, which has not begun`;
+  if (!observer.isInRoom()) return `got table ${room}, which has no validator present or no free observer`;
   if (!peers.some(({ state }) => state === "connected")) return `got no link to a validator of ${room}, want one`;
+  if (behindBy > 0) return `got an observer of ${room} that is ${behindBy} blocks behind its peers`;
   if (archive.tip.height < tip.height)
     return `got height ${archive.tip.height} of ${room} in the archive, want ${tip.height}`;
   return undefined;
 }
-
-const HALTED = refuse("halted", "got a transaction for a table that has two final blocks of one height");
 
 /** Accepted once the observer has stored it durably: it brings it to the seats, after a crash too. */
 async function submitTo(observer: Observer, tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>> {

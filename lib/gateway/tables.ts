@@ -2,25 +2,58 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type ApiRefusal, refuse } from "./problems";
-import type { GatewayTable } from "./table";
+import { type GatewayTable, observerRefusal, readyFault } from "./table";
 
 export interface Tables {
+  /** Whether the operator has chosen the tables. Behind a web server visitors create them. */
+  readonly isStandalone: boolean;
   all(): readonly GatewayTable[];
-  /** Rooms that it is about to serve: after a restart it listens before it has its tables. */
-  opening(): ReadonlySet<string>;
+  /**
+   * Prepares a request: opens the table if it is open to programs and not served yet, and brings it up to date.
+   * Resolves to a refusal if the gateway can't find out at present whether there is such a table.
+   * @param name as for {@link tableNamed}
+   */
+  reach(name: string, need: Need): Promise<ApiRefusal | undefined>;
+}
+
+/** What a request uses. */
+export interface Need {
+  readonly archive: boolean;
+  readonly observer: boolean;
 }
 
 export const isNetworkId = (name: string): name is NetworkId => /^[0-9a-f]{64}$/.test(name);
 
+export const isNamed = ({ room, networkId }: GatewayTable, name: string): boolean =>
+  room === name || networkId === name;
+
 /** @param name a room code in capitals, or a network id */
-export function tableNamed({ all, opening }: Tables, name: string): Result<GatewayTable, ApiRefusal> {
-  const table = all().find(({ room, archive }) => room === name || archive?.config.networkId === name);
-  if (table !== undefined) return ok(table);
-  // Which network a room belongs to is known once it is open.
-  const mayCome = isNetworkId(name) ? opening().size > 0 : opening().has(name);
-  if (mayCome)
-    return err(refuse("not-ready", `got ${name} while tables are being opened`, { retryAfterMs: OPENING_MS }));
-  return err(refuse("unknown-table", `got ${name}, want a table that is open to programs here`));
+export function tableNamed({ all }: Tables, name: string): Result<GatewayTable, ApiRefusal> {
+  const table = all().find((each) => isNamed(each, name));
+  if (table === undefined)
+    return err(refuse("unknown-table", `got ${name}, want a table that is open to programs here`));
+  if (table.archive !== null) return ok(table);
+  const { archive, observer } = table.faults();
+  if (!archive && !observer) return ok(table);
+  const detail = `got ${name}, whose ${archive ? "archive" : "observer"} cannot be opened; the gateway's log says why`;
+  return err(refuse("table-down", detail, { retryAfterMs: RETRY_AFTER_MS }));
 }
 
-const OPENING_MS = 500;
+const RETRY_AFTER_MS = 2_000;
+
+/**
+ * Why `/ready` fails; undefined if it does not. Without a name it is about the gateway as a whole, which no single table
+ * decides: behind a web server any visitor can create one that never begins. A standalone gateway needs one ready table.
+ */
+export async function readyRefusal(tables: Tables, name: string | undefined): Promise<ApiRefusal | undefined> {
+  if (name === undefined) {
+    const faults = tables.all().map(readyFault);
+    const isReady = !tables.isStandalone || faults.includes(undefined);
+    return isReady ? undefined : refuse("not-ready", faults[0] ?? "got no table yet, want one");
+  }
+  const unreached = await tables.reach(name, { archive: true, observer: false });
+  const found = unreached === undefined ? tableNamed(tables, name) : err(unreached);
+  if (!found.ok) return found.error;
+  const fault = readyFault(found.value);
+  return observerRefusal(found.value) ?? (fault === undefined ? undefined : refuse("not-ready", fault));
+}

@@ -9,11 +9,12 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
-import type { FromGateway, ToGateway } from "@/lib/cli/gateway/messages";
+import { createRequests, type FromGateway, type ToGateway } from "@/lib/cli/gateway/messages";
 import { helpText } from "@/lib/cli/help";
 import { readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { typed } from "@/lib/cli/tools";
 import { lineOf } from "@/lib/cli/validator/lines";
+import type { Directory } from "@/lib/gateway/directory";
 import { type Gateway, openGateway } from "@/lib/gateway/gateway";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
@@ -48,8 +49,18 @@ const USAGE = helpText(
 /** Blocks and links would be a line many times a second. */
 const TOLD: readonly HeadlessEvent["event"][] = ["joined", "sealed", "online", "offline", "warning", "failed"];
 
-/** Codes of a room that the server does not have (any more). */
-const GONE: readonly string[] = ["unknown-room", "room-closed"];
+/** Failures that end a gateway of one table: the server will not admit its observer. It recovers from all others. */
+const REFUSED: readonly string[] = [
+  "unknown-room",
+  "room-closed",
+  "wrong-version",
+  "malformed",
+  "bad-key",
+  "clock-off",
+];
+
+/** The web server may have to ask its database. */
+const LISTED_MS = 5_000;
 
 interface Wanted {
   /** Null for all that it has served before. */
@@ -79,19 +90,14 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
 /** Resolves to the exit code. */
 async function serve({ table, ...options }: Wanted): Promise<number> {
   const { ended, end } = untilEnd();
-  let gateway: Gateway | null = null;
   const tell = (room: string, event: HeadlessEvent): void => {
     if (TOLD.includes(event.event)) console.log(`${table === null ? `${room}: ` : ""}${lineOf(event)}`);
-    if (event.event !== "failed") return;
-    // A room that has ended before it began; anything else may have to do with this process.
-    if (table === null && GONE.includes(event.code)) void gateway?.forget(room);
-    else end(1);
+    if (table !== null && event.event === "failed" && REFUSED.includes(event.code)) end(1);
   };
-  // A web server gives its gateway a folder of its own port.
-  const isFolderOwn = process.send !== undefined;
-  const opened = await open({ ...options, isFolderOwn, tell, report: (fault) => console.error(fault) });
+  const directory = process.send === undefined ? null : parentDirectory();
+  const opened = await open({ ...options, directory, tell, report: (fault) => console.error(fault) });
   if (!opened.ok) return giveUp(opened.error);
-  gateway = opened.value;
+  const gateway = opened.value;
   if (table !== null) {
     const added = await gateway.add(table.roomCode, identityOf(table));
     if (!added.ok) return giveUp(added.error);
@@ -112,12 +118,25 @@ function identityOf({ networkId, checkpoint }: TableWanted): LinkIdentity | null
   return networkId === null ? null : { networkId, checkpoint };
 }
 
+/** With a callback, a channel that has just closed is no error. */
+function say(message: FromGateway): void {
+  process.send?.(message, () => undefined);
+}
+
+/** Asks the web server that has started this process. */
+function parentDirectory(): Directory {
+  const requests = createRequests<Awaited<ReturnType<Directory>>>(LISTED_MS, null);
+  process.on("message", (message: ToGateway) => {
+    if (message.type === "listed") requests.settle(message.id, message.tables);
+  });
+  return (room) => requests.ask((id) => say({ type: "list", id, room }));
+}
+
 /** Takes tables from the web server that has started this process. */
 function serveParent(gateway: Gateway, host: string, end: () => void): void {
-  const say = (message: FromGateway): void => void process.send?.(message);
-  process.on("message", async ({ room }: ToGateway) => {
-    const added = await gateway.add(room, null);
-    say({ type: "served", room, fault: added.ok ? null : added.error });
+  process.on("message", async (message: ToGateway) => {
+    if (message.type === "serve")
+      say({ type: "served", id: message.id, refusal: (await gateway.serve(message.room)) ?? null });
   });
   process.once("disconnect", end);
   say({ type: "ready", host, port: gateway.port });

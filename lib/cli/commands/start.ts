@@ -20,6 +20,7 @@ import { createFiles } from "@/lib/network/server/files";
 import { createFront, FRONT_OPTIONS } from "@/lib/network/server/front";
 import { readHsts } from "@/lib/network/server/hsts";
 import { routes, theHub } from "@/lib/network/server/instance";
+import { listTables } from "@/lib/network/server/listing";
 import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/server/reach";
 import { connectDatabase, type SharedDatabase } from "@/lib/network/server/shared/connect";
 import { listenStun, readStunPort } from "@/lib/network/server/stunSocket";
@@ -135,7 +136,9 @@ async function serve(server: Server, { hostname, hsts, stunPort, settings, datab
   if (stun?.ok) hub.stun = stun.value;
   // Servers on other ports, started in the same folder, have other tables.
   const gateway = isWebRtcInstalled()
-    ? keepGateway(originHere(hostname, port), resolve(".data", "gateway", String(port)), settings)
+    ? keepGateway(originHere(hostname, port), resolve(".data", "gateway", String(port)), settings, async (room) =>
+        listTables(await hub.rooms.find(room)),
+      )
     : null;
   hub.gateway = gateway;
   const front = createFront(server, {

@@ -10,7 +10,12 @@ const folder = mkdtempSync(join(tmpdir(), "roundtable-keeper-"));
 mkdirSync(join(folder, "7QK4MZ2X"));
 const tables = isWebRtcInstalled() ? 1 : 0;
 /** Its server is away, for as long as the test takes. */
-const keeper = keepGateway("http://127.0.0.1:49150", folder, { keys: new Map([["0123456789abcdef", "app"]]) });
+const keeper = keepGateway(
+  "http://127.0.0.1:49150",
+  folder,
+  { keys: new Map([["0123456789abcdef", "app"]]) },
+  async () => null,
+);
 afterAll(async () => {
   keeper.end();
   await vi.waitFor(() => expect(keeper.pid).toBe(null), { timeout: PATIENCE_MS });
@@ -51,7 +56,7 @@ test.runIf(isWebRtcInstalled())(
     const complaints = vi.spyOn(console, "error").mockReturnValue();
     const file = join(folder, "file");
     writeFileSync(file, "");
-    const broken = keepGateway("http://127.0.0.1:49150", join(file, "gateway"), { keys: new Map() });
+    const broken = keepGateway("http://127.0.0.1:49150", join(file, "gateway"), { keys: new Map() }, async () => null);
     const refusal = await broken.serve("7QK4MZ2X");
     broken.end();
     expect(refusal).toMatchObject({ code: "gateway-down", detail: expect.stringContaining("cannot start") });

@@ -1,16 +1,17 @@
 /**
  * Keeps the web server's gateway running. It is a process of its own, because the native code of WebRTC may crash: then it
- * starts again after a second, and after twice as long each further time. It starts with the first table that programs
- * are to reach, or at once if it served any before.
+ * starts again after a second, and after twice as long each further time. It starts with the first table or request for
+ * it, or at once if it served any table before.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { IS_PACKAGE, programArgs, ROOT } from "@/lib/cli/tools";
+import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import type { GatewayDoor, GatewayPlace } from "@/lib/network/server/gatewayDoor";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import type { FromGateway, ToGateway } from "./messages";
+import { createRequests, type FromGateway, type ToGateway } from "./messages";
 
 export interface GatewayKeeper extends GatewayDoor {
   /** Of its process; null while there is none. */
@@ -23,12 +24,24 @@ const RESTART_MS = { first: 1_000, most: 30_000 };
 const STEADY_MS = 60_000;
 /** Starting takes some seconds on a busy machine. */
 const ANSWER_MS = 30_000;
-const CANNOT_START = "the gateway cannot start; the log of this server says why";
+const CANNOT_START = refuse("gateway-down", "the gateway cannot start; the log of this server says why");
+const NO_ANSWER = refuse("gateway-down", "got no answer from the gateway");
 
-/** @param origin where the gateway finds this server @param folder of its archive and observers */
-export function keepGateway(origin: string, folder: string, settings: Pick<Settings, "keys">): GatewayKeeper {
+/**
+ * @param origin where the gateway finds this server
+ * @param folder of its archive and observers
+ * @param directory answers the gateway's questions about this server's rooms
+ */
+export function keepGateway(
+  origin: string,
+  folder: string,
+  settings: Pick<Settings, "keys">,
+  directory: Directory,
+): GatewayKeeper {
   const pass = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("hex");
-  const asked = new Map<string, (fault: string | null) => void>();
+  const serving = createRequests<Refusal | null>(ANSWER_MS, NO_ANSWER);
+  /** Those that wait for the process to listen, with the refusal if it does not. */
+  const waiting = createRequests<Refusal | null>(ANSWER_MS, NO_ANSWER);
   let child: ChildProcess | null = null;
   let place: GatewayPlace | null = null;
   let pauseMs = RESTART_MS.first;
@@ -38,21 +51,14 @@ export function keepGateway(origin: string, folder: string, settings: Pick<Setti
   function start(): void {
     if (child !== null || hasEnded) return;
     const startedMs = performance.now();
-    const started = spawn(process.execPath, [...PROGRAM, "--server", origin, "--data", folder], {
-      env: {
-        ...process.env,
-        PORT: new URL(origin).port,
-        ROUNDTABLE_FRONT_PASS: pass,
-        ROUNDTABLE_GATEWAY_RESTARTS: String(restarts),
-      },
-      stdio: ["ignore", "inherit", "inherit", "ipc"],
-    });
+    const started = spawnGateway(origin, folder, pass, restarts);
     child = started;
     started.on("message", (message) => take(message as FromGateway));
     started.once("error", () => undefined);
     started.once("close", (code, signal) => {
       // It gave up by itself, and will again: nobody has to wait for that.
-      if (place === null && code === 1) for (const settle of asked.values()) settle(CANNOT_START);
+      if (place === null && code === 1) waiting.settleAll(CANNOT_START);
+      serving.settleAll(NO_ANSWER);
       [child, place] = [null, null];
       if (hasEnded) return;
       restarts++;
@@ -64,12 +70,22 @@ export function keepGateway(origin: string, folder: string, settings: Pick<Setti
   }
 
   function take(message: FromGateway): void {
-    if (message.type === "served") return asked.get(message.room)?.(message.fault);
+    if (message.type === "served") return serving.settle(message.id, message.refusal);
+    if (message.type === "list") {
+      const { id, room } = message;
+      const listed = directory(room).catch(() => null);
+      return void listed.then((tables) => tell({ type: "listed", id, tables }));
+    }
     place = { host: message.host, port: message.port, pass };
-    for (const room of asked.keys()) tell(room);
+    waiting.settleAll(null);
   }
 
-  const tell = (room: string): void => void child?.send({ type: "serve", room } satisfies ToGateway);
+  /** With a callback, a channel that has just closed is no error. */
+  const tell = (message: ToGateway): void => void child?.send(message, () => undefined);
+
+  /** A gateway that has ended starts again after its pause, however often it is needed meanwhile. */
+  const listening = async (): Promise<Refusal | null> =>
+    place === null ? waiting.ask(() => (restarts === 0 ? start() : undefined)) : null;
 
   if (existsSync(folder)) start();
   return {
@@ -80,23 +96,28 @@ export function keepGateway(origin: string, folder: string, settings: Pick<Setti
       return place;
     },
     knows: (authorization) => holderOf(settings, authorization) !== null,
-    async serve(room): Promise<Refusal | undefined> {
-      const answer = new Promise<string | null>((settle) => {
-        asked.set(room, settle);
-        setTimeout(settle, ANSWER_MS, "got no answer from the gateway").unref();
-      });
-      if (place === null) start();
-      else tell(room);
-      const fault = await answer;
-      asked.delete(room);
-      return fault === null ? undefined : refuse("gateway-down", fault);
+    async start() {
+      if (restarts === 0) await listening();
     },
+    serve: async (room) =>
+      (await listening()) ?? (await serving.ask((id) => tell({ type: "serve", id, room }))) ?? undefined,
     end() {
       hasEnded = true;
       child?.kill("SIGTERM");
     },
   };
 }
+
+const spawnGateway = (origin: string, folder: string, pass: string, restarts: number): ChildProcess =>
+  spawn(process.execPath, [...PROGRAM, "--server", origin, "--data", folder], {
+    env: {
+      ...process.env,
+      PORT: new URL(origin).port,
+      ROUNDTABLE_FRONT_PASS: pass,
+      ROUNDTABLE_GATEWAY_RESTARTS: String(restarts),
+    },
+    stdio: ["ignore", "inherit", "inherit", "ipc"],
+  });
 
 const PROGRAM: readonly string[] = IS_PACKAGE
   ? [resolve(ROOT, "cli.mjs"), "gateway"]

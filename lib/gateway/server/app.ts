@@ -15,6 +15,7 @@ import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/policy";
 import { json, problem } from "./endpoint";
 import { addFinalRoutes } from "./finalRoutes";
 import type { Limits } from "./limits";
+import { reachTable } from "./reach";
 import { addServiceRoutes } from "./serviceRoutes";
 import { sites } from "./sites";
 import { addLiveRoutes, addStreamRoutes } from "./streamRoutes";
@@ -33,6 +34,7 @@ export interface AppDeps {
 
 export function createApp({ tables, settings, limits, metrics, report }: AppDeps): OpenAPIHono {
   const api = new OpenAPIHono();
+  api.use("/tables/:table/*", reachTable(tables));
   addFinalRoutes(api, tables);
   addTransactionRoutes(api, tables, limits);
   addStreamRoutes(api, tables, limits);

@@ -1,11 +1,9 @@
 /** Reads what a request asks for: parameters of its path and query, and JSON. Refusals say what was got and wanted. */
 import { z } from "@hono/zod-openapi";
-import { hashIn, numberIn } from "@/lib/base/pasted";
+import { codeIn, hashIn, numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { HEIGHT_MAX, NAMESPACE_MAX } from "@/lib/gateway/schemas";
-import { isNetworkId } from "@/lib/gateway/tables";
-import { ROOM_CODE } from "@/lib/protocol/chain/names";
 
 /** A whole number in digits. */
 export const wholeParam = (min: number, max: number) =>
@@ -27,11 +25,11 @@ export const flagParam = z
   .transform((text) => text === "1")
   .openapi({ type: "string", enum: ["0", "1"] });
 
-/** A room's code, which some people type in small letters, or a network id. */
+/** A room code or a network id, in any spelling. */
 export const tableParam = z
   .string()
-  .transform((text) => (ROOM_CODE.test(text.toUpperCase()) ? text.toUpperCase() : text.toLowerCase()))
-  .refine((name) => ROOM_CODE.test(name) || isNetworkId(name), "want a room code or a network id")
+  .transform((text) => hashIn(text) ?? codeIn(text) ?? "")
+  .refine((name) => name !== "", "want a room code or a network id")
   .openapi({ type: "string" });
 
 export const heightParam = wholeParam(0, HEIGHT_MAX);

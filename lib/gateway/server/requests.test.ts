@@ -80,14 +80,6 @@ test("a table that is not served here is told from one that is", async () => {
   expect((await gateway.ask("/ready")).status).toBe(503);
 });
 
-test("a table that is being opened is to be asked for again, by its code and by its network", async () => {
-  const wanted = ["YYYYYYYY", "0".repeat(64)];
-  gateway.opening.add("YYYYYYYY");
-  for (const name of wanted) expect(await codeOf(await gateway.ask(`/tables/${name}`))).toEqual([503, "not-ready"]);
-  gateway.opening.clear();
-  for (const name of wanted) expect(await codeOf(await gateway.ask(`/tables/${name}`))).toEqual([404, "unknown-table"]);
-});
-
 describe("a stream of blocks", () => {
   async function* events(path: string, headers: Record<string, string> = {}) {
     const response = await gateway.ask(`${at}/stream/blocks${path}`, undefined, headers);

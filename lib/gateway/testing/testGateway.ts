@@ -25,8 +25,6 @@ export interface TestGateway {
   readonly table: GatewayTable;
   readonly archive: Archive;
   readonly warnings: readonly string[];
-  /** Rooms that it has not opened yet. */
-  readonly opening: Set<string>;
   /** Of its interface, to serve it over a socket too. */
   readonly deps: AppDeps;
   /** A request below `/api/v1`; a body makes it a POST: text and bytes as they are, all else as JSON. */
@@ -52,19 +50,11 @@ export async function startTestGateway(
   const observer = observerOf(network, network.hosts[0] as TestHost);
   const room = network.sealed.genesis.roomCode;
   const warn = (code: string, detail: string) => void warnings.push(`${code}: ${detail}`);
-  const table = createTable({
-    room,
-    observer,
-    archive,
-    known: null,
-    warn,
-    fail: (fault) => warn("archive", fault.message),
-  });
+  const table = createTable({ room, observer, archive, isShared: false, wasHalted: false, warn });
   await network.until(() => table.archive !== null);
   const settings = readSettings(env, 3001);
   if (!settings.ok) throw new Error(settings.error);
-  const opening = new Set<string>();
-  const tables = { all: () => [table], opening: () => opening };
+  const tables = { isStandalone: true, all: () => [table], reach: async () => undefined };
   // No time passes for them: what was spent does not come back.
   const limits = createLimits(settings.value, () => 0);
   const metrics = createMetrics(tables, () => limits.open, 0);
@@ -75,7 +65,7 @@ export async function startTestGateway(
   // As the server of Node hands it in.
   const connection = { incoming: { socket: { remoteAddress: "127.0.0.1", remotePort: 1, remoteFamily: "IPv4" } } };
   const gateway: TestGateway = {
-    ...{ network, table, archive, warnings, deps, opening },
+    ...{ network, table, archive, warnings, deps },
     async ask(path, body, headers = {}) {
       const isRaw = typeof body === "string" || body instanceof Uint8Array;
       const init = body === undefined ? {} : { method: "POST", body: isRaw ? body : JSON.stringify(body) };
@@ -132,6 +122,8 @@ function observerOf({ sealed }: TestNetwork, host: TestHost): Observer {
       return answer as never;
     },
     isInRoom: () => true,
+    isRunning: () => true,
+    fault: () => null,
     isDurable: () => true,
     onSealed: (run) => queueMicrotask(() => run(sealed)),
     close: async () => undefined,

@@ -7,6 +7,7 @@ import { newRoom, snapshotOf } from "@/lib/network/signaling/state";
 import { AWAY_MS, CHANGE_BYTES_MIN, type Params, PRESETS, paramsFault } from "@/lib/protocol/chain/params";
 import { newEntry } from "./entry";
 import type { Hub } from "./hub";
+import { OPEN_ATTEMPT_FIRST } from "./listing";
 import { unknownRoom } from "./rooms";
 
 /**
@@ -27,7 +28,8 @@ export async function createRoom(hub: Hub, asked: CreateRoom, origin: string): P
   for (;;) {
     const code = randomCode(hub);
     const about = { code, name: asked.name ?? `Table ${code}`, params: chosen, seatsMax: asked.seats };
-    const added = await hub.rooms.add(newEntry(newRoom(about, hub.rooms.now()), starter, asked.api));
+    const room = { ...newRoom(about, hub.rooms.now()), attempt: asked.api ? OPEN_ATTEMPT_FIRST : 0 };
+    const added = await hub.rooms.add(newEntry(room, starter, asked.api));
     if (!added.ok) return added;
     if (added.value) return ok({ code, url: `${origin}/r/${code}`, starter });
   }

@@ -23,7 +23,7 @@ export interface RoomEntry {
   readonly starter: string | null;
   /** The stream that each member has joined with. */
   readonly streams: ReadonlyMap<SessionId, StreamKey>;
-  /** Whether programs may reach the table: the gateway of every server that is asked for it serves it then. */
+  /** Whether the table was created open to programs (listing.ts). */
   readonly api: boolean;
 }
 

@@ -18,7 +18,7 @@ import { addressKey, CHARGED_HEADER, nearestOf, receiptOf } from "./door";
 import type { AnswerFile } from "./files";
 import { handOn } from "./forward";
 import { createGate, type Gate } from "./gate";
-import { isForGateway, serveShared } from "./gatewayDoor";
+import { isForGateway } from "./gatewayDoor";
 import type { Hub } from "./hub";
 import { createLanes, type Lanes } from "./lanes";
 import { answerClientError, answerRefusal, answerTooBusy } from "./refusals";
@@ -154,9 +154,9 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   if (!entered) answerTooBusy(request, response);
 }
 
-async function toGateway({ gateway, rooms }: Hub, address: string, request: IncomingMessage, response: ServerResponse) {
-  // Without the database the gateway answers from what it has.
-  if (rooms.isShared) await serveShared(gateway, rooms, request.url ?? "").catch(() => undefined);
+async function toGateway({ gateway }: Hub, address: string, request: IncomingMessage, response: ServerResponse) {
+  await gateway?.start?.();
+  if (response.destroyed) return;
   handOn(gateway, address, request, response);
 }
 

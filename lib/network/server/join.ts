@@ -14,6 +14,7 @@ import { roomOfRecord, seatOfPresence, snapshotOf } from "@/lib/network/signalin
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { keyOf, newEntry } from "./entry";
 import { chargeSession, type Hub } from "./hub";
+import { isMarkedOpen, listTables } from "./listing";
 import type { Asked } from "./reach";
 import { unknownRoom } from "./rooms";
 import { stunUrls } from "./stunUrls";
@@ -77,7 +78,8 @@ async function takeRecord(hub: Hub, code: string, proven: Verified<ProvenRecord>
   const { roomCode } = proven.record.genesis;
   if (roomCode !== code) return refuse("bad-record", `got the record of room ${roomCode}, want ${code}`);
   if ((await hub.rooms.find(code, () => true)) === undefined) {
-    const added = await hub.rooms.add(newEntry(roomOfRecord(proven, hub.rooms.now()), null));
+    const room = roomOfRecord(proven, hub.rooms.now());
+    const added = await hub.rooms.add(newEntry(room, null, isMarkedOpen(proven.record)));
     if (!added.ok) return added.error;
     // Another member's record may have restored it at the same time.
     if (added.value) return undefined;
@@ -108,6 +110,9 @@ async function enter(
   const { room } = entered.value;
   const snapshot = snapshotOf(room, hub.dateMs());
   if (snapshot === undefined) return err(refuse("room-closed", `got room ${room.code}, which stood empty for a day`));
+  // The gateway observes a table while validators are there.
+  if (presence.role !== "observer" && listTables(entered.value).some(({ access }) => access === "open"))
+    void hub.gateway?.serve(room.code);
   return ok({ room: snapshot, seat: seatOfPresence(room, presence), iceServers: iceServers.value });
 }
 

@@ -1,0 +1,128 @@
+/**
+ * Keeps one table's part of the archive open and filled (follower.ts). The blocks come from the table's observer, and in
+ * a shared archive also from the other gateways, so that all gateways answer alike.
+ */
+import { createListeners, type Listeners } from "@/lib/base/listeners";
+import type { Height } from "@/lib/protocol/chain/ids";
+import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
+import type { ArchivableBlock, Archive, TableArchive } from "./archive/archive";
+import { createFollower, type Follower } from "./follower";
+import type { Observer } from "./observer";
+
+export interface ArchivingDeps {
+  readonly observer: Observer;
+  readonly archive: Archive;
+  /** Whether other gateways write into the same archive. */
+  readonly isShared: boolean;
+  /** Whether an earlier run has found the table halted. Nothing is added to its archive then. */
+  readonly wasHalted: boolean;
+  /** Reports what the gateway gets over, or has to live with, as a code and a sentence. */
+  readonly warn: (code: string, detail: string) => void;
+}
+
+export interface Archiving {
+  readonly deps: ArchivingDeps;
+  /** Told of each block once it is in the archive. */
+  readonly grown: Listeners<ArchivableBlock>;
+  archive: TableArchive | null;
+  follower: Follower | null;
+  /** Why the archive can't be opened or written at present. */
+  fault: string | null;
+  /** Two final blocks of one height are known (P24). */
+  isHalted: boolean;
+  isClosed: boolean;
+}
+
+/** The archive follows within milliseconds, unless it is in trouble. */
+const ARCHIVED_MS = 3_000;
+const REOPEN_MS = 2_000;
+/** Blocks of other gateways that are read at once. */
+const TAKEN_MAX = 64;
+
+export const createArchiving = (deps: ArchivingDeps): Archiving => ({
+  deps,
+  grown: createListeners((fault) => deps.warn("listener", String(fault))),
+  archive: null,
+  follower: null,
+  fault: null,
+  isHalted: deps.wasHalted,
+  isClosed: false,
+});
+
+/** Resolves after the first try. If that fails, further tries follow until one succeeds. */
+export async function startArchiving(archiving: Archiving, sealed: SignedGenesis): Promise<void> {
+  const { archive, warn, wasHalted } = archiving.deps;
+  try {
+    archiving.archive = await archive.open(sealed);
+  } catch (fault) {
+    const detail = fault instanceof Error ? fault.message : String(fault);
+    if (detail !== archiving.fault) warn("archive", detail);
+    archiving.fault = detail;
+    setTimeout(() => void (archiving.isClosed || startArchiving(archiving, sealed)), REOPEN_MS).unref();
+    return;
+  }
+  archiving.fault = null;
+  if (archiving.isClosed || wasHalted) return;
+  archiving.follower = followerOf(archiving, archiving.archive);
+  archiving.follower.wake();
+}
+
+function followerOf(archiving: Archiving, archive: TableArchive): Follower {
+  const { observer, isShared, warn } = archiving.deps;
+  return createFollower({
+    archive,
+    async blocksFrom(from) {
+      const own = observer.isRunning() ? (await observer.ask({ type: "blocks", from })).blocks : [];
+      return own.length === 0 && isShared ? blocksOfOthers(archive, from) : own;
+    },
+    verifier: createMessageVerifier(createVerifier(crypto.subtle)),
+    onBlock(block) {
+      archiving.fault = null;
+      archiving.grown.tell(block);
+    },
+    onFault(fault, willRetry) {
+      if (willRetry) archiving.fault = fault.message;
+      else archiving.isHalted = true;
+      warn(willRetry ? "archive" : "halted", fault.message);
+    },
+    after(delayMs, run) {
+      const timer = setTimeout(run, delayMs);
+      return () => clearTimeout(timer);
+    },
+  });
+}
+
+/** The blocks from a height on that another gateway has archived; none if that height itself is missing. */
+async function blocksOfOthers(archive: TableArchive, from: Height): Promise<readonly StoredBlock[]> {
+  const blocks = await archive.blocks(from, TAKEN_MAX, true);
+  return blocks
+    .filter(({ header }, at) => header.height === from + at)
+    .map((block) => ({ ...block, certified: block.certificate !== null }));
+}
+
+/** Resolves when the archive's tip has reached a height, or after {@link ARCHIVED_MS}. */
+export function untilArchived(archiving: Archiving, height: Height): Promise<void> {
+  const isDone = (): boolean => archiving.isHalted || (archiving.archive?.tip.height ?? 0) >= height;
+  if (isDone()) return Promise.resolve();
+  archiving.follower?.wake();
+  return new Promise((resolve) => {
+    const end = (): void => {
+      stop();
+      clearTimeout(timer);
+      resolve();
+    };
+    const stop = archiving.grown.add(() => (isDone() ? end() : undefined));
+    const timer = setTimeout(end, ARCHIVED_MS);
+  });
+}
+
+/** Takes over the blocks that other gateways have written, and waits for that as {@link untilArchived} does. */
+export async function catchUp(archiving: Archiving): Promise<void> {
+  const { archive, isHalted, deps } = archiving;
+  if (!deps.isShared || archive === null || isHalted) return;
+  const last = (await archive.heads(archive.tip.height + 1, TAKEN_MAX)).at(-1);
+  if (last !== undefined) await untilArchived(archiving, last.header.height);
+}

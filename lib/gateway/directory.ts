@@ -1,0 +1,31 @@
+/** How a gateway learns which tables a room has, and whether their validators are present. */
+import { hasSeatOf, type ListedTable } from "@/lib/network/server/listing";
+import { parse } from "@/lib/network/signaling/fields";
+import { snapshotSchema } from "@/lib/network/signaling/messages";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+
+/** Resolves to no table for a room that the server does not have, and to null if the server can't tell at present. */
+export type Directory = (room: string) => Promise<readonly ListedTable[] | null>;
+
+const REQUEST_MS = 3_000;
+
+/** For a standalone gateway. It does not trust the server, so it takes neither tables nor records from the answer. */
+export const directoryAt =
+  (origin: string): Directory =>
+  async (room) => {
+    try {
+      const answer = await fetch(`${origin}/api/rooms/${room}`, { signal: AbortSignal.timeout(REQUEST_MS) });
+      const snapshot = parse(snapshotSchema, await answer.json());
+      if (!snapshot.ok) return answer.status === 404 || answer.status === 410 ? [] : null;
+      const { records, members } = snapshot.value;
+      const networkIds = records.length === 0 ? [null] : records.map(({ genesis }) => networkIdOf(genesis));
+      return networkIds.map((networkId) => ({
+        networkId,
+        record: null,
+        access: "closed",
+        hasSeat: hasSeatOf(members, networkId),
+      }));
+    } catch {
+      return null;
+    }
+  };

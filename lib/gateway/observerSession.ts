@@ -1,0 +1,59 @@
+/** One session of a table's observer: a headless session without a seat, as much of it as a gateway uses. */
+import { ok, type Result } from "@/lib/base/result";
+import { hasSeatOf } from "@/lib/network/server/listing";
+import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
+import { type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
+import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { NodeClient } from "@/lib/validator/session/node";
+
+export interface ObserverSession extends Pick<RoundtableApi, "status" | "view" | "on">, Pick<NodeClient, "ask"> {
+  /** Opens the store and joins the room. */
+  start(): void;
+  isDurable(): boolean;
+  /** Whether a validator is in the room or linked; null until the session has joined the room. */
+  hasSeat(): boolean | null;
+  close(): Promise<void>;
+}
+
+/** Neither is called after `close`. */
+export interface SessionHandlers {
+  readonly onEvent: (event: HeadlessEvent) => void;
+  /** Its validator has started. */
+  readonly onSealed: (sealed: SignedGenesis) => void;
+}
+
+export type SessionOptions = Pick<HeadlessOptions, "roomCode" | "networkId" | "checkpoint" | "origin" | "folder">;
+
+/** Resolves to a sentence where the session can't be opened. */
+export async function openObserverSession(
+  options: SessionOptions,
+  { onEvent, onSealed }: SessionHandlers,
+): Promise<Result<ObserverSession, string>> {
+  const opened = await openHeadless({ ...options, name: "gateway", watch: true, inOrder: true });
+  if (!opened.ok) return opened;
+  const { session, api, close } = opened.value;
+  let isOpen = true;
+  const tell = (event: HeadlessEvent): void => (isOpen ? onEvent(event) : undefined);
+  report(session, tell);
+  session.store.subscribe(({ record }, before) => {
+    if (isOpen && record !== null && before.record === null) onSealed(record);
+  });
+  return ok({
+    status: api.status,
+    view: api.view,
+    on: api.on,
+    ask: async (question) => session.node().ask(question),
+    start: () => void session.start().catch((fault) => tell({ event: "failed", code: "crash", detail: String(fault) })),
+    isDurable: () => session.store.getState().self?.durable !== false,
+    hasSeat() {
+      const { room, members, networkId, view } = session.store.getState();
+      if (view.peers.some(({ seat }) => seat !== null)) return true;
+      return room === null ? null : hasSeatOf(members, networkId);
+    },
+    close() {
+      isOpen = false;
+      return close();
+    },
+  });
+}

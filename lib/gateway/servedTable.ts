@@ -1,0 +1,147 @@
+/** A table with everything that the gateway keeps for it: its folder, its observer, and its turn for that observer. */
+import { ok, type Result } from "@/lib/base/result";
+import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
+import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import type { Archive } from "./archive/archive";
+import type { Attendance, Attendee } from "./attendance";
+import { type KeptObserver, keepObserver } from "./observer";
+import type { openObserverSession } from "./observerSession";
+import { createTable, type GatewayTable } from "./table";
+import { tableFolder } from "./tableFolder";
+
+export interface ServedTable {
+  readonly table: GatewayTable;
+  readonly roomCode: string;
+  /** The server has listed it as a lobby. While it is unsealed, its folder holds no transaction. */
+  wasLobby: boolean;
+  /** Takes the server's word on whether a validator is present, and requests an observer if one is. */
+  hear(hasSeat: boolean): void;
+  /** Requests an observer. Resolves when its session is open or none is free, else to the reason why it failed. */
+  observe(): Promise<Result<void, string>>;
+  /** Resolves when an observer that has just entered a sealed table can be asked, or has failed. */
+  started(): Promise<void>;
+  /** @param sealed a verified record */
+  adopt(sealed: SignedGenesis): Promise<void>;
+  close(): Promise<void>;
+  /** Closes it and deletes its folder. */
+  remove(): Promise<void>;
+}
+
+export interface ServedTableDeps {
+  /** The signaling server's origin, without a slash at the end. */
+  readonly origin: string;
+  /** The gateway's folder. */
+  readonly folder: string;
+  readonly archive: Archive;
+  /** Whether other gateways write into the same archive. */
+  readonly isShared: boolean;
+  readonly attendance: Attendance;
+  readonly openSession: typeof openObserverSession;
+  readonly tell: (name: string, event: HeadlessEvent) => void;
+}
+
+export interface TableName {
+  /** Names its folder, its lines in the log and its metrics: the room code, or the id of a further network there. */
+  readonly name: string;
+  readonly roomCode: string;
+  readonly link: LinkIdentity | null;
+}
+
+/** Requests wait this long at most for an observer to start. */
+const START_MS = 10_000;
+
+export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable {
+  const { archive, isShared, attendance } = deps;
+  const warn = (code: string, detail: string) => deps.tell(about.name, { event: "warning", code, detail });
+  const folder = tableFolder(deps.folder, about.name, (detail) => warn("folder", detail));
+  const observer = keepObserver({
+    open(handlers) {
+      const { roomCode, link } = about;
+      // With its network id a table is found again after the server has forgotten it (P25).
+      const identity = link ?? { networkId: table.networkId, checkpoint: null };
+      return deps.openSession({ ...identity, roomCode, origin: deps.origin, folder: folder.path }, handlers);
+    },
+    tell(event) {
+      if (event.event === "failed") turn.endStart();
+      if (event.event === "failed" && event.code === "halted") folder.keepHalted(event.detail);
+      deps.tell(about.name, event);
+    },
+  });
+  const halted = folder.halted();
+  if (halted !== null) warn("halted", halted);
+  const wasHalted = halted !== null;
+  const table: GatewayTable = createTable({ room: about.name, observer, archive, isShared, wasHalted, warn });
+  const turn = createTurn(table, observer);
+  observer.on("final", () => attendance.progressed(turn));
+  observer.onSealed((sealed) => {
+    attendance.progressed(turn);
+    folder.keepSealed(sealed);
+    turn.endStart();
+  });
+
+  async function close(): Promise<void> {
+    attendance.release(turn);
+    await table.close();
+  }
+
+  return {
+    table,
+    roomCode: about.roomCode,
+    wasLobby: false,
+    hear(hasSeat) {
+      turn.isSeatKnown = hasSeat;
+      if (turn.hasSeat()) attendance.request(turn);
+    },
+    observe: async () => (attendance.request(turn) ? turn.entered : ok(undefined)),
+    started: async () => (table.networkId === null || observer.fault() !== null ? undefined : turn.started),
+    adopt(sealed) {
+      // The observer of a lobby learns of the sealing a moment later.
+      if (observer.isInRoom() && !observer.isRunning()) turn.expectStart();
+      folder.keepSealed(sealed);
+      return table.follow(sealed);
+    },
+    close,
+    remove: () => close().then(folder.remove),
+  };
+}
+
+/** The table as attendance.ts sees it, and what requests wait for after its observer was told to enter. */
+interface Turn extends Attendee {
+  /** Whether a validator is present, by the last word of the server or the observer. */
+  isSeatKnown: boolean;
+  entered: Promise<Result<void, string>>;
+  started: Promise<void>;
+  expectStart(): void;
+  endStart(): void;
+}
+
+function createTurn(table: GatewayTable, observer: KeptObserver): Turn {
+  const turn: Turn = {
+    isSeatKnown: false,
+    entered: Promise.resolve(ok(undefined)),
+    started: Promise.resolve(),
+    endStart: () => undefined,
+    expectStart() {
+      turn.endStart();
+      turn.started = new Promise((resolve) => {
+        turn.endStart = resolve;
+        setTimeout(resolve, START_MS).unref();
+      });
+    },
+    hasSeat() {
+      turn.isSeatKnown = observer.hasSeat() ?? turn.isSeatKnown;
+      return turn.isSeatKnown && !table.faults().halted;
+    },
+    isSealed: () => table.networkId !== null,
+    enter() {
+      turn.expectStart();
+      turn.entered = observer.enter();
+    },
+    leave() {
+      turn.endStart();
+      void observer.leave();
+    },
+  };
+  return turn;
+}

@@ -1,0 +1,79 @@
+/**
+ * The folder of one table in a gateway's folder. Beside the observer's store it has two notes: the sealed record, so
+ * that the gateway knows the table without server or archive, and the reason why the table is halted.
+ */
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileFault } from "@/lib/base/fileFault";
+import { parse, recordField } from "@/lib/network/signaling/fields";
+import { toJson } from "@/lib/network/signaling/messages";
+import { ROOM_CODE } from "@/lib/protocol/chain/names";
+import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { makeFolder } from "@/lib/validator/headless/folder";
+import { isNetworkId } from "./tables";
+
+export interface TableFolder {
+  readonly path: string;
+  /** Null if the note is missing or damaged. Its signatures are not checked here. */
+  sealed(): SignedGenesis | null;
+  halted(): string | null;
+  keepSealed(sealed: SignedGenesis): void;
+  keepHalted(detail: string): void;
+  remove(): void;
+}
+
+/**
+ * @param name the table's room code or network id
+ * @param complain called with a sentence if the folder can't be changed; the table goes on without the change
+ */
+export function tableFolder(root: string, name: string, complain: (detail: string) => void): TableFolder {
+  const path = join(root, name);
+
+  function read(note: string): string | null {
+    try {
+      return readFileSync(join(path, note), "utf8");
+    } catch {
+      return null;
+    }
+  }
+
+  function write(note: string, text: string): void {
+    if (read(note) === text) return;
+    change(() => {
+      makeFolder(path);
+      writeFileSync(join(path, `${note}.new`), text);
+      renameSync(join(path, `${note}.new`), join(path, note));
+    });
+  }
+
+  function change(run: () => void): void {
+    try {
+      run();
+    } catch (fault) {
+      complain(`${path} cannot be written: ${fileFault(fault)}`);
+    }
+  }
+
+  return {
+    path,
+    sealed: () => recordIn(read("sealed")),
+    halted: () => read("halted"),
+    keepSealed: (sealed) => write("sealed", toJson(recordField, sealed)),
+    keepHalted: (detail) => write("halted", detail),
+    remove: () => change(() => rmSync(path, { recursive: true, force: true })),
+  };
+}
+
+/** Decodes a sealed record in hexadecimal; null for anything else. */
+export function recordIn(text: string | null): SignedGenesis | null {
+  const record = parse(recordField, text);
+  return record.ok ? record.value : null;
+}
+
+/** Names of the tables that have a folder here, the last used first. */
+export const tablesIn = (root: string): readonly string[] =>
+  readdirSync(root)
+    .filter((name) => ROOM_CODE.test(name) || isNetworkId(name))
+    .map((name) => ({ name, atMs: statSync(join(root, name), { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .toSorted((a, b) => b.atMs - a.atMs)
+    .map(({ name }) => name);

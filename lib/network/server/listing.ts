@@ -1,0 +1,62 @@
+/**
+ * Which tables are open to programs, as the web server tells its gateway.
+ *
+ * A server that has lost a room gets only the sealed record back from the members, so the record itself has to show
+ * that the table was created open. It does so by its attempt (P25): an open table numbers its drafts from
+ * {@link OPEN_ATTEMPT_FIRST} instead of 0. Every seat signs that number, so a stranger can neither add nor remove the
+ * mark, and clients of every release carry it.
+ */
+import { recordField } from "@/lib/network/signaling/fields";
+import { toJson } from "@/lib/network/signaling/messages";
+import type { Presence } from "@/lib/network/signaling/presence";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { RoomEntry } from "./entry";
+
+/** Out of reach for other tables: at 100 failed drafts a second they would need four months. */
+export const OPEN_ATTEMPT_FIRST = 2 ** 30;
+
+export const isMarkedOpen = ({ attempt }: Pick<SignedGenesis, "attempt">): boolean => attempt >= OPEN_ATTEMPT_FIRST;
+
+/** A lobby, or one of the networks that a sealed room lists. */
+export interface ListedTable {
+  /** Null for a lobby. */
+  readonly networkId: NetworkId | null;
+  /** The verified sealed record in hexadecimal; null for a lobby. */
+  readonly record: string | null;
+  /** `unknown`: a restored table without the mark. Version 1.0 may have created it open; the gateway's archive tells. */
+  readonly access: "open" | "closed" | "unknown";
+  /** Whether a validator of the table is in the room. */
+  readonly hasSeat: boolean;
+}
+
+/** The tables under a room's code, in the room's order. Empty for a room that is unknown or closed. */
+export function listTables(entry: RoomEntry | undefined): readonly ListedTable[] {
+  if (entry === undefined || entry.room.phase.type === "closed") return [];
+  const { phase, drafted } = entry.room;
+  const members = Array.from(entry.room.members.values(), ({ presence }) => presence);
+  const asCreated = entry.api ? "open" : "closed";
+  if (phase.type !== "sealed")
+    return [{ networkId: null, record: null, access: asCreated, hasSeat: hasSeatOf(members, null) }];
+  const isRestored = !drafted.includes(phase.records[0].networkId);
+  return phase.records.map(({ networkId, record }, at) => {
+    const asRestored = isMarkedOpen(record) ? "open" : "unknown";
+    // Any member can add a further network to a room; it never inherits the room's setting.
+    const asListed = at > 0 && !isRestored ? "closed" : asRestored;
+    return {
+      networkId,
+      record: toJson(recordField, record),
+      access: drafted.includes(networkId) ? asCreated : asListed,
+      hasSeat: hasSeatOf(members, networkId),
+    };
+  });
+}
+
+/**
+ * Stand-ins count, because a validator that got its seat after the genesis keeps that role (P31).
+ * @param networkId null for any network
+ */
+export const hasSeatOf = (members: readonly Presence[], networkId: NetworkId | null): boolean =>
+  members.some(
+    (member) => member.role !== "observer" && (networkId === null || (member.networkId ?? networkId) === networkId),
+  );
