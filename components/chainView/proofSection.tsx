@@ -1,12 +1,12 @@
 "use client";
-/** The proof of one transaction from this tab's own log: verified, drawn, and as a file. */
 import { Download } from "lucide-react";
 import { useEffect, useState } from "react";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
+/** The proof of one transaction from this tab's own log: verified, drawn, and as a file. */
+import { Loading } from "@/components/ui/loading";
 import { saveFile } from "@/components/ui/saveFile";
-import { Skeleton } from "@/components/ui/skeleton";
 import type { Result } from "@/lib/base/result";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import { askReceipt, type Receipt, writeReceipt } from "@/lib/page/state/checking";
@@ -28,7 +28,7 @@ export function ProofSection({ id }: { readonly id: string }) {
           </Button>
         )}
       </div>
-      {proof === null && <Skeleton className="h-64 w-full" />}
+      {proof === null && <Loading what="the proof" className="h-64 rounded-md bg-ink/6" />}
       {proof?.ok === false && <Missing>{proof.error}</Missing>}
       {proof?.ok === true && <ProofSteps proof={proof.value} />}
     </Section>

@@ -1,12 +1,13 @@
 "use client";
-/** The menu and the dialog for injecting faults, loaded when first opened. */
 import { Opened } from "@/components/shell/errorBoundary";
 import { later } from "@/components/ui/later";
+/** The menu and the dialog for injecting faults, loaded when first opened. */
+import { LoadingAbove } from "@/components/ui/loading";
 import type { SeatMenuProps } from "./seatMenu";
 import type { SplitDialogProps } from "./splitDialog";
 
-const Menu = later(() => import("./seatMenu").then((it) => it.SeatMenu));
-const Split = later(() => import("./splitDialog").then((it) => it.SplitDialog));
+const Menu = later(() => import("./seatMenu").then((it) => it.SeatMenu), <LoadingAbove what="the menu" />);
+const Split = later(() => import("./splitDialog").then((it) => it.SplitDialog), <LoadingAbove what="the dialog" />);
 
 export const SeatMenu = (props: SeatMenuProps) => (
   <Opened what="The menu of the seat" onClose={props.onClose}>

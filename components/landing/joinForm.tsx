@@ -1,7 +1,7 @@
 "use client";
 /** The form to join a table by its code or link. */
 import { useRouter } from "next/navigation";
-import { type FormEvent, useState } from "react";
+import { type FormEvent, useState, useTransition } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import { destinationOf } from "@/lib/page/state/roomCode";
@@ -10,13 +10,14 @@ export function JoinForm() {
   const router = useRouter();
   const [typed, setTyped] = useState("");
   const [tried, setTried] = useState(false);
+  const [isOpening, startOpening] = useTransition();
   const where = destinationOf(typed);
   const fault = tried && where === null ? "A code has 8 letters and digits, like 7QK4 MZ2X." : undefined;
 
   function join(event: FormEvent): void {
     event.preventDefault();
     setTried(true);
-    if (where !== null) router.push(where);
+    if (where !== null) startOpening(() => router.push(where));
   }
 
   return (
@@ -35,8 +36,8 @@ export function JoinForm() {
               enterKeyHint="go"
               className="font-mono uppercase placeholder:normal-case"
             />
-            <Button type="submit" className="h-9">
-              Join
+            <Button type="submit" className="h-9" aria-disabled={isOpening}>
+              {isOpening ? "Joining …" : "Join"}
             </Button>
           </div>
         )}

@@ -1,11 +1,13 @@
 "use client";
-/** Four validators in this page that order transactions, and what happens when one of them is silent. */
 import { Camera } from "lucide-react";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { useMotionLevel } from "@/components/motion/useMotionLevel";
+/** Four validators in this page that order transactions, and what happens when one of them is silent. */
+import { Opened } from "@/components/shell/errorBoundary";
 import { Button } from "@/components/ui/button";
 import { later } from "@/components/ui/later";
+import { LoadingAbove } from "@/components/ui/loading";
 import { hasFailed, type Silence, type SilenceStage, silenceStage } from "@/lib/page/selectors/silence";
 import { type LivingTable, openLivingTable, useLivingState } from "@/lib/page/state/livingTable";
 import { TabProvider, useView } from "@/lib/page/state/useTab";
@@ -13,16 +15,21 @@ import { LivingControls, LivingFrame, Purpose, type Wish } from "./livingFrame";
 import { LivingRing } from "./livingRing";
 import { Order } from "./order";
 
-const MomentDialog = later(() => import("@/components/moment/momentDialog").then((it) => it.MomentDialog));
+const MomentDialog = later(
+  () => import("@/components/moment/momentDialog").then((it) => it.MomentDialog),
+  <LoadingAbove what="the dialog" />,
+);
 
 export interface LivingProps {
   /** What was asked for before this part was loaded. */
   readonly wish: Wish | null;
-  /** The picture until the table is open. */
+  readonly onWish: (wish: Wish) => void;
+  /** The picture and the text until the table is open. */
   readonly still: ReactNode;
+  readonly meanwhile: ReactNode;
 }
 
-export function Living({ wish, still }: LivingProps) {
+export function Living({ wish, onWish, still, meanwhile }: LivingProps) {
   const [table, setTable] = useState<LivingTable | null>(null);
   const [why, setWhy] = useState<string | null>(null);
   useEffect(() => {
@@ -49,8 +56,8 @@ export function Living({ wish, still }: LivingProps) {
   return (
     <LivingFrame
       ring={still}
-      story={why === null ? <Purpose /> : <p>This browser does not let the validators run here: {why}</p>}
-      controls={<LivingControls isRunning={false} isSilent={false} onWish={() => undefined} />}
+      story={why === null ? meanwhile : <p>This browser does not let the validators run here: {why}</p>}
+      controls={<LivingControls isRunning={false} isSilent={false} onWish={onWish} />}
     />
   );
 }
@@ -85,7 +92,11 @@ function Running({ table, wish }: { readonly table: LivingTable; readonly wish: 
         controls={<LivingControls isRunning={isRunning} isSilent={isSilent} onWish={carryOut} />}
         order={<Order />}
       />
-      {isSharing && <MomentDialog onClose={() => setSharing(false)} />}
+      {isSharing && (
+        <Opened what="Sharing this moment" onClose={() => setSharing(false)}>
+          <MomentDialog onClose={() => setSharing(false)} />
+        </Opened>
+      )}
     </div>
   );
 }

@@ -1,9 +1,10 @@
 "use client";
+import { type ComponentType, type ReactNode, useEffect, useState } from "react";
 /**
  * The place of the living table on the start page. Its validators are loaded after the first paint; a button that is
  * pressed before that takes effect when they are there.
  */
-import { type ComponentType, type ReactNode, useEffect, useState } from "react";
+import { Loading } from "@/components/ui/loading";
 import type { LivingProps } from "./living";
 import { LivingControls, LivingFrame, Purpose, type Wish } from "./livingFrame";
 
@@ -12,9 +13,14 @@ export function LivingPart({ still }: { readonly still: ReactNode }) {
   const [Living, setLiving] = useState<ComponentType<LivingProps> | null>(null);
   const [wish, setWish] = useState<Wish | null>(null);
   const [hasFailed, setFailed] = useState(false);
+  const [retries, setRetries] = useState(0);
   const isWanted = wish !== null;
-  // A wish loads it again after a failure.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: The wish only counts as a reason to try again.
+  function onWish(next: Wish): void {
+    setWish(next);
+    if (hasFailed) setRetries(retries + 1);
+    setFailed(false);
+  }
+  // biome-ignore lint/correctness/useExhaustiveDependencies: Each press of a button after a failure loads it again.
   useEffect(() => {
     let isGone = false;
     const load = async () => {
@@ -28,13 +34,14 @@ export function LivingPart({ still }: { readonly still: ReactNode }) {
       isGone = true;
       stop();
     };
-  }, [isWanted]);
-  if (Living !== null) return <Living wish={wish} still={still} />;
+  }, [retries]);
+  const meanwhile = isWanted ? <Loading what="the validators" className="p-0!" /> : <Purpose />;
+  if (Living !== null) return <Living wish={wish} onWish={setWish} still={still} meanwhile={meanwhile} />;
   return (
     <LivingFrame
       ring={still}
-      story={hasFailed && isWanted ? <p>The validators could not be loaded. Is the server there?</p> : <Purpose />}
-      controls={<LivingControls isRunning={false} isSilent={false} onWish={setWish} />}
+      story={hasFailed && isWanted ? <p>The validators could not be loaded. Is the server there?</p> : meanwhile}
+      controls={<LivingControls isRunning={false} isSilent={false} onWish={onWish} />}
     />
   );
 }

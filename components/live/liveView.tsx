@@ -1,14 +1,16 @@
 "use client";
-/** The Live view: the current round, its explanation, and own transactions. */
 import { Circle, Scissors, Table2 } from "lucide-react";
 import { useState } from "react";
 import { SplitDialog } from "@/components/faults/parts";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
+/** The Live view: the current round, its explanation, and own transactions. */
+import { Guarded } from "@/components/shell/errorBoundary";
 import { COMPOSER_ID } from "@/components/shell/shellState";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
+import { Loading } from "@/components/ui/loading";
 import { Tooltip } from "@/components/ui/tooltip";
 import { failureOf, lastFailed } from "@/lib/page/selectors/rounds";
 import { useLiveView, useTab, useView } from "@/lib/page/state/useTab";
@@ -18,7 +20,7 @@ import { Sentence } from "./sentence";
 import { TallyCaption } from "./tallyCaption";
 import { Tracker } from "./tracker";
 
-const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable));
+const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 
 export function LiveView() {
   const [isTable, setTable] = useState(false);
@@ -56,7 +58,9 @@ export function LiveView() {
         </div>
         {isTable ? (
           <div className="mx-auto w-full max-w-3xl pb-6 max-sm:[&_:is(td,th)]:px-1">
-            <SeatTable />
+            <Guarded what="The list of seats">
+              <SeatTable />
+            </Guarded>
           </div>
         ) : (
           <>

@@ -1,10 +1,10 @@
 "use client";
-/** The page of a link to a moment: fetches and decrypts it, and opens it at what its sender saw. */
 import Link from "next/link";
 import { useEffect, useState } from "react";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
-import { Skeleton } from "@/components/ui/skeleton";
+/** The page of a link to a moment: fetches and decrypts it, and opens it at what its sender saw. */
+import { Loading } from "@/components/ui/loading";
 import { showAsShared } from "@/lib/page/state/moment";
 import { type MomentFault, momentPlatform, openMoment } from "@/lib/page/state/momentLink";
 import { readTraceFile, type TraceFile } from "@/lib/trace/traceFile";
@@ -53,11 +53,7 @@ async function load(id: string): Promise<State> {
   return { type: "open", file: file.value, text: opened.value };
 }
 
-const Opening = () => (
-  <div className="flex min-h-dvh items-center justify-center p-8" role="status" aria-label="Opening the moment">
-    <Skeleton className="aspect-square w-full max-w-md rounded-full!" />
-  </div>
-);
+const Opening = () => <Loading what="the moment" className="min-h-dvh" />;
 
 const Refused = ({ fault: { title, text, code, detail } }: { readonly fault: MomentFault }) => (
   <main className="mx-auto flex min-h-dvh max-w-lg flex-col justify-center gap-4 px-6 py-16">

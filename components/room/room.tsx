@@ -101,7 +101,9 @@ const Opening = () => (
       <Skeleton className="h-5 w-40" />
     </div>
     <div className="flex flex-1 items-center justify-center p-8">
-      <Skeleton className="aspect-square w-full max-w-md rounded-full!" />
+      <p className="flex aspect-square w-full max-w-md items-center justify-center rounded-full bg-ink/6 text-muted">
+        Loading the table …
+      </p>
     </div>
   </div>
 );

@@ -1,10 +1,10 @@
 "use client";
-/** Opens the sandbox that the address describes, with its clock controls above the views of a table. */
 import dynamic from "next/dynamic";
 import { NuqsAdapter } from "nuqs/adapters/next/app";
 import { useEffect, useMemo, useState } from "react";
 import { cn } from "@/components/ui/cn";
-import { Skeleton } from "@/components/ui/skeleton";
+/** Opens the sandbox that the address describes, with its clock controls above the views of a table. */
+import { Loading } from "@/components/ui/loading";
 import { TabProvider } from "@/lib/page/state/useTab";
 import type { Instant } from "@/lib/port/sandbox";
 import { parseInstant } from "@/lib/port/sandboxLink";
@@ -12,7 +12,10 @@ import { ClockBar } from "./clockBar";
 import { Fork } from "./fork";
 import { useSandbox } from "./useSandbox";
 
-const Shell = dynamic(() => import("@/components/shell/shell").then(({ Shell: Loaded }) => Loaded), { ssr: false });
+const Shell = dynamic(() => import("@/components/shell/shell").then(({ Shell: Loaded }) => Loaded), {
+  ssr: false,
+  loading: () => <Loading what="the views" />,
+});
 
 export function SandboxPage() {
   const [query, setQuery] = useState<string | null>(null);
@@ -21,7 +24,7 @@ export function SandboxPage() {
   const moment = useMemo(() => (address === null ? null : parseInstant(address)), [address]);
   const tab = useSandbox(moment, address?.get("run") ?? null);
   const [fork, setFork] = useState<Instant | null>(null);
-  if (tab === null) return <Skeleton className="m-4 h-64" />;
+  if (tab === null) return <Loading what="the sandbox" className="min-h-dvh" />;
   return (
     <NuqsAdapter>
       <div className="flex min-h-dvh flex-col md:h-dvh">

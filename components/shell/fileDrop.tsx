@@ -1,14 +1,18 @@
 "use client";
-/** Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page. */
 import { useState } from "react";
 import { toast } from "sonner";
 import { useReplayActions } from "@/components/replay/replayControls";
 import { Dialog } from "@/components/ui/dialog";
 import { later } from "@/components/ui/later";
+/** Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page. */
+import { Loading } from "@/components/ui/loading";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
 import { Guarded } from "./errorBoundary";
 
-const FileCheck = later(() => import("@/components/chainView/fileCheck").then((it) => it.FileCheck));
+const FileCheck = later(
+  () => import("@/components/chainView/fileCheck").then((it) => it.FileCheck),
+  <Loading what="the proof checker" />,
+);
 
 export function FileDrop() {
   const [dropped, setDropped] = useState<File | null>(null);

@@ -1,5 +1,4 @@
 "use client";
-/** The invitation to a table: a QR code, links, and the code to read aloud. */
 import { ExternalLink } from "lucide-react";
 import { useMemo, useState } from "react";
 import { useChainPage, useSightUrl } from "@/components/chain/chainAddress";
@@ -8,6 +7,8 @@ import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
 import { later } from "@/components/ui/later";
+/** The invitation to a table: a QR code, links, and the code to read aloud. */
+import { Loading } from "@/components/ui/loading";
 import { identityOf, inviteUrl } from "@/lib/page/state/invite";
 import { halves } from "@/lib/page/state/roomCode";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
@@ -18,7 +19,10 @@ import { useShell } from "./shellState";
 import { VIEWS } from "./views";
 
 /** The QR encoder is loaded when it is needed. */
-const QrCode = later(() => import("@/components/lobby/qrCode").then((it) => it.QrCode));
+const QrCode = later(
+  () => import("@/components/lobby/qrCode").then((it) => it.QrCode),
+  <Loading what="the QR code" className="h-full" />,
+);
 
 export function ShareDialog() {
   const { dialog, open } = useShell();

@@ -1,5 +1,4 @@
 "use client";
-/** The layout of a table's page: top bar, view, chain, details, and dialogs. */
 import { type RefObject, useEffect, useRef, useState } from "react";
 import { Composer } from "@/components/live/composer";
 import { prepareRingThread } from "@/components/live/ringThread";
@@ -7,6 +6,8 @@ import { Steps } from "@/components/live/tracker";
 import { Lobby } from "@/components/lobby/lobby";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
 import { fetchParts, later, loadedAhead } from "@/components/ui/later";
+/** The layout of a table's page: top bar, view, chain, details, and dialogs. */
+import { LoadingAbove } from "@/components/ui/loading";
 import { Sheet } from "@/components/ui/sheet";
 import type { Tab } from "@/lib/page/state/tab";
 import { useOwnTransactions, useTab, useView } from "@/lib/page/state/useTab";
@@ -32,9 +33,15 @@ import { SidePanel } from "./sidePanel";
 import { TopBar } from "./topBar";
 import { VIEWS } from "./views";
 
-const MomentDialog = later(() => import("@/components/moment/momentDialog").then((it) => it.MomentDialog));
-const Presenter = later(() => import("@/components/present/presenter").then((it) => it.Presenter));
-const Palette = later(() => import("./palette").then((it) => it.Palette));
+const MomentDialog = later(
+  () => import("@/components/moment/momentDialog").then((it) => it.MomentDialog),
+  <LoadingAbove what="the dialog" />,
+);
+const Presenter = later(
+  () => import("@/components/present/presenter").then((it) => it.Presenter),
+  <LoadingAbove what="the presentation" />,
+);
+const Palette = later(() => import("./palette").then((it) => it.Palette), <LoadingAbove what="the list of actions" />);
 loadedAhead(loadProofWriters);
 
 export function Shell() {

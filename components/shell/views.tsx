@@ -1,12 +1,13 @@
 "use client";
-/**
- * The views of a table. To add one, add its id to viewIds.ts and a line here; navigation, palette, shortcuts and
- * address use this list. All views but the first are loaded when opened, or later in the background.
- */
 import { Blocks, ChartNoAxesGantt, FlaskConical, GraduationCap, Layers, List, Radio, Users } from "lucide-react";
 import type { ComponentType } from "react";
 import { LiveView } from "@/components/live/liveView";
 import { later } from "@/components/ui/later";
+/**
+ * The views of a table. To add one, add its id to viewIds.ts and a line here; navigation, palette, shortcuts and
+ * address use this list. All views but the first are loaded when opened, or later in the background.
+ */
+import { Loading } from "@/components/ui/loading";
 import type { ViewId } from "./viewIds";
 
 export interface ViewEntry {
@@ -18,13 +19,17 @@ export interface ViewEntry {
   readonly view: ComponentType;
 }
 
-const TimelineView = later(() => import("@/components/timeline/timelineView").then((it) => it.TimelineView));
-const EventsView = later(() => import("@/components/events/eventsView").then((it) => it.EventsView));
-const ChainView = later(() => import("@/components/chainView/chainView").then((it) => it.ChainView));
-const PoolView = later(() => import("@/components/pool/poolView").then((it) => it.PoolView));
-const ValidatorsView = later(() => import("@/components/validators/validatorsView").then((it) => it.ValidatorsView));
-const LearnView = later(() => import("@/components/learn/learnView").then((it) => it.LearnView));
-const LabView = later(() => import("@/components/lab/labView").then((it) => it.LabView));
+const LOADING = <Loading what="the view" />;
+const TimelineView = later(() => import("@/components/timeline/timelineView").then((it) => it.TimelineView), LOADING);
+const EventsView = later(() => import("@/components/events/eventsView").then((it) => it.EventsView), LOADING);
+const ChainView = later(() => import("@/components/chainView/chainView").then((it) => it.ChainView), LOADING);
+const PoolView = later(() => import("@/components/pool/poolView").then((it) => it.PoolView), LOADING);
+const ValidatorsView = later(
+  () => import("@/components/validators/validatorsView").then((it) => it.ValidatorsView),
+  LOADING,
+);
+const LearnView = later(() => import("@/components/learn/learnView").then((it) => it.LearnView), LOADING);
+const LabView = later(() => import("@/components/lab/labView").then((it) => it.LabView), LOADING);
 
 export const VIEWS: readonly ViewEntry[] = [
   { id: "live", label: "Live", key: "l", icon: Radio, view: LiveView },

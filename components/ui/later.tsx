@@ -3,14 +3,17 @@
  * Components that are loaded when first rendered, or in the background, because the page must keep working without its
  * server. Unlike React's `lazy`, a failed load is tried again at the next render.
  */
-import { type ComponentType, lazy, Suspense, useState } from "react";
+import { type ComponentType, lazy, type ReactNode, Suspense, useState } from "react";
 
 const known: (() => Promise<unknown>)[] = [];
 
 const REFUSED = "the server did not provide it; it may be unreachable, or newer than this page";
 
-/** @param load if it rejects, the error goes to the next error boundary */
-export function later<P extends object>(load: () => Promise<ComponentType<P>>): ComponentType<P> {
+/**
+ * @param load if it rejects, the error goes to the next error boundary
+ * @param meanwhile displayed until the component is there: see loading.tsx
+ */
+export function later<P extends object>(load: () => Promise<ComponentType<P>>, meanwhile: ReactNode): ComponentType<P> {
   let loaded: ComponentType<P> | null = null;
   const fetchPart = async () => {
     loaded ??= await load().catch((cause: unknown) => {
@@ -23,7 +26,7 @@ export function later<P extends object>(load: () => Promise<ComponentType<P>>): 
   return function Later(props: P) {
     const [Part] = useState<ComponentType<P>>(() => loaded ?? lazy(async () => ({ default: await fetchPart() })));
     return (
-      <Suspense>
+      <Suspense fallback={meanwhile}>
         <Part {...props} />
       </Suspense>
     );
