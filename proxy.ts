@@ -2,7 +2,13 @@
 import { type NextRequest, NextResponse } from "next/server";
 import { NONCE_HEADER, pagePolicy } from "@/lib/network/server/policy";
 
+const PAGE_NAME = /^\/(r|m|remote|replay|sandbox)(?=\/|$)/i;
+
 export function proxy(request: NextRequest): NextResponse {
+  // Next's routes are case-sensitive, and a link that was typed in capitals begins with `/R/`.
+  const pathname = request.nextUrl.pathname.replace(PAGE_NAME, (name) => name.toLowerCase());
+  if (pathname !== request.nextUrl.pathname)
+    return NextResponse.redirect(new URL(`${pathname}${request.nextUrl.search}`, request.url));
   const nonce = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("base64");
   const policy = pagePolicy(nonce, process.env.NODE_ENV === "development");
   const headers = new Headers(request.headers);
