@@ -2,6 +2,7 @@
  * The start page: what Roundtable is, four validators that show it, the ways to a table, and what can be used without
  * one.
  */
+
 import { headers } from "next/headers";
 import { originsHere } from "@/app/origins";
 import { Actions } from "@/components/landing/actions";
@@ -17,8 +18,10 @@ import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
 import { VERSION } from "@/lib/base/version";
 import { originOf } from "@/lib/network/server/door";
+import { packagePath } from "@/lib/network/server/packages";
 
 export default async function LandingPage() {
+  const origins = await originsHere();
   return (
     <div className="mx-auto flex min-h-dvh max-w-6xl flex-col px-5 sm:px-8 2xl:max-w-7xl">
       <header className="flex h-14 items-center justify-between">
@@ -40,7 +43,7 @@ export default async function LandingPage() {
             </p>
           </div>
           <div className="lg:col-start-2 lg:row-span-4 lg:row-start-1">
-            <OriginsProvider value={await originsHere()}>
+            <OriginsProvider value={origins}>
               <LivingPart still={<StillRing />} />
             </OriginsProvider>
           </div>
@@ -63,7 +66,12 @@ export default async function LandingPage() {
             <WithoutTable />
           </div>
         </div>
-        <Programs origin={await ownOrigin()} />
+        <Programs
+          origin={await ownOrigin()}
+          originForOthers={origins?.[0]}
+          packagePath={packagePath("roundtable")}
+          sdkPath={packagePath("roundtable-sdk")}
+        />
       </main>
       <Footer />
     </div>

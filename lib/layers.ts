@@ -209,7 +209,7 @@ export const LAYERS = {
     what: "the commands behind the npm scripts",
     program: "page",
     folders: "any",
-    packages: ["node:*", "next", "playwright", "esbuild", "tsx", "ws", "vitest"],
+    packages: ["node:*", "next", "playwright", "esbuild", "tar", "tsx", "ws", "vitest"],
   },
   components: {
     what: "parts of the page: they draw, they do not decide",

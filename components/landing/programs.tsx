@@ -1,5 +1,18 @@
-/** How a program uses a table: over HTTP, and as a validator of its own. */
+"use client";
+/** How a program uses a table: over HTTP, with the SDK, and as a validator. Each command works as pasted on another machine. */
+import { useSyncExternalStore } from "react";
 import { CopyButton } from "@/components/ui/copyButton";
+import { installCommand, npxCommand } from "@/lib/base/npmCommands";
+
+export interface ProgramsProps {
+  /** The origin of the request, as the server sees it. */
+  readonly origin: string;
+  /** The origin for other machines, if the page was opened as `localhost`. */
+  readonly originForOthers: string | undefined;
+  /** The paths of this server's packages; null on the development server, which offers none. */
+  readonly packagePath: string | null;
+  readonly sdkPath: string | null;
+}
 
 interface Way {
   readonly title: string;
@@ -7,48 +20,62 @@ interface Way {
   readonly code: string;
 }
 
-const waysAt = (origin: string): readonly Way[] => [
+const waysAt = (origin: string, { packagePath, sdkPath }: ProgramsProps): readonly Way[] => [
   {
     title: "Make a table that programs may use",
     text: "The answer has its code and its address.",
-    code: `curl -s ${origin}/api/rooms \\
+    code: `curl -s '${origin}/api/rooms' \\
   -H 'content-type: application/json' \\
   -d '{"seats":4,"api":true}'`,
   },
   {
     title: "Submit, and follow what is final",
     text: "With the code of your table.",
-    code: `table=${origin}/api/v1/tables/7QK4MZ2X
+    code: `table='${origin}/api/v1/tables/7QK4MZ2X'
 curl -s $table/transactions \\
   -d '{"text":"pay Ada 5"}'
 curl -sN "$table/stream/blocks?bodies=1"`,
   },
   {
     title: "Take a seat without a browser",
-    text: "With --stdin each line of the input is a transaction.",
-    code: `npx roundtable validator --stdin \\
-  --room '${origin}/r/7QK4MZ2X'`,
+    text: "With the code of your table. Each line of the input is a transaction. Needs Node 20.19 or newer.",
+    code: `${packagePath === null ? "npm run validator --" : `${npxCommand(origin + packagePath)} validator`} --stdin --room "${origin}/r/7QK4MZ2X"`,
+  },
+  {
+    title: "Install the SDK",
+    text: "The module roundtable-sdk submits transactions and verifies every response, in Node and in browsers.",
+    code: sdkPath === null ? "npm run sdk" : installCommand(origin + sdkPath),
   },
 ];
 
-/** @param origin of this server, as the visitor sees it */
-export const Programs = ({ origin }: { readonly origin: string }) => (
-  <section id="program" tabIndex={-1} aria-labelledby="program-title" className="scroll-mt-6 outline-none">
-    <h2 id="program-title" className="font-semibold text-xl tracking-tight">
-      Use it from a program
-    </h2>
-    <p className="mt-1 text-muted">Every answer about a final block comes with what proves it.</p>
-    <ul className="mt-4 grid gap-4 lg:grid-cols-3">
-      {waysAt(origin).map(({ title, text, code }) => (
-        <li key={title} className="flex min-w-0 flex-col rounded-lg border border-line bg-panel p-4">
-          <div className="flex items-start justify-between gap-2">
-            <h3 className="font-medium">{title}</h3>
-            <CopyButton text={code} label={`Copy: ${title}`} size="icon" variant="ghost" className="-mt-1 -mr-1" />
-          </div>
-          <p className="text-muted text-sm">{text}</p>
-          <pre className="mt-3 whitespace-pre-wrap font-mono text-xs leading-5 wrap-anywhere">{code}</pre>
-        </li>
-      ))}
-    </ul>
-  </section>
-);
+const never = () => () => undefined;
+
+export function Programs(props: ProgramsProps) {
+  // The browser knows its origin even behind a proxy that does not forward the host or the scheme.
+  const opened = useSyncExternalStore(
+    never,
+    () => window.location.origin,
+    () => props.origin,
+  );
+  const origin = opened === props.origin ? (props.originForOthers ?? opened) : opened;
+  return (
+    <section id="program" tabIndex={-1} aria-labelledby="program-title" className="scroll-mt-6 outline-none">
+      <h2 id="program-title" className="font-semibold text-xl tracking-tight">
+        Use it from a program
+      </h2>
+      <p className="mt-1 text-muted">Every answer about a final block comes with what proves it.</p>
+      <ul className="mt-4 grid gap-4 lg:grid-cols-2">
+        {waysAt(origin, props).map(({ title, text, code }) => (
+          <li key={title} className="flex min-w-0 flex-col rounded-lg border border-line bg-panel p-4">
+            <div className="flex items-start justify-between gap-2">
+              <h3 className="font-medium">{title}</h3>
+              <CopyButton text={code} label={`Copy: ${title}`} size="icon" variant="ghost" className="-mt-1 -mr-1" />
+            </div>
+            <p className="text-muted text-sm">{text}</p>
+            <pre className="mt-3 whitespace-pre-wrap font-mono text-xs leading-5 wrap-anywhere">{code}</pre>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

@@ -6,6 +6,7 @@ import { type SpawnOptions, spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { launcherOf } from "./launcher";
 
 /** The repository's root folder, absolute. In the package it is `dist`, where what is served lies as it does here. */
 export const ROOT = packageFolder(dirname(fileURLToPath(import.meta.url)));
@@ -13,9 +14,9 @@ export const ROOT = packageFolder(dirname(fileURLToPath(import.meta.url)));
 /** True in the package, which has the built page and no sources. */
 export const IS_PACKAGE = !existsSync(resolve(ROOT, "app"));
 
-/** What a person types to run a command of ours with these arguments. */
+/** What a person types to run a command of ours with these arguments, in the way this process was started. */
 export function typed(command: string, args = ""): string {
-  if (IS_PACKAGE) return `roundtable ${command} ${args}`.trimEnd();
+  if (IS_PACKAGE) return `${launcherOf(resolve(ROOT, ".."), process.env)} ${command} ${args}`.trimEnd();
   const script = command === "start" || command === "test" ? `npm ${command}` : `npm run ${command}`;
   return args === "" ? script : `${script} -- ${args}`;
 }

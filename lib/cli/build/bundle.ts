@@ -5,7 +5,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
-import { IS_PACKAGE, QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
+import { IS_PACKAGE, QUIET_ENV, ROOT, run, runScript, toolEntry } from "@/lib/cli/tools";
+import { OFFERED } from "./offers";
 import { addEarlierParts, keepParts } from "./parts";
 
 const NEXT = resolve(ROOT, ".next");
@@ -21,10 +22,11 @@ const SOURCES = [
   "proxy.ts",
   "postcss.config.mjs",
   "tsconfig.json",
+  "package.json",
   "package-lock.json",
 ];
 
-/** Builds the page. Resolves to the exit code. */
+/** Builds the page, and the packages that the server offers. Resolves to the exit code. */
 export async function buildBundle(): Promise<number> {
   // A file that changes during the build makes it stale, so the sources are read first and the stamp is written last.
   const fingerprint = sourcesFingerprint(ROOT);
@@ -35,6 +37,9 @@ export async function buildBundle(): Promise<number> {
   const code = await run(process.execPath, [toolEntry("next"), "build"], { env });
   if (code !== 0) return code;
   addEarlierParts(NEXT);
+  // In a process of its own, so that the server's code does not import the bundler. The page works without the packages.
+  if ((await runScript("lib/cli/commands/pack.ts", [OFFERED])) !== 0)
+    console.error("The packages could not be made, so this build offers none for download.");
   writeFileSync(STAMP, fingerprint);
   return 0;
 }

@@ -14,9 +14,18 @@ export function declarations(entry: string): string {
   try {
     const config = join(folder, "tsconfig.json");
     const compilerOptions = {
-      ...{ noEmit: false, declaration: true, emitDeclarationOnly: true, incremental: false, plugins: [] },
-      ...{ outDir: join(folder, "out"), rootDir: ROOT, paths: { "@/*": [join(ROOT, "*")] } },
-      ...{ types: ["node"], typeRoots: [resolve(ROOT, "node_modules/@types")] },
+      noEmit: false,
+      // `npm run types` checks them. Every build makes these declarations, and a type error must not fail a build.
+      noCheck: true,
+      declaration: true,
+      emitDeclarationOnly: true,
+      incremental: false,
+      plugins: [],
+      outDir: join(folder, "out"),
+      rootDir: ROOT,
+      paths: { "@/*": [join(ROOT, "*")] },
+      types: ["node"],
+      typeRoots: [resolve(ROOT, "node_modules/@types")],
     };
     const project = {
       extends: resolve(ROOT, "tsconfig.json"),

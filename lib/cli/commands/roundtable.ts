@@ -7,6 +7,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { VERSION } from "@/lib/base/version";
 import { runCommand } from "@/lib/cli/command";
 import { alignedRows, SUMMARIES } from "@/lib/cli/help";
+import { typed } from "@/lib/cli/tools";
 
 const COMMANDS = {
   start: () => import("./start"),
@@ -20,11 +21,11 @@ type Name = keyof typeof COMMANDS;
 const NAMES = Object.keys(COMMANDS) as Name[];
 
 const USAGE = [
-  "Usage: roundtable <command> [options]",
+  `Usage: ${typed("<command>", "[options]")}`,
   "",
   ...alignedRows([...NAMES.map((name) => [name, SUMMARIES[name]] as const), ["--version", "Prints the version."]]),
   "",
-  "`roundtable <command> --help` lists the options of a command.",
+  `\`${typed("<command>", "--help")}\` lists the options of a command.`,
 ].join("\n");
 
 const [name = ""] = process.argv.splice(2, 1);

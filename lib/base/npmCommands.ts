@@ -1,0 +1,9 @@
+/** Commands that take a package from a server's address. Neither package is on a registry, so no command names one alone. */
+
+/** npm 12 installs from an address only with this option; older versions ignore it. */
+const ALLOW_ADDRESS = "--allow-remote=root";
+
+/** Runs the package's command. Double quotes work in sh, PowerShell and cmd. */
+export const npxCommand = (url: string): string => `npx --yes ${ALLOW_ADDRESS} "${url}"`;
+
+export const installCommand = (url: string): string => `npm install ${ALLOW_ADDRESS} "${url}"`;

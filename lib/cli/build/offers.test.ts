@@ -1,0 +1,138 @@
+/**
+ * Packages as a server offers them, with the real npm as the client. The package here is a tiny one, so that two builds
+ * can be compared; e2e/package installs the real one.
+ */
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { Parser } from "tar";
+import { afterAll, expect, test } from "vitest";
+import { installCommand, npxCommand } from "@/lib/base/npmCommands";
+import { launcherOf } from "@/lib/cli/launcher";
+import { offerPackages, packagePath } from "@/lib/network/server/packages";
+import { type Contents, LIST, readOffers } from "./offers";
+
+const home = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
+const folder = join(home, "package");
+const logged: string[] = [];
+let answer = offerPackages(null, () => undefined);
+const server = createServer((request, response) => answer(request, response)).listen(0, "127.0.0.1");
+await once(server, "listening");
+const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+afterAll(() => {
+  server.close();
+  Reflect.deleteProperty(globalThis, "roundtableOffers");
+  rmSync(home, { recursive: true });
+});
+
+const FILES = ["package.json", LIST, "dist/cli.mjs", "dist/sdk.tgz"];
+
+/** Writes a build whose command prints the build's name and its own folder. All builds have the same version. */
+function build(name: string): void {
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(join(folder, "dist"), { recursive: true });
+  const manifest = { name: "roundtable", version: "1.0.0", bin: { roundtable: "dist/cli.mjs" } };
+  const contents: Contents = { file: `roundtable-1.0.0-${name}.tgz`, sdkFile: "sdk.tgz", files: FILES };
+  writeFileSync(join(folder, "package.json"), JSON.stringify(manifest));
+  writeFileSync(join(folder, LIST), JSON.stringify(contents));
+  writeFileSync(join(folder, "dist/cli.mjs"), `#!/usr/bin/env node\nconsole.log("${name}\\n" + import.meta.dirname);`);
+  linkSync(join(folder, "dist/cli.mjs"), join(folder, "dist/sdk.tgz"));
+}
+
+/** Starts the server on a new build. Returns the address that its start page shows. */
+function upgrade(name: string): string {
+  build(name);
+  answer = offerPackages(readOffers(folder), (line) => logged.push(line));
+  return `${origin}${packagePath("roundtable")}`;
+}
+
+/** Resolves to the lines of the output. The registry is this server, which has no packages by name. */
+async function shell(command: string): Promise<readonly string[]> {
+  const cwd = join(home, "project");
+  mkdirSync(cwd, { recursive: true });
+  const outer = Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name));
+  const npm = { cache: join(home, "cache"), registry: `${origin}/packages/`, audit: "false", update_notifier: "false" };
+  const own = Object.entries(npm).map(([name, value]) => [`npm_config_${name}`, value]);
+  const { stdout } = await promisify(execFile)(command, {
+    cwd,
+    shell: true,
+    env: Object.fromEntries([...outer, ...own]),
+  });
+  return stdout.trim().split(/\r?\n/);
+}
+
+test("after an upgrade neither npx nor npm install runs the old package", { timeout: 120_000 }, async () => {
+  const install = `${installCommand(`${origin}/packages/roundtable.tgz`)} --prefix . --silent`;
+  const installed = "node node_modules/roundtable/dist/cli.mjs";
+  const old = upgrade("old");
+  const [name, dist = ""] = await shell(npxCommand(old));
+  expect(name).toBe("old");
+  // What --help and error messages print.
+  expect(launcherOf(join(dist, ".."), {})).toBe(npxCommand(old));
+  expect(await shell(`${install} && ${installed}`)).toContain("old");
+
+  const current = upgrade("new");
+  expect(await shell(npxCommand(current))).toContain("new");
+  await expect(shell(npxCommand(old))).rejects.toThrow("404");
+  expect(await shell(`${install} && ${installed}`)).toContain("new");
+});
+
+test("a package that is not run from npx's cache names a command that cannot fetch another package", () => {
+  const installed = join(home, "project/node_modules/roundtable");
+  expect([launcherOf(installed, {}), launcherOf(installed, { npm_command: "exec" })]).toEqual([
+    "roundtable",
+    "npx --no-install roundtable",
+  ]);
+});
+
+test("the tarball has the listed files alone, as plain files without owner or date", async () => {
+  const url = upgrade("listed");
+  writeFileSync(join(folder, "dist/.env"), "API_KEYS=secret");
+  const entries: unknown[] = [];
+  const parser = new Parser({
+    onReadEntry(entry) {
+      entries.push([entry.path, entry.type, entry.uname || "", entry.mtime?.getUTCFullYear()]);
+      entry.resume();
+    },
+  });
+  const ended = once(parser, "end");
+  parser.end(Buffer.from(await (await fetch(url)).arrayBuffer()));
+  await ended;
+  expect(entries).toEqual(FILES.map((file) => [`package/${file}`, "File", "", 1985]));
+});
+
+test("caches must revalidate a package, and must not keep a redirect or an error", async () => {
+  const url = upgrade("cached");
+  const ask = async (address: string, init: RequestInit = {}) => {
+    const { status, headers } = await fetch(address, { method: "HEAD", redirect: "manual", ...init });
+    return { status, ...Object.fromEntries(headers) };
+  };
+  const etag = (await fetch(url, { method: "HEAD" })).headers.get("etag");
+  expect(await ask(url)).toMatchObject({ status: 200, "cache-control": "no-cache, no-transform" });
+  expect(await ask(url, { headers: { "if-none-match": `W/${etag}` } })).toMatchObject({ status: 304, etag });
+  expect(await ask(url, { method: "POST" })).toMatchObject({ status: 405, allow: "GET, HEAD" });
+  const noStore = { "cache-control": "no-store" };
+  expect(await ask(`${origin}/packages/roundtable-sdk.tgz`)).toMatchObject({
+    status: 302,
+    location: "sdk.tgz",
+    ...noStore,
+  });
+  expect(await ask(`${origin}/packages/..%2Fpackage.json`)).toMatchObject({ status: 404, ...noStore });
+});
+
+test("a build that is replaced or unreadable while the server runs is not offered under the old name", async () => {
+  const url = upgrade("running");
+  build("other");
+  expect((await fetch(url)).status).toBe(503);
+  expect(logged.at(-1)).toContain("Restart the server");
+  rmSync(join(folder, "dist/cli.mjs"));
+  expect((await fetch(url)).status).toBe(503);
+  expect(logged.at(-1)).toContain("ENOENT");
+  build("running");
+  expect((await fetch(url)).status).toBe(200);
+});
