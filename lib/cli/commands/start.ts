@@ -10,6 +10,7 @@ import { setTimeout as pause, setInterval } from "node:timers/promises";
 import { ok } from "@/lib/base/result";
 import { addressLines, parsePort } from "@/lib/cli/address";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
+import { readOffers } from "@/lib/cli/build/offers";
 import { runCommand } from "@/lib/cli/command";
 import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
 import { helpText } from "@/lib/cli/help";
@@ -21,6 +22,7 @@ import { createFront, FRONT_OPTIONS } from "@/lib/network/server/front";
 import { readHsts } from "@/lib/network/server/hsts";
 import { routes, theHub } from "@/lib/network/server/instance";
 import { listTables } from "@/lib/network/server/listing";
+import { offerPackages } from "@/lib/network/server/packages";
 import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/server/reach";
 import { connectDatabase, type SharedDatabase } from "@/lib/network/server/shared/connect";
 import { listenStun, readStunPort } from "@/lib/network/server/stunSocket";
@@ -141,16 +143,22 @@ async function serve(server: Server, { hostname, hsts, stunPort, settings, datab
       )
     : null;
   hub.gateway = gateway;
+  const files = createFiles(resolve(ROOT, ".next", "static"));
+  const packages = offerPackages(readOffers(), (line) => console.error(line));
   const front = createFront(server, {
     ...{ hub, trustsProxy, hsts },
-    answerFile: createFiles(resolve(ROOT, ".next", "static")),
+    answerFile: (request, response) => files(request, response) || packages(request, response),
   });
   const pages = app.getRequestHandler();
   const receive = front((request, response) =>
     isForApi(request.url ?? "") ? answerApi(routes, request, response) : pages(request, response),
   );
   server.off("request", answerNotYet);
-  server.on("request", (request, response) => void receive(request, response));
+  server.on("request", (request, response) => {
+    // With the key of the build in this header Next skips proxy.ts, and the key of a package is no secret.
+    delete request.headers["x-prerender-revalidate"];
+    void receive(request, response);
+  });
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
   if (stun?.ok === false) console.log(stun.error);
   if (gateway === null) console.log("Without the package @roamhq/wrtc programs cannot reach tables here.");
