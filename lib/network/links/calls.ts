@@ -16,6 +16,7 @@ import {
   type Purpose,
   reachesSeat,
   servedCount,
+  standingOf,
 } from "./peerSet";
 import type { MeshEnvelope } from "./ports";
 import { isFirst } from "./replay";
@@ -164,5 +165,5 @@ function purposeOf(set: PeerSet, member: Member): Purpose | undefined {
   if (set.asked.has(member.session) || (isSeat(set) && member.seatKey !== null)) return "wanted";
   const current = connectionsTo(set, member.session)[0];
   if (current !== undefined) return current.purpose;
-  return serves(self, member, servedCount(set), reachesSeat(set)) ? "served" : undefined;
+  return serves(self, member, servedCount(set, standingOf(set, member)), reachesSeat(set)) ? "served" : undefined;
 }

@@ -19,6 +19,7 @@ import {
   type Purpose,
   peerOf,
   seatCount,
+  standingOf,
 } from "./peerSet";
 import type { ConnectionId } from "./ports";
 import { type Member, supersedes } from "./roster";
@@ -44,7 +45,7 @@ export function connect(
   const { deps, dials, connections } = set;
   const { self, openData, keys, world, path } = deps;
   if (connections.size + reservedFrom(set, member) >= LIVE_MAX) return undefined;
-  if (!spend(dials, keyOf(member), member.seatKey !== null, world.nowMs())) return undefined;
+  if (!spend(dials, keyOf(member), standingOf(set, member), world.nowMs())) return undefined;
   const id = offer?.id ?? toHex(world.randomBytes(16));
   const role = offer === undefined ? "offerer" : "answerer";
   const isSealed = offer?.isSealed ?? needsSealed(set, member);

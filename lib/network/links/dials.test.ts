@@ -1,37 +1,38 @@
 import { describe, expect, test } from "vitest";
 import { createDials, failed, held, isBanned, isDue, spend } from "./dials";
+import type { Standing } from "./topology";
 
 const MINUTE_MS = 60_000;
 
 describe("budgets (P23)", () => {
   test("give seats a full mesh of 64 twice and one a second, observers 40 and 40 in ten minutes, each from their own", () => {
     const dials = createDials();
-    const made = (isSeat: boolean, nowMs: number): number =>
-      Array.from({ length: 200 }, (_, at) => spend(dials, `${isSeat}${at}`, isSeat, nowMs)).filter(Boolean).length;
-    expect(made(false, 0)).toBe(40);
-    expect(made(true, 0)).toBe(2 * 63);
-    expect(made(true, 999)).toBe(0);
-    expect(made(true, 1_000)).toBe(1);
-    expect(made(true, 1_000 + MINUTE_MS)).toBe(60);
-    expect(made(false, 14_999)).toBe(0);
-    expect(made(false, 10 * MINUTE_MS)).toBe(40);
-    expect(made(true, 1_000 * MINUTE_MS)).toBe(2 * 63);
+    const made = (standing: Standing, nowMs: number): number =>
+      Array.from({ length: 200 }, (_, at) => spend(dials, `${standing}${at}`, standing, nowMs)).filter(Boolean).length;
+    expect(made("observer", 0)).toBe(40);
+    expect(made("seat", 0)).toBe(2 * 63);
+    expect(made("seat", 999)).toBe(0);
+    expect(made("seat", 1_000)).toBe(1);
+    expect(made("seat", 1_000 + MINUTE_MS)).toBe(60);
+    expect(made("observer", 14_999)).toBe(0);
+    expect(made("observer", 10 * MINUTE_MS)).toBe(40);
+    expect(made("seat", 1_000 * MINUTE_MS)).toBe(2 * 63);
   });
 
   test("give one neighbour six at once and six a minute, and a refusal costs nothing", () => {
     const dials = createDials();
     const made = (nowMs: number) =>
-      Array.from({ length: 20 }, () => spend(dials, "ada", true, nowMs)).filter(Boolean).length;
+      Array.from({ length: 20 }, () => spend(dials, "ada", "seat", nowMs)).filter(Boolean).length;
     expect(made(0)).toBe(6);
     expect(made(9_999)).toBe(0);
     expect(made(10_000)).toBe(1);
     expect(made(30_000)).toBe(2);
-    expect(Array.from({ length: 14 }, (_, at) => spend(dials, `other${at}`, true, 30_000))).not.toContain(false);
+    expect(Array.from({ length: 14 }, (_, at) => spend(dials, `other${at}`, "seat", 30_000))).not.toContain(false);
   });
 
   test("let one neighbour reload eight times in twenty seconds", () => {
     const dials = createDials();
-    const reloads = Array.from({ length: 8 }, (_, at) => spend(dials, "ada", true, at * 2_900));
+    const reloads = Array.from({ length: 8 }, (_, at) => spend(dials, "ada", "seat", at * 2_900));
     expect(reloads).not.toContain(false);
   });
 });

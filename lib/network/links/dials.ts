@@ -1,15 +1,16 @@
 /**
  * Rate limits and backoff for new connections. Browsers limit the connections of a page, counting those not yet garbage
- * collected. Seats and observers have separate budgets, so that observers cannot keep validators apart, and each
+ * collected. Each standing (topology.ts) has a budget, so that observers cannot keep validators or newcomers out, and each
  * neighbour has one of its own, so that none uses up the others'. Failed dials are repeated with exponential backoff
  * and jitter, so that tabs that lost their network together do not reconnect together. A key is a seat's signing key or
  * an observer's session.
  */
 import { remember } from "@/lib/base/recent";
 import { fullBucket, spend as spendTokens, type TokenBucket, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
+import type { Standing } from "./topology";
 
 /**
- * Connections at one time: to 63 other seats and 8 observers, and as many again of seats that are just coming back.
+ * Connections at one time: to 63 other seats and 24 peers without one, and a few more of seats that are just coming back.
  * Chromium allows 500 per process, counting those not collected yet.
  */
 export const LIVE_MAX = 96;
@@ -18,7 +19,7 @@ export const LIVE_MAX = 96;
  * then one a second.
  */
 const SEAT_DIALS: TokenRate = { burst: 126, perSecond: 1 };
-/** Dials with observers: 40 at once, then 40 in ten minutes. */
+/** Dials with the peers of each other standing: 40 at once, then 40 in ten minutes. */
 const OBSERVER_DIALS: TokenRate = { burst: 40, perSecond: 40 / 600 };
 /** Dials with one neighbour, however often it reloads or sends offers: 6 at once, then one every 10 s. */
 const NEIGHBOUR_DIALS: TokenRate = { burst: 6, perSecond: 6 / 60 };
@@ -32,8 +33,7 @@ const FAULT_MAX_MS = 600_000;
 const NEIGHBOURS_MAX = 256;
 
 export interface Dials {
-  readonly seats: TokenBucket;
-  readonly observers: TokenBucket;
+  readonly budgets: Readonly<Record<Standing, TokenBucket>>;
   readonly neighbours: Map<string, Neighbour>;
 }
 
@@ -44,12 +44,15 @@ interface Neighbour {
   notBeforeMs: number;
 }
 
-export const createDials = (): Dials => ({ seats: fullBucket(), observers: fullBucket(), neighbours: new Map() });
+export const createDials = (): Dials => ({
+  budgets: { seat: fullBucket(), vouched: fullBucket(), newcomer: fullBucket(), observer: fullBucket() },
+  neighbours: new Map(),
+});
 
 /** Takes one connection out of both budgets that apply, or returns false and takes none. */
-export function spend(dials: Dials, key: string, isSeat: boolean, nowMs: number): boolean {
+export function spend(dials: Dials, key: string, standing: Standing, nowMs: number): boolean {
   const budgets: readonly (readonly [TokenBucket, TokenRate])[] = [
-    isSeat ? [dials.seats, SEAT_DIALS] : [dials.observers, OBSERVER_DIALS],
+    [dials.budgets[standing], standing === "seat" ? SEAT_DIALS : OBSERVER_DIALS],
     [neighbour(dials, key).bucket, NEIGHBOUR_DIALS],
   ];
   if (!budgets.every(([bucket, rate]) => tokensAt(bucket, rate, nowMs) >= 1)) return false;

@@ -18,7 +18,7 @@ export interface MeshDeps extends Omit<PeersDeps, "emit" | "onMeshMessage"> {
   readonly onPageHide: (run: () => void) => () => void;
 }
 
-export interface Mesh extends Pick<Peers, "onPresence" | "onLeft" | "onEnvelope" | "seal"> {
+export interface Mesh extends Pick<Peers, "onPresence" | "onLeft" | "onEnvelope" | "seal" | "favour"> {
   on(handler: (event: MeshEvent) => void): () => void;
   obey(command: NodeToMesh): void;
   /**
@@ -47,6 +47,7 @@ export function createMesh(deps: MeshDeps): Mesh {
     },
     onEnvelope: peers.onEnvelope,
     seal: peers.seal,
+    favour: peers.favour,
     on: add,
     obey: (command) => obey(peers, command),
     post: (to, signal) => peers.sendMesh(post(relay, to, signal, peers.neighbours())),

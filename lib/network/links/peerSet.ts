@@ -23,7 +23,7 @@ import type {
 } from "./ports";
 import { createRoster, type Member, type Roster } from "./roster";
 import type { SealedLink } from "./sealedLink";
-import type { Self } from "./topology";
+import type { Self, Standing } from "./topology";
 
 export interface PeersDeps {
   readonly self: Self;
@@ -66,6 +66,8 @@ export interface PeerSet {
   readonly unknownPeers: Map<SessionId, UnknownPeer>;
   /** The keys that count as seats, once the table is sealed; null before. */
   seats: ReadonlySet<PublicKey> | null;
+  /** The keys of newcomers that a validator has vouched for (P31). */
+  vouched: ReadonlySet<PublicKey>;
   reportedAtMs: number;
   isClosed: boolean;
 }
@@ -114,6 +116,7 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   early: new Map(),
   unknownPeers: new Map(),
   seats: null,
+  vouched: new Set(),
   reportedAtMs: deps.world.nowMs(),
   isClosed: false,
 });
@@ -149,8 +152,17 @@ export function seatCount({ seats, roster }: PeerSet): number {
 export const reachesSeat = (set: PeerSet): boolean =>
   isSeat(set) || liveConnections(set).some(({ member }) => member.seatKey !== null);
 
-export const servedCount = ({ connections }: PeerSet): number =>
-  [...connections.values()].filter(({ purpose }) => purpose === "served").length;
+export function standingOf({ vouched }: PeerSet, { seatKey, claimedKey }: Member): Standing {
+  if (seatKey !== null) return "seat";
+  if (claimedKey === null) return "observer";
+  return vouched.has(claimedKey) ? "vouched" : "newcomer";
+}
+
+/** The connections served to peers of this standing. A newcomer that gets a seat frees its place. */
+export const servedCount = (set: PeerSet, standing: Standing): number =>
+  [...set.connections.values()].filter(
+    ({ purpose, member }) => purpose === "served" && standingOf(set, member) === standing,
+  ).length;
 
 /** 0 ≤ x < 1. */
 export const chance = (world: World): number => new DataView(world.randomBytes(4).buffer).getUint32(0) / 2 ** 32;

@@ -42,6 +42,8 @@ export interface Peers {
    * observers. Links stay as they are.
    */
   seal(seatKeys: readonly PublicKey[]): void;
+  /** The newcomers that a validator has vouched for. They get links even if other newcomers have taken all places. */
+  favour(keys: readonly PublicKey[]): void;
   /** Peers whose link is gone are skipped. */
   send(to: readonly PeerId[], lane: Lane, bytes: Uint8Array): void;
   consumed(peer: PeerId, lane: Lane, bytes: number): void;
@@ -99,6 +101,9 @@ export function createPeers(deps: PeersDeps): Peers {
       set.seats = new Set(seatKeys);
       // Seats may change hands while links stay: only what a member counts as is another (P28).
       for (const member of set.roster.members.values()) member.seatKey = seatKeyOf(set, member.claimedKey);
+    },
+    favour(keys) {
+      set.vouched = new Set(keys);
     },
     send(to, lane, bytes) {
       for (const peer of to) {

@@ -12,8 +12,15 @@ import type { Member } from "./roster";
 
 /** As many links as everybody tries to have, and an observer at most. */
 export const LINKS_WANTED = 3;
-/** Observers that one tab accepts links from. */
+/** Peers of each {@link Standing} without a seat that one tab accepts links from. */
 export const SERVED_MAX = 8;
+
+/**
+ * What a peer is to this tab. A newcomer claims a key that has no seat, as far as this tab knows. It needs links with a
+ * quorum to get a seat (P31), so observers do not share its places or its dials. Anyone can claim a key, so newcomers that
+ * a validator has vouched for do not share them either.
+ */
+export type Standing = "seat" | "vouched" | "newcomer" | "observer";
 
 export interface Self {
   readonly session: SessionId;
@@ -73,9 +80,9 @@ const candidatesOf = (self: Self, others: readonly Member[], { isLinked, mayTry,
     .map(({ member }) => member);
 
 /**
- * Whether to accept a link that only the other side wants. Only observers are served: links between seats are wanted by
- * both.
- * @param served observers served already
+ * Whether to accept a link that only the other side wants. Only peers without a seat are served: links between seats are
+ * wanted by both.
+ * @param served peers of the same standing that are served already
  * @param reachesSeat whether this tab is a seat or has a link to one; otherwise it has nothing to forward
  */
 export const serves = (self: Self, other: Member, served: number, reachesSeat: boolean): boolean =>

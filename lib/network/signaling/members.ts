@@ -126,7 +126,9 @@ function entryFault(room: Room, presence: Presence, known: Member | undefined): 
   if (known !== undefined || other !== undefined) return undefined;
   const observers = Array.from(room.members.values()).filter((member) => member.presence.role !== "seat").length;
   const limit = ROOM_OBSERVERS_MAX + Math.max(room.seatsMax, SEAT_PLACES_MIN);
-  const full = presence.role !== "seat" ? observers >= ROOM_OBSERVERS_MAX : room.members.size >= limit;
+  // A newcomer, or a validator that came after the genesis, may also take a place that no seat of the genesis needs.
+  const othersMax = presence.role === "standin" ? limit - room.seatsMax : ROOM_OBSERVERS_MAX;
+  const full = room.members.size >= limit || (presence.role !== "seat" && observers >= othersMax);
   return full ? refuse("members-full", `got session ${room.members.size + 1}`, { limit }) : undefined;
 }
 

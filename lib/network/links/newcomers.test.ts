@@ -1,0 +1,59 @@
+/** P31: a newcomer needs links with a quorum of the validators, however many other peers want links too. */
+import { expect, test } from "vitest";
+import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
+import { elapse, isFullMesh, type MemoryTable, seated, seatKeyOf, type Tab } from "./testing/memoryTable";
+import { SERVED_MAX } from "./topology";
+
+const KEYS = ["ada", "ben", "cai", "dee"].map(seatKeyOf);
+
+async function sealedTable(seed: number) {
+  const { table, tabs } = await seated(seed, KEYS.length);
+  for (const tab of tabs) tab.mesh.seal(KEYS);
+  return { table, seats: tabs };
+}
+
+/** @param key null for an observer */
+function come(table: MemoryTable, name: string, key: string | null): Tab {
+  const tab = table.open(name, key);
+  tab.mesh.seal(KEYS);
+  return tab;
+}
+
+const reaches = (tab: Tab, seats: readonly Tab[]): boolean =>
+  seats.every(({ session }) => [...tab.links.values()].includes(session));
+
+test("a full room of observers leaves links for a newcomer, a validator that returns, and the last observer", async () => {
+  const { table, seats } = await sealedTable(31);
+  const [leaver, ...staying] = seats as [Tab, ...Tab[]];
+  leaver.hide();
+  for (let at = 1; at < ROOM_OBSERVERS_MAX; at++) come(table, `observer ${at}`, null);
+  await elapse(table, 30_000);
+  for (const seat of staying) expect(seat.links.size).toBe(2 + SERVED_MAX);
+  const [eve, ada, gateway] = [come(table, "eve", "eve"), come(table, "ada", "ada"), come(table, "gateway", null)];
+  expect(await table.whenReady(() => reaches(eve, staying) && reaches(ada, staying), 10_000)).toBe(true);
+  expect(await table.whenReady(() => gateway.links.size > 0, 120_000)).toBe(true);
+});
+
+test("observers that come and go do not use up the dials of a newcomer", async () => {
+  const { table, seats } = await sealedTable(32);
+  for (let at = 0; at < 80; at++) {
+    const observer = come(table, `observer ${at}`, null);
+    await elapse(table, 500);
+    observer.hide();
+    for (const { mesh } of seats) mesh.onLeft(observer.session);
+  }
+  const eve = come(table, "eve", "eve");
+  expect(await table.whenReady(() => isFullMesh([...seats, eve]), 2_000)).toBe(true);
+});
+
+test("other newcomers do not keep out a newcomer that a validator has vouched for", async () => {
+  const { table, seats } = await sealedTable(33);
+  for (let at = 0; at < SERVED_MAX; at++) come(table, `stranger ${at}`, `stranger ${at}`);
+  await elapse(table, 10_000);
+  const eve = come(table, "eve", "eve");
+  await elapse(table, 30_000);
+  // Its request for a seat reaches the validators through the others.
+  expect([eve.links.size > 0, seats.some((seat) => reaches(eve, [seat]))]).toEqual([true, false]);
+  for (const { mesh } of seats) mesh.favour([seatKeyOf("eve")]);
+  expect(await table.whenReady(() => reaches(eve, seats), 60_000)).toBe(true);
+});
