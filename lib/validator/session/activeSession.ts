@@ -140,11 +140,14 @@ function isStandIn(store: TabStore, wish: Wish, { signingKey, sealed }: Opened):
   return signingKey !== null && (wish.type === "standIn" || isReturning);
 }
 
-/** Tells the mesh which keys have seats: at the start, and whenever seats change hands (P28). */
+/** Tells the mesh which keys have seats (P28), and which newcomers a validator has vouched for (P31). */
 const followSeats = (store: TabStore, { mesh }: TabLinks): (() => void) =>
-  store.subscribe(({ view: { table } }, before) => {
+  store.subscribe(({ view: { table, standIns } }, before) => {
     if (table !== null && table.validators !== before.view.table?.validators)
       mesh.seal(table.validators.map(({ signingKey }) => signingKey));
+    if (standIns === before.view.standIns) return;
+    const vouchedFor = standIns.filter(({ isVouched, approvals }) => isVouched || approvals.some((it) => it.vouched));
+    mesh.favour(vouchedFor.map(({ signingKey }) => signingKey));
   });
 
 /** @throws NodeError where a browser allows no worker. */
