@@ -5,20 +5,23 @@
 import { equalBytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE, changeIdOf, changeIn, isQuorum } from "@/lib/protocol/chain/seatChange";
-import type { Pooled } from "@/lib/protocol/mempool/pool";
+import { type Pooled, takeFromPool } from "@/lib/protocol/mempool/pool";
 import type { Context } from "./context";
 import { judgeChange } from "./sets";
 import type { NodeState } from "./state";
 
 /** Changes verified for one own block, besides one whose approvals this validator has collected (P23). */
 export const CHANGES_PER_BLOCK_MAX = 4;
+const EVERYTHING = { txs: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };
 
 /**
  * Requests the signature checks that a block of these transactions depends on. True while one of them is under way. The
  * first transaction is always checked if it is a change, because the header depends on its verdict.
  */
 export function awaitsVerdicts(context: Context, taken: readonly Pooled[], height: Height): boolean {
-  const changes = taken.filter(({ tx }) => tx.namespace === CHANGES_NAMESPACE);
+  // Where the log has room for changes only, a block takes nothing else, and the change may be anywhere in the pool.
+  const candidates = taken.length > 0 ? taken : takeFromPool(context.node.pool, EVERYTHING, height);
+  const changes = candidates.filter(({ tx }) => tx.namespace === CHANGES_NAMESPACE);
   const approved = changes.find((pooled) => isApprovedHere(context.node, pooled));
   return [...(approved === undefined ? [] : [approved]), ...changes.slice(0, CHANGES_PER_BLOCK_MAX)]
     .map(({ id, tx }) => judgeChange(context, id, tx, height)?.verdict)
