@@ -228,6 +228,42 @@ describe("P22: blocks that were left out", () => {
     expect(asked.filter((to) => to.startsWith(peerOf(2)))).toHaveLength(1);
   });
 
+  test("are not asked again of a peer that sends one at a time while another one sends all", async () => {
+    const { past, own, asked, wait } = withoutPast([
+      (range) => ({ ...range, blocks: range.blocks.slice(0, 1) }),
+      (range) => range,
+    ]);
+    past.begin();
+    await wait();
+    expect([own.missing, asked.filter((to) => to.startsWith(peerOf(2))).length]).toEqual([null, 1]);
+  });
+
+  test("get their certificates from another peer if the first one leaves them out", async () => {
+    const bare: Alter = (range) => ({
+      ...range,
+      blocks: range.blocks.map((block) => ({ ...block, certificate: null })),
+    });
+    const { past, own, wait } = withoutPast([bare, (range) => range]);
+    past.begin();
+    await wait();
+    const proofs = own.blocks.map(({ certificate }) => (certificate === null ? "-" : "c")).join("");
+    expect(own.missing).toBeNull();
+    expect(proofs).toContain("-".repeat(15));
+    expect(proofs).not.toContain("-".repeat(16));
+  });
+
+  test("P30: do not take the certificate from the block of a change", async () => {
+    const bare: Alter = (range) => ({
+      ...range,
+      blocks: range.blocks.map((block) => ({ ...block, certificate: null })),
+    });
+    const { past, node, own } = withoutPast([bare]);
+    node.sets.push({ from: LAST + 2, seats: table.validators });
+    await past.whole.blocks(LAST, 1, 1e9);
+    expect(own.blocks[LAST - 1]?.certificate).toBeNull();
+    expect(own.blocks[LAST]).toMatchObject({ certificate: BLOCKS[LAST]?.certificate, certified: true });
+  });
+
   test("are read also where there is no room for them", async () => {
     const full = async () => {
       throw new StorageError("quota", "the disk is full");

@@ -7,12 +7,19 @@ import { isCatchingUp } from "@/lib/protocol/sync/sync";
 import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
 import { type FinalBlock, type Span, StorageError, type Store } from "@/lib/validator/storage/store";
 import { createPastBlocks, type PastBlocks, type PastDeps } from "./pastBlocks";
+import { createPastCertificates, type PastCertificates } from "./pastCertificates";
 import { BEYOND, createFill, NOBODY_MS } from "./pastFill";
+import { createReview } from "./pastReview";
 
 export interface Past extends Pick<PastBlocks, "take"> {
   /** Call at the start, and when it is durable that blocks are left out. */
   begin(): void;
-  /** The store, where blocks that are missing are fetched when they are read. */
+  /** Call when it is durable that these consecutive blocks came from a peer: it may have left out their certificates. */
+  review(blocks: readonly FinalBlock[]): void;
+  /**
+   * The store, where missing blocks are fetched when they are read. A block that is read by itself has a valid certificate
+   * or none, and what proves it is fetched if that is missing.
+   */
   readonly whole: Store;
 }
 
@@ -22,7 +29,16 @@ const LATER_MS = 2_000;
 export function createPast(deps: PastDeps & { readonly isOver: () => boolean }): Past {
   const { node, store, clock, isOver, isSilent, tell } = deps;
   const blocks = createPastBlocks(deps);
-  const fill = createFill(deps, blocks);
+  const certificates = createPastCertificates(deps, blocks);
+  const review = createReview(deps, certificates);
+  const reviewed: Store = {
+    ...store,
+    async fill(filled, whole) {
+      await store.fill(filled, whole);
+      review(filled);
+    },
+  };
+  const fill = createFill({ ...deps, store: reviewed }, blocks);
   let isRunning = false;
   /** Blocks were left out during a step, which may have looked before. */
   let isAsked = false;
@@ -57,6 +73,7 @@ export function createPast(deps: PastDeps & { readonly isOver: () => boolean }):
 
   return {
     take: blocks.take,
+    review,
     begin() {
       isAsked = true;
       // Whoever asks whether all blocks are here should not be told so for a moment.
@@ -65,11 +82,11 @@ export function createPast(deps: PastDeps & { readonly isOver: () => boolean }):
       isRunning = true;
       clock.schedule(LATER_MS, () => void run());
     },
-    whole: wholeStore(store, blocks),
+    whole: wholeStore(reviewed, blocks, certificates),
   };
 }
 
-function wholeStore(store: Store, { fetch }: PastBlocks): Store {
+function wholeStore(store: Store, { fetch }: PastBlocks, { withProof }: PastCertificates): Store {
   /** The missing blocks from this height on, as far as a neighbour has them. */
   async function fetchMissing(from: Height, countMax: number): Promise<readonly FinalBlock[]> {
     const missing = await store.missing();
@@ -81,7 +98,10 @@ function wholeStore(store: Store, { fetch }: PastBlocks): Store {
   }
   return {
     ...store,
-    block: async (height) => (await store.block(height)) ?? (await fetchMissing(height, 1))[0] ?? null,
+    async block(height) {
+      const block = (await store.block(height)) ?? (await fetchMissing(height, 1))[0];
+      return block === undefined ? null : withProof(block);
+    },
     async blocks(from, countMax, bytesMax) {
       const here = await store.blocks(from, countMax, bytesMax);
       return here.length > 0 || countMax < 1 ? here : fetchMissing(from, countMax);

@@ -10,7 +10,7 @@ import type { FinalBlock, Store } from "@/lib/validator/storage/store";
 import type { NodeNote } from "./effect";
 import type { MessageVerifier } from "./messageVerifier";
 import { standInLog } from "./restore";
-import { isProven, isUnreadable, readable } from "./serve";
+import { isProven, isUnreadable, lastBefore, readable } from "./serve";
 import type { Neighbour, NodeState } from "./state";
 import type { Clock } from "./timers";
 
@@ -28,20 +28,27 @@ export interface PastDeps {
 export interface PastBlocks {
   /** Consecutive blocks from `from` on, at most `countMax`, from the first neighbour that has them; none if nobody has. */
   fetch(from: Height, countMax: number): Promise<readonly FinalBlock[]>;
+  /** Asks one peer after the other for blocks, until `take` finds something of use in a response. */
+  request<T>(from: Height, countMax: number, take: (range: Range) => Promise<readonly T[]>): Promise<readonly T[]>;
   /** True if the message answers a request of this part; it is handled here. */
   take(from: PeerId, message: WireMessage): boolean;
 }
 
 /** How long one neighbour may take to answer before the next one is asked. */
 const ANSWER_MS = 10_000;
+/** The cost of a peer that was never asked, and the least cost of one that sent only a part of the blocks. */
+const UNKNOWN_COST_MS = 100;
 
 export function createPastBlocks(deps: PastDeps): PastBlocks {
   const { node, clock, isSilent, ask } = deps;
   /** One request after the other, since a neighbour serves one at a time. */
   const inTurn = createSerialQueue();
-  /** How often each neighbour had nothing of use since its last blocks: a silent one would delay every request. */
-  const failures = new WeakMap<Neighbour, number>();
-  const failuresOf = (neighbour: Neighbour): number => failures.get(neighbour) ?? 0;
+  /**
+   * Milliseconds per block in each peer's last response, plus a timeout for each useless one since. The cheapest peer is
+   * asked first: a silent or slow one would delay every request.
+   */
+  const costs = new WeakMap<Neighbour, number>();
+  const costOf = (neighbour: Neighbour): number => costs.get(neighbour) ?? UNKNOWN_COST_MS;
   let awaited: { readonly of: PeerId; readonly from: Height; readonly answer: (range: Range | null) => void } | null =
     null;
 
@@ -54,19 +61,28 @@ export function createPastBlocks(deps: PastDeps): PastBlocks {
     });
   }
 
-  return {
-    fetch: (from, countMax) =>
-      inTurn(async () => {
-        const neighbours = [...node.peers].sort(([, a], [, b]) => failuresOf(a) - failuresOf(b));
-        for (const [peer, neighbour] of neighbours) {
-          if (neighbour.network !== "ours" || isSilent()) continue;
-          const range = await answerOf(peer, from, countMax);
-          const blocks = range === null ? [] : await proven(deps, range);
-          failures.set(neighbour, blocks.length > 0 ? 0 : failuresOf(neighbour) + 1);
-          if (blocks.length > 0) return blocks;
+  const request: PastBlocks["request"] = (from, countMax, take) =>
+    inTurn(async () => {
+      const neighbours = [...node.peers].sort(([, a], [, b]) => costOf(a) - costOf(b));
+      for (const [peer, neighbour] of neighbours) {
+        if (neighbour.network !== "ours" || isSilent()) continue;
+        const askedMs = clock.now().monotonicMs;
+        const range = await answerOf(peer, from, countMax);
+        const tookMs = clock.now().monotonicMs - askedMs;
+        const taken = range === null ? [] : await take(range);
+        if (range !== null && taken.length > 0) {
+          const count = range.blocks.length;
+          costs.set(neighbour, tookMs / count + (count < countMax ? UNKNOWN_COST_MS : 0));
+          return taken;
         }
-        return [];
-      }),
+        costs.set(neighbour, costOf(neighbour) + ANSWER_MS);
+      }
+      return [];
+    });
+
+  return {
+    request,
+    fetch: (from, countMax) => request(from, countMax, (range) => proven(deps, range)),
     take(from, message) {
       if (message.type !== "range" || awaited?.of !== from || awaited.from !== message.from) return false;
       awaited.answer(message);
@@ -86,7 +102,11 @@ async function proven({ node, store, messageVerifier }: PastDeps, range: Range):
     if (header.height !== range.from + i || idsFault(header, txIds) !== undefined) return [];
     if (before !== undefined && header.parentId !== before.blockId) return [];
     const own = certificate?.blockId === blockId ? certificate : null;
-    blocks.push({ blockId, header, txIds, body, certificate: own, certified: false });
+    // P30: the block of a change is stored already, with the certificate that every later proof needs. That one stays.
+    const isChange = lastBefore(node, header.height) === header.height;
+    const [stored] = isChange ? await readable(store, header.height, 1, () => undefined) : [];
+    const proof = stored?.blockId === blockId && stored.certified ? stored : { certificate: own, certified: false };
+    blocks.push({ blockId, header, txIds, body, certificate: proof.certificate, certified: proof.certified });
   }
   const [first, last] = [blocks[0], blocks.at(-1)];
   if (first === undefined || last === undefined) return [];

@@ -1,7 +1,14 @@
 import { afterEach, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
+import { votesIn } from "@/lib/protocol/chain/certificate";
+import { blockIdOf } from "@/lib/protocol/chain/header";
+import { signedBytes } from "@/lib/protocol/chain/votes";
+import { finalized } from "@/lib/protocol/consensus/testing/testMessages";
 import { createWire } from "@/lib/protocol/wire/codec";
-import { StorageError, type Store } from "@/lib/validator/storage/store";
+import { createMemoryStore } from "@/lib/validator/storage/memory";
+import { type FinalBlock, StorageError, type Store } from "@/lib/validator/storage/store";
+import { createRestorer } from "./restore";
 import { txOf } from "./testing/testChain";
 import { createTestNetwork, finalHeight, type TestHost, type TestNetwork } from "./testing/testNetwork";
 
@@ -73,4 +80,35 @@ test("P22: where no neighbour has it, it is said, and the validator goes on with
   const height = finalHeight(ada);
   await network.until(() => finalHeight(ada) > height);
   expect(ada.stops).toEqual([]);
+});
+
+test("P34: a damaged block is not replaced by another one of its height that former validators have signed", async () => {
+  network = await createTestNetwork(4);
+  const [ada] = network.hosts as [TestHost];
+  await network.until(() => ada.tables.blocks.length >= 3);
+  network.stop();
+  const real = present(ada.tables.blocks[1], "the second block");
+  const header = { ...real.header, timestampMs: real.header.timestampMs + 1 };
+  const unsigned = finalized(blockIdOf(header), [0, 1, 2], { height: 2, round: 0 });
+  const signatures = await Promise.all(
+    votesIn(unsigned).map((vote) =>
+      present(network.hosts[vote.seat], "a signer").keys.signing.sign(signedBytes(network.table.networkId, vote)),
+    ),
+  );
+  const forged = { header, body: [], certificate: { ...unsigned, signatures } };
+  const responses = [forged, { header: real.header, body: [], certificate: real.certificate }];
+  const restored = await new Promise<FinalBlock>((resolve) => {
+    const restorer = createRestorer({
+      node: ada.runner.node,
+      store: { ...createMemoryStore(ada.tables), restore: async (block) => resolve(block) },
+      messageVerifier: network.messageVerifier,
+      clock: { schedule: () => () => undefined },
+      isOver: () => false,
+      ask: (of, from) =>
+        void restorer.take(of, { type: "range", from, blocks: responses.splice(0, 1), prunedBelow: 0 }),
+      tell: () => undefined,
+    });
+    restorer.lack(2);
+  });
+  expect(restored.blockId).toBe(real.blockId);
 });

@@ -14,7 +14,7 @@ import type { Store } from "@/lib/validator/storage/store";
 import type { NodeNote } from "./effect";
 import type { MessageVerifier } from "./messageVerifier";
 import { readNodes } from "./proofs";
-import { isProven } from "./serve";
+import { isProven, readable } from "./serve";
 import type { NodeState } from "./state";
 import type { Clock } from "./timers";
 
@@ -94,6 +94,9 @@ async function put(
   const restored = { blockId: blockIdOf(header), header, txIds, body, certificate, certified: false };
   if (header.height !== height || idsFault(header, txIds) !== undefined) return false;
   if (!(await isProven(restored, messageVerifier, node)) || !(await standInLog(store, header, txIds))) return false;
+  // P34: former validators could sign another block of this height, but not the one that the next block names.
+  const [next] = await readable(store, height + 1, 1, () => undefined);
+  if (next !== undefined && next.header.parentId !== restored.blockId) return false;
   await store.restore({ ...restored, certified: true });
   return true;
 }

@@ -103,6 +103,7 @@ export function createRuntime(deps: RunnerDeps): ValidatorRuntime {
     gatherMs: () => gatherMs(node.table, node.latenessMs),
     onWritten({ purpose, batch }, slot) {
       if (batch.final?.skipped !== undefined) runtime.past.begin();
+      if (batch.final !== undefined) runtime.past.review(batch.final.blocks);
       dispatch(runtime, { type: "written", purpose, slot });
     },
     onFailed: ({ purpose }, error) => onStorageFailed(runtime, error, purpose),
