@@ -59,6 +59,11 @@ describe.each(PAGES)("%s", (path) => {
     expect(wrong).toEqual([]);
   });
 
+  test("has no command that would fetch a package of our name from the registry", () => {
+    const byName = /\b(?:npx|npm (?:exec|i|install))(?: +--?[\w=-]+)* +roundtable(?:-sdk)?(?=[\s@]|$)/;
+    expect(code.filter((text) => byName.test(text))).toEqual([]);
+  });
+
   test("names environment variables that are read", () => {
     const assigned = code.flatMap((text) =>
       Array.from(text.matchAll(/(?<![\w$.-])([A-Z][A-Z0-9_]{2,})=/g), ([, name]) => name as string),
