@@ -62,6 +62,12 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     ],
   },
   {
+    name: "transaction pooled before its predecessor",
+    edits: [
+      edit("protocol/mempool/early", "after !== null && !pool.laneOf.has(after)", "after !== null && after < ''"),
+    ],
+  },
+  {
     name: "no voteFloor after pruning",
     edits: [edit("validator/storage/tables", "tables.voteFloor = voteFloor;", "")],
   },

@@ -1,4 +1,5 @@
 /** Submits a transaction to some host that runs; one in ten may repeat the bytes of an earlier one (P19). */
+import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { dispatch } from "./host";
 import { chance, integer, pick } from "./random";
 import { streamOf } from "./streams";
@@ -15,5 +16,8 @@ export function submit(world: World, number: number): void {
   const payload = new Uint8Array(repeats ? 12 : size);
   new DataView(payload.buffer).setUint32(0, repeats ? number - (number % 4) : number);
   const tx = { version: 1, namespace: repeats ? 1 : 0, salt: new Uint8Array(0), payload };
+  const submitted = world.oracle.submitted.get(host.index) ?? [];
+  submitted.push(repeats ? null : txIdOf(world.table.networkId, tx));
+  world.oracle.submitted.set(host.index, submitted);
   dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
 }

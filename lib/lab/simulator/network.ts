@@ -24,7 +24,12 @@ export function send(world: World, from: Host, peer: PeerId, message: WireMessag
   const arriving = throughWire(world, from, message);
   if (arriving === null) return;
   // A hello always arrives, since a link without it never comes up.
-  if (message.type === "hello") return transmit(world, from.index, to, link, arriving);
+  if (message.type === "hello") {
+    transmit(world, from.index, to, link, arriving);
+    // Its lane is the most urgent of a link, so no later message overtakes it.
+    link.cloggedUntilMs = Math.max(link.cloggedUntilMs, link.lastArrivalMs);
+    return;
+  }
   if (isSilenced(world, from.index, to, message)) return count(world, "messages cut off");
   const { loss, duplication } = world.dials.network;
   if (drawFault(world, link.random, "loss", loss)) return;

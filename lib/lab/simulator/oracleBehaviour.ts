@@ -24,7 +24,7 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   const { from, message } = input;
   const peer = node.peers.get(from);
   if (peer === undefined) return null;
-  if (message.type === "hello") return { greeted: peer.network === "ours", answers: false };
+  if (message.type === "hello") return { greeted: message.sealed === null || peer.network === "ours", answers: false };
   if (message.type !== "status" || message.status.height > node.core.current.height) return null;
   return { greeted: true, answers: mayAnswer(world, host, from) };
 }

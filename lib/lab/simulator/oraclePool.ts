@@ -1,4 +1,7 @@
-/** S8: an accepted transaction is final exactly once or still in the host's pool, and is never refused later. */
+/**
+ * S8: an accepted transaction is final exactly once or still in the host's pool, and is never refused later.
+ * S16: without faulty validators, the transactions that one host accepts become final in the order of submission.
+ */
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { NodeEffect } from "@/lib/validator/runtime/effect";
 import { fail } from "./oracleState";
@@ -48,4 +51,21 @@ export function judgePromises(world: World): void {
     if ((world.hosts[index] as Host).role === "observer") mark(world, "an observer's submission became final");
   }
   for (const host of world.hosts) if (isCorrect(host) && host.present) judgePool(world, host);
+  if (world.oracle.faulty === 0) judgeOrder(world);
+}
+
+/** A transaction that was also submitted to another host may follow that host's order, so it ends a sequence. */
+function judgeOrder({ oracle }: World): void {
+  const log = [...oracle.chain].sort(([a], [b]) => a - b).flatMap(([, { txIds }]) => txIds);
+  const places = new Map(log.map((id, place) => [id, place]));
+  for (const [host, ids] of oracle.submitted) {
+    let before = -1;
+    for (const id of ids) {
+      const place = id === null ? -1 : oracle.accepted.has(id) ? places.get(id) : undefined;
+      if (place === undefined) continue;
+      if (id !== null && place < before)
+        fail("S16", `${id} has overtaken ${log[before]}, which host ${host} accepted first`);
+      before = place;
+    }
+  }
 }

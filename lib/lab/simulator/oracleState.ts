@@ -26,6 +26,8 @@ export interface Oracle {
   readonly final: Map<TxId, Height>;
   /** Transactions accepted by a correct host, with the host's index. */
   readonly accepted: Map<TxId, number>;
+  /** The submissions to each host in their order; null for one that other hosts may get too (S16). */
+  readonly submitted: Map<number, (TxId | null)[]>;
   /** Accepted transactions that are not final. */
   waiting: number;
   /** The run has made the progress that it must: what is accepted from now on need not become final. */
@@ -141,6 +143,7 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
   chain: new Map(),
   final: new Map(),
   accepted: new Map(),
+  submitted: new Map(),
   waiting: 0,
   isOver: false,
   hosts: new Map(),
@@ -187,7 +190,7 @@ export function hostBook({ hosts }: Oracle, host: number): HostBook {
   return book;
 }
 
-/** A violated invariant, by its id: S1 – S15, L1, L3, or the rule P13. */
+/** A violated invariant, by its id: S1 – S16, L1, L3, or the rule P13. */
 export class Violation extends Error {
   override readonly name = "Violation";
   readonly invariant: string;

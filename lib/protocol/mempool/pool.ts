@@ -2,9 +2,13 @@
  * P19: the mempool. Transactions wait in lanes: one for those submitted here, one for each seat that delivers some, and
  * one for each link to an observer. A full lane refuses new ones; accepted ones are removed only when they are final. The pool is
  * plain data that only these functions change. A transaction is in one lane at most.
+ *
+ * Order: a transaction's predecessor is final or in the pool (early.ts), and a block takes the predecessor first.
  */
+import { present } from "@/lib/base/assert";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 
 export type LaneId = "own" | GuestLane | `seat ${Seat}`;
@@ -40,6 +44,10 @@ export interface Pooled {
   readonly id: TxId;
   readonly tx: Transaction;
   readonly bytes: number;
+  /** Counts up in the order in which transactions enter their lanes. */
+  readonly arrival: number;
+  /** Its predecessor: the transaction that its origin accepted before it. Null if none was pending. */
+  after: TxId | null;
 }
 
 export interface Pool {
@@ -47,11 +55,14 @@ export interface Pool {
   readonly laneOf: Map<TxId, LaneId>;
   /** Own submissions that are being stored. They are not proposed or announced yet, because storing may still fail. */
   readonly unwritten: Map<TxId, Unwritten>;
+  arrivals: number;
+  /** The predecessor of the next own submission. */
+  lastOwn: TxId | null;
 }
 
 interface Unwritten {
-  /** The lane it was in before it was submitted here; null if it is new. */
-  readonly before: LaneId | null;
+  /** Where it was before it was submitted here; null if it is new. */
+  readonly before: { readonly lane: LaneId; readonly entry: Pooled } | null;
   /** Writes under way, since the same bytes can be submitted again; one that succeeds is enough. */
   writes: number;
 }
@@ -69,7 +80,13 @@ export const LANE_LIMITS = {
   other: { txs: 16_384, bytes: 8 * MIB },
 } as const;
 
-export const createPool = (): Pool => ({ lanes: new Map(), laneOf: new Map(), unwritten: new Map() });
+export const createPool = (): Pool => ({
+  lanes: new Map(),
+  laneOf: new Map(),
+  unwritten: new Map(),
+  arrivals: 0,
+  lastOwn: null,
+});
 
 export type Added = "added" | "duplicate" | Rejection;
 
@@ -82,7 +99,7 @@ export function roomIn({ lanes }: Pool, lane: Exclude<LaneId, "own">): number {
 }
 
 /** Appends a transaction to a lane. One that a peer delivered moves to the own lane when it is submitted here. */
-export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction): Added {
+export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, after: TxId | null = null): Added {
   const held = pool.laneOf.get(id);
   if (held !== undefined && (held === "own" || lane !== "own")) return "duplicate";
   const into = laneIn(pool, lane);
@@ -94,7 +111,7 @@ export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction): 
       `got a transaction for a full lane (${lane}), want fewer than ${limit.txs} and ${limit.bytes} bytes waiting`,
     );
   if (held !== undefined) drop(pool, id);
-  into.queue.set(id, { id, tx, bytes });
+  into.queue.set(id, { id, tx, bytes, arrival: pool.arrivals++, after });
   into.bytes += bytes;
   pool.laneOf.set(id, lane);
   return held === undefined ? "added" : "duplicate";
@@ -102,25 +119,40 @@ export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction): 
 
 /** Adds a submission that is being stored. It is not proposed before {@link confirm}; {@link withdraw} removes it. */
 export function submitToPool(pool: Pool, id: TxId, tx: Transaction): Added {
-  const before = pool.laneOf.get(id) ?? null;
+  const [lane, entry] = [pool.laneOf.get(id), entryOf(pool, id)];
+  const before = lane === undefined || entry === undefined ? null : { lane, entry };
   const added = addToPool(pool, "own", id, tx);
   if (typeof added === "object") return added;
   const unwritten = pool.unwritten.get(id);
   if (unwritten !== undefined) unwritten.writes++;
-  else if (before !== "own") pool.unwritten.set(id, { before, writes: 1 });
-  return before === "own" ? "duplicate" : "added";
+  else if (lane !== "own") pool.unwritten.set(id, { before, writes: 1 });
+  return lane === "own" ? "duplicate" : "added";
 }
 
 /** The submission is stored. True the first time, unless it has become final meanwhile. */
-export const confirm = (pool: Pool, id: TxId): boolean => pool.unwritten.delete(id);
+export function confirm(pool: Pool, id: TxId): boolean {
+  const entry = entryOf(pool, id);
+  if (entry === undefined || !pool.unwritten.delete(id)) return false;
+  // A change of the validator set goes first in its block (P29), so it is not part of the order.
+  if (entry.tx.namespace === CHANGES_NAMESPACE) return true;
+  entry.after = pool.lastOwn;
+  pool.lastOwn = id;
+  return true;
+}
 
 /** The submission could not be stored: puts the transaction back into the lane it was in before, if any. */
 export function withdraw(pool: Pool, id: TxId): void {
   const unwritten = pool.unwritten.get(id);
-  const tx = pooledTx(pool, id);
-  if (unwritten === undefined || tx === undefined || --unwritten.writes > 0) return;
+  if (unwritten === undefined || --unwritten.writes > 0) return;
   drop(pool, id);
-  if (unwritten.before !== null) addToPool(pool, unwritten.before, id, tx);
+  if (unwritten.before === null) return;
+  const { lane, entry } = unwritten.before;
+  if (addToPool(pool, lane, id, entry.tx) !== "added") return;
+  // Back to its former place: behind its own successors it would block the lane.
+  const { queue } = laneIn(pool, lane);
+  const entries = [...queue.set(id, entry).values()].sort((a, b) => a.arrival - b.arrival);
+  queue.clear();
+  for (const each of entries) queue.set(each.id, each);
 }
 
 /** Removes final transactions; unknown ids are ignored. */
@@ -128,10 +160,12 @@ export function removeFromPool(pool: Pool, ids: Iterable<TxId>): void {
   for (const id of ids) drop(pool, id);
 }
 
-export const pooledTx = (pool: Pool, id: TxId): Transaction | undefined => {
+export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
   const lane = pool.laneOf.get(id);
-  return lane === undefined ? undefined : pool.lanes.get(lane)?.queue.get(id)?.tx;
-};
+  return lane === undefined ? undefined : pool.lanes.get(lane)?.queue.get(id);
+}
+
+export const pooledTx = (pool: Pool, id: TxId): Transaction | undefined => entryOf(pool, id)?.tx;
 
 /** How many may be proposed. */
 export const poolSize = (pool: Pool): number => pool.laneOf.size - pool.unwritten.size;
@@ -143,6 +177,8 @@ export const isOwn = (pool: Pool, id: TxId): boolean => pool.laneOf.get(id) === 
 
 export const ownSize = (pool: Pool): number => (pool.lanes.get("own")?.queue.size ?? 0) - pool.unwritten.size;
 
+export const ownBytes = (pool: Pool): number => pool.lanes.get("own")?.bytes ?? 0;
+
 export const ownIds = (pool: Pool): TxId[] =>
   [...(pool.lanes.get("own")?.queue.keys() ?? [])].filter((id) => !pool.unwritten.has(id));
 
@@ -153,30 +189,32 @@ export const guestIds = ({ lanes }: Pool): TxId[] =>
 /**
  * Selects the transactions of a new block: round-robin over the turns, first in first out within each lane, until a limit
  * is reached. They stay in the pool, since the round may fail. A transaction that does not fit ends its lane, so that the
- * order within a lane is kept. `rotation` selects who is first; it should change from block to block for fairness.
+ * order within a lane is kept. A lane misses its turn while the predecessor of its next transaction waits in another lane.
+ * `rotation` selects who is first; it should change from block to block for fairness.
  */
 export function takeFromPool(
   pool: Pool,
   limits: { readonly txs: number; readonly bytes: number },
   rotation: number,
 ): Pooled[] {
-  const taken: Pooled[] = [];
+  const taken = new Map<TxId, Pooled>();
+  const mayFollow = ({ after }: Pooled): boolean => after === null || taken.has(after) || !pool.laneOf.has(after);
   let room = limits.bytes;
   let open = turnsOf(pool, rotation);
-  while (open.length > 0 && taken.length < limits.txs) {
+  for (let before = -1; taken.size > before; open = open.filter((turn) => turn.length > 0)) {
+    before = taken.size;
     for (const turn of open) {
-      const next = taken.length < limits.txs ? takeTurn(pool, turn, room) : undefined;
+      const next = taken.size < limits.txs ? takeTurn(pool, turn, room, mayFollow) : undefined;
       if (next === undefined) continue;
-      taken.push(next);
+      taken.set(next.id, next);
       room -= next.bytes;
     }
-    open = open.filter((turn) => turn.length > 0);
   }
-  return taken;
+  return [...taken.values()];
 }
 
 /** Lanes that take turns with each other, the next one first. */
-type Turn = IterableIterator<Pooled>[];
+type Turn = { readonly rest: Iterator<Pooled, undefined>; head: Pooled | undefined }[];
 
 /** One turn for each lane, but a common one for all observers: many of them shall not outweigh the seats. */
 function turnsOf({ lanes }: Pool, rotation: number): Turn[] {
@@ -186,7 +224,7 @@ function turnsOf({ lanes }: Pool, rotation: number): Turn[] {
     const key = isGuest(lane) ? "guests" : lane;
     const turn = turns.get(key) ?? [];
     turns.set(key, turn);
-    turn.push(queue.values());
+    turn.push({ rest: queue.values(), head: undefined });
   }
   return rotated([...turns.values()], rotation).map((turn) => rotated(turn, rotation));
 }
@@ -195,13 +233,15 @@ const rotated = <T>(list: readonly T[], by: number): T[] =>
   list.length === 0 ? [] : [...list.slice(by % list.length), ...list.slice(0, by % list.length)];
 
 /** The next transaction of a turn that fits. Lanes without one drop out. */
-function takeTurn({ unwritten }: Pool, turn: Turn, room: number): Pooled | undefined {
-  for (let lane = turn.shift(); lane !== undefined; lane = turn.shift()) {
-    let next = lane.next();
-    while (!next.done && unwritten.has(next.value.id)) next = lane.next();
-    if (next.done || next.value.bytes > room) continue;
+function takeTurn(pool: Pool, turn: Turn, room: number, mayFollow: (next: Pooled) => boolean): Pooled | undefined {
+  for (let left = turn.length; left > 0; left--) {
+    const lane = present(turn.shift(), "a lane of the turn");
+    let next = lane.head ?? lane.rest.next().value;
+    while (next !== undefined && pool.unwritten.has(next.id)) next = lane.rest.next().value;
+    if (next === undefined || next.bytes > room) continue;
     turn.push(lane);
-    return next.value;
+    lane.head = mayFollow(next) ? undefined : next;
+    if (lane.head === undefined) return next;
   }
   return undefined;
 }

@@ -26,14 +26,9 @@ import { sealedRecordPart } from "@/lib/protocol/chain/sealing";
 import { seatMembers } from "@/lib/protocol/chain/seatChange";
 import { transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
-import {
-  IDS_PER_MESSAGE_MAX,
-  MESSAGE_BYTES_MAX,
-  OUTLINE_IDS_MAX,
-  RANGE_BLOCKS_MAX,
-  TXS_PER_MESSAGE_MAX,
-} from "./limits";
+import { IDS_PER_MESSAGE_MAX, MESSAGE_BYTES_MAX, OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX } from "./limits";
 import type { BlockMessage, LobbyMessage, RangeBlock, TransactionMessage, WireMessage } from "./message";
+import { transactionsPart } from "./transactions";
 
 export const WIRE_VERSION = 1;
 
@@ -84,13 +79,7 @@ type Member<M extends { type: string }, K extends M["type"]> = Extract<M, { type
 const transactionMembers = {
   announce: [32, struct<Member<TransactionMessage, "announce">>({ type: literal("announce"), ids: idsPart })],
   want: [33, struct<Member<TransactionMessage, "want">>({ type: literal("want"), ids: idsPart })],
-  transactions: [
-    34,
-    struct<Member<TransactionMessage, "transactions">>({
-      type: literal("transactions"),
-      txs: listUpTo(TXS_PER_MESSAGE_MAX, transactionPart),
-    }),
-  ],
+  transactions: [34, transactionsPart],
 } as const;
 
 const blockMembers = ({ finality }: CertificateParts) => {

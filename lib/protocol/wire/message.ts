@@ -13,14 +13,30 @@ import type { Transaction } from "@/lib/protocol/chain/transaction";
 
 export type WireMessage = ConsensusMessage | LobbyMessage | TransactionMessage | BlockMessage | SeatMessage;
 
-/** The first message on every link: the signed genesis of the sender, or null if it has none yet (P25). */
+/**
+ * The first message on every link: the signed genesis of the sender (P25). A hello without a genesis is a greeting: the
+ * sender names and reads predecessors (P19).
+ */
 export type LobbyMessage = { readonly type: "hello"; readonly sealed: SignedGenesis | null };
 
 export type TransactionMessage =
   /** The sender has these transactions; the receiver requests what it lacks. */
   | { readonly type: "announce"; readonly ids: readonly TxId[] }
   | { readonly type: "want"; readonly ids: readonly TxId[] }
-  | { readonly type: "transactions"; readonly txs: readonly Transaction[] };
+  | TransactionsMessage;
+
+export interface TransactionsMessage {
+  readonly type: "transactions";
+  readonly txs: readonly Transaction[];
+  /** One for each transaction. Sent only to a peer whose greeting has arrived: version 1.0.0 cannot decode it. */
+  readonly after?: readonly Predecessor[];
+}
+
+/**
+ * P19: the transaction that the origin of another one accepted before it. `none`: no predecessor is pending. `previous`:
+ * the transaction before it in the message. `unknown`: the sender has the transaction only from a block.
+ */
+export type Predecessor = TxId | "none" | "previous" | "unknown";
 
 export type BlockMessage =
   /** Requests the header and ids of a block of the current height. */

@@ -181,7 +181,7 @@ describe("P25: the first word on a link", () => {
     const node = createTestNode();
     node.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 });
     expect(verdict(node, of(status()))).toBe("ignore wrong-network");
-    expect(verdict(node, { type: "hello", sealed: null })).toBe("ignore wrong-network");
+    expect(verdict(node, { type: "hello", sealed: null })).toBe("deliver"); // P19: the greeting
     expect(verdict(node, { type: "hello", sealed: foreign })).toBe("ignore wrong-network");
     expect(verdict(node, of(status()))).toBe("ignore wrong-network");
     expect(verdict(node, { type: "hello", sealed: node.sealed })).toBe("deliver");

@@ -79,7 +79,8 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
 /** A neighbour of another network is not at fault: its messages are ignored, not blamed. */
 function admitHello(node: NodeState, from: PeerId, sealed: SignedGenesis | null): Admission {
   const peer = node.peers.get(from);
-  if (peer === undefined || sealed === null) return UNKNOWN_PEER;
+  if (peer === undefined) return UNKNOWN_PEER;
+  if (sealed === null) return "deliver";
   // In the sandbox all validators share one object; hashing it for each of 64² links would take seconds.
   if (sealed.genesis === node.table.genesis) return "deliver";
   if (networkIdOf(sealed.genesis) === node.table.networkId) return "deliver";

@@ -16,6 +16,7 @@ import { bodyFault, bytesFault, drawFault, headerFault, idsFault } from "@/lib/p
 import type { CheckBlock } from "@/lib/protocol/consensus/effect";
 import { type Assembling, abandon, begin, bodyIn, supply } from "@/lib/protocol/gossip/assembly";
 import { got, want } from "@/lib/protocol/gossip/fetcher";
+import { heldTx } from "@/lib/protocol/mempool/early";
 import { type Pooled, pooledTx, takeFromPool } from "@/lib/protocol/mempool/pool";
 import type { TxPlace } from "@/lib/validator/storage/store";
 import { txsInBlock } from "./blockSize";
@@ -135,7 +136,12 @@ function take(context: Context, block: Content, holders: readonly PeerId[]): boo
     feed(context, { type: "blockChecked", blockId, parentId: tip.id, header, txIds, fault: draw });
     return true;
   }
-  begin(node.assembly, blockId, block, (id) => pooledTx(node.pool, id) ?? bodyIn(node.assembly, id));
+  begin(
+    node.assembly,
+    blockId,
+    block,
+    (id) => pooledTx(node.pool, id) ?? heldTx(node.early, id) ?? bodyIn(node.assembly, id),
+  );
   const repeats = txIds.length === 0 ? null : undefined;
   node.examined.set(blockId, { parentId: tip.id, grown, draw, repeats, holders });
   if (repeats === undefined) out.push({ type: "lookUp", ids: txIds, purpose: { type: "block", blockId } });

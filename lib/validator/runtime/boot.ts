@@ -8,7 +8,7 @@ import { genesisTip, tipOf } from "@/lib/protocol/chain/validity";
 import type { Instant } from "@/lib/protocol/consensus/input";
 import { restore } from "@/lib/protocol/consensus/restore";
 import { begin } from "@/lib/protocol/gossip/assembly";
-import { addToPool } from "@/lib/protocol/mempool/pool";
+import { confirm, submitToPool } from "@/lib/protocol/mempool/pool";
 import type { BootImage } from "@/lib/validator/storage/store";
 import type { Context } from "./context";
 import { drive, translateAll } from "./drive";
@@ -86,7 +86,11 @@ export function bootNode(
     log,
     now.monotonicMs,
   );
-  for (const { id, tx } of pool) addToPool(node.pool, "own", id, tx);
+  // P19: the store returns them in the order of acceptance.
+  for (const { id, tx } of pool) {
+    submitToPool(node.pool, id, tx);
+    confirm(node.pool, id);
+  }
   for (const { blockId, header, txIds, body } of current) {
     const bodies = new Map<TxId, (typeof body)[number]>(txIds.map((id, i) => [id, body[i] as (typeof body)[number]]));
     begin(node.assembly, blockId, { header, txIds }, (id) => bodies.get(id));

@@ -101,8 +101,15 @@ export interface Submitted {
  * `tip`: the own height when the question was asked. Transactions that became final since may be missing in the answer.
  */
 export type LookUpPurpose =
-  | { readonly type: "submit"; readonly request: RequestId; readonly tx: Transaction; readonly tip: Height }
-  | { readonly type: "deliver"; readonly from: PeerId; readonly txs: readonly Transaction[]; readonly tip: Height }
+  | { readonly type: "submit"; readonly request: RequestId; readonly tip: Height }
+  | {
+      readonly type: "deliver";
+      readonly from: PeerId;
+      readonly txs: readonly Transaction[];
+      /** The predecessor of each transaction (P19). */
+      readonly after: readonly (TxId | null)[];
+      readonly tip: Height;
+    }
   | { readonly type: "announce"; readonly from: PeerId }
   | { readonly type: "block"; readonly blockId: BlockId }
   | { readonly type: "range"; readonly peer: PeerId; readonly from: Height };

@@ -12,15 +12,18 @@ import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Tip, tipOf } from "@/lib/protocol/chain/validity";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { forgetNeeded, got } from "@/lib/protocol/gossip/fetcher";
+import { resolve } from "@/lib/protocol/mempool/early";
 import { removeFromPool } from "@/lib/protocol/mempool/pool";
 import { ageGoal } from "@/lib/protocol/sync/sync";
 import type { FinalBlock } from "@/lib/validator/storage/store";
+import { releaseEarly } from "./arrivals";
 import { adaptSize } from "./blockSize";
 import { type Context, feed, trace } from "./context";
 import type { WritePurpose } from "./effect";
 import { renewSeating } from "./seating";
 import { enterSet, setAfter } from "./sets";
 import { type NodeState, proposable, RECENT_IDS_MAX, type Writing } from "./state";
+import { settleSubmissions } from "./transactions";
 import { noteUnstored, UNSTORED_MAX } from "./unstored";
 
 export function decideBlock(context: Context, blockId: BlockId, certificate: FinalityCertificate): void {
@@ -121,6 +124,7 @@ function settleFinal(
   }
   for (const [i, block] of blocks.entries())
     settle(context, block, block.blockId === tip.id ? certificate : null, synced, i === 0 ? skipped : null);
+  releaseEarly(context);
   if (!synced) {
     adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs);
     node.settledHeight = tip.height;
@@ -149,7 +153,11 @@ function settleFinal(
 /** These are final: they wait no more, and are not asked for. */
 function settleAll(node: NodeState, ids: readonly TxId[]): void {
   removeFromPool(node.pool, ids);
-  for (const id of ids) got(node.txWants, id);
+  settleSubmissions(node, ids);
+  for (const id of ids) {
+    got(node.txWants, id);
+    resolve(node.early, id);
+  }
 }
 
 function settle(

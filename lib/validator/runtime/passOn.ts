@@ -74,8 +74,12 @@ export function take({ node }: Context, from: PeerId, ids: readonly TxId[]): voi
 }
 
 /** Those that wait to be passed on. */
-export function takenSince({ passOn, pool }: NodeState): Transaction[] {
-  const txs = [...passOn.taken.keys()].map((id) => pooledTx(pool, id)).filter((tx) => tx !== undefined);
+export function takenSince({ passOn, pool }: NodeState): Map<TxId, Transaction> {
+  const txs = new Map<TxId, Transaction>();
+  for (const id of passOn.taken.keys()) {
+    const tx = pooledTx(pool, id);
+    if (tx !== undefined) txs.set(id, tx);
+  }
   passOn.taken.clear();
   return txs;
 }

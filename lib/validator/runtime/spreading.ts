@@ -6,13 +6,14 @@ import type { PeerId } from "@/lib/base/peer";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
-import { guestIds, ownIds, ownSize, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
+import { entryOf, guestIds, ownIds, ownSize, type Pool, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import {
   BODIES_PER_MESSAGE_BYTES,
   IDS_PER_MESSAGE_MAX,
   PUSHED_TX_BYTES_MAX,
   TXS_PER_MESSAGE_MAX,
 } from "@/lib/protocol/wire/limits";
+import type { Predecessor } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, towardsSeats } from "./context";
 import { gatherMs } from "./gatherTime";
 import { dropUnlessProposer, leftOver, recipientsOf, takenSince } from "./passOn";
@@ -50,7 +51,7 @@ export function onFlush(context: Context): void {
   const ids = [...small.keys()];
   const to = small.size > 0 ? recipientsOf(context, ids) : [];
   if (to === null) node.outbox = ids;
-  else sendBodies(context, to, [...small.values()]);
+  else sendBodies(context, to, small);
   announce(context, towardsSeats(context), large);
   node.passOn.sent += large.length > 0 ? towardsSeats(context).length : (to?.length ?? 0);
 }
@@ -69,7 +70,7 @@ const waitsForNextRound = ({ passOn: state, table, latenessMs }: NodeState): boo
  */
 export function passOn(context: Context, after: Height | null): void {
   const txs = takenSince(context.node);
-  if (txs.length === 0) return;
+  if (txs.size === 0) return;
   sendBodies(context, towardsSeats(context), txs);
   if (after !== null) context.node.passOn.saidAfter = after;
 }
@@ -119,17 +120,54 @@ function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[])
     sendTo(context, to, { type: "announce", ids: ids.slice(at, at + IDS_PER_MESSAGE_MAX) });
 }
 
-export function sendBodies(context: Context, to: readonly PeerId[], txs: readonly Transaction[]): void {
-  let batch: Transaction[] = [];
+/** Sends each transaction with its predecessor, except to peers of version 1.0.0, which cannot decode that. */
+export function sendBodies(context: Context, to: readonly PeerId[], bodies: ReadonlyMap<TxId, Transaction>): void {
+  const { pool, peers } = context.node;
+  const ordering = to.filter((peer) => peers.get(peer)?.keepsOrder);
+  const others = to.filter((peer) => !peers.get(peer)?.keepsOrder);
+  for (const batch of batchesOf(bodies)) {
+    const txs = batch.map(([, tx]) => tx);
+    const after = batch.map(([id], i) => predecessorOf(pool, id, batch[i - 1]?.[0]));
+    sendTo(context, ordering, { type: "transactions", txs, after });
+    sendTo(context, others, { type: "transactions", txs });
+  }
+}
+
+function predecessorOf(pool: Pool, id: TxId, previous: TxId | undefined): Predecessor {
+  const pooled = entryOf(pool, id);
+  if (pooled === undefined) return "unknown";
+  if (pooled.after === null || !pool.laneOf.has(pooled.after)) return "none";
+  return pooled.after === previous ? "previous" : pooled.after;
+}
+
+type Body = readonly [TxId, Transaction];
+
+/** Each batch fits into one message. */
+function* batchesOf(bodies: Iterable<Body>): Generator<readonly Body[]> {
+  let batch: Body[] = [];
   let bytes = 0;
-  for (const tx of txs) {
-    const size = encodedTxBytes(tx);
+  for (const body of bodies) {
+    const size = encodedTxBytes(body[1]);
     if (batch.length > 0 && (bytes + size > BODIES_PER_MESSAGE_BYTES || batch.length >= TXS_PER_MESSAGE_MAX)) {
-      sendTo(context, to, { type: "transactions", txs: batch });
+      yield batch;
       [batch, bytes] = [[], 0];
     }
-    batch.push(tx);
+    batch.push(body);
     bytes += size;
   }
-  if (batch.length > 0) sendTo(context, to, { type: "transactions", txs: batch });
+  if (batch.length > 0) yield batch;
+}
+
+/**
+ * P19: tells a peer that this validator names and reads predecessors. Version 1.0.0 never sends a hello without a
+ * genesis, and ignores one. It is sent before the real hello, so the peer knows before it sends any transaction.
+ */
+export const greet = (context: Context, to: PeerId): void => sendTo(context, [to], { type: "hello", sealed: null });
+
+export function onGreeting(context: Context, from: PeerId): void {
+  const peer = context.node.peers.get(from);
+  if (peer === undefined || peer.keepsOrder) return;
+  peer.keepsOrder = true;
+  // This validator has restarted on an open link, and the peer has ignored what came without predecessors since then.
+  if (peer.network === "ours") announceOwn(context, [from]);
 }

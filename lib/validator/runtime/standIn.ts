@@ -23,7 +23,7 @@ import { silentSince } from "./absence";
 import type { Context } from "./context";
 import { ASK_HEIGHTS_MAX, ASK_RATE, type Ask, LAG_MAX } from "./seatingState";
 import type { NodeState } from "./state";
-import { onSubmitLookedUp } from "./transactions";
+import { storeSubmission } from "./transactions";
 
 type AskMessage = Extract<SeatMessage, { type: "ask" }>;
 
@@ -148,7 +148,7 @@ export function gather(context: Context, id: ChangeId, { change, consent, approv
   const tx = changeTransaction({ change, consent, approvals: bySeat }, Uint8Array.of(own.submissions & 0xff));
   own.submissions++;
   own.txId = txIdOf(node.table.networkId, tx);
-  onSubmitLookedUp(context, NO_REQUEST, own.txId, tx, null);
+  storeSubmission(context, NO_REQUEST, own.txId, tx);
 }
 
 const wordsFirst = (a: Approval, b: Approval): number => Number(b.vouched) - Number(a.vouched) || a.seat - b.seat;

@@ -8,11 +8,13 @@ import type { BlockId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chai
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { Effect } from "@/lib/protocol/consensus/effect";
 import type { State } from "@/lib/protocol/consensus/state";
 import { type Assembled, type Assembly, createAssembly } from "@/lib/protocol/gossip/assembly";
 import { createFetcher, type Fetcher } from "@/lib/protocol/gossip/fetcher";
+import type { Early } from "@/lib/protocol/mempool/early";
 import { createPool, type GuestLane, type Pool, poolSize } from "@/lib/protocol/mempool/pool";
 import { type Arrived, IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { createSync, type Sync } from "@/lib/protocol/sync/sync";
@@ -38,6 +40,10 @@ export interface NodeState {
   core: State;
   log: Log;
   readonly pool: Pool;
+  /** Transactions of peers that wait for their predecessors, or for room in the pool (P19). */
+  readonly early: Early;
+  /** Submissions that are being looked up in the log, or wait for earlier ones that are; by request, oldest first. */
+  readonly submitting: Map<number, Submission>;
   readonly assembly: Assembly;
   /** Results of checking blocks of this height. */
   readonly examined: Map<BlockId, Examination>;
@@ -88,6 +94,12 @@ export interface NodeState {
 
 export type Build = Extract<Effect, { type: "build" }>;
 
+interface Submission {
+  readonly id: TxId;
+  readonly tx: Transaction;
+  state: "asked" | "new" | "final";
+}
+
 export interface Neighbour {
   seat: Seat | null;
   /** Its signing key; null for an observer. */
@@ -96,6 +108,8 @@ export interface Neighbour {
   readonly guestLane: GuestLane;
   /** Messages reach it in little time (P35). */
   isNear: boolean;
+  /** Its greeting has arrived: it names and reads the predecessors of transactions (P19). */
+  keepsOrder: boolean;
   /** Unknown until its hello. Messages of another network are ignored. */
   network: "unknown" | "ours" | "other";
   /** Messages of the next height, kept until it begins (P23). */
@@ -173,6 +187,8 @@ export function createNodeState(
     core,
     log,
     pool: createPool(),
+    early: new Map(),
+    submitting: new Map(),
     assembly: createAssembly(),
     examined: new Map(),
     durableBlocks: new Set(),

@@ -78,3 +78,18 @@ test("P23: only so many bytes wait, and a stop answers all of them", async () =>
   expect(await answers[0]).toMatchObject({ ok: false, rejection: { code: "not-started" } });
   expect(await Promise.all(waiting)).toHaveLength(40);
 });
+
+test("P19: a submission that the own lane has no room for waits, and no smaller one overtakes it", async () => {
+  const maxTxBytes = 256 * 1024;
+  network = await createTestNetwork(2, { maxTxBytes, maxBlockBytes: 16 * maxTxBytes });
+  const { runner, tables } = network.hosts[0] as TestHost;
+  network.cut(0, 1);
+  const large = (i: number) => runner.submit(txOf(`${i}`, maxTxBytes - 100));
+  const first = await Promise.all(Array.from({ length: LANE_LIMITS.own.bytes / maxTxBytes }, (_, i) => large(i)));
+  const later = [large(99), runner.submit(txOf("small"))];
+  network.link(0, 1);
+  const answers = [...first, ...(await Promise.all(later))];
+  expect(answers.filter(({ ok }) => !ok)).toEqual([]);
+  await network.until(() => tables.ids.length === answers.length);
+  expect(tables.ids).toEqual(answers.map(({ id }) => id));
+}, 120_000);

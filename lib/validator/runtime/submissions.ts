@@ -5,8 +5,8 @@
  */
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
-import { LANE_LIMITS, ownSize, poolSize } from "@/lib/protocol/mempool/pool";
-import type { SubmitAnswer } from "./effect";
+import { LANE_LIMITS, ownBytes, ownSize, poolSize } from "@/lib/protocol/mempool/pool";
+import type { RequestId, SubmitAnswer } from "./effect";
 import { dispatch } from "./perform";
 import { type Outside, STOPPED, type ValidatorRuntime } from "./validatorRuntime";
 
@@ -26,7 +26,7 @@ const BUSY = reject(
 );
 const PAUSED = reject("paused", "got a transaction for a validator that is paused, want it running");
 
-export const nobodyOutside = (): Outside => ({ queue: new Map(), bytes: 0 });
+export const nobodyOutside = (): Outside => ({ queue: new Map(), bytes: 0, admittedBytes: 0 });
 
 export function submit(runtime: ValidatorRuntime, tx: Transaction): Promise<SubmitAnswer> {
   const { outside, requests } = runtime;
@@ -34,8 +34,11 @@ export function submit(runtime: ValidatorRuntime, tx: Transaction): Promise<Subm
   if (rejection !== null) return Promise.resolve({ ok: false, id: null, rejection });
   const request = runtime.nextRequest++;
   return new Promise((resolve) => {
-    requests.set(request, resolve);
-    if (outside.queue.size === 0 && hasRoom(runtime)) return dispatch(runtime, { type: "submit", request, tx });
+    requests.set(request, (answer) => {
+      if (!outside.queue.has(request)) outside.admittedBytes -= encodedTxBytes(tx);
+      resolve(answer);
+    });
+    if (outside.queue.size === 0 && hasRoom(runtime, tx)) return admit(runtime, request, tx);
     outside.queue.set(request, tx);
     outside.bytes += encodedTxBytes(tx);
     if (outside.queue.size === 1) lookLater(runtime);
@@ -48,8 +51,11 @@ function refusal({ alive, pause, requests, outside }: ValidatorRuntime, tx: Tran
   return requests.size >= REQUESTS_MAX || outside.bytes + encodedTxBytes(tx) > BYTES_MAX ? BUSY : null;
 }
 
-function hasRoom({ deps: { node }, requests, outside }: ValidatorRuntime): boolean {
+/** Includes the limits of the own lane: a later submission would overtake one that the lane refuses. */
+function hasRoom({ deps: { node }, requests, outside }: ValidatorRuntime, tx: Transaction): boolean {
   const beingStored = requests.size - outside.queue.size;
+  if (ownSize(node.pool) + beingStored >= REQUESTS_MAX) return false;
+  if (ownBytes(node.pool) + outside.admittedBytes + encodedTxBytes(tx) > BYTES_MAX) return false;
   const { params, validators } = node.table;
   const most = BLOCKS_AHEAD * Math.max(1, params.roundMs / 1_000) * node.blockTxsMax;
   return poolSize(node.pool) + beingStored < most || ownSize(node.pool) + beingStored < most / validators.length;
@@ -64,9 +70,14 @@ function letIn(runtime: ValidatorRuntime): void {
   const { outside, alive, pause } = runtime;
   if (!alive) return;
   for (const [request, tx] of outside.queue) {
-    if (pause !== null || !hasRoom(runtime)) return lookLater(runtime);
+    if (pause !== null || !hasRoom(runtime, tx)) return lookLater(runtime);
     outside.queue.delete(request);
     outside.bytes -= encodedTxBytes(tx);
-    dispatch(runtime, { type: "submit", request, tx });
+    admit(runtime, request, tx);
   }
+}
+
+function admit(runtime: ValidatorRuntime, request: RequestId, tx: Transaction): void {
+  runtime.outside.admittedBytes += encodedTxBytes(tx);
+  dispatch(runtime, { type: "submit", request, tx });
 }

@@ -1,22 +1,20 @@
 /**
- * P19: submissions, and transactions that others bring, on their way into the pool. A submission is accepted once it is
- * durable here. spreading.ts sends them on.
+ * P19: submissions on their way into the mempool, in the order in which they were made. A submission is accepted once it
+ * is durable here. spreading.ts sends it on; arrivals.ts takes in the transactions of peers.
  */
+import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { bodyIn } from "@/lib/protocol/gossip/assembly";
-import { forgetAnnounced, want } from "@/lib/protocol/gossip/fetcher";
-import { addToPool, confirm, laneOf, pooledTx, roomIn, submitToPool, withdraw } from "@/lib/protocol/mempool/pool";
+import { confirm, pooledTx, submitToPool, withdraw } from "@/lib/protocol/mempool/pool";
 import type { TxPlace } from "@/lib/validator/storage/store";
-import { supplyBody } from "./blocks";
 import { type Context, feed, trace } from "./context";
 import type { RequestId } from "./effect";
-import { take } from "./passOn";
-import { PASS_ON_MS, scheduleFlush, sendBodies } from "./spreading";
-import { LOOK_UPS_PER_PEER_MAX, type NodeState, proposable } from "./state";
+import { scheduleFlush, sendBodies } from "./spreading";
+import { type NodeState, proposable } from "./state";
 
 /**
  * One request gets at most the bodies of the largest block: a small message must not cost hundreds of megabytes (P23).
@@ -33,19 +31,33 @@ export function onSubmit(context: Context, request: RequestId, tx: Transaction):
       : undefined);
   if (fault !== undefined) return answer(context, request, null, fault);
   const id = txIdOf(node.table.networkId, tx);
-  out.push({ type: "lookUp", ids: [id], purpose: { type: "submit", request, tx, tip: tip.height } });
+  node.submitting.set(request, { id, tx, state: "asked" });
+  out.push({ type: "lookUp", ids: [id], purpose: { type: "submit", request, tip: tip.height } });
 }
 
-/** Answers at once if the log has the transaction; else adds it to the pool and answers when it is durable. */
-export function onSubmitLookedUp(
-  context: Context,
-  request: RequestId,
-  id: TxId,
-  tx: Transaction,
-  place: TxPlace | null,
-): void {
+/** Look-ups can end in any order, so a submission waits here until all earlier ones have been looked up. */
+export function onSubmitLookedUp(context: Context, request: RequestId, place: TxPlace | null): void {
+  const { submitting } = context.node;
+  present(submitting.get(request), "a submission that was looked up").state = place === null ? "new" : "final";
+  for (const [next, { id, tx, state }] of submitting) {
+    if (state === "asked") return;
+    submitting.delete(next);
+    if (state === "final") onSubmitted(context, next, id, true);
+    else storeSubmission(context, next, id, tx);
+  }
+}
+
+/** These transactions are final now, also if a look-up has not found them. */
+export function settleSubmissions({ submitting }: NodeState, ids: readonly TxId[]): void {
+  const waiting = [...submitting.values()].filter(({ state }) => state === "new");
+  if (waiting.length === 0) return;
+  const final = new Set(ids);
+  for (const submission of waiting) if (final.has(submission.id)) submission.state = "final";
+}
+
+/** Adds a transaction that is not in the log to the mempool, and answers when it is durable. */
+export function storeSubmission(context: Context, request: RequestId, id: TxId, tx: Transaction): void {
   const { node, out } = context;
-  if (place !== null) return onSubmitted(context, request, id, true);
   if (!hasRoom(node, id)) return answer(context, request, id, LOG_FULL);
   const added = submitToPool(node.pool, id, tx);
   if (typeof added === "object") return answer(context, request, id, added);
@@ -73,7 +85,8 @@ export function onSubmitted(context: Context, request: RequestId, id: TxId, dupl
   if (!confirm(node.pool, id)) return;
   node.outbox.push(id);
   scheduleFlush(context, 0);
-  poolChanged(context, [id], true);
+  trace(context, { type: "pooled", ids: [id], own: true });
+  poolChanged(context);
 }
 
 /** The disk is full: refuses this submission, and all further ones until there is room again. */
@@ -89,113 +102,25 @@ const answer = ({ out }: Context, request: RequestId, id: TxId | null, rejection
   out.push({ type: "answer", request, answer: { ok: false, id, rejection } });
 };
 
-/** Transactions from a neighbour: they may complete a block, and enter the pool if the log does not have them. */
-export function onTransactions(context: Context, from: PeerId, txs: readonly Transaction[]): void {
-  const { node, out } = context;
-  const fresh: Transaction[] = [];
-  const ids: TxId[] = [];
-  for (const tx of txs) {
-    if (transactionFault(tx, node.table.params) !== undefined) {
-      const rejection = reject("oversize", "got a transaction larger than the genesis allows");
-      out.push({ type: "blame", peer: from, rejection });
-      return;
-    }
-    const id = txIdOf(node.table.networkId, tx);
-    supplyBody(context, id, tx);
-    if (pooledTx(node.pool, id) !== undefined) {
-      node.passOn.given.delete(id); // The proposer passes it on.
-      continue;
-    }
-    fresh.push(tx);
-    ids.push(id);
-  }
-  const tip = node.core.tip.height;
-  if (fresh.length > 0 && mayLookUp(node, from, loadOf(ids, fresh)))
-    out.push({ type: "lookUp", ids, purpose: { type: "deliver", from, txs: fresh, tip } });
-}
-
-export function onDelivered(
-  context: Context,
-  from: PeerId,
-  txs: readonly Transaction[],
-  ids: readonly TxId[],
-  places: readonly (TxPlace | null)[],
-): void {
+export function poolChanged(context: Context): void {
   const { node } = context;
-  const peer = node.peers.get(from);
-  const lane = laneOf(peer);
-  const added: TxId[] = [];
-  let isFull = false;
-  for (const [i, tx] of txs.entries()) {
-    const id = ids[i] as TxId;
-    const taken = places[i] === null ? addToPool(node.pool, lane, id, tx) : "duplicate";
-    isFull ||= typeof taken === "object";
-    if (taken !== "added") continue;
-    added.push(id);
-    // A seat sees to it that all seats get its transactions; those of an observer are passed on.
-    if ((peer?.seat ?? null) === null) node.outbox.push(id);
-  }
-  // The lane is full, so the rest of what the neighbour announced would be refused too.
-  if (isFull) forgetAnnounced(node.txWants, from);
-  if (peer !== undefined && peer.seat !== null) take(context, from, added);
-  if (node.outbox.length > 0) scheduleFlush(context, PASS_ON_MS);
-  if (added.length > 0) poolChanged(context, added, false);
-}
-
-function poolChanged(context: Context, ids: readonly TxId[], own: boolean): void {
-  const { node } = context;
-  trace(context, { type: "pooled", ids, own });
   const waiting = proposable(node);
   // The core only wants to know whether any wait, and thousands may come in a second.
   if (waiting > 0 !== node.core.poolWaiting > 0) feed(context, { type: "pool", waiting });
-}
-
-export function onAnnounce({ node, out }: Context, from: PeerId, ids: readonly TxId[]): void {
-  const unknown = ids.filter((id) => pooledTx(node.pool, id) === undefined);
-  if (unknown.length > 0 && mayLookUp(node, from, loadOf(unknown)))
-    out.push({ type: "lookUp", ids: unknown, purpose: { type: "announce", from } });
-}
-
-/** Counts a store look-up for a neighbour; false if it has too many under way (P23). */
-function mayLookUp({ peers }: NodeState, from: PeerId, load: number): boolean {
-  const peer = peers.get(from);
-  if (peer === undefined || peer.lookUps >= LOOK_UPS_PER_PEER_MAX) return false;
-  peer.lookUps += load;
-  return true;
-}
-
-/** How much a look-up counts: one, and one more for every 128 KiB of data that wait for its answer. */
-export const loadOf = (ids: readonly TxId[], txs: readonly Transaction[] = []): number =>
-  1 + Math.floor(txs.reduce((sum, tx) => sum + encodedTxBytes(tx), 64 * ids.length) / LOOK_UP_BYTES);
-
-const LOOK_UP_BYTES = 128 * 1024;
-
-export function onAnnouncedLookedUp(
-  { node }: Context,
-  from: PeerId,
-  ids: readonly TxId[],
-  places: readonly (TxPlace | null)[],
-): void {
-  const { wants, announced } = node.txWants;
-  // What its lane has no room for is not fetched now: it is announced again later.
-  let room = roomIn(node.pool, laneOf(node.peers.get(from))) - (announced.get(from) ?? 0);
-  for (const [i, id] of ids.entries())
-    if (places[i] === null && (wants.has(id) || room-- > 0)) want(node.txWants, id, [from], false);
-  node.wantsChanged = true;
 }
 
 /** Sends the requested transactions that are in memory, up to a bound. The rest comes from others, or by sync. */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
   const final = new Map(node.lastFinal?.txIds.map((id, i) => [id, node.lastFinal?.body[i]]));
-  const bodies: Transaction[] = [];
+  const bodies = new Map<TxId, Transaction>();
   let bytes = 0;
   for (const id of new Set(ids)) {
     const tx = pooledTx(node.pool, id) ?? bodyIn(node.assembly, id) ?? final.get(id);
     if (tx === undefined) continue;
     bytes += encodedTxBytes(tx);
     if (bytes > ANSWER_BYTES_MAX) break;
-    bodies.push(tx);
+    bodies.set(id, tx);
   }
   sendBodies(context, [from], bodies);
 }

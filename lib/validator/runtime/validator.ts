@@ -2,7 +2,7 @@
  * The validator: consensus core, pool, gossip, block assembly and sync as one synchronous state machine. `handle` takes
  * an input and returns effects in the order in which they must happen; perform.ts and the simulator carry them out.
  */
-import { assert, unreachable } from "@/lib/base/assert";
+import { unreachable } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import { fullBucket } from "@/lib/base/tokenBucket";
 import { seatOf } from "@/lib/protocol/chain/genesis";
@@ -15,6 +15,7 @@ import { dropPeer, isSyncing, noteClaim } from "@/lib/protocol/sync/sync";
 import { IDS_PER_MESSAGE_MAX } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { hear, minds, stayAwake } from "./absence";
+import { loadOf, onAnnounce, onAnnouncedLookedUp, onDelivered, onTransactions } from "./arrivals";
 import { onBlockContent, onChangeVerified, onDrawVerified, onRepeatsFound } from "./blocks";
 import { onRange, onRangeLookedUp, onRangeVerified, pumpSync } from "./catchUp";
 import { type Context, feed, neighbours, sendTo } from "./context";
@@ -24,20 +25,9 @@ import { onFinal } from "./finalize";
 import { onGathered } from "./gather";
 import { latenessAfter } from "./gatherTime";
 import { lookAtAsks, onLeave, onSeatingSigned, onSeatMessage, onVouch, repeatAsks } from "./seating";
-import { announceOwn, onFlush, onRemind, scheduleRemind } from "./spreading";
+import { announceOwn, greet, onFlush, onGreeting, onRemind, scheduleRemind } from "./spreading";
 import type { Neighbour, NodeState } from "./state";
-import {
-  loadOf,
-  onAnnounce,
-  onAnnouncedLookedUp,
-  onDelivered,
-  onSubmissionNotWritten,
-  onSubmit,
-  onSubmitLookedUp,
-  onSubmitted,
-  onTransactions,
-  onWant,
-} from "./transactions";
+import { onSubmissionNotWritten, onSubmit, onSubmitLookedUp, onSubmitted, onWant } from "./transactions";
 import { withUnstored } from "./unstored";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
@@ -61,6 +51,7 @@ function apply(context: Context, input: NodeInput): void {
   switch (input.type) {
     case "peerUp":
       context.node.peers.set(input.peer, neighbourOf(context.node, input));
+      greet(context, input.peer);
       return sendTo(context, [input.peer], { type: "hello", sealed: context.node.sealed });
     case "peerDown":
       return onPeerDown(context, input.peer);
@@ -115,6 +106,7 @@ function neighbourOf({ table, peers }: NodeState, { seat, key }: Extract<NodeInp
     key: own,
     guestLane: freeGuestLane(peers.values()),
     isNear: false,
+    keepsOrder: false,
     network: "unknown",
     ahead: [],
     height: 0,
@@ -127,6 +119,7 @@ function neighbourOf({ table, peers }: NodeState, { seat, key }: Extract<NodeInp
 function onPeerDown(context: Context, peer: PeerId): void {
   const { node } = context;
   node.peers.delete(peer);
+  node.early.delete(peer);
   forgetHolder(node.txWants, peer);
   forgetHolder(node.blockWants, peer);
   dropPeer(node.sync, peer);
@@ -147,13 +140,13 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
   const { node } = context;
   switch (message.type) {
     case "hello":
-      return onHello(context, from);
+      return message.sealed === null ? onGreeting(context, from) : onHello(context, from);
     case "announce":
       return onAnnounce(context, from, message.ids);
     case "want":
       return onWant(context, from, message.ids);
     case "transactions":
-      return onTransactions(context, from, message.txs);
+      return onTransactions(context, from, message);
     case "wantBlock": {
       const block = node.assembly.blocks.get(message.blockId) ?? node.lastFinal;
       if (block?.blockId !== message.blockId || block.header === null) return;
@@ -189,6 +182,8 @@ function heardStatus({ node, now }: Context, from: PeerId, { height }: Status): 
 /** The neighbour is on the same network, as admit.ts has checked: from now on it takes part. */
 function onHello(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);
+  // A peer that has restarted on an open link has forgotten the first greeting.
+  if (peer?.keepsOrder) greet(context, from);
   if (peer === undefined || peer.network === "ours") return;
   peer.network = "ours";
   minds(context.node, context.now.monotonicMs);
@@ -259,13 +254,10 @@ function onLookedUp(
     if (peer !== undefined) peer.lookUps -= loadOf(ids, purpose.type === "deliver" ? purpose.txs : []);
   }
   switch (purpose.type) {
-    case "submit": {
-      const [id] = ids;
-      assert(id !== undefined, "a submission is looked up by its id");
-      return onSubmitLookedUp(context, purpose.request, id, purpose.tx, places[0] ?? null);
-    }
+    case "submit":
+      return onSubmitLookedUp(context, purpose.request, places[0] ?? null);
     case "deliver":
-      return onDelivered(context, purpose.from, purpose.txs, ids, places);
+      return onDelivered(context, purpose, ids, places);
     case "announce":
       return onAnnouncedLookedUp(context, purpose.from, ids, places);
     case "block":

@@ -104,6 +104,8 @@ export interface Outside {
   /** In the order in which they came. */
   readonly queue: Map<RequestId, Transaction>;
   bytes: number;
+  /** The size of the submissions that have left the queue and have no answer yet. */
+  admittedBytes: number;
 }
 
 /** A message as the link brought it, or one that was decoded before. */

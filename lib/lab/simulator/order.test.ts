@@ -1,0 +1,15 @@
+/** S16, P19: whole validators keep the order of acceptance, under the faults of the swarm and a dense load. */
+import { expect, test } from "vitest";
+import type { Dials } from "./dials";
+import { run } from "./run";
+import { dialsOf } from "./swarm";
+
+/** No faulty validator, and transactions of which about half travel by ID. */
+function dense(seed: number): Dials {
+  const dials = dialsOf(seed, 4);
+  return { ...dials, weak: [], chaosMs: Math.min(dials.chaosMs, 6_000), load: { transactions: 200, sizeMax: 2_000 } };
+}
+
+test.each([2, 3, 4, 5, 6])("seed %i: each host's transactions become final in the order of submission", (seed) => {
+  expect(run(seed, dense(seed)).violation).toBeNull();
+});
