@@ -37,7 +37,7 @@ export function read<T>(form: Form<T>, answer: unknown): T {
 
 /** As many as a block and a list may have. */
 const TXS_MAX = 40_000;
-const LIST_MAX = 256;
+export const LIST_MAX = 256;
 
 export const tableForm = fields<{ readonly sealed: SignedGenesis }>({ sealed: sealedForm });
 
@@ -146,11 +146,38 @@ export const submittedForm = fields<{ readonly id: TxId; readonly duplicate: boo
   id: id<TxId>(),
   duplicate: flag,
 });
-export const faultForm = fields<{ readonly code: string; readonly detail: string; readonly retryable: boolean }>({
-  code: text(100),
-  detail: text(10_000),
-  retryable: flag,
+const amount = orNull(integer(0, Number.MAX_SAFE_INTEGER));
+
+interface GivenFault {
+  readonly code: string;
+  readonly detail: string;
+  readonly retryable: boolean;
+  readonly retryAfterMs: number | null;
+}
+const faultForm = fields<GivenFault>({ code: text(100), detail: text(10_000), retryable: flag, retryAfterMs: amount });
+
+export type BatchResult = ReturnType<typeof submittedForm> | GivenFault;
+const resultForm: Form<BatchResult> = (value, at, unknownFields) =>
+  (typeof value === "object" && value !== null && "id" in value ? submittedForm : faultForm)(value, at, unknownFields);
+export const batchForm = fields<{ readonly results: readonly BatchResult[] }>({ results: list(TXS_MAX, resultForm) });
+
+interface GivenState {
+  readonly id: TxId;
+  readonly type: string;
+  readonly code: string | null;
+  readonly detail: string | null;
+  readonly receipt: unknown;
+}
+export const stateForm = fields<GivenState>({
+  id: id<TxId>(),
+  type: text(100),
+  code: orNull(text(100)),
+  detail: orNull(text(10_000)),
+  receipt: (value) => value,
 });
 
-/** Changes of the set of validators. */
-export const seatsForm = fields<{ readonly steps: readonly SeatStep[] }>({ steps: stepsForm });
+/** Changes of the set of validators, and the first height that the gateway lacks. */
+export const seatsForm = fields<{ readonly steps: readonly SeatStep[]; readonly next: number | null }>({
+  steps: stepsForm,
+  next: amount,
+});

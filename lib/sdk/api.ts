@@ -4,13 +4,16 @@
  */
 
 export interface ClientOptions {
-  /** Address of the server, e.g. `https://table.example`; the link of a table there will do. */
+  /**
+   * Address of the server, e.g. `https://table.example`; the link of a table there will do. It may have a path
+   * prefix, and the password of a reverse proxy: `https://user:password@example.org/tables`.
+   */
   readonly url: string;
   /** The table's network id, its code, or its link. A network id, also at the end of a link, is verified. */
   readonly table: string;
   /** The network that the table must be. Without one the first answer is trusted and kept. */
   readonly networkId?: string;
-  /** Where the server wants one to submit: sent as `Authorization: Bearer`. */
+  /** Where the server wants one to submit: sent as `Authorization: Bearer`, or as `X-API-Key` beside a password. */
   readonly key?: string;
   /** Keeps the newest verified head over restarts; without one this client forgets it. */
   readonly checkpoint?: CheckpointStore;
@@ -169,6 +172,8 @@ export interface Client {
   getTable(): Promise<Table>;
   /** The newest final block that the server has. Its log extends that of every head before. */
   getHead(): Promise<Head>;
+  /** Whether the gateway has a link to a validator and has archived every block it knows of. This is its own report. */
+  getReadiness(): Promise<{ readonly ready: true } | { readonly ready: false; readonly detail: string }>;
   /** Consecutive headers; none beyond the head. */
   getHeaders(range?: RangeOptions): Promise<readonly Head[]>;
   getBlock(wanted: { readonly height: number }): Promise<Block>;
@@ -179,9 +184,9 @@ export interface Client {
   getTransaction(wanted: { readonly id: string }): Promise<TransactionState>;
   /** The receipt of a final transaction. */
   getReceipt(wanted: { readonly id: string }): Promise<Receipt>;
-  /** Resolves when the transaction is durable at the server. Equal bytes in one namespace are one transaction. */
+  /** Resolves when the gateway has stored the transaction on its disk. Equal bytes in one namespace are one transaction. */
   submit(payload: Payload, namespace?: number): Promise<Submitted>;
-  /** Any number of transactions; the results have their order, which the log need not have. */
+  /** Any number of transactions; the gateway gets them, and those of other calls, in the order of the calls. */
   submitBatch(list: readonly (Payload | Submission)[]): Promise<readonly (Submitted | RoundtableFault)[]>;
   /** Waits until a transaction is final. After `timeout` the transaction still stands. */
   waitForReceipt(wanted: { readonly id: string; readonly timeoutMs?: number }): Promise<Receipt>;
@@ -197,4 +202,6 @@ export interface Client {
 export interface RoundtableFault {
   readonly code: string;
   readonly detail: string;
+  /** Set if the gateway had no room until `timeoutMs` was over. The rest of the list was then held back, and has it too. */
+  readonly retryable?: true;
 }

@@ -1,7 +1,9 @@
 /** Checks what callers give. Every function throws a RoundtableError `malformed` that says what is wanted. */
-import { hexIn, tableLinkIn } from "@/lib/base/pasted";
-import { readIdentity } from "@/lib/protocol/chain/checkpoint";
-import type { ClientOptions, RangeOptions, WatchOptions } from "./api";
+import { withoutPassword } from "@/lib/base/address";
+import { hexIn, identityIn, tableLinkIn } from "@/lib/base/pasted";
+import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
+import { fields, id, integer, Misformed, orNull } from "@/lib/protocol/lightClient/forms";
+import type { Checkpoint, ClientOptions, RangeOptions, WatchOptions } from "./api";
 import type { Range } from "./blocks";
 import { malformed } from "./refusals";
 
@@ -18,31 +20,80 @@ export interface WantedTable {
   readonly block?: { readonly height: number; readonly blockId: string };
 }
 
-export function tableOf({ table, networkId }: Pick<ClientOptions, "table" | "networkId">): WantedTable {
+export function tableOf({
+  url = "",
+  table,
+  networkId,
+}: Partial<ClientOptions> & Pick<ClientOptions, "table">): WantedTable {
+  const named = namedBy(table);
+  const given = networkId === undefined ? null : identityOf(networkId);
+  if (given !== null && named.identity !== null && given.networkId !== named.identity.networkId)
+    throw malformed(`got table ${named.identity.networkId} and networkId ${given.networkId}, want one`);
+  // Where `url` is a link of the same table, what it says after its # counts too.
+  const link = /\/r\//.test(url) ? tableLinkIn(url) : null;
+  const linked = readIdentity(link?.identity ?? "");
+  const own = (named.identity ?? given)?.networkId;
+  const isSame = own === undefined ? link?.code === named.table : linked?.networkId === own;
+  const identities = [named.identity, given, isSame ? linked : null].filter((identity) => identity !== null);
+  const [first] = identities;
+  const block = identities.find(({ checkpoint }) => checkpoint !== null)?.checkpoint;
+  return { table: named.table, ...(first && { networkId: first.networkId }), ...(block && { block }) };
+}
+
+function namedBy(table: string): { readonly table: string; readonly identity: LinkIdentity | null } {
   const want = "want a table's network id, its code of 8 characters, or its link";
   if (typeof table !== "string") throw malformed(`got a table of type ${typeof table}, ${want}`);
-  const given = networkId === undefined ? undefined : idOf(networkId, "networkId");
-  const whole = hexIn(table);
-  if (whole?.length === ID_DIGITS) {
-    if (given !== undefined && given !== whole) throw malformed(`got table ${whole} and networkId ${given}, want one`);
-    return { table: whole, networkId: whole };
-  }
+  const bare = readIdentity(identityIn(table));
+  if (bare !== null) return { table: bare.networkId, identity: bare };
   const link = tableLinkIn(table);
-  if (link === null) throw malformed(`got table ${table.slice(0, 80)}, ${want}`);
-  if (link.identity === "") return { table: link.code, ...(given === undefined ? {} : { networkId: given }) };
+  if (link === null) throw malformed(`got table ${shown(table)}, ${want}`);
   const identity = readIdentity(link.identity);
-  if (identity === null)
-    throw malformed(`got the link's network id ${link.identity.slice(0, 80)}, want ${ID_DIGITS} hexadecimal digits`);
-  const { networkId: linked, checkpoint: block } = identity;
-  return { table: link.code, networkId: given ?? linked, ...(block === null ? {} : { block }) };
+  if (identity === null && link.identity !== "")
+    throw malformed(`got the link's network id ${shown(link.identity)}, want ${ID_DIGITS} hexadecimal digits`);
+  return { table: link.code, identity };
+}
+
+/** A network id, also with the block that a link names after it, or the whole link. */
+export function identityOf(given: string): LinkIdentity {
+  const text = typeof given === "string" ? given : "";
+  const identity = readIdentity(identityIn(text)) ?? readIdentity(tableLinkIn(text)?.identity ?? "");
+  if (identity === null) throw malformed(`got networkId ${shown(given)}, want ${ID_DIGITS} hexadecimal digits`);
+  return identity;
+}
+
+const shown = (given: unknown): string => withoutPassword(String(given)).slice(0, 80);
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const checkpointForm = fields<Omit<Checkpoint, "proof">>({
+  networkId: id(),
+  height: count,
+  blockId: id(),
+  logSize: count,
+  logRoot: id(),
+  seats: orNull(id()),
+});
+
+/** What a checkpoint store has loaded. A damaged checkpoint is an error, since ignoring it would drop its protection. */
+export function checkpointOf(loaded: Checkpoint | null | undefined): Checkpoint | null {
+  if (loaded === null || loaded === undefined) return null;
+  try {
+    return { ...loaded, ...checkpointForm(loaded, "checkpoint", "ignored") };
+  } catch (fault) {
+    throw fault instanceof Misformed ? malformed(fault.message) : fault;
+  }
+}
+
+/** Milliseconds; `Infinity` means no limit. */
+export function durationOf(given: number): number {
+  if (typeof given === "number" && !Number.isNaN(given)) return given;
+  throw malformed(`got timeoutMs ${shown(given)} of type ${typeof given}, want a number of milliseconds`);
 }
 
 /** An id in any of the spellings in which people copy one. */
-export function idOf(given: string, name = "id"): string {
-  const id = typeof given === "string" ? hexIn(given) : null;
-  if (id?.length !== ID_DIGITS)
-    throw malformed(`got ${name} ${String(given).slice(0, 80)}, want ${ID_DIGITS} hexadecimal digits`);
-  return id;
+export function idOf(given: string): string {
+  const digits = typeof given === "string" ? hexIn(given) : null;
+  if (digits?.length !== ID_DIGITS) throw malformed(`got id ${shown(given)}, want ${ID_DIGITS} hexadecimal digits`);
+  return digits;
 }
 
 export const heightOf = (given: number): number => wholeNumber("height", given, 1);
@@ -62,6 +113,6 @@ export function watchOf<T extends WatchOptions>(options: T): T & { readonly from
 
 function wholeNumber(name: string, given: number, min: number, max = Number.MAX_SAFE_INTEGER): number {
   if (Number.isSafeInteger(given) && given >= min && given <= max) return given;
-  const shown = typeof given === "string" ? JSON.stringify(given) : String(given);
-  throw malformed(`got ${name} ${shown.slice(0, 40)}, want an integer from ${min} to ${max}`);
+  const written = typeof given === "string" ? JSON.stringify(given) : String(given);
+  throw malformed(`got ${name} ${written.slice(0, 40)}, want an integer from ${min} to ${max}`);
 }

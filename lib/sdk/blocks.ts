@@ -18,8 +18,8 @@ import {
 import type { Block, Checkpoint, Head } from "./api";
 import { proveBody, proveNamespace } from "./chain";
 import { pointOf } from "./heads";
-import type { Prover } from "./prover";
-import { notProven } from "./refusals";
+import type { Lineage } from "./lineage";
+import { notProven, stale } from "./refusals";
 import type { Transport } from "./transport";
 
 export interface Range {
@@ -29,31 +29,33 @@ export interface Range {
 
 export interface BlocksDeps {
   readonly transport: Transport;
-  readonly prover: Prover;
+  readonly lineage: Lineage;
   readonly table: ChainConfig;
 }
 
-export async function readHeaders({ transport, prover }: BlocksDeps, range: Range): Promise<readonly Head[]> {
+export async function readHeaders({ transport, lineage }: BlocksDeps, range: Range): Promise<readonly Head[]> {
+  const knownHeight = lineage.height();
   const { headers, descent, certificate } = read(headersForm, await transport.get("headers", { ...range }));
-  const ids = await prover.prove([...headers, ...descent], certificate);
-  checkFirst(headers, range);
+  const ids = await lineage.prove([...headers, ...descent], certificate);
+  checkRange(headers, range, Math.min(range.count, knownHeight - range.from + 1));
   return headers.map((header, i) => ({ header, blockId: ids[i] as BlockId }));
 }
 
-export async function readBlock({ transport, prover, table }: BlocksDeps, height: number): Promise<Block> {
+export async function readBlock({ transport, lineage, table }: BlocksDeps, height: number): Promise<Block> {
   const given = read(blockForm, await transport.get(`blocks/${height}`));
   const { header, descent, certificate, body, rangeBefore } = given;
-  const [blockId] = await prover.prove([header, ...descent], certificate);
-  checkFirst([header], { from: height });
+  const [blockId] = await lineage.prove([header, ...descent], certificate);
+  checkRange([header], { from: height, count: 1 }, 1);
   return { header, blockId: blockId as BlockId, txIds: proveBody(table, header, body, rangeBefore).txIds, body };
 }
 
 export async function readBlocks(deps: BlocksDeps, range: Range): Promise<readonly Block[]> {
-  const { transport, prover } = deps;
+  const { transport, lineage } = deps;
+  const least = lineage.height() >= range.from ? 1 : 0;
   const { blocks, descent, certificate } = read(blocksForm, await transport.get("blocks", { ...range, bodies: 1 }));
   const headers = blocks.map(({ header }) => header);
-  const ids = await prover.prove([...headers, ...descent], certificate);
-  checkFirst(headers, range);
+  const ids = await lineage.prove([...headers, ...descent], certificate);
+  checkRange(headers, range, least);
   const open = createOpener(deps);
   const opened: Block[] = [];
   for (const [i, block] of blocks.entries()) opened.push(await open(block, ids[i] as BlockId));
@@ -61,15 +63,16 @@ export async function readBlocks(deps: BlocksDeps, range: Range): Promise<readon
 }
 
 export async function readNamespace(
-  { transport, prover, table }: BlocksDeps,
+  { transport, lineage, table }: BlocksDeps,
   namespace: number,
   range: Range,
 ): Promise<readonly Block[]> {
+  const least = lineage.height() >= range.from ? 1 : 0;
   const answer = await transport.get(`namespaces/${namespace}/blocks`, { ...range });
   const { blocks, descent, certificate } = read(namespaceBlocksForm, answer);
   const headers = blocks.map(({ header }) => header);
-  const ids = await prover.prove([...headers, ...descent], certificate);
-  checkFirst(headers, range);
+  const ids = await lineage.prove([...headers, ...descent], certificate);
+  checkRange(headers, range, least);
   return blocks.map((block, i) => openNamespace(table, block, ids[i] as BlockId, namespace));
 }
 
@@ -84,12 +87,12 @@ export function createEventReader(
   deps: BlocksDeps,
   namespace: number | undefined,
 ): (event: unknown) => Promise<Streamed> {
-  const { prover, table } = deps;
+  const { lineage, table } = deps;
   const open = createOpener(deps);
   const headOf = async ({ header, descent, certificate }: StreamedBlock): Promise<Checkpoint> => {
     const headers = [header, ...descent] as const;
-    const [blockId] = await prover.prove(headers, certificate);
-    return pointOf(table, blockId as BlockId, headers, certificate);
+    await lineage.prove(headers, certificate);
+    return pointOf(table, headers, certificate);
   };
   return async (event) => {
     if (namespace === undefined) {
@@ -136,6 +139,9 @@ function openNamespace(
   };
 }
 
-function checkFirst([first]: readonly Header[], { from }: Pick<Range, "from">): void {
+/** @param least how many of the requested heights the list must have, because they are known to be final */
+function checkRange({ 0: first, length }: readonly Header[], { from, count }: Range, least: number): void {
   if (first !== undefined && first.height !== from) throw notProven(`got height ${first.height}, want ${from}`);
+  if (length > count) throw notProven(`got ${length} heights, want at most ${count}`);
+  if (length < least) throw stale(`got no block of height ${from + length}, which is known to be final`);
 }

@@ -1,45 +1,61 @@
 /** A client of one table over its server's HTTP interface. It puts the parts of this folder together. */
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import type { Client, ClientOptions } from "./api";
-import { heightOf, namespaceOf, rangeOf, tableOf, watchOf } from "./arguments";
+import { durationOf, heightOf, namespaceOf, rangeOf, tableOf, watchOf } from "./arguments";
 import { readBlock, readBlocks, readHeaders, readNamespace } from "./blocks";
+import { createOutbox } from "./outbox";
 import { malformed } from "./refusals";
+import { whileStale } from "./retry";
+import { serverOf } from "./server";
 import { submissionOf, submitMany, submitOne, transactionOf } from "./submit";
 import { type OpenTable, openTable, tableView } from "./table";
 import { createTransactions } from "./transactions";
-import { createTransport, persist, serverOf } from "./transport";
+import { createTransport } from "./transport";
 import { watch } from "./watch";
 
 const TIMEOUT_MS = 60_000;
 
 /** @throws RoundtableError `malformed` if an option is not what it should be */
 export function createClient(options: ClientOptions): Client {
-  const { key, checkpoint: store, timeoutMs = TIMEOUT_MS, onRetry } = options;
-  const { table: name, networkId, block } = tableOf(options);
-  const transport = createTransport({ url: serverOf(options.url), table: name, key, timeoutMs, onRetry });
+  const { checkpoint: store, onRetry } = options;
+  const timeoutMs = durationOf(options.timeoutMs ?? TIMEOUT_MS);
+  const wanted = tableOf(options);
+  const server = serverOf(options.url, options.key);
+  const transport = createTransport({ server, table: wanted.table, timeoutMs, onRetry });
   const verifier = createVerifier(globalThis.crypto?.subtle);
-  const open = once(() => openTable({ transport, verifier, store, networkId, block, timeoutMs }));
-  const advance = async () => persist(timeoutMs, (await open()).heads.advance);
+  const open = once(async () => {
+    const opened = await whileStale(timeoutMs, () => openTable({ transport, verifier, store, wanted }), onRetry);
+    return { ...opened, outbox: createOutbox({ transport, table: opened.table, timeoutMs, onRetry }) };
+  });
+  async function reading<T>(task: (table: OpenTable) => Promise<T>): Promise<T> {
+    const opened = await open();
+    return whileStale(timeoutMs, () => task(opened), onRetry);
+  }
+  const advance = () => reading(({ heads }) => heads.advance());
   return {
     getTable: async () => tableView((await open()).table),
     getHead: async () => (await advance()).head,
-    async getHeaders(range) {
-      const wanted = rangeOf(range);
-      return readHeaders(await open(), wanted);
+    async getReadiness() {
+      const detail = await transport.whyBehind();
+      return detail === null ? { ready: true } : { ready: false, detail };
     },
-    async getBlock({ height }) {
-      const wanted = heightOf(height);
-      return readBlock(await open(), wanted);
+    async getHeaders(given) {
+      const range = rangeOf(given);
+      return reading((table) => readHeaders(table, range));
     },
-    async getBlocks(range) {
-      const wanted = rangeOf(range);
-      return readBlocks(await open(), wanted);
+    async getBlock(given) {
+      const height = heightOf(given.height);
+      return reading((table) => readBlock(table, height));
     },
-    async getNamespaceBlocks({ namespace, ...range }) {
-      const wanted = [namespaceOf(namespace), rangeOf(range)] as const;
-      return readNamespace(await open(), ...wanted);
+    async getBlocks(given) {
+      const range = rangeOf(given);
+      return reading((table) => readBlocks(table, range));
     },
-    ...createTransactions({ transport, verifier, timeoutMs, networkId: async () => (await open()).table.networkId }),
+    async getNamespaceBlocks(given) {
+      const [namespace, range] = [namespaceOf(given.namespace), rangeOf(given)];
+      return reading((table) => readNamespace(table, namespace, range));
+    },
+    ...createTransactions({ transport, verifier, timeoutMs, reading }),
     async submit(payload, namespace = 0) {
       const tx = transactionOf({ payload, namespace });
       if (tx.payload.length === 0) throw malformed("got an empty payload, want at least 1 byte");
@@ -47,10 +63,10 @@ export function createClient(options: ClientOptions): Client {
     },
     async submitBatch(list) {
       const txs = list.map((given) => transactionOf(submissionOf(given)));
-      return submitMany(await open(), txs, timeoutMs);
+      return submitMany(await open(), txs);
     },
-    watchBlocks: (wanted) => watch(open, { ...watchOf(wanted), namespace: undefined }),
-    watchNamespace: (wanted) => watch(open, { ...watchOf(wanted), namespace: namespaceOf(wanted.namespace) }),
+    watchBlocks: (given) => watch(open, { ...watchOf(given), namespace: undefined }),
+    watchNamespace: (given) => watch(open, { ...watchOf(given), namespace: namespaceOf(given.namespace) }),
     async checkGrowth() {
       const { older, newer } = await advance();
       return { older, newer };
@@ -59,8 +75,8 @@ export function createClient(options: ClientOptions): Client {
 }
 
 /** Does it once for all callers; after a failure the next caller begins anew. */
-function once(make: () => Promise<OpenTable>): () => Promise<OpenTable> {
-  let made: Promise<OpenTable> | null = null;
+function once<T>(make: () => Promise<T>): () => Promise<T> {
+  let made: Promise<T> | null = null;
   return () => {
     made ??= make().catch((fault: unknown) => {
       made = null;

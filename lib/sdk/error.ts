@@ -13,7 +13,7 @@ export type OwnCode =
   | "wrong-network"
   /** The server is behind the last verified head. */
   | "stale"
-  /** There are two final blocks of one height: both heads are in `heads`, each with its certificate. */
+  /** There are two final blocks of one height: where the client has both certificates, they are in `heads`. */
   | "diverged"
   /** An argument is not what the call takes. */
   | "malformed";

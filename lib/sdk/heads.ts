@@ -7,14 +7,14 @@ import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
-import type { BlockId } from "@/lib/protocol/chain/ids";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { verifyConsistency } from "@/lib/protocol/merkle/verify";
 import { consistencyForm, headForm, read } from "./answers";
 import type { Checkpoint, CheckpointStore, Head } from "./api";
 import { RoundtableError } from "./error";
+import type { Lineage } from "./lineage";
 import type { Prover } from "./prover";
-import { notProven } from "./refusals";
+import { notProven, stale } from "./refusals";
 import type { Transport } from "./transport";
 
 export interface Growth {
@@ -32,28 +32,37 @@ export interface Heads {
 export interface HeadsDeps {
   readonly transport: Transport;
   readonly prover: Prover;
+  readonly lineage: Lineage;
   readonly table: ChainConfig;
+  /** The block that the table's link names. */
+  readonly linked: Checkpoint | null;
   /** The last verified head, and where it is kept. */
   readonly known: Checkpoint | null;
   readonly store: CheckpointStore | undefined;
 }
 
-export function createHeads({ transport, prover, table, known, store }: HeadsDeps): Heads {
+export function createHeads({ transport, prover, lineage, table, linked, known, store }: HeadsDeps): Heads {
   let last = known;
   // Two calls at once must not compare with the same head and keep the older one.
   const queue = createSerialQueue();
 
   async function advance(): Promise<Growth> {
-    const { header, certificate } = read(headForm, await transport.get("head"));
-    const [blockId] = (await prover.prove([header], certificate)) as readonly [BlockId];
-    const newer = pointOf(table, blockId, [header], certificate);
     const older = last;
+    const finalHeight = lineage.height();
+    const { header, certificate } = read(headForm, await transport.get("head"));
+    // P34: the validators that the last head names must be known first, or former ones could sign the new head.
+    if (older !== null && header.height >= older.height) await lineage.trust(older);
+    await prover.certify([header], certificate);
+    const newer = pointOf(table, [header], certificate);
     if (older !== null) await compare(older, newer);
+    if (linked !== null && linked.height > (older?.height ?? 0)) await compare(linked, newer);
+    if (newer.height < finalHeight) throw stale(`got height ${newer.height}, want ${finalHeight} or more`);
+    await lineage.prove([header], certificate);
     if (older === null || newer.height > older.height) {
-      last = newer;
       await store?.save(newer);
+      last = newer;
     }
-    return { older, newer, head: { header, blockId } };
+    return { older, newer, head: { header, blockId: newer.blockId } };
   }
 
   async function compare(older: Checkpoint, newer: Checkpoint): Promise<void> {
@@ -68,11 +77,12 @@ export function createHeads({ transport, prover, table, known, store }: HeadsDep
     }
     const answer = await transport.get("consistency", { first: older.height, second: newer.height });
     const { older: given, proof } = read(consistencyForm, answer);
-    const givenId = blockIdOf(given.header);
-    if (givenId !== older.blockId) {
+    if (given.header.height !== older.height)
+      throw notProven(`got height ${given.header.height}, want ${older.height}`);
+    if (blockIdOf(given.header) !== older.blockId) {
       const headers = [given.header, ...given.descent] as const;
-      await prover.prove(headers, given.certificate);
-      throw diverged(older, pointOf(table, givenId, headers, given.certificate));
+      await prover.certify(headers, given.certificate);
+      throw diverged(older, pointOf(table, headers, given.certificate));
     }
     const [first, second] = [fromHex(older.logRoot), fromHex(newer.logRoot)];
     const grown = verifyConsistency(older.logSize, newer.logSize, first, second, proof);
@@ -86,11 +96,11 @@ export function createHeads({ transport, prover, table, known, store }: HeadsDep
 /** @param headers the head's, then later ones up to the one that the certificate is of */
 export const pointOf = (
   { networkId }: ChainConfig,
-  blockId: BlockId,
   headers: readonly [Header, ...Header[]],
   certificate: FinalityCertificate,
 ): Checkpoint => {
   const [{ height, logSize, logRoot, seatsAfter }] = headers;
+  const blockId = blockIdOf(headers[0]);
   return { networkId, height, blockId, logSize, logRoot, seats: seatsAfter, proof: toJson({ headers, certificate }) };
 };
 

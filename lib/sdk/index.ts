@@ -10,6 +10,10 @@ export { RoundtableError } from "./error";
 /** @throws RoundtableError `malformed` if an option is not what it should be */
 export const createClient: (options: ClientOptions) => Client = client.createClient;
 
-/** Verifies the text of a receipt without any server. @throws RoundtableError `not-proven`, `wrong-network` */
+/**
+ * Verifies the text of a receipt without any server. `networkId` may be the table's link; if the link names a block, the
+ * receipt must contain that block.
+ * @throws RoundtableError `not-proven`, `wrong-network`, `diverged`
+ */
 export const verifyReceipt: (text: string, wanted: { readonly networkId: string }) => Promise<Receipt> =
   receipt.verifyReceipt;

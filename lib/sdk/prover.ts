@@ -1,6 +1,7 @@
 /**
  * Says which headers a quorum has signed. The validators may change: the prover starts from those who sealed the table and
- * asks the server for each change, which the set before it has signed.
+ * asks the server for each change, which the set before it has signed. A quorum of former validators can sign too;
+ * lineage.ts refuses what only they have signed.
  */
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -11,15 +12,21 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "@/lib/protocol/lightClient/certificate";
 import { afterStep, checkDescent, decidingSet, firstSet, lastSet } from "@/lib/protocol/lightClient/sets";
 import { read, seatsForm } from "./answers";
-import { notProven } from "./refusals";
+import type { Checkpoint } from "./api";
+import { notProven, stale } from "./refusals";
 import type { Transport } from "./transport";
 
 export interface Prover {
   /**
    * The ids of consecutive headers, of which a quorum has signed the last.
-   * @throws RoundtableError `not-proven`
+   * @throws RoundtableError `not-proven`; `stale` if the gateway lacks a change of the validators
    */
-  prove(headers: readonly Header[], certificate: FinalityCertificate | null): Promise<readonly BlockId[]>;
+  certify(headers: readonly Header[], certificate: FinalityCertificate | null): Promise<readonly BlockId[]>;
+  /**
+   * The set that a trusted block names for the next height. From then on no earlier set can certify a later height.
+   * @throws RoundtableError `not-proven` if the gateway's changes do not lead to that set; `stale`
+   */
+  setAfter(block: Pick<Checkpoint, "height" | "seats">): Promise<ChainConfig>;
 }
 
 export interface ProverDeps {
@@ -32,33 +39,36 @@ export function createProver({ transport, verifier, table }: ProverDeps): Prover
   let sets = firstSet(table);
   const queue = createSerialQueue();
 
-  /** Every change so far. */
-  async function follow(): Promise<void> {
+  /** Follows every change so far. Resolves to the first height that the gateway says it lacks. */
+  async function follow(): Promise<number | null> {
     for (;;) {
-      const { steps } = read(seatsForm, await transport.get("seats", { from: lastSet(sets).from }));
-      if (steps.length === 0) return;
+      const { steps, next } = read(seatsForm, await transport.get("seats", { from: lastSet(sets).from }));
+      if (steps.length === 0) return next;
       for (const step of steps) {
-        const next = await afterStep(sets, step, verifier);
-        if (!next.ok) throw notProven(next.error);
-        sets = next.value;
+        const after = await afterStep(sets, step, verifier);
+        if (!after.ok) throw notProven(after.error);
+        sets = after.value;
       }
     }
   }
 
-  async function decidedBy(header: Header): Promise<ChainConfig> {
-    if (decidingSet(sets, header) === undefined) await queue(follow);
-    const set = decidingSet(sets, header);
-    if (set === undefined)
-      throw notProven(`got set ${header.seatsAfter} after height ${header.height}, want a known one`);
-    return set;
+  async function findSet(height: number, seats: string | null, find: () => ChainConfig | undefined) {
+    const lacking = find() === undefined ? await queue(follow) : null;
+    const set = find();
+    if (set !== undefined) return set;
+    // Behind a load balancer the changes may come from another gateway than the header did.
+    if (lacking !== null && lacking <= height)
+      throw stale(`got the validators below height ${lacking}, want ${height}`);
+    throw notProven(`got set ${seats} after height ${height}, want one that the changes of validators lead to`);
   }
 
   return {
-    async prove(headers, certificate) {
+    async certify(headers, certificate) {
       const last = headers.at(-1);
       if (last === undefined) return [];
       if (certificate === null) throw notProven(`got no certificate of height ${last.height}, want one`);
-      const [set, lastId] = [await decidedBy(last), blockIdOf(last)];
+      const set = await findSet(last.height, last.seatsAfter, () => decidingSet(sets, last));
+      const lastId = blockIdOf(last);
       const form = checkForm(certificate, set, last.height, lastId);
       const signed = form.ok ? await checkSignatures(certificate, set, verifier) : form;
       if (!signed.ok) throw notProven(signed.found);
@@ -66,5 +76,10 @@ export function createProver({ transport, verifier, table }: ProverDeps): Prover
       if (!linked.ok) throw notProven(linked.found);
       return [...headers.slice(1).map(({ parentId }) => parentId), lastId];
     },
+    setAfter: ({ height, seats }) =>
+      findSet(height, seats, () => {
+        const set = sets.tables.findLast(({ from }) => from <= height + 1);
+        return set?.setHash === seats ? set : undefined;
+      }),
   };
 }

@@ -1,6 +1,7 @@
 /** Receipts, verified: from a table's gateway or from a file. */
 import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
+import { standingOf } from "@/lib/protocol/lightClient/checkpoint";
 import {
   receiptFromJson,
   receiptFromText,
@@ -8,21 +9,39 @@ import {
   verifyReceipt as verifyProof,
 } from "@/lib/protocol/lightClient/receipt";
 import type { Receipt } from "./api";
+import { identityOf } from "./arguments";
+import type { BlocksDeps } from "./blocks";
 import { RoundtableError } from "./error";
 import { malformed, notProven } from "./refusals";
 
 /** Verifies the text of a receipt without any server. */
-export async function verifyReceipt(text: string, { networkId }: { readonly networkId: string }): Promise<Receipt> {
+export async function verifyReceipt(text: string, wanted: { readonly networkId: string }): Promise<Receipt> {
   if (typeof text !== "string") throw malformed(`got a receipt of type ${typeof text}, want its text`);
+  const { networkId, checkpoint } = identityOf(wanted?.networkId);
   const read = receiptFromText(text);
   if (!read.ok) throw notProven(read.error);
-  return proven(read.value, networkId, createVerifier(globalThis.crypto?.subtle));
+  const receipt = await proven(read.value, networkId, createVerifier(globalThis.crypto?.subtle));
+  if (checkpoint === null) return receipt;
+  const standing = standingOf(read.value, checkpoint);
+  if (standing === "connected") return receipt;
+  const block = `block ${checkpoint.height} of the link`;
+  if (standing === "contradicted") throw new RoundtableError("diverged", `got a receipt of a chain without ${block}`);
+  throw notProven(`got a receipt that does not contain ${block}; getReceipt can connect the two through a gateway`);
 }
 
-export async function openReceipt(answer: unknown, networkId: string, verifier: Verifier): Promise<Receipt> {
+/** Verifies a gateway's receipt: it must be that of transaction `id`, in the chain that the client trusts. */
+export async function openReceipt(
+  answer: unknown,
+  id: string,
+  { table, lineage }: BlocksDeps,
+  verifier: Verifier,
+): Promise<Receipt> {
   const read = receiptFromJson(answer);
   if (!read.ok) throw notProven(read.error);
-  return proven(read.value, networkId, verifier);
+  const receipt = await proven(read.value, table.networkId, verifier);
+  if (receipt.txId !== id) throw notProven(`got the receipt of transaction ${receipt.txId}, want ${id}`);
+  await lineage.prove(read.value.headers.toReversed(), read.value.certificate);
+  return receipt;
 }
 
 async function proven(proof: Proof, networkId: string, verifier: Verifier): Promise<Receipt> {

@@ -3,3 +3,4 @@ import { RoundtableError } from "./error";
 
 export const notProven = (detail: string): RoundtableError => new RoundtableError("not-proven", detail);
 export const malformed = (detail: string): RoundtableError => new RoundtableError("malformed", detail);
+export const stale = (detail: string): RoundtableError => new RoundtableError("stale", detail, true);

@@ -1,21 +1,13 @@
-/**
- * Submits transactions, again where an answer was lost: the same namespace, salt and payload count once, so that this
- * never makes two of one.
- */
-import { toHex } from "@/lib/base/bytes";
+/** Turns what callers submit into transactions, and refuses those that the table cannot take. outbox.ts sends the rest. */
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import { TRANSACTION_VERSION, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
-import { faultForm, read, submittedForm } from "./answers";
-import type { Payload, RoundtableFault, Submission, Submitted } from "./api";
+import { TRANSACTION_VERSION, type Transaction, transactionFault } from "@/lib/protocol/chain/transaction";
+import type { Payload, Submission, Submitted } from "./api";
 import { namespaceOf } from "./arguments";
 import { RoundtableError } from "./error";
-import { malformed, notProven } from "./refusals";
-import { persist, type Transport } from "./transport";
+import type { Outbox, Outcome } from "./outbox";
+import { malformed } from "./refusals";
 
-/** Of one request. */
-const BATCH_TXS_MAX = 1_000;
-const BATCH_CHARS_MAX = 3 * 1024 * 1024;
 const SALT_BYTES_MAX = 16;
 
 /** @throws RoundtableError `malformed` */
@@ -34,83 +26,26 @@ export const submissionOf = (given: Payload | Submission): Submission =>
   typeof given === "string" || given instanceof Uint8Array ? { payload: given } : given;
 
 export interface SubmitDeps {
-  readonly transport: Transport;
+  readonly outbox: Outbox;
   readonly table: ChainConfig;
 }
 
-export async function submitOne({ transport, table }: SubmitDeps, tx: Transaction): Promise<Submitted> {
+export async function submitOne({ outbox, table }: SubmitDeps, tx: Transaction): Promise<Submitted> {
   const fault = transactionFault(tx, table.params);
   if (fault !== undefined) throw new RoundtableError(fault.code, fault.detail);
-  return checked(table, tx, read(submittedForm, await transport.post("transactions", jsonOf(tx))));
+  const [outcome] = (await outbox.send([tx], true)) as readonly [Outcome];
+  if ("id" in outcome) return outcome;
+  throw new RoundtableError(outcome.code, outcome.detail, outcome.retryable);
 }
 
-/** Results in the order of the list. What may be accepted later is sent again until the time of the call is over. */
+/** Resolves to the outcomes in the order of the list. */
 export async function submitMany(
-  { transport, table }: SubmitDeps,
+  { outbox, table }: SubmitDeps,
   txs: readonly Transaction[],
-  timeoutMs: number,
-): Promise<readonly (Submitted | RoundtableFault)[]> {
-  const results = new Map<Transaction, Submitted | RoundtableFault>();
-  for (const tx of txs) {
-    const fault = transactionFault(tx, table.params);
-    if (fault !== undefined) results.set(tx, { code: fault.code, detail: fault.detail });
-  }
-  for (const batch of batchesOf(txs.filter((tx) => !results.has(tx)))) {
-    let left = batch;
-    // Every batch has the time of a call: the whole list may take as long as it needs.
-    await persist(timeoutMs, async () => {
-      const answer = await transport.post("transactions/batch", { transactions: left.map(jsonOf) });
-      const given = (answer as { readonly results?: unknown }).results;
-      if (!Array.isArray(given) || given.length !== left.length)
-        throw notProven(`got another answer than ${left.length} results of a batch`);
-      const later: Transaction[] = [];
-      let why: RoundtableError | null = null;
-      for (const [i, tx] of left.entries()) {
-        const result: unknown = given[i];
-        if (typeof result === "object" && result !== null && "id" in result) {
-          results.set(tx, checked(table, tx, read(submittedForm, result)));
-          continue;
-        }
-        const { code, detail, retryable } = read(faultForm, result);
-        results.set(tx, { code, detail });
-        if (!retryable) continue;
-        later.push(tx);
-        why ??= new RoundtableError(code, detail, true);
-      }
-      left = later;
-      if (why !== null) throw why;
-    }).catch((fault: unknown) => {
-      // What was refused until the end has its reason in the results; a request that failed is the caller's to know.
-      if (!left.every((tx) => results.has(tx))) throw fault;
-    });
-  }
-  return txs.map((tx) => results.get(tx) as Submitted | RoundtableFault);
-}
-
-function* batchesOf(txs: readonly Transaction[]): Generator<readonly Transaction[]> {
-  let batch: Transaction[] = [];
-  let chars = 0;
-  for (const tx of txs) {
-    const own = 2 * tx.payload.length + 120;
-    if (batch.length === BATCH_TXS_MAX || (batch.length > 0 && chars + own > BATCH_CHARS_MAX)) {
-      yield batch;
-      [batch, chars] = [[], 0];
-    }
-    batch.push(tx);
-    chars += own;
-  }
-  if (batch.length > 0) yield batch;
-}
-
-const jsonOf = ({ payload, namespace, salt }: Transaction): object => ({
-  payload: toHex(payload),
-  namespace,
-  salt: toHex(salt),
-});
-
-/** The id says which bytes were accepted. */
-function checked({ networkId }: ChainConfig, tx: Transaction, submitted: Submitted): Submitted {
-  const id = txIdOf(networkId, tx);
-  if (submitted.id !== id) throw notProven(`got transaction ${submitted.id}, want ${id}`);
-  return submitted;
+): Promise<readonly Outcome[]> {
+  const faults = txs.map((tx) => transactionFault(tx, table.params));
+  const fit = txs.filter((_, i) => faults[i] === undefined);
+  const outcomes = await outbox.send(fit, false);
+  let at = 0;
+  return faults.map((fault) => (fault ? { code: fault.code, detail: fault.detail } : (outcomes[at++] as Outcome)));
 }

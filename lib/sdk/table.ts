@@ -2,15 +2,16 @@
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
-import { read, tableForm } from "./answers";
-import type { CheckpointStore, Table } from "./api";
-import type { WantedTable } from "./arguments";
-import { type BlocksDeps, readHeaders } from "./blocks";
+import { headersForm, read, tableForm } from "./answers";
+import type { Checkpoint, CheckpointStore, Table } from "./api";
+import { checkpointOf, type WantedTable } from "./arguments";
+import type { BlocksDeps } from "./blocks";
 import { RoundtableError } from "./error";
-import { createHeads, type Heads } from "./heads";
-import { createProver } from "./prover";
-import { notProven } from "./refusals";
-import { persist, type Transport } from "./transport";
+import { createHeads, type Heads, pointOf } from "./heads";
+import { createLineage } from "./lineage";
+import { createProver, type Prover } from "./prover";
+import { notProven, stale } from "./refusals";
+import type { Transport } from "./transport";
 
 export interface OpenTable extends BlocksDeps {
   readonly heads: Heads;
@@ -20,47 +21,51 @@ export interface OpenDeps {
   readonly transport: Transport;
   readonly verifier: Verifier;
   readonly store: CheckpointStore | undefined;
-  /** The network that it has to be. */
-  readonly networkId: string | undefined;
-  /** A block that its chain has to have. */
-  readonly block: WantedTable["block"];
-  readonly timeoutMs: number;
+  readonly wanted: WantedTable;
 }
 
-/** With a checkpoint it resolves only once the server's chain is known to go on from there. */
-export async function openTable({
-  transport,
-  verifier,
-  store,
-  networkId,
-  block,
-  timeoutMs,
-}: OpenDeps): Promise<OpenTable> {
-  const known = (await store?.load()) ?? null;
+/**
+ * Resolves only once the server's chain is known to have the link's block, and to go on from the stored checkpoint.
+ * @throws RoundtableError `stale` while the server is behind either
+ */
+export async function openTable({ transport, verifier, store, wanted }: OpenDeps): Promise<OpenTable> {
+  const known = checkpointOf(await store?.load());
   const { sealed } = read(tableForm, await transport.get(""));
   const opened = await openRecord(sealed, verifier);
   if (!opened.ok) throw notProven(opened.error);
   const table = opened.value;
-  for (const want of [networkId, known?.networkId])
+  for (const want of [wanted.networkId, known?.networkId])
     if (want !== undefined && want !== table.networkId)
       throw new RoundtableError("wrong-network", `got network ${table.networkId}, want ${want}`);
+  if (wanted.networkId === undefined && table.genesis.roomCode !== wanted.table)
+    throw new RoundtableError("wrong-network", `got table ${table.genesis.roomCode}, want ${wanted.table}`);
   const prover = createProver({ transport, verifier, table });
-  if (block !== undefined) await persist(timeoutMs, () => expectBlock({ transport, prover, table }, block));
-  const heads = createHeads({ transport, prover, table, known, store });
-  if (known !== null) await persist(timeoutMs, heads.advance);
-  return { transport, prover, table, heads };
+  const lineage = createLineage(transport, prover);
+  const linked = wanted.block === undefined ? null : await linkedBlock(transport, prover, table, wanted.block);
+  if (linked !== null) await lineage.pin(linked);
+  const heads = createHeads({ transport, prover, lineage, table, linked, known, store });
+  if (known !== null) await heads.advance();
+  return { transport, lineage, table, heads };
 }
 
 /** P34: former validators could sign another chain, which their genesis alone does not tell from the right one. */
-async function expectBlock(deps: BlocksDeps, { height, blockId }: NonNullable<WantedTable["block"]>): Promise<void> {
-  const [found] = await readHeaders(deps, { from: height, count: 1 });
-  if (found === undefined)
-    throw new RoundtableError("stale", `got no block of height ${height}, which the link names`, true);
-  if (found.blockId !== blockId)
-    throw new RoundtableError(
-      "diverged",
-      `got final block ${found.blockId} of height ${height}, the link names ${blockId}`,
-    );
+async function linkedBlock(
+  transport: Transport,
+  prover: Prover,
+  table: ChainConfig,
+  { height, blockId }: NonNullable<WantedTable["block"]>,
+): Promise<Checkpoint> {
+  const answer = read(headersForm, await transport.get("headers", { from: height, count: 1 }));
+  const [header] = answer.headers;
+  if (header === undefined) throw stale(`got no block of height ${height}, which the link names`);
+  if (header.height !== height || answer.certificate === null)
+    throw notProven(`got height ${header.height}, want ${height} with a certificate`);
+  const headers = [header, ...answer.descent] as const;
+  await prover.certify(headers, answer.certificate);
+  const found = pointOf(table, headers, answer.certificate);
+  if (found.blockId === blockId) return found;
+  const detail = `got final block ${found.blockId} of height ${height}, the link names ${blockId}`;
+  throw new RoundtableError("diverged", detail);
 }
 
 export function tableView({ networkId, genesis, params }: ChainConfig): Table {

@@ -1,20 +1,21 @@
 /** How far transactions have come, and the receipts of those that are final. */
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
-import type { Client, TransactionState } from "./api";
-import { idOf } from "./arguments";
+import { read, stateForm } from "./answers";
+import type { Client, Receipt, TransactionState } from "./api";
+import { durationOf, idOf } from "./arguments";
+import type { BlocksDeps } from "./blocks";
 import { RoundtableError } from "./error";
 import { openReceipt } from "./receipt";
-import { pause, type Transport } from "./transport";
+import { notProven } from "./refusals";
+import { pause } from "./retry";
 
 export interface TransactionsDeps {
-  readonly transport: Transport;
   readonly verifier: Verifier;
   readonly timeoutMs: number;
-  /** Resolves to the table's network once that is known. */
-  readonly networkId: () => Promise<string>;
+  readonly transport: BlocksDeps["transport"];
+  /** Runs a read on the open table, again while the gateway is behind. */
+  readonly reading: <T>(task: (table: BlocksDeps) => Promise<T>) => Promise<T>;
 }
-
-type State = TransactionState & { readonly receipt?: unknown };
 
 const WAIT_MS = 60_000;
 /** Between two looks at a transaction that waits: first, and at most. */
@@ -24,42 +25,46 @@ export function createTransactions({
   transport,
   verifier,
   timeoutMs,
-  networkId,
+  reading,
 }: TransactionsDeps): Pick<Client, "getTransaction" | "getReceipt" | "waitForReceipt"> {
-  const open = async (receipt: unknown) => openReceipt(receipt, await networkId(), verifier);
+  const open = (id: string, receipt: unknown) => reading((table) => openReceipt(receipt, id, table, verifier));
 
-  async function look(id: string, triedMs: number): Promise<State> {
-    const answer = (await transport.get(`transactions/${id}`, {}, triedMs)) as Readonly<Record<string, unknown>>;
-    const { type, receipt, code, detail } = answer;
+  /** Resolves to the receipt if the transaction is final, and otherwise to its state. */
+  async function look(id: string, triedMs: number): Promise<Receipt | TransactionState> {
+    const answer = read(stateForm, await transport.get(`transactions/${id}`, {}, triedMs));
+    const { type, code, detail } = answer;
+    if (answer.id !== id) throw notProven(`got the state of transaction ${answer.id}, want ${id}`);
+    if (type === "final") return open(id, answer.receipt);
     if (type === "refused") return { type, id, code: String(code), detail: String(detail) };
-    if (type === "unknown" || type === "proposed" || type === "attested") return { type, id };
     // A newer server may know more ways to wait.
-    if (type !== "final") return { type: "pooled", id };
-    const { height, index } = await open(receipt);
-    return { type, id, height, index, receipt };
+    return { type: type === "unknown" || type === "proposed" || type === "attested" ? type : "pooled", id };
   }
 
   return {
     async getTransaction({ id }) {
-      const { receipt: _, ...state } = await look(idOf(id), timeoutMs);
-      return state;
+      const found = await look(idOf(id), timeoutMs);
+      return "type" in found ? found : { type: "final", id: found.txId, height: found.height, index: found.index };
     },
-    getReceipt: async ({ id }) => open(await transport.get(`transactions/${idOf(id)}/receipt`)),
+    async getReceipt({ id: given }) {
+      const id = idOf(given);
+      return open(id, await transport.get(`transactions/${id}/receipt`));
+    },
     async waitForReceipt({ id: given, timeoutMs: waitedMs = WAIT_MS }) {
       const id = idOf(given);
-      const untilMs = Date.now() + waitedMs;
+      const untilMs = Date.now() + durationOf(waitedMs);
       for (let waitMs: number = LOOK_MS[0]; ; waitMs = Math.min(2 * waitMs, LOOK_MS[1])) {
-        const state = await look(id, Math.max(0, untilMs - Date.now()));
-        if (state.type === "final") return open(state.receipt);
-        if (state.type === "refused") throw new RoundtableError(state.code, state.detail);
-        if (Date.now() + waitMs >= untilMs) throw timeout(state, waitedMs);
+        // The last look has time for its response too, or a slow table would be reported as an unreachable server.
+        const found = await look(id, Math.max(LOOK_MS[1], untilMs - Date.now()));
+        if (!("type" in found)) return found;
+        if (found.type === "refused") throw new RoundtableError(found.code, found.detail);
+        if (Date.now() + waitMs >= untilMs) throw timeout(found, waitedMs);
         await pause(waitMs);
       }
     },
   };
 }
 
-function timeout({ id, type }: State, waitedMs: number): RoundtableError {
+function timeout({ id, type }: TransactionState, waitedMs: number): RoundtableError {
   const next = type === "unknown" ? "the server does not know it: submit it again" : "it still stands: wait again";
   return new RoundtableError("timeout", `got no receipt of ${id} in ${waitedMs} ms; ${next}`, true);
 }

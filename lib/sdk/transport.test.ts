@@ -1,6 +1,8 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { RoundtableError } from "./error";
-import { createTransport, persist, serverOf } from "./transport";
+import { persist } from "./retry";
+import { serverOf } from "./server";
+import { createTransport } from "./transport";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -26,7 +28,8 @@ test("whoever waits is told why a request is sent again", async () => {
   const told: string[] = [];
   const onRetry = ({ message }: Error) => void told.push(message);
   const transport = createTransport({
-    ...{ url: "http://x", table: "7QK4MZ2X", key: undefined },
+    server: serverOf("http://x"),
+    table: "7QK4MZ2X",
     timeoutMs: 9_000,
     onRetry,
   });
@@ -41,5 +44,5 @@ test.each([
   ["https://example.org/tables/", "https://example.org/tables"],
   ["https://example.org/tables/r/7QK4MZ2X/block/14", "https://example.org/tables"],
 ])("the server of %s is %s", (url, server) => {
-  expect(serverOf(url)).toBe(server);
+  expect(serverOf(url).url).toBe(server);
 });

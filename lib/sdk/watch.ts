@@ -1,9 +1,11 @@
 /** Follows a stream of blocks: every height once and in order, over broken connections and restarts of the server. */
-import type { Checkpoint, WatchOptions } from "./api";
-import { type BlocksDeps, createEventReader } from "./blocks";
+import { LIST_MAX } from "./answers";
+import type { Block, Checkpoint, WatchOptions } from "./api";
+import { type BlocksDeps, createEventReader, readBlocks, readNamespace } from "./blocks";
 import { RoundtableError } from "./error";
 import { diverged } from "./heads";
-import { pause, waitAfter } from "./transport";
+import { notProven } from "./refusals";
+import { pause, waitAfter } from "./retry";
 
 export interface Watch extends WatchOptions {
   readonly from: number;
@@ -14,40 +16,70 @@ export interface Watch extends WatchOptions {
 /** @param open resolves when the table is known @returns a function that ends it */
 export function watch(open: () => Promise<BlocksDeps>, { from, namespace, onBlock, onError }: Watch): () => void {
   const stopped = new AbortController();
+  const { signal } = stopped;
   let next = from;
-  let last: Checkpoint | null = null;
+  /** With its certificate in `head` if it came from a stream. */
+  let last: { readonly blockId: string; readonly head: Checkpoint | null } | null = null;
   let failed = 0;
 
-  async function follow(): Promise<void> {
-    const deps = await open();
+  async function deliver(block: Block, head: Checkpoint | null): Promise<void> {
+    if (signal.aborted) return;
+    const { height, parentId } = block.header;
+    if (height !== next) throw notProven(`got height ${height}, want ${next}`);
+    if (last !== null && parentId !== last.blockId) {
+      if (last.head !== null && head !== null) throw diverged(last.head, head);
+      throw new RoundtableError("diverged", `got block ${height} with parent ${parentId}, want ${last.blockId}`);
+    }
+    await onBlock(block);
+    [last, next] = [{ blockId: block.blockId, head }, next + 1];
+  }
+
+  async function follow(deps: BlocksDeps): Promise<void> {
     const readEvent = createEventReader(deps, namespace);
-    const query = { from: next, bodies: 1, namespace };
-    for await (const event of deps.transport.events("stream/blocks", query, stopped.signal)) {
+    for await (const event of deps.transport.events("stream/blocks", { from: next, bodies: 1, namespace }, signal)) {
       const { block, head } = await readEvent(event);
-      if (stopped.signal.aborted) return;
-      const { height, parentId } = block.header;
-      if (height !== next) throw new RoundtableError("not-proven", `got height ${height}, want ${next}`);
-      if (last !== null && parentId !== last.blockId) throw diverged(last, head);
-      await onBlock(block);
-      if (stopped.signal.aborted) return;
-      [last, next, failed] = [head, next + 1, 0];
+      await deliver(block, head);
+      if (signal.aborted) return;
+      failed = 0;
+    }
+  }
+
+  /** A proxy that buffers, cuts or refuses streams still passes ordinary responses. */
+  async function poll(opened: BlocksDeps): Promise<void> {
+    const deps = { ...opened, transport: opened.transport.once(signal) };
+    while (!signal.aborted) {
+      const range = { from: next, count: LIST_MAX };
+      const blocks = await (namespace === undefined ? readBlocks(deps, range) : readNamespace(deps, namespace, range));
+      if (blocks.length === 0) return;
+      for (const block of blocks) await deliver(block, null);
     }
   }
 
   async function run(): Promise<void> {
-    while (!stopped.signal.aborted) {
+    let isStreamFailing = false;
+    while (!signal.aborted) {
+      const before = next;
       try {
-        await follow();
+        const deps = await open();
+        // Polls and streams take turns, so that a fault of either one does not keep the other from being tried.
+        if (isStreamFailing) {
+          isStreamFailing = false;
+          await poll(deps);
+          continue;
+        }
+        await follow(deps).finally(() => {
+          isStreamFailing = next === before;
+        });
         // A server that closes its streams in order, as it does when it restarts, is there again in a moment.
-        if (!stopped.signal.aborted) await pause(waitAfter(ENDED, failed++) ?? 0);
+        await pause(waitAfter(ENDED, failed++) ?? 0, signal);
       } catch (fault) {
-        if (stopped.signal.aborted) return;
+        if (signal.aborted) return;
         const waitMs = waitAfter(fault, failed++);
         const error = fault instanceof Error ? fault : new Error(String(fault));
         if (waitMs === null) stopped.abort();
         if (onError !== undefined) onError(error);
         else if (waitMs === null) throw error;
-        if (waitMs !== null) await pause(waitMs);
+        if (waitMs !== null) await pause(waitMs, signal);
       }
     }
   }

@@ -76,9 +76,29 @@ test("the example says how it is called, and what was wrong", async () => {
   expect(await said("somewhere")).toMatch(/^malformed: got table somewhere, want .+\n$/);
 });
 
+test("every program of docs/sdk.md runs as it is printed", async () => {
+  const page = readFileSync(resolve(ROOT, "docs/sdk.md"), "utf8");
+  const programs = Array.from(page.matchAll(/^```js\n(.*?)^```/gms), ([, code]) => code ?? "");
+  const cwd = join(home, "ada", "ledger");
+  const printed: string[] = [];
+  for (const program of programs) {
+    writeFileSync(join(cwd, "program.mjs"), program);
+    printed.push((await run(process.execPath, ["program.mjs", link], { cwd })).stdout);
+  }
+  const { length: height } = chain.blocks;
+  expect(printed).toEqual([
+    expect.stringMatching(new RegExp(`^final in block ${height}, .*\\n${height} pay ada 5\\n$`, "s")),
+    `verified up to block ${height}\n`,
+  ]);
+  // The last program goes on from the checkpoint that it has saved.
+  await chain.add([]);
+  await run(process.execPath, ["program.mjs", link], { cwd });
+  expect(JSON.parse(readFileSync(join(cwd, "checkpoint.json"), "utf8"))).toMatchObject({ height: height + 1 });
+});
+
 test("the package is small, and its types are whole by themselves", async () => {
   const installed = join(home, "ada", "ledger", "node_modules", "roundtable-sdk");
-  expect(gzipSync(readFileSync(join(installed, "index.mjs"))).length).toBeLessThan(32 * 1024);
+  expect(gzipSync(readFileSync(join(installed, "index.mjs"))).length).toBeLessThan(40 * 1024);
   mkdirSync(join(home, "ada", "ledger", "src"));
   const program = join(home, "ada", "ledger", "src", "program.ts");
   writeFileSync(

@@ -3,30 +3,48 @@ import { err, type Result } from "@/lib/base/result";
 import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { BUNDLE_FORMAT, bundleFromText, verifyBundle } from "./bundle";
-import { RECEIPT_FORMAT, receiptFromText, verifyReceipt } from "./receipt";
+import { RECEIPT_BYTES_MAX, RECEIPT_FORMAT, receiptFromJson, receiptFromText, verifyReceipt } from "./receipt";
+import { parseSaved } from "./savedJson";
 import type { CheckStep } from "./steps";
 
 export type ProofFile = Receipt | InclusionBundle;
 
 const isReceipt = (proof: ProofFile): proof is Receipt => "headers" in proof;
 
-/** Reads either format; an error says what is wrong with the file. */
+/**
+ * Reads either format, and the gateway's answer about a final transaction, which has the receipt in it. An error says
+ * what is wrong with the file.
+ */
 export function proofFromText(file: string): Result<ProofFile, string> {
-  const format = formatOf(file);
-  if (format?.startsWith("roundtable-receipt/")) return receiptFromText(file);
-  if (format !== undefined && format !== BUNDLE_FORMAT)
-    return err(`got format ${format.slice(0, 40)}, want ${RECEIPT_FORMAT} or ${BUNDLE_FORMAT}`);
-  return bundleFromText(file);
+  const { format, receipt } = fieldsOf(file);
+  if (format === undefined && receipt !== undefined) return receiptInAnswer(file);
+  if (typeof format !== "string" || format === BUNDLE_FORMAT) return bundleFromText(file);
+  if (format.startsWith("roundtable-receipt/")) return receiptFromText(file);
+  return err(`got format ${format.slice(0, 40)}, want ${RECEIPT_FORMAT} or ${BUNDLE_FORMAT}`);
 }
 
-/** Undefined if the file has none; the reader of the older format then says what it is instead. */
-function formatOf(file: string): string | undefined {
+/** None if the file is no JSON object; the reader of the older format then says what it is instead. */
+function fieldsOf(file: string): Readonly<Record<string, unknown>> {
   try {
-    const { format } = JSON.parse(file.replace(/^\uFEFF/, "")) as { readonly format?: unknown };
-    return typeof format === "string" ? format : undefined;
+    return JSON.parse(file.replace(/^\uFEFF/, "")) ?? {};
   } catch {
-    return undefined;
+    return {};
   }
+}
+
+/** What the answer says beside the receipt must be what the receipt proves, since a reader of the file may believe it. */
+function receiptInAnswer(file: string): Result<Receipt, string> {
+  const saved = parseSaved(file, RECEIPT_BYTES_MAX, "a receipt");
+  if (!saved.ok) return saved;
+  // The answer to a submission also says whether it was a duplicate.
+  const { receipt, duplicate: _, ...said } = saved.value as Readonly<Record<string, unknown>>;
+  const read = receiptFromJson(receipt);
+  if (!read.ok) return err(`in its receipt: ${read.error}`);
+  const { txId, height, index } = read.value;
+  const proven = new Map<string, unknown>(Object.entries({ id: txId, type: "final", height, index }));
+  const other = Object.keys(said).find((name) => said[name] !== proven.get(name));
+  if (other === undefined) return read;
+  return err(`got ${other.slice(0, 40)} beside the receipt, want ${proven.get(other) ?? "no such field"}`);
 }
 
 /** True if the transaction is final on the chain that the file names. Calls `tell` after each step. */

@@ -29,6 +29,15 @@ async function check(given: Receipt): Promise<readonly [boolean, CheckStep | und
   return [holds, steps.at(-1)];
 }
 
+test("the gateway's answer about a final transaction is read as its receipt, if it says nothing else", () => {
+  const { txId: id, height, index } = receipt;
+  const saved = (more: object) =>
+    proofFromText(JSON.stringify({ id, type: "final", height, index, receipt: JSON.parse(file), ...more }));
+  for (const more of [{}, { duplicate: false }]) expect(saved(more)).toEqual({ ok: true, value: receipt });
+  for (const more of [{ id: hashOf("another") }, { height: 1 }, { index: 0 }, { paid: 100 }])
+    expect(saved(more)).toEqual({ ok: false, error: expect.stringContaining("beside the receipt") });
+});
+
 describe("a receipt", () => {
   test.each([
     [1, 0, 0],

@@ -24,7 +24,7 @@ import { afterStep, checkDescent, decidingSet, firstSet, lastSet } from "./sets"
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 export const RECEIPT_FORMAT = "roundtable-receipt/2";
-const RECEIPT_BYTES_MAX = 1024 * 1024;
+export const RECEIPT_BYTES_MAX = 1024 * 1024;
 /** The certified block and up to 15 before it. */
 const HEADERS_MAX = 16;
 

@@ -36,6 +36,8 @@ export function answerTo(known: Known, path: string, query: URLSearchParams): An
   switch (what) {
     case "":
       return { sealed: toHex(sealedRecordCodec.encode(known.chain.sealed)), newField: 1 };
+    case "ready":
+      return { ready: true };
     case "head":
       return headOf(known, blocksOf(known).length);
     case "headers":

@@ -27,7 +27,7 @@ export function createTestGateway(chain: GrowingChain): TestGateway {
     change: (_path, answer) => answer,
     async fetch(input, init) {
       const url = new URL(String(input));
-      const path = url.pathname.split("/").slice(5).join("/");
+      const path = url.pathname === "/api/v1/ready" ? "ready" : url.pathname.split("/").slice(5).join("/");
       if (path === "stream/blocks") return streamOf(gateway, url.searchParams, init?.signal ?? undefined);
       const answer =
         init?.method === "POST"

@@ -70,6 +70,7 @@ export async function realTable(): Promise<RealTable> {
   const draws = [0, 1, 2, 3].map(() => vrfKey(vrfKeygen()));
   const genesis: Genesis = {
     ...sampleTable(4).genesis,
+    roomCode: "7QK4MZ2X",
     validators: keys.map(({ publicKey }, seat) => ({
       signingKey: toHex(publicKey) as PublicKey,
       vrfKey: toHex((draws[seat] as VrfKey).publicKey) as PublicKey,

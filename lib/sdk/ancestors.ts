@@ -1,0 +1,39 @@
+/** The ids of a trusted block's ancestors: each header names its parent, so no signature is needed. */
+import { blockIdOf } from "@/lib/protocol/chain/header";
+import { headersForm, LIST_MAX, read } from "./answers";
+import { notProven, stale } from "./refusals";
+import type { Transport } from "./transport";
+
+/** Block ids by height. */
+export type BlockIds = Map<number, string>;
+
+/**
+ * Verifies pages of headers downwards from `top`, and resolves to the ids of the page that has `height`.
+ * @param marks trusted blocks, among them the one at `top`. The walk adds one below each page, for later walks.
+ */
+export async function walkDown(transport: Transport, marks: BlockIds, top: number, height: number): Promise<BlockIds> {
+  for (let last = top; ; last -= LIST_MAX) {
+    const from = Math.max(1, last - LIST_MAX + 1);
+    const { headers } = await headersAt(transport, from, last - from + 1);
+    const page: BlockIds = new Map();
+    let want = marks.get(last) as string;
+    for (const header of headers.toReversed()) {
+      const blockId = blockIdOf(header);
+      if (blockId !== want) throw notProven(`got block ${blockId} of height ${header.height}, want ${want}`);
+      page.set(header.height, blockId);
+      want = header.parentId;
+    }
+    marks.set(from - 1, want);
+    if (from <= height) return page;
+  }
+}
+
+/** Exactly these heights, not verified yet. */
+export async function headersAt(transport: Transport, from: number, count: number) {
+  const answer = read(headersForm, await transport.get("headers", { from, count }));
+  const { length, 0: first } = answer.headers;
+  if (length < count) throw stale(`got ${length} headers from height ${from}, want ${count}`);
+  if (length > count || first?.height !== from)
+    throw notProven(`got ${length} headers from height ${first?.height}, want ${count} from ${from}`);
+  return answer;
+}

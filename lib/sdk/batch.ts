@@ -1,0 +1,52 @@
+/** One request that submits transactions: how many fit into it, and whether the response is about them. */
+import { toHex } from "@/lib/base/bytes";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import { type BatchResult, batchForm, read, submittedForm } from "./answers";
+import { notProven } from "./refusals";
+import type { Transport } from "./transport";
+
+export const BATCH_TXS_MAX = 1_000;
+/** Below the 1 MiB that nginx takes by default. */
+export const BATCH_CHARS_MAX = 1_000_000;
+
+/** How many of the first transactions fit into a body of this size; at least one, however large it is. */
+export function fitting(txs: readonly Transaction[], charsMax: number): number {
+  let chars = 0;
+  const over = txs.findIndex((tx) => {
+    chars += charsOf([tx]);
+    return chars > charsMax;
+  });
+  return over < 0 ? txs.length : Math.max(1, over);
+}
+
+/** An upper bound of the JSON's length. */
+export const charsOf = (txs: readonly Transaction[]): number =>
+  txs.reduce((sum, { payload }) => sum + 2 * payload.length + 120, 0);
+
+/**
+ * Makes one attempt, and resolves to a result for each transaction, in their order.
+ * @param isSingle whether to use the route for one transaction
+ */
+export async function postBatch(
+  { transport, table }: { readonly transport: Transport; readonly table: ChainConfig },
+  txs: readonly Transaction[],
+  isSingle: boolean,
+  untilMs: number,
+): Promise<readonly BatchResult[]> {
+  const transactions = txs.map(({ payload, namespace, salt }) => ({
+    payload: toHex(payload),
+    namespace,
+    salt: toHex(salt),
+  }));
+  const results = isSingle
+    ? [read(submittedForm, await transport.post("transactions", transactions[0] as object, untilMs))]
+    : read(batchForm, await transport.post("transactions/batch", { transactions }, untilMs)).results;
+  if (results.length !== txs.length) throw notProven(`got ${results.length} results, want ${txs.length}`);
+  for (const [i, result] of results.entries()) {
+    // The id says which bytes were accepted.
+    const id = txIdOf(table.networkId, txs[i] as Transaction);
+    if ("id" in result && result.id !== id) throw notProven(`got transaction ${result.id}, want ${id}`);
+  }
+  return results;
+}

@@ -1,0 +1,114 @@
+/** A response that is valid by itself counts only for the request that it answers. */
+import { afterAll, beforeEach, expect, test, vi } from "vitest";
+import { present } from "@/lib/base/assert";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
+import type { Checkpoint, Client, ClientOptions } from "./api";
+import { createClient } from "./client";
+import type { Answer } from "./testing/answers";
+import { codeOf } from "./testing/calls";
+import { createTestGateway, type TestGateway } from "./testing/gateway";
+
+const chain = await growingChain();
+for (const height of [1, 2, 3, 4, 5]) await chain.add([txOf(`a${height}`, 7), txOf(`b${height}`, 1)]);
+const [id = "", other = ""] = present(chain.blocks[1], "block 2").txIds;
+
+let gateway: TestGateway;
+/** The gateway answers this request in place of the client's. */
+let instead: (url: string) => string;
+beforeEach(() => {
+  gateway = createTestGateway(chain);
+  instead = (url) => url;
+  vi.stubGlobal("fetch", (url: string, init: RequestInit) => gateway.fetch(instead(url), init));
+});
+afterAll(() => vi.unstubAllGlobals());
+
+const open = (options: Partial<ClientOptions> = {}) =>
+  createClient({ url: "http://127.0.0.1:1", table: "7QK4MZ2X", timeoutMs: 50, ...options });
+const watched = (client: Client) =>
+  new Promise((_, onError) => client.watchNamespace({ namespace: 7, from: 2, onBlock: () => {}, onError }));
+
+test.each<readonly [string, (client: Client) => Promise<unknown>, string, string]>([
+  ["getReceipt, another transaction", (client) => client.getReceipt({ id }), id, other],
+  ["getTransaction, another transaction", (client) => client.getTransaction({ id }), id, other],
+  ["waitForReceipt, another transaction", (client) => client.waitForReceipt({ id }), id, other],
+  ["getTransaction, a pending one", (client) => client.getTransaction({ id }), id, hashOf("pending")],
+  ["getBlock, another height", (client) => client.getBlock({ height: 2 }), "blocks/2", "blocks/3"],
+  ["getBlocks, another start", (client) => client.getBlocks({ from: 2 }), "from=2", "from=3"],
+  ["getBlocks, more blocks", (client) => client.getBlocks({ count: 2 }), "count=2", "count=3"],
+  ["getHeaders, more headers", (client) => client.getHeaders({ count: 2 }), "count=2", "count=3"],
+  ["getNamespaceBlocks, more", (client) => client.getNamespaceBlocks({ namespace: 7, count: 2 }), "count=2", "count=3"],
+  ["getNamespaceBlocks, another namespace", (client) => client.getNamespaceBlocks({ namespace: 7 }), "s/7/", "s/1/"],
+  ["getNamespaceBlocks, an empty namespace", (client) => client.getNamespaceBlocks({ namespace: 7 }), "s/7/", "s/9/"],
+  ["a watch, a later start", watched, "from=2", "from=3"],
+  ["a watch, an earlier start", watched, "from=2", "from=1"],
+  ["a watch, another namespace", watched, "namespace=7", "namespace=9"],
+])("%s is not-proven", async (_what, call, asked, answered) => {
+  instead = (url) => url.replace(asked, answered);
+  expect(await codeOf(call(open()))).toBe("not-proven");
+});
+
+test("a state with the right id and another transaction's receipt is not-proven", async () => {
+  instead = (url) => url.replace(id, other);
+  gateway.change = (path, answer) => (path === "" ? answer : { ...answer, id });
+  expect(await codeOf(open().getTransaction({ id }))).toBe("not-proven");
+});
+
+test.each<readonly [string, (results: Answer[]) => Answer]>([
+  ["in another order", (results) => ({ results: results.toReversed() })],
+  ["one too few", (results) => ({ results: results.slice(1) })],
+  ["one too many", (results) => ({ results: [...results, results[0]] })],
+  ["missing", () => null],
+])("results of a batch that are %s are not-proven, also in a retry", async (_what, lie) => {
+  const full = { code: "pool-full", detail: "got much", retryable: true };
+  let batches = 0;
+  gateway.change = (path, answer) => {
+    if (path !== "transactions/batch") return answer;
+    return batches++ === 0 ? { results: [full, full] } : lie(answer.results);
+  };
+  expect(await codeOf(open({ timeoutMs: 30_000 }).submitBatch(["x", "y"]))).toBe("not-proven");
+});
+
+test.each<readonly [string, (client: Client) => Promise<unknown>]>([
+  ["getHead", (client) => client.getHead()],
+  ["getHeaders", (client) => client.getHeaders({ from: 1, count: 4 })],
+  ["getBlocks", (client) => client.getBlocks({ from: 3 })],
+  ["getNamespaceBlocks", (client) => client.getNamespaceBlocks({ namespace: 7, from: 3 })],
+])("%s does not take an old end for the end, once a later block is verified", async (_name, call) => {
+  const client = open();
+  await client.getBlock({ height: 4 });
+  gateway.head = 2;
+  expect(await codeOf(call(client))).toBe("stale");
+});
+
+test("a growth proof from another height is not-proven, and no fork is alleged", async () => {
+  const client = open();
+  gateway.head = 3;
+  await client.getHead();
+  gateway.head = 5;
+  instead = (url) => url.replace("first=3", "first=2");
+  expect(await codeOf(client.checkGrowth())).toBe("not-proven");
+});
+
+test("a block that contradicts the verified head is diverged", async () => {
+  const client = open();
+  await client.getHead();
+  const forked = chain.fork(4);
+  await forked.add([txOf("other")]);
+  gateway = createTestGateway(forked);
+  expect(await codeOf(client.getBlock({ height: 5 }))).toBe("diverged");
+});
+
+test("the table of another code is wrong-network", async () => {
+  expect(await codeOf(open({ table: "ABCD2345" }).getTable())).toBe("wrong-network");
+});
+
+test("a checkpoint opens with or without its proof, and a damaged one is refused by name", async () => {
+  gateway.head = 2;
+  const { proof, ...bare } = (await open().checkGrowth()).newer;
+  gateway.head = 5;
+  const withStored = (point: object) => open({ checkpoint: { load: () => point as Checkpoint, save: () => {} } });
+  for (const point of [bare, { ...bare, proof }]) expect((await withStored(point).getHead()).header.height).toBe(5);
+  await expect(withStored({ ...bare, logRoot: "" }).getHead()).rejects.toThrow(/malformed: got checkpoint.logRoot/);
+});

@@ -1,0 +1,97 @@
+/** The gateway gets transactions in the order of the calls, whatever has to be sent again. */
+import { afterAll, beforeEach, expect, test, vi } from "vitest";
+import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { createClient } from "./client";
+import { type Answer, problem } from "./testing/answers";
+import { codeOf } from "./testing/calls";
+import { createTestGateway, type TestGateway } from "./testing/gateway";
+
+const chain = await growingChain();
+const FULL = { code: "pool-full", detail: "got much", retryable: true };
+
+let gateway: TestGateway;
+/** Stands before the gateway for each POST; null passes the request on. */
+let front: (body: string, pass: (body: string) => Promise<Response>) => Response | Promise<Response> | null;
+beforeEach(() => {
+  gateway = createTestGateway(chain);
+  vi.stubGlobal("fetch", async (url: string, init: RequestInit) => {
+    const pass = (body: string) => gateway.fetch(url, { ...init, body });
+    return (init.method === "POST" && front(String(init.body), pass)) || gateway.fetch(url, init);
+  });
+});
+afterAll(() => vi.unstubAllGlobals());
+
+const open = (timeoutMs = 30_000) => createClient({ url: "http://127.0.0.1:1", table: "7QK4MZ2X", timeoutMs });
+const numbered = (count: number, chars = 0) => Array.from({ length: count }, (_, i) => `tx ${i}`.padEnd(chars, "."));
+const pooled = () => gateway.pool.map(({ payload }) => new TextDecoder().decode(payload));
+
+/** Passes on the first transactions of a batch, and has no room for the others. */
+async function withRoom(room: number, body: string, pass: (body: string) => Promise<Response>): Promise<Response> {
+  const { transactions } = JSON.parse(body);
+  const { results } = await (await pass(JSON.stringify({ transactions: transactions.slice(0, room) }))).json();
+  return Response.json({ results: transactions.map((_: Answer, i: number) => results[i] ?? FULL) });
+}
+
+test("calls that do not wait for each other keep their order over failed requests and partial refusals", async () => {
+  let requests = 0;
+  front = (body, pass) => {
+    requests++;
+    if (requests === 1) return problem(503, "gateway-down", true);
+    // Accepted, but the response is lost.
+    if (requests === 2) return withRoom(3, body, pass).then(() => new Response("Bad Gateway", { status: 502 }));
+    return requests === 3 ? withRoom(10, body, pass) : null;
+  };
+  const client = open();
+  const texts = numbered(40);
+  const first = texts.slice(0, 5).map((text) => client.submit(text));
+  const middle = client.submitBatch(texts.slice(5, 30));
+  const last = texts.slice(30).map((text) => client.submit(text));
+  const results = [...(await Promise.all(first)), ...(await middle), ...(await Promise.all(last))];
+  expect(pooled()).toEqual(texts);
+  expect(new Set(results.map((result) => "id" in result && result.id)).size).toBe(40);
+  expect(requests).toBe(4);
+});
+
+test("a call that is made during a retry does not overtake it", async () => {
+  const client = open();
+  let second: Promise<unknown> | undefined;
+  front = () => {
+    if (second !== undefined) return null;
+    second = client.submit("second");
+    return problem(503, "pool-full", true);
+  };
+  await client.submit("first");
+  await second;
+  expect(pooled()).toEqual(["first", "second"]);
+});
+
+test("when the time is over, the transactions after a refused one are held back", async () => {
+  // It would take the second batch.
+  front = (body, pass) => (JSON.parse(body).transactions.length < 900 ? null : withRoom(0, body, pass));
+  const results = await open(50).submitBatch(numbered(1_200));
+  expect(results).toEqual(Array.from({ length: 1_200 }, () => FULL));
+  expect(pooled()).toEqual([]);
+});
+
+test.each<readonly [string, () => Response]>([
+  ["answers 413", () => new Response("<html>Too large</html>", { status: 413 })],
+  ["times out", () => new Response("<html>Timeout</html>", { status: 408 })],
+  ["closes the connection", () => expect.unreachable("write EPIPE")],
+])("batches shrink until they fit a proxy that %s", async (_what, refusal) => {
+  front = (body) => (body.length > 64 * 1024 ? refusal() : null);
+  const texts = numbered(100, 1_000);
+  expect((await open().submitBatch(texts)).filter((result) => "id" in result)).toHaveLength(100);
+  expect(pooled()).toEqual(texts);
+});
+
+test("a transaction that alone is too large for the proxy is refused, and the others go on", async () => {
+  front = (body) => (body.length > 2_000 ? new Response("<html></html>", { status: 413 }) : null);
+  const client = open();
+  const results = await client.submitBatch(["a", "x".repeat(2_000), "b"]);
+  expect(results.map((result) => ("id" in result ? "accepted" : result.code))).toEqual([
+    "accepted",
+    "body-too-large",
+    "accepted",
+  ]);
+  expect(await codeOf(client.submit("x".repeat(2_000)))).toBe("body-too-large");
+});

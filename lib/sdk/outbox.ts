@@ -1,0 +1,165 @@
+/**
+ * Hands transactions to the gateway in the order of the calls, one request at a time. A transaction that must be sent
+ * again stays at the front, so that no later one overtakes it. Sending twice is harmless: equal transactions count once.
+ */
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import type { BatchResult } from "./answers";
+import type { RoundtableFault, Submitted } from "./api";
+import { BATCH_CHARS_MAX, BATCH_TXS_MAX, charsOf, fitting, postBatch } from "./batch";
+import { RoundtableError } from "./error";
+import { hasCode, pause, waitAfter, withWait } from "./retry";
+import type { Transport } from "./transport";
+
+export type Outcome = Submitted | RoundtableFault;
+
+export interface Outbox {
+  /**
+   * Resolves to an outcome for each transaction, in their order.
+   * @param isSingle whether the call is `submit`, which has a route of its own
+   * @throws RoundtableError if a request has failed, so that the outcomes are not known
+   */
+  send(txs: readonly Transaction[], isSingle: boolean): Promise<readonly Outcome[]>;
+}
+
+export interface OutboxDeps {
+  readonly transport: Transport;
+  readonly table: ChainConfig;
+  /** How long a call goes on while the gateway takes nothing. */
+  readonly timeoutMs: number;
+  readonly onRetry: ((error: Error) => void) | undefined;
+}
+
+interface Call {
+  readonly isSingle: boolean;
+  readonly startedMs: number;
+  readonly outcomes: Outcome[];
+  /** Transactions without an outcome. */
+  open: number;
+  done(outcomes: readonly Outcome[]): void;
+  fail(fault: unknown): void;
+}
+
+interface Entry {
+  readonly call: Call;
+  readonly at: number;
+  readonly tx: Transaction;
+}
+
+interface State extends OutboxDeps {
+  queue: Entry[];
+  /** How many at the front of the queue the gateway had no room for. They are sent again without later ones. */
+  refused: number;
+  /** Learned from status 413, and kept. */
+  charsMax: number;
+  /** When a transaction last got its outcome from the gateway. */
+  progressMs: number;
+}
+
+/** Lost requests make batches smaller down to this size. Only status 413 makes them smaller still. */
+const LOST_CHARS_MIN = 32 * 1024;
+/** When a call runs out of time, calls that have less than this left end with it. */
+const ATTEMPT_MS_MIN = 1_000;
+
+export function createOutbox(deps: OutboxDeps): Outbox {
+  const state: State = { ...deps, queue: [], refused: 0, charsMax: BATCH_CHARS_MAX, progressMs: 0 };
+  let isSending = false;
+  async function run(): Promise<void> {
+    // Calls that are made together share a request.
+    await Promise.resolve();
+    // The caller's `onRetry` may throw, and no call may then be left waiting.
+    while (state.queue.length > 0) await drain(state).catch((fault: unknown) => giveUp(state, () => true, fault));
+    isSending = false;
+  }
+  return {
+    send: (txs, isSingle) =>
+      new Promise((done, fail) => {
+        if (txs.length === 0) return done([]);
+        const call = { isSingle, startedMs: Date.now(), outcomes: [], open: txs.length, done, fail };
+        for (const [at, tx] of txs.entries()) state.queue.push({ call, at, tx });
+        if (isSending) return;
+        isSending = true;
+        void run();
+      }),
+  };
+}
+
+async function drain(state: State): Promise<void> {
+  let [failed, lostCharsMax] = [0, BATCH_CHARS_MAX];
+  while (state.queue[0] !== undefined) {
+    const { call } = state.queue[0];
+    const first = state.queue.slice(0, state.refused || BATCH_TXS_MAX).map(({ tx }) => tx);
+    const txs = first.slice(0, fitting(first, Math.min(state.charsMax, lostCharsMax)));
+    const untilMs = Math.max(deadlineOf(state, call), Date.now() + Math.min(state.timeoutMs, ATTEMPT_MS_MIN));
+    const fault = await postBatch(state, txs, call.isSingle && txs.length === 1, untilMs).then(
+      (results) => settleBatch(state, results),
+      (thrown: unknown) => thrown,
+    );
+    if (fault === null) failed = 0;
+    else if (!hasCode(fault, "body-too-large")) {
+      // Some proxies close the connection on a large body, or time out on it, instead of answering 413.
+      if (hasCode(fault, "unreachable")) lostCharsMax = Math.max(LOST_CHARS_MIN, charsOf(txs) / 2);
+      await waitOrGiveUp(state, txs.length, fault, failed++);
+    } else if (txs.length > 1) state.charsMax = charsOf(txs) / 2;
+    else settleBatch(state, [{ code: fault.code, detail: fault.detail, retryable: false, retryAfterMs: null }]);
+  }
+}
+
+const deadlineOf = ({ progressMs, timeoutMs }: State, { startedMs }: Call): number =>
+  Math.max(startedMs, progressMs) + timeoutMs;
+
+/** The gateway's verdict on one transaction of a batch, as opposed to a request that has failed. */
+class NoRoom extends RoundtableError {}
+
+/** Takes the results of the queue's first transactions. Returns why some must be sent again, or null if none must. */
+function settleBatch(state: State, results: readonly BatchResult[]): RoundtableError | null {
+  const again: Entry[] = [];
+  let why: RoundtableError | null = null;
+  for (const [i, result] of results.entries()) {
+    const entry = state.queue[i] as Entry;
+    if ("id" in result) settle(entry, result);
+    else if (!result.retryable) settle(entry, { code: result.code, detail: result.detail });
+    else {
+      again.push(entry);
+      why ??= withWait(new NoRoom(result.code, result.detail, true), result.retryAfterMs);
+    }
+  }
+  state.queue.splice(0, results.length, ...again);
+  state.refused = again.length;
+  if (again.length < results.length) state.progressMs = Date.now();
+  return why;
+}
+
+/** @param sent how many transactions the failed attempt had */
+async function waitOrGiveUp(state: State, sent: number, fault: unknown, failed: number): Promise<void> {
+  const waitMs = waitAfter(fault, failed);
+  const calls = state.queue.slice(0, sent).map(({ call }) => call);
+  if (waitMs === null) return giveUp(state, (call) => calls.includes(call), fault);
+  const untilMs = deadlineOf(state, calls[0] as Call);
+  const hasTime = Date.now() + waitMs < untilMs;
+  if (hasTime) {
+    state.onRetry?.(fault as RoundtableError);
+    await pause(waitMs);
+    if (Date.now() < untilMs) return;
+  }
+  const endMs = Math.max(untilMs, Date.now() + (hasTime ? 0 : waitMs)) + ATTEMPT_MS_MIN;
+  giveUp(state, (call) => deadlineOf(state, call) <= endMs, fault);
+  // The calls that have time for the wait go on after it.
+  if (!hasTime && state.queue.length > 0) await pause(waitMs);
+}
+
+/** Ends whole calls: their later transactions must not be sent without the earlier ones. */
+function giveUp(state: State, isEnded: (call: Call) => boolean, fault: unknown): void {
+  const ended = new Set([...new Set(state.queue.map(({ call }) => call))].filter(isEnded));
+  for (const entry of state.queue.filter(({ call }) => ended.has(call))) {
+    if (fault instanceof NoRoom) settle(entry, { code: fault.code, detail: fault.detail, retryable: true });
+    else entry.call.fail(fault);
+  }
+  state.queue = state.queue.filter(({ call }) => !ended.has(call));
+  state.refused = 0;
+}
+
+function settle({ call, at }: Entry, outcome: Outcome): void {
+  call.outcomes[at] = outcome;
+  if (--call.open === 0) call.done(call.outcomes);
+}

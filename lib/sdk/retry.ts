@@ -1,0 +1,67 @@
+/** When a failed request is sent again. */
+import { RoundtableError } from "./error";
+
+/**
+ * Tries again while the error says that this may help and there is time. `not-final` goes to the caller at once, because
+ * it is the answer to a question about a future height.
+ */
+export async function persist<T>(
+  timeoutMs: number,
+  attempt: (untilMs: number) => Promise<T>,
+  onRetry?: (error: Error) => void,
+  isRetried = (fault: unknown): boolean => !hasCode(fault, "not-final"),
+): Promise<T> {
+  const untilMs = Date.now() + timeoutMs;
+  for (let failed = 0; ; failed++) {
+    try {
+      return await attempt(untilMs);
+    } catch (fault) {
+      const waitMs = waitAfter(fault, failed);
+      if (waitMs === null || !isRetried(fault) || Date.now() + waitMs >= untilMs) throw fault;
+      onRetry?.(fault as RoundtableError);
+      await pause(waitMs);
+      // After a computer has slept no time is left, and the next attempt would only say that.
+      if (Date.now() >= untilMs) throw fault;
+    }
+  }
+}
+
+/** Repeats a task of several requests while the gateway is behind. Each request has its own retries for other errors. */
+export const whileStale = <T>(
+  timeoutMs: number,
+  task: () => Promise<T>,
+  onRetry?: (error: Error) => void,
+): Promise<T> => persist(timeoutMs, task, onRetry, (fault) => hasCode(fault, "stale"));
+
+export const hasCode = (fault: unknown, code: string): fault is RoundtableError =>
+  fault instanceof RoundtableError && fault.code === code;
+
+/** Milliseconds until the next attempt: growing to 5 s, or as the server asked. Null if a retry cannot help. */
+export function waitAfter(fault: unknown, attempt: number): number | null {
+  if (!(fault instanceof RoundtableError) || !fault.retryable) return null;
+  const grownMs = Math.min(5_000, 100 * 2 ** attempt);
+  return Math.max(asked.get(fault) ?? 0, grownMs * (0.75 + Math.random() / 4));
+}
+
+/** A watch that is asked to wait for longer tries again after an hour. */
+const ASKED_MS_MAX = 3_600_000;
+const asked = new WeakMap<RoundtableError, number>();
+
+/** Notes how long the server asked the client to wait after this error. */
+export function withWait(error: RoundtableError, waitMs: number | null): RoundtableError {
+  if (waitMs !== null) asked.set(error, Math.min(waitMs, ASKED_MS_MAX));
+  return error;
+}
+
+/** Resolves after `ms`, or as soon as the signal is aborted. */
+export function pause(ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((done) => {
+    const end = (): void => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", end);
+      done();
+    };
+    const timer = setTimeout(end, signal?.aborted ? 0 : ms);
+    signal?.addEventListener("abort", end);
+  });
+}

@@ -1,0 +1,35 @@
+/** Where requests go and which credentials they carry. */
+import { withoutPassword } from "@/lib/base/address";
+import { malformed } from "./refusals";
+
+export interface Server {
+  /** With its path prefix, without credentials and without a slash at the end. */
+  readonly url: string;
+  /** Request headers with the reverse proxy's password and the gateway's key. */
+  readonly credentials: Readonly<Record<string, string>>;
+}
+
+/**
+ * @param url the server's address or the link of a table there
+ * @throws RoundtableError `malformed`
+ */
+export function serverOf(url: string, key?: string): Server {
+  const address = URL.canParse(url) ? new URL(url) : null;
+  if (address === null || !/^https?:$/.test(address.protocol))
+    throw malformed(`got url ${withoutPassword(String(url)).slice(0, 80)}, want http://… or https://…`);
+  const prefix = address.pathname.replace(/\/r\/(?!(.*\/)?r\/).*|\/+$/, "");
+  return { url: `${address.origin}${prefix}`, credentials: credentialsOf(address, key) };
+}
+
+function credentialsOf({ username, password }: URL, given: string | undefined): Server["credentials"] {
+  const key = given === undefined ? undefined : String(given).trim();
+  // `fetch` would refuse such a key with a message that repeats it.
+  if (key !== undefined && /[^\x20-\x7e\xa0-\xff]/.test(key))
+    throw malformed("got a key with a line break or another character that HTTP headers cannot carry");
+  if (username === "" && password === "") return key === undefined ? {} : { authorization: `Bearer ${key}` };
+  // RFC 7617. A URL holds both percent-encoded, byte by byte, and `btoa` takes one character for each byte.
+  const bytes = `${username}:${password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+  return { authorization: `Basic ${btoa(bytes)}`, ...(key === undefined ? {} : { "x-api-key": key }) };
+}
