@@ -10,7 +10,7 @@ import { ok } from "@/lib/base/result";
 import { EXIT_USAGE, runCommand } from "./command";
 import { SUMMARIES } from "./help";
 import { SCRIPTS } from "./testing/help";
-import { programArgs, ROOT } from "./tools";
+import { programArgs, ROOT, toolEntry } from "./tools";
 
 /** Without those that are run by another name, or by npm itself. */
 const OWN = Object.entries(SCRIPTS).filter(
@@ -38,6 +38,19 @@ test("what a command does not understand is told with its options, and it does n
   expect(await runCommand(refused, ["y"])).toBe(EXIT_USAGE);
   expect(await runCommand({ usage: "Usage: x", read: ok, run }, ["y", "-h"])).toBe(0);
 });
+
+test("a failure of a file is one line and exit code 1, and a bug keeps its stack trace", async () => {
+  const ended = (body: string) => {
+    const program = `import { runCommand } from "./lib/cli/command"; import { readFileSync } from "node:fs";
+      runCommand({ usage: "", read: () => ({ ok: true }), run: () => ${body} }, []).then((code) => process.exit(code));`;
+    const args = [toolEntry("tsx"), "--eval", program];
+    return promisify(execFile)(process.execPath, args, { cwd: ROOT }).catch((failure: unknown) => failure);
+  };
+  expect(await Promise.all([ended('readFileSync("none.txt")'), ended("[].none()")])).toMatchObject([
+    { code: 1, stderr: "none.txt: there is no such file or folder\n" },
+    { code: 1, stderr: expect.stringMatching(/TypeError.*\n\s+at /) },
+  ]);
+}, 60_000);
 
 test("a command whose reader has enough ends quietly", async () => {
   const child = spawn(process.execPath, [...programArgs("lib/cli/commands/layers.ts"), "-h"], { cwd: ROOT });

@@ -1,4 +1,5 @@
 /** The client with which a command reads a table or writes into it. */
+import { withoutPassword } from "@/lib/base/address";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
@@ -6,6 +7,7 @@ import { readTable, type TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { identityText } from "@/lib/protocol/chain/checkpoint";
 import type { Client } from "@/lib/sdk/api";
 import { createClient } from "@/lib/sdk/client";
+import { RoundtableError } from "@/lib/sdk/error";
 
 /** A command waits for a server that is down, as a pipe waits for its reader. */
 const PATIENCE_MS = 10 * 60_000;
@@ -21,16 +23,30 @@ export function clientOf(
   onRetry: (error: Error) => void,
 ): Result<Client, string> {
   const wanted = readTable(options);
-  if (!wanted.ok) return wanted;
+  if (!wanted.ok) return err(withoutPassword(wanted.error));
   const { origin, roomCode, networkId, checkpoint } = wanted.value;
   const table =
     networkId === null || checkpoint === null
       ? (networkId ?? roomCode)
-      : `${origin}/r/${roomCode}#${identityText({ networkId, checkpoint })}`;
+      : `/r/${roomCode}#${identityText({ networkId, checkpoint })}`;
+  const url = options.server.trim() || serverIn(options.room) || origin;
   try {
     const given = key === undefined || key === "" ? {} : { key };
-    return ok(createClient({ url: origin, table, timeoutMs: PATIENCE_MS, onRetry, ...given }));
+    return ok(createClient({ url, table, timeoutMs: PATIENCE_MS, onRetry, ...given }));
   } catch (fault) {
     return err(fault instanceof Error ? fault.message : String(fault));
+  }
+}
+
+/** The server of a table's link, with its password and its path prefix; undefined if the text has no link. */
+export const serverIn = (text: string): string | undefined => /https?:\/\/[^\s?#]+?(?=\/r\/)/i.exec(text)?.[0];
+
+/** The newest height that the gateway has; 0 before the first block. */
+export async function newestHeight(client: Pick<Client, "getHead">): Promise<number> {
+  try {
+    return (await client.getHead()).header.height;
+  } catch (fault) {
+    if (fault instanceof RoundtableError && fault.code === "not-final") return 0;
+    throw fault;
   }
 }

@@ -1,31 +1,35 @@
-import { expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RoundtableError } from "@/lib/sdk/error";
 import { createPatience } from "./patience";
 
-test("a server that is away is told once, and that it is back; a moment is not", () => {
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const away = new RoundtableError("unreachable", "got no answer from http://x", true);
+
+test("an outage is reported once, also while a retry is far off, and so is its end; a short one is not", () => {
   const told: string[] = [];
-  let nowMs = 0;
-  const patience = createPatience(
-    (line) => told.push(line),
-    () => nowMs,
-  );
-  const away = new RoundtableError("unreachable", "got no answer from http://x", true);
-  const failAt = (...times: readonly number[]): void => {
-    for (const time of times) {
-      nowMs = time;
-      patience.wait(away);
-    }
-  };
-  failAt(0, 1_000);
+  const patience = createPatience((line) => told.push(line));
+  patience.wait(away);
+  vi.advanceTimersByTime(1_000);
   patience.goOn();
+  vi.advanceTimersByTime(60_000);
   expect(told).toEqual([]);
-  failAt(5_000, 6_000, 8_000, 13_000, 18_000);
+  patience.wait(away);
+  vi.advanceTimersByTime(3_000);
+  expect(told).toHaveLength(1);
+  patience.wait(away);
+  vi.advanceTimersByTime(60_000);
   patience.goOn();
   patience.goOn();
-  failAt(20_000, 25_000);
-  expect(told).toEqual([
-    "Waiting for the server: got no answer from http://x",
-    "The server answers again.",
-    "Waiting for the server: got no answer from http://x",
-  ]);
+  expect(told).toEqual(["Waiting for the server: got no answer from http://x", "The server answers again."]);
+});
+
+test("a slow answer is named although no request has failed", async () => {
+  const told: string[] = [];
+  const patience = createPatience((line) => told.push(line));
+  expect(await patience.during("a quick answer", Promise.resolve(1))).toBe(1);
+  void patience.during("a silent server", new Promise(() => {}));
+  vi.advanceTimersByTime(60_000);
+  expect(told).toEqual(["Waiting for a silent server."]);
 });

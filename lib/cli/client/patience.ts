@@ -1,4 +1,4 @@
-/** Tells a person that a command waits for its server and does not hang, and when that is over. */
+/** Tells a person what a command is waiting for, so that it does not seem to hang, and when the server is back. */
 import { RoundtableError } from "@/lib/sdk/error";
 
 export interface Patience {
@@ -6,24 +6,37 @@ export interface Patience {
   wait(error: Error): void;
   /** An answer has come. */
   goOn(): void;
+  /** Awaits an answer. If that takes long and no failure has been reported, it says `Waiting for <what>`. */
+  during<T>(what: string, answer: Promise<T>): Promise<T>;
 }
 
 /** A server that starts again, or asks for a moment, is not worth a line. */
 const QUIET_MS = 2_000;
+const SLOW_MS = 10_000;
 
-export function createPatience(say: (line: string) => void, nowMs: () => number): Patience {
-  let sinceMs: number | null = null;
+export function createPatience(say: (line: string) => void): Patience {
+  let failure: { reason: string; readonly timer: NodeJS.Timeout } | null = null;
   let hasTold = false;
+  function tell(): void {
+    hasTold = true;
+    say(`Waiting for the server: ${failure?.reason}`);
+  }
+  function goOn(): void {
+    if (hasTold) say("The server answers again.");
+    clearTimeout(failure?.timer);
+    [failure, hasTold] = [null, false];
+  }
   return {
     wait(error) {
-      sinceMs ??= nowMs();
-      if (hasTold || nowMs() - sinceMs < QUIET_MS) return;
-      hasTold = true;
-      say(`Waiting for the server: ${error instanceof RoundtableError ? error.detail : error.message}`);
+      failure ??= { reason: "", timer: setTimeout(tell, QUIET_MS).unref() };
+      failure.reason = error instanceof RoundtableError ? error.detail : error.message;
     },
-    goOn() {
-      if (hasTold) say("The server answers again.");
-      [sinceMs, hasTold] = [null, false];
+    goOn,
+    async during(what, answer) {
+      const timer = setTimeout(() => hasTold || say(`Waiting for ${what}.`), SLOW_MS).unref();
+      const value = await answer.finally(() => clearTimeout(timer));
+      goOn();
+      return value;
     },
   };
 }

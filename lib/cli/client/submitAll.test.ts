@@ -15,9 +15,22 @@ async function collected<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
 test("an empty line is refused by its number, and those at the end are none", async () => {
   const submitBatch = async (list: readonly unknown[]) => list.map(() => ({ id: "ab", duplicate: false }));
   const answers = await collected(submitAll(linesOf("one", "", "three", "", ""), 0, { submitBatch }));
-  expect(answers.map(({ line, result }) => [line, "id" in result ? "accepted" : result.detail])).toEqual([
+  expect(answers.flat().map(({ line, result }) => [line, "id" in result ? "accepted" : result.detail])).toEqual([
     [1, "accepted"],
     [2, "got an empty line, want a transaction"],
     [3, "accepted"],
   ]);
+});
+
+test("when the gateway has no room for a line in time, no later line is sent", async () => {
+  const sizes: number[] = [];
+  const full = { code: "pool-full", detail: "got much", retryable: true } as const;
+  const submitBatch = async (list: readonly unknown[]) => {
+    sizes.push(list.length);
+    return list.map((_, i) => (i < 2 ? { id: "ab", duplicate: false } : full));
+  };
+  const batches = submitAll(linesOf(...Array.from({ length: 1_500 }, (_, i) => `line ${i}`)), 0, { submitBatch });
+  expect((await batches.next()).value).toHaveLength(2);
+  await expect(batches.next()).rejects.toMatchObject({ code: "pool-full" });
+  expect(sizes).toEqual([1_000]);
 });

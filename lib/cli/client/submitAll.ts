@@ -1,6 +1,7 @@
 /** Submits lines as transactions, many at once where they come fast, and answers each in its turn. */
 import type { Line } from "@/lib/cli/lines";
 import type { Client, RoundtableFault, Submitted } from "@/lib/sdk/api";
+import { RoundtableError } from "@/lib/sdk/error";
 
 export interface LineAnswer {
   /** From 1. */
@@ -12,18 +13,32 @@ export interface LineAnswer {
 export const LINE_BYTES_MAX = 512 * 1024;
 const AT_ONCE = 1_000;
 
+/**
+ * Yields the answers batch by batch. The next batch is sent only when it is asked for.
+ * @throws RoundtableError after the answers before it, if the gateway had no room for a line in time. The later lines are
+ * not sent, because they would overtake it.
+ */
 export async function* submitAll(
   lines: AsyncIterable<Line>,
   namespace: number,
   { submitBatch }: Pick<Client, "submitBatch">,
-): AsyncGenerator<LineAnswer> {
+): AsyncGenerator<readonly LineAnswer[]> {
   let before = 0;
   for await (const batch of batchesOf(withoutEnd(lines))) {
     const faults = batch.map(faultOf);
     const fit = batch.filter((_, i) => faults[i] === undefined);
-    const answers = fit.length === 0 ? [] : await submitBatch(fit.map(({ bytes }) => ({ payload: bytes, namespace })));
+    const results = fit.length === 0 ? [] : await submitBatch(fit.map(({ bytes }) => ({ payload: bytes, namespace })));
     let at = 0;
-    for (const fault of faults) yield { line: ++before, result: fault ?? (answers[at++] as LineAnswer["result"]) };
+    const answers: LineAnswer[] = [];
+    for (const fault of faults) {
+      const result = fault ?? (results[at++] as LineAnswer["result"]);
+      if (!("id" in result) && result.retryable) {
+        yield answers;
+        throw new RoundtableError(result.code, result.detail, true);
+      }
+      answers.push({ line: ++before, result });
+    }
+    yield answers;
   }
 }
 

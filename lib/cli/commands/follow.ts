@@ -1,18 +1,21 @@
 /** `npm run follow -- --room <code>`: prints each final transaction on a line, in the order of the log. */
-import { once } from "node:events";
+import { setTimeout } from "node:timers/promises";
 import { toHex } from "@/lib/base/bytes";
-import { clientOf, KEY_VARIABLE } from "@/lib/cli/client/options";
-import { createPatience, type Patience } from "@/lib/cli/client/patience";
-import { createProgress, type Progress } from "@/lib/cli/client/progress";
-import { EXIT_USAGE, onUnread, runWith } from "@/lib/cli/command";
+import type { Options } from "@/lib/cli/arguments";
+import { clientOf, KEY_VARIABLE, newestHeight } from "@/lib/cli/client/options";
+import { createPatience } from "@/lib/cli/client/patience";
+import { createProgress } from "@/lib/cli/client/progress";
+import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { payloadLine, payloadText } from "@/lib/page/selectors/payload";
 import type { Block, Client } from "@/lib/sdk/api";
 import { RoundtableError } from "@/lib/sdk/error";
 
 const ALL = -1;
-/** For the output's last lines. */
-const EXIT_MS = 500;
+/** How long `--once` waits for a gateway that is behind and gets no block, and how often it asks. */
+const BEHIND_MS = 45_000;
+const BEHIND_LOOK_MS = 500;
+const LIST_BLOCKS = 256;
 const OPTIONS = {
   ...TABLE_OPTIONS,
   from: { type: "integer", what: "height of the first block", min: 1, max: Number.MAX_SAFE_INTEGER, default: 1 },
@@ -21,79 +24,104 @@ const OPTIONS = {
   json: { type: "flag", what: "print one line of JSON per transaction" },
 } as const;
 
-process.exitCode = await runWith(
-  "follow",
-  OPTIONS,
-  async ({ from, namespace, once: isEnding, json, ...table }) => {
-    const progress = createProgress(process, () => performance.now());
-    const patience = createPatience(progress.say, () => performance.now());
-    const client = clientOf(table, process.env.ROUNDTABLE_KEY, patience.wait);
-    if (!client.ok) {
-      console.error(client.error);
-      return EXIT_USAGE;
-    }
-    try {
-      const last = isEnding ? await newest(client.value) : Number.POSITIVE_INFINITY;
-      return from > last ? 0 : await follow(client.value, { from, last, namespace, json }, progress, patience);
-    } catch (fault) {
-      console.error(fault instanceof Error ? fault.message : String(fault));
-      return 1;
-    }
-  },
-  KEY_VARIABLE,
-);
+type Wanted = Options<typeof OPTIONS>;
 
-/** 0 before the first block. */
-async function newest(client: Client): Promise<number> {
-  try {
-    return (await client.getHead()).header.height;
-  } catch (fault) {
-    if (fault instanceof RoundtableError && fault.code === "not-final") return 0;
-    throw fault;
+const progress = createProgress(process, () => performance.now());
+const patience = createPatience(progress.say);
+/** The first height that is not printed yet. */
+let next = 1;
+let isEnded = false;
+
+process.exitCode = await runWith("follow", OPTIONS, follow, KEY_VARIABLE);
+
+async function follow(wanted: Wanted): Promise<number> {
+  const client = clientOf(wanted, process.env.ROUNDTABLE_KEY, patience.wait);
+  if (!client.ok) {
+    console.error(client.error);
+    return EXIT_USAGE;
+  }
+  next = wanted.from;
+  const followed = wanted.once ? printFinal(client.value, wanted) : printAlways(client.value, wanted);
+  // Without --once, a signal and a reader that has enough are the only ways to end, and no failure.
+  const code = await Promise.race([
+    followed.catch((fault: unknown) => stopEarly(1, fault instanceof Error ? fault.message : String(fault))),
+    interrupted().then((signalled) => (wanted.once ? stopEarly(signalled, "interrupted") : 0)),
+    new Promise<number>(onUnread).then((unread) => (unread === EXIT_UNREAD && !wanted.once ? 0 : unread)),
+  ]);
+  isEnded = true;
+  progress.end();
+  return exitSoon(code);
+}
+
+function stopEarly(code: number, why: string): number {
+  progress.say(`Before block ${next}: ${why}`);
+  return code;
+}
+
+/** Prints what is final now. The gateway's newest block is the table's only if the gateway is ready. */
+async function printFinal(client: Client, wanted: Wanted): Promise<number> {
+  await patience.during("the server", client.getTable());
+  let untilMs: number | null = null;
+  for (let seen = 0; ; await setTimeout(BEHIND_LOOK_MS)) {
+    const readiness = await patience.during("the server", readinessOf(client));
+    const last = await patience.during("the newest block", newestHeight(client));
+    await printUpTo(client, last, wanted);
+    if (readiness.ready) return 0;
+    if (untilMs === null) progress.say(`Waiting for the gateway to catch up with the table: ${readiness.detail}`);
+    if (untilMs === null || last > seen) [untilMs, seen] = [Date.now() + BEHIND_MS, last];
+    if (Date.now() >= untilMs)
+      return stopEarly(1, `the gateway is still not ready, so newer blocks may be missing: ${readiness.detail}`);
   }
 }
 
-interface Span {
-  readonly from: number;
-  readonly last: number;
-  readonly namespace: number;
-  readonly json: boolean;
+/** A proxy may pass on only the routes of the table. That is worth a warning, but the blocks can still be read. */
+function readinessOf(client: Client): ReturnType<Client["getReadiness"]> {
+  return client.getReadiness().catch((fault: unknown) => {
+    if (!(fault instanceof RoundtableError) || fault.retryable) throw fault;
+    progress.say(`The gateway does not say whether it has the newest blocks: ${fault.detail}`);
+    return { ready: true };
+  });
 }
 
-/** Resolves to the exit code. */
-function follow(
-  client: Client,
-  { from, last, namespace, json }: Span,
-  progress: Progress,
-  patience: Patience,
-): Promise<number> {
-  return new Promise((done) => {
-    const end = (code: number): void => {
-      stop();
-      progress.end();
-      done(code);
-      // A request to a server that is away would be sent again for minutes, and keep the process.
-      setTimeout(() => process.exit(code), EXIT_MS).unref();
-    };
+async function printUpTo(client: Client, last: number, wanted: Wanted): Promise<void> {
+  const { from, namespace } = wanted;
+  while (next <= last) {
+    // The client refuses an empty list of heights that it knows to be final.
+    const range = { from: next, count: Math.min(LIST_BLOCKS, last - next + 1) };
+    const listed = namespace === ALL ? client.getBlocks(range) : client.getNamespaceBlocks({ ...range, namespace });
+    for (const block of await patience.during(`block ${next}`, listed)) await printBlock(block, wanted);
+    progress.show((next - from) / (last - from + 1), `block ${next - 1}`);
+  }
+}
+
+/** Ends only with an error. */
+async function printAlways(client: Client, wanted: Wanted): Promise<never> {
+  const { from, namespace } = wanted;
+  // The watch reports failures. This names a server that takes the connection and says nothing.
+  patience.during("the server", client.getTable()).catch(() => undefined);
+  return new Promise((_, fail) => {
     const watched = {
       from,
       async onBlock(block: Block): Promise<void> {
         patience.goOn();
-        for (const line of linesOf(block, json)) await print(line);
-        const { height } = block.header;
-        progress.show(Number.isFinite(last) ? (height - from + 1) / (last - from + 1) : null, `block ${height}`);
-        if (height >= last) end(0);
+        await printBlock(block, wanted);
+        progress.show(null, `block ${block.header.height}`);
       },
-      onError(error: Error): void {
-        if (error instanceof RoundtableError && error.retryable) return patience.wait(error);
-        console.error(error.message);
-        end(1);
-      },
+      onError: (error: Error) =>
+        error instanceof RoundtableError && error.retryable ? patience.wait(error) : fail(error),
     };
-    const stop = namespace === ALL ? client.watchBlocks(watched) : client.watchNamespace({ ...watched, namespace });
-    for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => end(0));
-    onUnread(() => end(0));
+    if (namespace === ALL) client.watchBlocks(watched);
+    else client.watchNamespace({ ...watched, namespace });
   });
+}
+
+/** A reader that is slower than the table holds the command, not the memory. */
+async function printBlock(block: Block, { json }: Wanted): Promise<void> {
+  const lines = linesOf(block, json);
+  const isPrinted = !isEnded && (lines.length === 0 || (await print(`${lines.join("\n")}\n`)));
+  // The command is ending for another reason, and must neither go on nor report success.
+  if (!isPrinted) await new Promise(() => {});
+  next = block.header.height + 1;
 }
 
 function linesOf({ header, txIds, body }: Block, json: boolean): readonly string[] {
@@ -103,9 +131,4 @@ function linesOf({ header, txIds, body }: Block, json: boolean): readonly string
     if (!json) return [height, namespace, id, payloadLine(payload, Number.POSITIVE_INFINITY).text].join("\t");
     return JSON.stringify({ height, timestampMs, namespace, id, text: payloadText(payload), payload: toHex(payload) });
   });
-}
-
-/** A reader that is slower than the table holds the command, not the memory. */
-async function print(line: string): Promise<void> {
-  if (!process.stdout.write(`${line}\n`)) await once(process.stdout, "drain");
 }

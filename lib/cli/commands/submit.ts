@@ -3,12 +3,14 @@
  * The same line in the same namespace is one transaction, so the command can be repeated after a failure.
  */
 import { fstatSync } from "node:fs";
+import type { Options } from "@/lib/cli/arguments";
 import { withDoubts } from "@/lib/cli/client/doubts";
+import { type Finality, followFinality } from "@/lib/cli/client/finality";
 import { clientOf, KEY_VARIABLE } from "@/lib/cli/client/options";
 import { createPatience } from "@/lib/cli/client/patience";
 import { createProgress } from "@/lib/cli/client/progress";
 import { LINE_BYTES_MAX, type LineAnswer, submitAll } from "@/lib/cli/client/submitAll";
-import { EXIT_USAGE, runWith } from "@/lib/cli/command";
+import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
 import { linesOf } from "@/lib/cli/lines";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import type { Client } from "@/lib/sdk/api";
@@ -20,52 +22,90 @@ const OPTIONS = {
   json: { type: "flag", what: "print one line of JSON per line" },
 } as const;
 
-/** What was accepted becomes final however long it takes; somebody who waits wants to know when nothing moves. */
-const WAIT_MS = 10 * 60_000;
+const progress = createProgress(process, () => performance.now());
+const patience = createPatience(progress.say);
+/** Lines that the gateway has answered, and how many of them are refused. */
+const lines = { answered: 0, refused: 0 };
+/** With `--wait`, once there is a line to submit. */
+let finality: Finality | null = null;
+/** The exit code, once the output takes no more. */
+let unread: number | null = null;
 
-process.exitCode = await runWith(
-  "submit",
-  OPTIONS,
-  async ({ namespace, wait, json, ...table }) => {
-    const progress = createProgress(process, () => performance.now());
-    const patience = createPatience(progress.say, () => performance.now());
-    const client = clientOf(table, process.env.ROUNDTABLE_KEY, patience.wait);
-    if (!client.ok) {
-      console.error(client.error);
-      return EXIT_USAGE;
-    }
-    const input = watchInput();
-    const lines = withDoubts(linesOf(input.chunks, LINE_BYTES_MAX), progress.say);
-    let [accepted, refused] = [0, 0];
-    try {
-      for await (const answer of submitAll(lines, namespace, client.value)) {
-        if ("id" in answer.result) accepted++;
-        else refused++;
-        patience.goOn();
-        await write(answer, wait ? client.value : null, json);
-        progress.show(input.done(), `${accepted} accepted, ${refused} refused`);
-      }
-    } catch (fault) {
-      progress.end();
-      console.error(`After ${accepted + refused} lines: ${fault instanceof Error ? fault.message : String(fault)}`);
-      return 1;
-    }
-    progress.end();
-    return refused === 0 ? 0 : 1;
-  },
-  KEY_VARIABLE,
-);
+process.exitCode = await runWith("submit", OPTIONS, submit, KEY_VARIABLE);
 
-/** @param waitOn null if nobody waits for receipts */
-async function write({ line, result }: LineAnswer, waitOn: Client | null, json: boolean): Promise<void> {
+async function submit(options: Options<typeof OPTIONS>): Promise<number> {
+  const client = clientOf(options, process.env.ROUNDTABLE_KEY, patience.wait);
+  if (!client.ok) return refuse(client.error);
+  // Node reads a folder as an empty input.
+  if (fstatSync(0).isDirectory()) return refuse("got a folder as the standard input, want lines");
+  if (process.stdin.isTTY) progress.say("Type a transaction on each line. Ctrl+D ends the input.");
+  onUnread((code) => {
+    unread ??= code;
+  });
+  const code = await Promise.race([
+    submitLines(client.value, options).catch((fault: unknown) =>
+      stopEarly(unread ?? 1, fault instanceof Error ? fault.message : String(fault)),
+    ),
+    interrupted().then((signalled) => stopEarly(signalled, "interrupted")),
+  ]);
+  finality?.stop();
+  progress.end();
+  return exitSoon(code);
+}
+
+function refuse(why: string): number {
+  console.error(why);
+  return EXIT_USAGE;
+}
+
+function stopEarly(code: number, why: string): number {
+  progress.say(`After ${lines.answered} lines: ${why}`);
+  progress.say("Run the command again with the same input to finish. Lines that were accepted count once.");
+  return code;
+}
+
+async function submitLines(client: Client, { namespace, wait, json }: Options<typeof OPTIONS>): Promise<number> {
+  const input = watchInput();
+  const submitBatch: Client["submitBatch"] = async (list) => {
+    // A closed output is a failure only if it leaves lines unsubmitted.
+    if (unread !== null) throw new Error(`the output ${unread === EXIT_UNREAD ? "was closed" : "cannot be written"}`);
+    if (wait) finality ??= await patience.during("the server", followFinality(client, patience.wait));
+    return patience.during(`the gateway to accept line ${lines.answered + 1}`, client.submitBatch(list));
+  };
+  const read = withDoubts(linesOf(input.chunks, LINE_BYTES_MAX), progress.say);
+  for await (const answers of submitAll(read, namespace, { submitBatch })) {
+    lines.answered += answers.length;
+    for (const answer of answers) await write(answer, json);
+    progress.show(input.done(), `${lines.answered - lines.refused} accepted, ${lines.refused} refused`);
+  }
+  return lines.refused === 0 ? 0 : 1;
+}
+
+async function write({ line, result }: LineAnswer, json: boolean): Promise<void> {
   if (!("id" in result)) {
-    if (json) console.log(JSON.stringify({ line, ...result }));
-    else console.error(`line ${line}: ${result.code}: ${result.detail}`);
+    lines.refused++;
+    if (json) await print(`${JSON.stringify({ line, ...result })}\n`);
+    else progress.say(`line ${line}: ${result.code}: ${result.detail}`);
     return;
   }
-  const receipt = waitOn === null ? null : await waitOn.waitForReceipt({ id: result.id, timeoutMs: WAIT_MS });
-  const place = receipt === null ? {} : { height: receipt.height, index: receipt.index };
-  console.log(json ? JSON.stringify({ line, ...result, ...place }) : [result.id, ...Object.values(place)].join("\t"));
+  const place = await finality?.placeOf(result, whenSlow(line, result.id));
+  patience.goOn();
+  if (place !== undefined && "code" in place) return write({ line, result: place }, json);
+  const columns = place === undefined ? [result.id] : [result.id, place.height, place.index];
+  await print(`${json ? JSON.stringify({ line, ...result, ...place }) : columns.join("\t")}\n`);
+}
+
+/** Says what a line is waiting for: once, and again if the gateway loses its transaction. */
+function whenSlow(line: number, id: string): (state: string) => void {
+  let told = "";
+  return (state) => {
+    const why =
+      state === "unknown"
+        ? "The gateway no longer knows it; if that lasts, submit it again."
+        : "That takes a quorum of the table's validators.";
+    if (why !== told) progress.say(`Line ${line} was accepted as ${id}. Waiting for it to become final. ${why}`);
+    told = why;
+  };
 }
 
 /** The standard input, and how much of it was read if it is a file. */

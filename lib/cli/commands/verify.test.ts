@@ -3,16 +3,19 @@ import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { serveGateway } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { bundleToText } from "@/lib/protocol/lightClient/bundle";
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { realChain, txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { receiptOf } from "@/lib/protocol/lightClient/testing/receipts";
+import { forgedPast } from "@/lib/sdk/testing/forgedPast";
+import { createTestGateway } from "@/lib/sdk/testing/gateway";
 
-const { bundles, table } = await realChain();
+const { block, bundles, table } = await realChain();
 const proof = bundleToText(present(bundles[2], "a third transaction"));
 const folder = mkdtempSync(join(tmpdir(), "roundtable-verify-"));
 const file = (name: string, text: string): string => {
@@ -39,8 +42,8 @@ test.each<readonly [string, readonly string[], number, string]>([
     `is final in network ${table.networkId}`,
   ],
   [
-    "the same, with the link of a table whose validators have changed",
-    [good, "--network", `https://table.example/r/7QK4MZ2X?watch#${table.networkId}.12.${"ab".repeat(32)}`],
+    "the same, with a link that names the proof's own block",
+    [good, "--network", `http://127.0.0.1:1/r/7QK4MZ2X?watch#${table.networkId}.1.${block.blockId}`],
     0,
     `is final in network ${table.networkId}`,
   ],
@@ -49,6 +52,24 @@ test.each<readonly [string, readonly string[], number, string]>([
     [good, "--network", "ab".repeat(32)],
     1,
     `belongs to ${table.networkId}`,
+  ],
+  [
+    "P34: the same, with a link that names another block of that height",
+    [good, "--network", `${table.networkId}.1.${"ab".repeat(32)}`],
+    1,
+    "got a proof of a chain without block 1",
+  ],
+  [
+    "P34: the same, with a later block and no gateway that connects the two",
+    [good, "--network", `${table.networkId}.12.${"ab".repeat(32)}`],
+    1,
+    "Name a gateway of the table with --server",
+  ],
+  [
+    "a saved state without a receipt",
+    [file("state.json", '{"id":"ab","type":"pooled"}')],
+    1,
+    "transactions/ab/receipt",
   ],
   ["a proof with a changed signature", [bad], 1, "This proves nothing"],
   ["a file of something else", [other], 1, "This is no proof: got JSON that names no format"],
@@ -70,6 +91,21 @@ test("a receipt holds from the standard input, and in the UTF-16 of a Windows sh
   expect(await verify(["-"], text)).toEqual({ code: 0, said });
   expect(await verify(["-"], Buffer.from(`\uFEFF${text}`, "utf16le"))).toEqual({ code: 0, said });
   expect(await verify([file("receipt.json", text)])).toEqual({ code: 0, said });
+});
+
+test("P34: a gateway connects a receipt with the link's block, but cannot connect one of former validators", async () => {
+  const { chain, forged, identity } = await forgedPast();
+  const [honest, lying] = await Promise.all([chain, forged].map((each) => serveGateway(createTestGateway(each))));
+  onTestFinished(() => void [honest?.stop(), lying?.stop()]);
+  const codes = [
+    [receiptOf(chain, 1, 0), honest],
+    [receiptOf(forged, 1, 0), honest],
+    [receiptOf(forged, 9, 0), lying],
+  ] as const;
+  const ended = codes.map(([receipt, at]) =>
+    verify(["-", "--network", `${at?.url}/r/7QK4MZ2X#${identity}`], receiptToText(receipt)),
+  );
+  expect((await Promise.all(ended)).map(({ code }) => code)).toEqual([0, 1, 1]);
 });
 
 test("a pipe that takes its time is read to its end", async () => {

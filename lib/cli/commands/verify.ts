@@ -1,18 +1,21 @@
 /**
  * `npm run verify -- FILE`: checks the file that proves a transaction, without a server and without trusting the file.
- * Anybody can make a network, so the proof's network is printed, or compared with the one given by `--network`.
+ * Anybody can make a network, so the proof's network is printed, or compared with the one given by `--network`. If
+ * that is a link that names a block, the proof must be of that block's chain, which may take a gateway to show (P34).
  */
 import { closeSync, openSync, readSync } from "node:fs";
+import { isatty } from "node:tty";
 import { parseArgs } from "node:util";
 import { fileFault } from "@/lib/base/fileFault";
 import { identityIn, tableLinkIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import { runCommand } from "@/lib/cli/command";
+import { checkpointFault } from "@/lib/cli/client/checkpoint";
+import { KEY_VARIABLE, serverIn } from "@/lib/cli/client/options";
+import { onUnread, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { decodePayload } from "@/lib/page/selectors/payload";
-import { readIdentity } from "@/lib/protocol/chain/checkpoint";
+import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
-import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { proofFromText, verifyProof } from "@/lib/protocol/lightClient/proofFile";
 import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
@@ -24,14 +27,20 @@ const USAGE = helpText(
   [
     ["FILE", "the receipt or proof, as the gateway, the page or roundtable.proof(id) gives it; -: the standard input"],
     ["--network <id>", "the network that it must belong to: the table's link, or what follows # in it"],
+    [
+      "--server <url>",
+      "the gateway that connects the proof with a block that the link names (default that of the link)",
+    ],
+    ...KEY_VARIABLE,
   ],
-  "Exit code: 0 the proof holds, 1 it does not, 64 wrong arguments.",
+  "Exit code: 0 the proof holds, 1 it does not or cannot be checked, 64 wrong arguments.",
 );
 
 interface Wanted {
   readonly text: string;
   /** Null if any will do. */
-  readonly network: NetworkId | null;
+  readonly network: LinkIdentity | null;
+  readonly server: string | undefined;
 }
 
 /** A network's id: 32 bytes. */
@@ -45,7 +54,7 @@ const STDIN = 0;
 process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: verify });
 
 function readWanted(args: readonly string[]): Result<Wanted, string> {
-  const options = { network: { type: "string" } } as const;
+  const options = { network: { type: "string" }, server: { type: "string" } } as const;
   try {
     const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
     const [file, ...more] = positionals;
@@ -55,9 +64,10 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
       return err(
         `got --network ${values.network}, want ${ID_DIGITS} hexadecimal digits, or a link with them after its #`,
       );
+    if (file === "-" && isatty(STDIN)) console.error("Paste the proof. Ctrl+D ends the input.");
     const bytes = readFile(file);
     if (!bytes.ok) return bytes;
-    return ok({ text: textOfFile(bytes.value), network });
+    return ok({ text: textOfFile(bytes.value), network, server: values.server ?? serverIn(values.network ?? "") });
   } catch (fault) {
     return err(fault instanceof Error ? fault.message : String(fault));
   }
@@ -82,8 +92,8 @@ function readFile(file: string): Result<Uint8Array, string> {
 }
 
 /** From a table's link, or the part of it after `#`, which may name a block too; undefined if there is none. */
-function networkIn(text: string): NetworkId | undefined {
-  return readIdentity(tableLinkIn(text)?.identity || identityIn(text))?.networkId;
+function networkIn(text: string): LinkIdentity | undefined {
+  return readIdentity(tableLinkIn(text)?.identity || identityIn(text)) ?? undefined;
 }
 
 /** What stands in a file that was saved before the transaction was final; undefined if it is something else. */
@@ -91,7 +101,9 @@ function savedRefusal(text: string): string | undefined {
   try {
     const saved = JSON.parse(text) as Readonly<Record<string, unknown>> | null;
     if (saved === null) return "the transaction was not final when this was saved. Save it again.";
-    const { code, detail } = saved;
+    const { code, detail, id, type } = saved;
+    if (typeof id === "string" && type !== "refused")
+      return `this is the gateway's answer about a transaction, without a receipt. Once the transaction is final, save transactions/${id.slice(0, ID_DIGITS)}/receipt.`;
     return typeof code === "string" ? `the server answered ${code}: ${detail}` : undefined;
   } catch {
     return undefined;
@@ -99,7 +111,9 @@ function savedRefusal(text: string): string | undefined {
 }
 
 /** Resolves to the exit code. */
-async function verify({ text, network }: Wanted): Promise<number> {
+async function verify({ text, network, server }: Wanted): Promise<number> {
+  // The exit code is the verdict, whether or not the output is read to its end.
+  onUnread(() => undefined);
   const read = proofFromText(text);
   if (!read.ok) {
     console.error(`This is no proof: ${savedRefusal(text) ?? read.error}`);
@@ -107,16 +121,23 @@ async function verify({ text, network }: Wanted): Promise<number> {
   }
   const proof = read.value;
   const got = networkIdOf(proof.sealed.genesis);
-  if (network !== null && network !== got) {
-    console.error(`This proves nothing about network ${network}: it belongs to ${got}`);
+  if (network !== null && network.networkId !== got) {
+    console.error(`This proves nothing about network ${network.networkId}: it belongs to ${got}`);
     return 1;
   }
-  const holds = await verifyProof(
+  let holds = await verifyProof(
     proof,
     createVerifier(crypto.subtle),
     () => performance.now(),
     ({ name, ok: isGood, found }) => console.log(`${isGood ? "ok   " : "WRONG"} ${name}: ${found}`),
   );
+  if (holds && network?.checkpoint) {
+    const fault = await checkpointFault(proof, network.checkpoint, server, process.env.ROUNDTABLE_KEY);
+    holds = fault === undefined;
+    if (holds)
+      console.log(`ok    checkpoint: in the chain of block ${network.checkpoint.height}, which the link names`);
+    else console.error(`WRONG checkpoint: ${fault}`);
+  }
   const { txId, tx } = proof;
   console.log(
     holds

@@ -1,0 +1,48 @@
+/** P34 for `verify`: whether a proof is of the chain that has the block that a table's link names. */
+import { type Checkpoint, identityText } from "@/lib/protocol/chain/checkpoint";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { blockIdOf } from "@/lib/protocol/chain/header";
+import { standingOf } from "@/lib/protocol/lightClient/checkpoint";
+import { entryOf, type ProofFile } from "@/lib/protocol/lightClient/proofFile";
+import { createClient } from "@/lib/sdk/client";
+import { RoundtableError } from "@/lib/sdk/error";
+import { createPatience } from "./patience";
+
+const TIMEOUT_MS = 10_000;
+
+/**
+ * Why the proof does not count; undefined if it does. The gateway is asked only if the file cannot tell, and is not
+ * trusted: the client verifies its headers against the checkpoint.
+ * @param proof one that has been verified
+ */
+export async function checkpointFault(
+  proof: ProofFile,
+  checkpoint: Checkpoint,
+  url: string | undefined,
+  key: string | undefined,
+): Promise<string | undefined> {
+  const named = `block ${checkpoint.height}, which the link names`;
+  const standing = standingOf(proof, checkpoint);
+  if (standing === "connected") return undefined;
+  if (standing === "contradicted") return `got a proof of a chain without ${named}`;
+  const networkId = networkIdOf(proof.sealed.genesis);
+  const undecided = (why: string): string =>
+    [
+      `the file does not contain ${named}, so former validators could have signed it, and ${why}.`,
+      `Name a gateway of the table with --server, or trust all former validators with --network ${networkId}.`,
+    ].join("\n");
+  if (url === undefined) return undecided("no gateway is known that could connect the two");
+  const { header } = entryOf(proof);
+  const patience = createPatience(console.error);
+  try {
+    const table = identityText({ networkId, checkpoint });
+    const client = createClient({ url, table, timeoutMs: TIMEOUT_MS, onRetry: patience.wait, ...(key && { key }) });
+    const asked = client.getHeaders({ from: header.height, count: 1 });
+    const [found] = await patience.during(`the headers that lead to ${named}`, asked);
+    if (found === undefined) return undecided(`the gateway has no block ${header.height}`);
+    return found.blockId === blockIdOf(header) ? undefined : `got a proof of a chain without ${named}`;
+  } catch (fault) {
+    if (fault instanceof RoundtableError) return undecided(`the gateway did not connect the two (${fault.message})`);
+    throw fault;
+  }
+}

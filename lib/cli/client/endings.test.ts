@@ -1,0 +1,133 @@
+/** How `submit` and `follow` end when they cannot finish, and what they say while they wait. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, existsSync, openSync } from "node:fs";
+import { expect, test, vi } from "vitest";
+import { serveGateway } from "@/lib/cli/testing/gatewayServer";
+import { programArgs, ROOT } from "@/lib/cli/tools";
+import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
+import { problem } from "@/lib/sdk/testing/answers";
+import { createTestGateway } from "@/lib/sdk/testing/gateway";
+
+const isWindows = process.platform === "win32";
+const numbered = (count: number): string => Array.from({ length: count }, (_, i) => `line ${i}\n`).join("");
+const until = (check: () => unknown) => vi.waitUntil(check, { timeout: 50_000 });
+
+/** A gateway to a chain of two blocks, and a way to start commands against it. */
+async function table() {
+  const chain = await growingChain();
+  for (const text of ["pay ada 5", "pay ben 2"]) await chain.add([txOf(text)]);
+  const gateway = createTestGateway(chain);
+  const served = await serveGateway(gateway);
+  /** @param files paths to open as the standard input and output, in place of pipes */
+  function start(command: string, args: readonly string[], files: { stdin?: string; stdout?: string } = {}) {
+    const stdio = [files.stdin && openSync(files.stdin, "r"), files.stdout && openSync(files.stdout, "w")];
+    const all = [...programArgs(`lib/cli/commands/${command}.ts`), "--room", `${served.url}/r/7QK4MZ2X`, ...args];
+    const child = spawn(process.execPath, all, { cwd: ROOT, stdio: stdio.map((file) => file || "pipe") });
+    for (const file of stdio) if (file) closeSync(file);
+    const said = { out: "", err: "" };
+    child.stdout?.on("data", (text) => (said.out += text));
+    child.stderr?.on("data", (text) => (said.err += text));
+    child.stdin?.on("error", () => undefined);
+    const ended = once(child, "close").then(([code]) => ({ code, ...said }));
+    return { child, said, ended: ended.finally(served.stop) };
+  }
+  return { chain, gateway, start };
+}
+
+test.concurrent("submit stops when its reader leaves, says where, and does not exit with 0", async () => {
+  const { gateway, start } = await table();
+  const { child, ended } = start("submit", []);
+  child.stdout?.destroy();
+  child.stdin?.write(numbered(3));
+  await until(() => gateway.pool.length === 3);
+  child.stdin?.end(numbered(2_000));
+  const err = expect.stringMatching(/^After 3 lines: the output was closed\nRun the command again/);
+  expect([await ended, gateway.pool.length]).toEqual([{ code: 141, out: "", err }, 3]);
+});
+
+test.concurrent("submit whose lines are all accepted exits with 0, although its reader has left", async () => {
+  const { gateway, start } = await table();
+  const { child, ended } = start("submit", []);
+  child.stdout?.destroy();
+  child.stdin?.end(numbered(3));
+  expect([await ended, gateway.pool.length]).toEqual([{ code: 0, out: "", err: "" }, 3]);
+});
+
+test.skipIf(isWindows).concurrent("submit that is interrupted says how far it came", async () => {
+  const { child, said, ended } = (await table()).start("submit", []);
+  child.stdin?.write(numbered(1));
+  await until(() => said.out !== "");
+  child.kill("SIGINT");
+  expect(await ended).toMatchObject({ code: 130, err: expect.stringContaining("After 1 lines: interrupted") });
+});
+
+test.skipIf(isWindows).concurrent("submit refuses a folder as its input", async () => {
+  const { ended } = (await table()).start("submit", [], { stdin: ROOT });
+  expect(await ended).toMatchObject({ code: 64, err: "got a folder as the standard input, want lines\n" });
+});
+
+test.skipIf(!existsSync("/dev/full")).concurrent.each([
+  ["submit", []],
+  ["follow", []],
+  ["follow", ["--once"]],
+  ["follow", ["--help"]],
+])("%s %j on a full disk says so in one line and exits with 1", async (command, args) => {
+  const { child, ended } = (await table()).start(command, args, { stdout: "/dev/full" });
+  child.stdin?.end(numbered(1));
+  expect(await ended).toMatchObject({ code: 1, err: "The output cannot be written: the disk is full\n" });
+});
+
+test.concurrent("submit --wait says what it waits for, and takes all places from the stream", async () => {
+  const { chain, gateway, start } = await table();
+  const asked = new Set<string>();
+  gateway.change = (path, answer) => {
+    if (/^transactions\/\w{64}/.test(path)) asked.add(path);
+    return answer;
+  };
+  const { child, said, ended } = start("submit", ["--wait"]);
+  child.stdin?.end(numbered(50));
+  await until(() => said.err !== "");
+  const { txIds } = await chain.add(gateway.pool);
+  const out = txIds.map((id, i) => `${id}\t3\t${2 + i}\n`).join("");
+  const err = expect.stringContaining(`Line 1 was accepted as ${txIds[0]}. Waiting for it to become final.`);
+  expect([await ended, asked.size]).toEqual([{ code: 0, out, err }, 1]);
+}, 60_000);
+
+/** `follow --once` at a gateway that has one of the two blocks, and knows that it is not ready. */
+async function followBehind() {
+  const { gateway, start } = await table();
+  gateway.head = 1;
+  gateway.change = (path, answer) =>
+    path === "ready" && gateway.head === 1 ? problem(503, "not-ready", true) : answer;
+  const started = start("follow", ["--once"]);
+  await until(() => started.said.err.includes("Waiting for the gateway to catch up"));
+  return { gateway, ...started };
+}
+
+test.concurrent("follow --once waits for a gateway that is behind", async () => {
+  const { gateway, ended } = await followBehind();
+  gateway.head = null;
+  expect(await ended).toMatchObject({ code: 0, out: expect.stringMatching(/pay ada 5\n.*pay ben 2\n$/) });
+});
+
+test.skipIf(isWindows).concurrent("follow --once that is interrupted names the next block", async () => {
+  const { child, ended } = await followBehind();
+  child.kill("SIGTERM");
+  expect(await ended).toMatchObject({ code: 143, err: expect.stringContaining("Before block 2: interrupted") });
+});
+
+test.concurrent.each([
+  [["--once"], 141],
+  [[], 0],
+])("follow %j whose reader has left ends quietly with %i", async (args, code) => {
+  const { child, ended } = (await table()).start("follow", args);
+  child.stdout?.destroy();
+  expect(await ended).toEqual({ code, out: "", err: "" });
+});
+
+test.concurrent("a password in a wrong address is not printed", async () => {
+  const { ended } = (await table()).start("follow", ["--server", "htp://ada:lemons@table.example"]);
+  expect(await ended).toMatchObject({ code: 64, err: expect.stringContaining("htp://table.example") });
+});
