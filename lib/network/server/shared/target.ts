@@ -1,0 +1,175 @@
+/**
+ * What DATABASE_URL means: the hosts to try, how to encrypt, and the options for the driver. The keywords are libpq's
+ * (https://www.postgresql.org/docs/current/libpq-connect.html#LIBPQ-PARAMKEYWORDS). dial.ts connects to the result.
+ */
+import type { ClientConfig } from "pg";
+import { err, ok, type Result } from "@/lib/base/result";
+import { type Keywords, readKeywords } from "./databaseUrl";
+
+export interface Target {
+  /** In the order in which they are tried. */
+  readonly hosts: readonly Host[];
+  readonly tls: Tls;
+  /** False if a read-only host may serve reads while no host accepts writes. */
+  readonly needsWritable: boolean;
+  /** Per host; undefined for the default. */
+  readonly connectMs: number | undefined;
+  /** The driver takes what is missing here from PGUSER, PGPASSWORD, PGDATABASE, PGOPTIONS and ~/.pgpass. */
+  readonly session: ClientConfig;
+  /** A sentence for the log about each setting that has no effect. */
+  readonly warnings: readonly string[];
+}
+
+export interface Host {
+  /** A name, an IP address, or the directory of a Unix socket. */
+  readonly address: string;
+  /** The name in the server's certificate. */
+  readonly name: string;
+  readonly port: number;
+}
+
+const SSL_MODES = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"] as const;
+const TLS_VERSIONS = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"] as const;
+
+export interface Tls {
+  readonly mode: (typeof SSL_MODES)[number];
+  readonly isDirect: boolean;
+  readonly minVersion: (typeof TLS_VERSIONS)[number] | undefined;
+  /** Paths by keyword. They are read for each new pool, so a renewed certificate needs no restart. */
+  readonly files: Readonly<Record<"sslrootcert" | "sslcert" | "sslkey" | "sslcrl", string | undefined>>;
+  readonly passphrase: string | undefined;
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+type Setting = (keyword: string) => string | undefined;
+
+/** The target, or a sentence that says what to change. No sentence contains the password. */
+export function readTarget(url: string, env: Environment): Result<Target, string> {
+  const keywords = readKeywords(url);
+  if (!keywords.ok) return keywords;
+  const setting: Setting = (keyword) =>
+    keywords.value.get(keyword) ||
+    (FROM_ENVIRONMENT.includes(keyword) && env[`PG${VARIABLES[keyword] ?? keyword.toUpperCase()}`]) ||
+    undefined;
+  if (setting("service") !== undefined)
+    return err("got service in DATABASE_URL, want the host, user and dbname of that service written out");
+  const hosts = readHosts(setting);
+  if (!hosts.ok) return hosts;
+  const tls = readTls(setting);
+  if (!tls.ok) return tls;
+  const attributes = setting("target_session_attrs") ?? "any";
+  if (!["any", "prefer-standby", "read-write", "primary"].includes(attributes))
+    return err("got a target_session_attrs in DATABASE_URL that excludes writing, want read-write, primary or any");
+  const connectSeconds = Number(setting("connect_timeout") ?? 0);
+  if (!Number.isInteger(connectSeconds) || connectSeconds > CONNECT_SECONDS_MAX)
+    return err(`got an invalid connect_timeout in DATABASE_URL, want whole seconds up to ${CONNECT_SECONDS_MAX}`);
+  return ok({
+    hosts: hosts.value,
+    tls: tls.value,
+    needsWritable: attributes === "read-write" || attributes === "primary",
+    connectMs: connectSeconds > 0 ? 1_000 * connectSeconds : undefined,
+    session: sessionOf(setting),
+    warnings: warningsOf(keywords.value),
+  });
+}
+
+const CONNECT_SECONDS_MAX = 86_400;
+const PORT_MAX = 65_535;
+const words = (text: string): readonly string[] => text.split(/\s+/);
+
+/** Keywords whose default is `PG` and the keyword in capitals, or the name in {@link VARIABLES}. */
+const FROM_ENVIRONMENT = words(`host hostaddr port sslmode sslrootcert sslcert sslkey sslcrl sslnegotiation
+  connect_timeout target_session_attrs`);
+const VARIABLES: Readonly<Record<string, string>> = { target_session_attrs: "TARGETSESSIONATTRS" };
+
+/** Without a host node-postgres uses localhost, and libpq a socket in one of these directories. */
+const LOCAL = ["localhost", "/var/run/postgresql", ...(process.platform === "darwin" ? ["/tmp"] : [])];
+
+function readHosts(setting: Setting): Result<readonly Host[], string> {
+  const listOf = (keyword: string): readonly string[] => setting(keyword)?.split(",") ?? [];
+  const [names, addresses, ports] = [listOf("host"), listOf("hostaddr"), listOf("port")];
+  const count = Math.max(1, names.length, addresses.length);
+  if (names.length > 0 && addresses.length > 0 && names.length !== addresses.length)
+    return err(`got ${names.length} host and ${addresses.length} hostaddr values in DATABASE_URL, want equally many`);
+  if (ports.length > 1 && ports.length !== count)
+    return err(`got ${ports.length} ports for ${count} hosts in DATABASE_URL, want one port, or one for each host`);
+  const hosts = Array.from({ length: count }, (_, at) => {
+    const port = Number(ports[ports.length === 1 ? 0 : at] || 5432);
+    const address = addresses[at] || names[at];
+    return (address ? [address] : LOCAL).map((each) => ({ address: each, name: names[at] || each, port }));
+  }).flat();
+  if (hosts.some(({ port }) => !Number.isInteger(port) || port < 1 || port > PORT_MAX))
+    return err(`got an invalid port in DATABASE_URL, want a number from 1 to ${PORT_MAX}`);
+  if (hosts.some(({ address }) => address.startsWith("@")))
+    return err("got an abstract Unix socket in DATABASE_URL, want the directory of a socket file, or a host");
+  return ok(hosts);
+}
+
+function readTls(setting: Setting): Result<Tls, string> {
+  const given = setting("sslmode") ?? impliedMode(setting);
+  // `no-verify` is node-postgres's name for it.
+  const mode = given === "no-verify" ? "require" : SSL_MODES.find((each) => each === given);
+  if (mode === undefined) return err(`got an unknown sslmode in DATABASE_URL, want one of ${SSL_MODES.join(", ")}`);
+  if (setting("sslrootcert") === "system" && mode !== "verify-full")
+    return err(`got sslrootcert=system with sslmode=${mode} in DATABASE_URL, want sslmode=verify-full`);
+  const isDirect = setting("sslnegotiation") === "direct";
+  if (isDirect && SSL_MODES.indexOf(mode) < SSL_MODES.indexOf("require"))
+    return err(`got sslnegotiation=direct with sslmode=${mode} in DATABASE_URL, want sslmode=require or stricter`);
+  const version = setting("ssl_min_protocol_version");
+  const minVersion = TLS_VERSIONS.find((each) => each.toLowerCase() === version?.toLowerCase());
+  if (version !== undefined && minVersion === undefined)
+    return err(`got an unknown ssl_min_protocol_version in DATABASE_URL, want one of ${TLS_VERSIONS.join(", ")}`);
+  const files = {
+    sslrootcert: setting("sslrootcert"),
+    sslcert: setting("sslcert"),
+    sslkey: setting("sslkey"),
+    sslcrl: setting("sslcrl"),
+  };
+  return ok({ mode, isDirect, minVersion, files, passphrase: setting("sslpassword") });
+}
+
+/** Without sslmode, a value that mentions TLS in another way never falls back to plain text. */
+function impliedMode(setting: Setting): string {
+  if (setting("sslrootcert") === "system") return "verify-full";
+  const ssl = setting("ssl") ?? setting("requiressl");
+  if (ssl !== undefined) return ssl === "0" || ssl === "false" ? "disable" : "require";
+  return setting("sslrootcert") || setting("sslcert") || setting("sslnegotiation") === "direct" ? "require" : "prefer";
+}
+
+/** node-postgres takes these from a URL and sends them to the server. */
+const SESSION_TIMEOUTS = ["statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout"];
+
+const sessionOf = (setting: Setting): ClientConfig => ({
+  user: setting("user"),
+  password: setting("password"),
+  database: setting("dbname"),
+  options: setting("options"),
+  application_name: setting("application_name"),
+  fallback_application_name: setting("fallback_application_name") ?? "roundtable",
+  enableChannelBinding: ["prefer", "require"].includes(setting("channel_binding") ?? ""),
+  ...Object.fromEntries(SESSION_TIMEOUTS.map((name) => [name, Number(setting(name)) || undefined])),
+});
+
+/** The keywords that are read above, and those that ask for nothing that is missing: the pool has its own timeouts. */
+const KNOWN = [
+  ...FROM_ENVIRONMENT,
+  ...SESSION_TIMEOUTS,
+  ...words(`user password dbname options application_name fallback_application_name ssl requiressl sslpassword
+    ssl_min_protocol_version channel_binding gssencmode keepalives keepalives_idle keepalives_interval keepalives_count
+    tcp_user_timeout client_encoding load_balance_hosts sslcompression sslsni uselibpqcompat`),
+];
+
+function warningsOf(keywords: Keywords): readonly string[] {
+  const names = [...keywords.keys()];
+  return [...keywords].flatMap(([name, value], at) => {
+    if (name === "channel_binding" && value === "require")
+      return "DATABASE_URL: channel binding is used if the server offers it, but not enforced. Use sslmode=verify-full.";
+    if (name === "gssencmode" && value === "require")
+      return "DATABASE_URL: gssencmode=require is not supported and is ignored. Use sslmode=verify-full.";
+    if (name === "passfile") return "DATABASE_URL: passfile is ignored. Set the variable PGPASSFILE instead.";
+    if (KNOWN.includes(name)) return [];
+    // It may be the rest of a password that lacks quotes or percent-encoding.
+    const shown = names.slice(0, at).includes("password") ? `setting number ${at + 1}` : name;
+    return `DATABASE_URL: ${shown} is not supported and is ignored.`;
+  });
+}
