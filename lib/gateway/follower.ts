@@ -1,8 +1,10 @@
 /**
  * Copies the final blocks of an observer into the archive, in order and each once. It is woken when a block becomes
  * final, and goes on where it stopped after a failure. Certificates that nobody has checked yet are checked here: what
- * the archive says is proven has to be.
+ * the archive says is proven has to be. If the database loses blocks, the archive's tip moves back and the follower copies
+ * them again.
  */
+import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
@@ -15,7 +17,10 @@ export interface FollowerDeps {
   readonly blocksFrom: (from: Height) => Promise<readonly StoredBlock[]>;
   readonly verifier: MessageVerifier;
   readonly onBlock: (block: ArchivableBlock) => void;
-  /** The archive has another block of a height that is final here, or cannot be written for now. */
+  /**
+   * The archive has another block of a height that is final here, or a block cannot be copied for now. The archive logs
+   * faults of its database itself, so they are not reported here.
+   */
   readonly onFault: (fault: Error, willRetry: boolean) => void;
   readonly after: (delayMs: number, run: () => void) => () => void;
 }
@@ -26,6 +31,8 @@ export interface Follower {
   close(): void;
 }
 
+/** An idle table makes a block a minute, so the follower also looks this often whether the archive still has its blocks. */
+const CHECK_MS = 2_000;
 const RETRY_MS = 1_000;
 
 export function createFollower(deps: FollowerDeps): Follower {
@@ -41,27 +48,38 @@ export function createFollower(deps: FollowerDeps): Follower {
     } while (isWoken && state === "copying");
   }
 
-  function wake(): void {
+  /** @param first what to do before copying */
+  function run(first?: () => Promise<void>): void {
     isWoken = true;
     if (state !== "idle") return;
     state = "copying";
-    copy()
-      .catch((fault: Error) => {
-        const willRetry = !(fault instanceof Contradiction);
+    stopWaiting();
+    void Promise.resolve(first?.())
+      .then(copy)
+      .then(() => {
+        lastFault = "";
+        return CHECK_MS;
+      }, onFault)
+      .then((delayMs) => {
         if (state === "closed") return;
-        // A full disk stays full for a while: it is told once.
-        if (fault.message !== lastFault) deps.onFault(fault, willRetry);
-        lastFault = fault.message;
-        if (willRetry) stopWaiting = deps.after(RETRY_MS, wake);
-        else state = "closed";
-      })
-      .finally(() => {
-        if (state === "copying") state = "idle";
+        state = "idle";
+        stopWaiting = deps.after(isWoken && delayMs === CHECK_MS ? 0 : delayMs, () => run(deps.archive.check));
       });
   }
 
+  /** Returns the time until the next attempt. */
+  function onFault(fault: Error): number {
+    const willRetry = !(fault instanceof Contradiction);
+    // A fault that stays for a while is reported once.
+    const isNews = state !== "closed" && fault.message !== lastFault && !(fault instanceof DatabaseFault);
+    lastFault = fault.message;
+    if (!willRetry) state = "closed";
+    if (isNews) deps.onFault(fault, willRetry);
+    return RETRY_MS;
+  }
+
   return {
-    wake,
+    wake: () => run(),
     close() {
       state = "closed";
       stopWaiting();
@@ -74,9 +92,12 @@ async function copyRange(
   { archive, blocksFrom, verifier, onBlock }: FollowerDeps,
   isWanted: () => boolean,
 ): Promise<boolean> {
-  const blocks = await blocksFrom(archive.tip.height + 1);
+  const from = archive.tip.height + 1;
+  const blocks = await blocksFrom(from);
   for (const block of blocks) {
     if (!isWanted()) return false;
+    // The tip has moved back, or has jumped past a hole that is filled now.
+    if (block.header.height !== archive.tip.height + 1) return archive.tip.height + 1 !== from;
     const { body, certificate } = block;
     if (body === null) throw new Error(`got block ${block.header.height} without its transactions, want them too`);
     const isCertified = await isProven(block, verifier, { table: archive.sets.config, sets: [] });

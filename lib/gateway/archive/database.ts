@@ -3,11 +3,19 @@
  * several gateways may share. Ids and encodings are bytes, heights and places in the log are whole numbers.
  */
 
-import { type ColumnDataType, Kysely, PostgresDialect, SqliteDialect } from "kysely";
+import { type ColumnDataType, Kysely, type SqliteDatabase, SqliteDialect, sql } from "kysely";
 import Sqlite from "libsql";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Result } from "@/lib/base/result";
-import { connectionTo, openPool } from "@/lib/network/server/shared/pool";
+import { codeIn, messageIn } from "@/lib/network/server/shared/faults";
+import { DatabaseFault, type DatabaseHealth, type Trouble } from "@/lib/network/server/shared/health";
+import {
+  createHealth,
+  openPostgres,
+  type Schema,
+  type Timing,
+  untilAvailable,
+} from "@/lib/network/server/shared/postgres";
 
 /** Bytes as a driver returns them: libsql gives buffers, pg views of one. */
 export type Stored = ArrayBuffer | Uint8Array;
@@ -51,28 +59,110 @@ export function intact<T>(decoded: Result<T, { readonly detail: string }>): T {
   return decoded.value;
 }
 
-/** @param path of a file, made if it is missing. @throws where it can't be written */
-export async function openSqlite(path: string): Promise<Database> {
-  const file = new Sqlite(path);
-  // A power cut may take the last blocks; the observer still has them. The file itself stays whole.
-  file.pragma("journal_mode = WAL");
-  file.pragma("synchronous = NORMAL");
-  // Another gateway may write into the same file.
-  file.pragma("busy_timeout = 10000");
-  const database = new Kysely<ArchiveTables>({
-    dialect: new SqliteDialect({ database: file }),
-  });
-  await createTables(database, "blob");
-  return database;
+/** An open database. Every query that fails because of the database rejects with a DatabaseFault. */
+export interface Storage {
+  readonly database: Database;
+  /** The same database, for statements that may take minutes. */
+  readonly slow: Database;
+  readonly health: DatabaseHealth;
+  close(): Promise<void>;
 }
 
-/** @param url `postgres://user:password@host/database` */
-export async function openPostgres(url: string): Promise<Database> {
-  const pool = await openPool(await connectionTo(url));
-  const database = new Kysely<ArchiveTables>({ dialect: new PostgresDialect({ pool }) });
-  await createTables(database, "bytea");
-  return database;
+export interface StorageOptions {
+  /** Takes a line about each change of the database's state. */
+  readonly log: (line: string) => void;
+  readonly timing: Timing;
 }
+
+/** SQLite waits for a lock synchronously, so the whole gateway stands still for this long. */
+const SQLITE_BUSY_MS = 200;
+
+/**
+ * Waits while the file is locked or its disk is full.
+ * @param path of a file, made if it is missing
+ * @throws if the file cannot be used
+ */
+export async function openSqlite(path: string, { log, timing }: StorageOptions): Promise<Storage> {
+  const file = new Sqlite(path);
+  const health = createHealth(log, timing);
+  let isOpen = false;
+  const watched = withFaults(file, (fault) => (isOpen ? health.note(fault) : undefined));
+  const database = new Kysely<ArchiveTables>({ dialect: new SqliteDialect({ database: watched }) });
+  async function prepare(): Promise<void> {
+    // Another gateway may write into the same file.
+    await sql.raw(`pragma busy_timeout = ${SQLITE_BUSY_MS}`).execute(database);
+    // A power cut may take the last blocks; the observer still has them. The file itself stays whole.
+    await sql`pragma journal_mode = WAL`.execute(database);
+    await sql`pragma synchronous = NORMAL`.execute(database);
+    await createTables(database, "blob");
+  }
+  async function close(): Promise<void> {
+    health.close();
+    await database.destroy();
+  }
+  await untilAvailable(prepare, health, timing).catch(async (fault) => {
+    await close();
+    throw fault;
+  });
+  isOpen = true;
+  return { database, slow: database, health, close };
+}
+
+const SQLITE_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
+  [/^SQLITE_(BUSY|LOCKED)/, "busy"],
+  [/^SQLITE_FULL/, "full"],
+  [/^SQLITE_READONLY/, "read-only"],
+  [/^SQLITE_(IOERR|CORRUPT|NOTADB|CANTOPEN)/, "failing"],
+];
+
+/** The same file, whose statements throw a DatabaseFault if the file or its disk is at fault. */
+function withFaults(file: SqliteDatabase, onFault: (fault: DatabaseFault) => void): SqliteDatabase {
+  function watch<T>(work: () => T): T {
+    try {
+      return work();
+    } catch (error) {
+      const trouble = SQLITE_TROUBLES.find(([pattern]) => pattern.test(codeIn(error)))?.[1];
+      if (trouble === undefined) throw error;
+      const fault = new DatabaseFault(trouble, `archive.db: ${messageIn(error)}`, ["busy", "full"].includes(trouble));
+      onFault(fault);
+      throw fault;
+    }
+  }
+  return {
+    close: () => file.close(),
+    get inTransaction() {
+      return file.inTransaction === true;
+    },
+    prepare(text) {
+      const statement = watch(() => file.prepare(text));
+      return {
+        reader: statement.reader,
+        all: (parameters) => watch(() => statement.all(parameters)),
+        run: (parameters) => watch(() => statement.run(parameters)),
+        iterate: (parameters) => statement.iterate(parameters),
+      };
+    },
+  };
+}
+
+const CONNECTIONS_MAX = 10;
+
+const SCHEMA: Schema<ArchiveTables> = {
+  relations: [
+    "tables",
+    "blocks",
+    "transactions",
+    "namespaces",
+    "tiles",
+    "transactions_by_id",
+    "transactions_by_namespace",
+  ],
+  create: (database) => createTables(database, "bytea"),
+};
+
+/** Waits while the database is down. @param url as in DATABASE_URL @throws if the database refuses the URL */
+export const openShared = (url: string, options: StorageOptions): Promise<Storage> =>
+  openPostgres({ ...options, url, schema: SCHEMA, connectionsMax: CONNECTIONS_MAX });
 
 async function createTables({ schema }: Database, bytes: ColumnDataType): Promise<void> {
   await schema

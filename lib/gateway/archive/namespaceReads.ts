@@ -30,14 +30,14 @@ const entriesCodec = codec<readonly NamespaceEntry[]>(
 );
 const ENTRY_BYTES = 40;
 
-/** What is in each of the first blocks. @param heads consecutive */
+/** What is in each of the first blocks; null if the database lacks transactions of them. @param heads consecutive */
 export async function readNamespace(
   database: Database,
   network_id: Bytes,
   namespace: number,
   heads: readonly Head[],
   cut: Cut,
-): Promise<readonly NamespacePart[]> {
+): Promise<readonly NamespacePart[] | null> {
   const own = (blocks: readonly Head[]) => {
     const { from, until } = placesOf(blocks);
     return database
@@ -58,8 +58,9 @@ export async function readNamespace(
   );
   const rows = await own(fitting).select(["tx_id", "tx"]).orderBy("log_index").execute();
   const entries = await entriesOf(database, network_id, fitting);
+  if (entries === null) return null;
   let next = 0;
-  return entries.map((all) => {
+  const parts = entries.map((all) => {
     const count = all.find((entry) => entry.namespace === namespace)?.count ?? 0;
     const here = rows.slice(next, next + count);
     next += count;
@@ -69,6 +70,7 @@ export async function readNamespace(
       entries: all,
     };
   });
+  return next === rows.length ? parts : null;
 }
 
 /** The places in the log of these blocks' transactions. */
@@ -84,7 +86,7 @@ async function entriesOf(
   database: Database,
   network_id: Bytes,
   heads: readonly Head[],
-): Promise<readonly (readonly NamespaceEntry[])[]> {
+): Promise<readonly (readonly NamespaceEntry[])[] | null> {
   const kept = await database
     .selectFrom("namespaces")
     .select(["height", "entries"])
@@ -94,12 +96,19 @@ async function entriesOf(
     .execute();
   const known = new Map(kept.map(({ height, entries }) => [height, intact(entriesCodec.decode(bytesOf(entries)))]));
   const all: (readonly NamespaceEntry[])[] = [];
-  for (const head of heads)
-    all.push(known.get(head.header.height) ?? (await computeEntries(database, network_id, head)));
+  for (const head of heads) {
+    const entries = known.get(head.header.height) ?? (await computeEntries(database, network_id, head));
+    if (entries === null) return null;
+    all.push(entries);
+  }
   return all;
 }
 
-async function computeEntries(database: Database, network_id: Bytes, head: Head): Promise<readonly NamespaceEntry[]> {
+async function computeEntries(
+  database: Database,
+  network_id: Bytes,
+  head: Head,
+): Promise<readonly NamespaceEntry[] | null> {
   const { from, until } = placesOf([head]);
   const rows = await database
     .selectFrom("transactions")
@@ -109,14 +118,17 @@ async function computeEntries(database: Database, network_id: Bytes, head: Head)
     .where("log_index", "<", until)
     .orderBy("log_index")
     .execute();
+  if (rows.length !== until - from) return null;
   const entries = namespaceEntries(
     rows.map(({ tx_id }) => idOf(tx_id)),
     rows,
   );
+  // This is only a cache: a database that is read-only or full still answers the read.
   await database
     .insertInto("namespaces")
     .values({ network_id, height: head.header.height, entries: entriesCodec.encode(entries) })
-    .onConflict((conflict) => conflict.doNothing())
-    .execute();
+    .onConflict((conflict) => conflict.columns(["network_id", "height"]).doNothing())
+    .execute()
+    .catch(() => undefined);
   return entries;
 }

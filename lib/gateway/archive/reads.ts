@@ -1,4 +1,7 @@
-/** Reads a table's blocks and transactions from the archive. What is read was checked before it was written. */
+/**
+ * Reads a table's blocks and transactions from the archive. What is read was checked before it was written, but the
+ * database may have lost rows since. A read therefore returns whole blocks at consecutive heights, or fails.
+ */
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { certificateCodec, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -42,7 +45,14 @@ export type NamespaceBlock = ArchivedHead & NamespacePart;
 const LIST_BYTES = 1.5 * 1024 * 1024;
 const ID_BYTES = 32;
 
-export function createReads(database: Database, config: ChainConfig): Reads {
+export interface Extent {
+  /** The height up to which the database should have every block. */
+  height(): Height;
+  /** Called if it does not. Resolves to the error for the read that found out. */
+  lost(height: Height): Promise<Error>;
+}
+
+export function createReads(database: Database, config: ChainConfig, extent: Extent): Reads {
   const network_id = fromHex(config.networkId);
   const certificates = certificateCodec(SEATS_MAX);
   const headOf = (row: { block_id: Stored; header: Stored; certificate: Stored | null }): ArchivedHead => ({
@@ -52,8 +62,9 @@ export function createReads(database: Database, config: ChainConfig): Reads {
       row.certificate === null ? null : (intact(certificates.decode(bytesOf(row.certificate))) as FinalityCertificate),
   });
 
-  const rowsFrom = (from: Height, count: number) =>
-    database
+  async function rowsFrom(from: Height, count: number) {
+    const [first, expected] = [Math.max(1, from), extent.height()];
+    const rows = await database
       .selectFrom("blocks")
       .selectAll()
       .where("network_id", "=", network_id)
@@ -61,6 +72,12 @@ export function createReads(database: Database, config: ChainConfig): Reads {
       .where("height", "<", from + count)
       .orderBy("height")
       .execute();
+    const gap = rows.findIndex(({ height }, at) => height !== first + at);
+    const consecutive = gap < 0 ? rows : rows.slice(0, gap);
+    const next = first + consecutive.length;
+    if (next < from + count && next <= expected) throw await extent.lost(next);
+    return consecutive;
+  }
 
   /** Ids and, on request, transactions at the places [from, until) of the log. */
   async function entries(from: number, until: number, withBodies: boolean) {
@@ -87,6 +104,7 @@ export function createReads(database: Database, config: ChainConfig): Reads {
       if (first === undefined || last === undefined) return [];
       const start = first.log_size - first.tx_count;
       const all = await entries(start, last.log_size, withBodies);
+      if (all.length !== last.log_size - start) throw await extent.lost(first.height);
       return fitting.map((row) => {
         const own = all.slice(row.log_size - row.tx_count - start, row.log_size - start);
         const body = withBodies ? own.map(({ tx }) => present(tx, "a transaction that was asked for")) : null;
@@ -96,6 +114,7 @@ export function createReads(database: Database, config: ChainConfig): Reads {
     async namespaceBlocks(namespace, from, count) {
       const heads = (await rowsFrom(from, count)).map(headOf);
       const parts = await readNamespace(database, network_id, namespace, heads, inOneList);
+      if (parts === null) throw await extent.lost(from);
       return parts.map((part, at) => ({ ...present(heads[at], "the head of each part"), ...part }));
     },
     find: (id) => findIn(database, network_id, id),

@@ -1,11 +1,17 @@
-/** The shared rooms that this server holds in memory, and how it applies what other servers have written. */
+/**
+ * The shared rooms that this server holds in memory, and how it applies what other servers have written. A failover or a
+ * restore can take the database back in time, so every read also checks that the database still has the room's last input.
+ */
 import type { RoomEntry } from "@/lib/network/server/entry";
 import type { OnChange } from "@/lib/network/server/rooms";
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import { snapshotOf } from "@/lib/network/signaling/state";
 import type { RoomClock } from "./clock";
-import { advance, type HeldRoom, heldRoomOf, replay } from "./heldRoom";
-import type { InputRow, RoomLog } from "./roomLog";
+import { advance, type HeldRoom, heldRoomOf, replay, stateRowOf } from "./heldRoom";
+import type { InputRow, RoomLog, Sequel } from "./roomLog";
+
+/** A room without an input for so long is deleted. */
+export const FORGET_MS = 48 * 3_600_000;
 
 export interface ReplicaDeps {
   readonly log: RoomLog;
@@ -13,6 +19,8 @@ export interface ReplicaDeps {
   readonly onChange: OnChange;
   /** Something that an operator should know. */
   complain(what: string): void;
+  /** The database has lost inputs that this server has applied. */
+  onLoss(what: string): void;
 }
 
 export interface Replica {
@@ -28,19 +36,20 @@ export interface Replica {
   forget(code: RoomCode): void;
 }
 
-export function createReplica({ log, clock, onChange, complain }: ReplicaDeps): Replica {
+interface State extends ReplicaDeps {
+  readonly rooms: Map<RoomCode, HeldRoom>;
+}
+
+export function createReplica(deps: ReplicaDeps): Replica {
   const rooms = new Map<RoomCode, HeldRoom>();
+  const state: State = { ...deps, rooms };
   const loading = new Map<RoomCode, Promise<HeldRoom | undefined>>();
 
   async function load(code: RoomCode): Promise<HeldRoom | undefined> {
-    const state = await log.load(code);
-    const held = state && heldRoomOf(state, clock.now());
-    if (state !== undefined && held === undefined)
-      complain(`Table ${code} was stored by another release and cannot be read.`);
+    const held = await readRoom(state, code);
     if (held === undefined) return undefined;
-    for (const row of await log.read({ room: code, seq: held.seq })) replay(held, row);
     rooms.set(code, held);
-    onChange(undefined, held.entry, []);
+    deps.onChange(undefined, held.entry, []);
     return held;
   }
 
@@ -52,53 +61,102 @@ export function createReplica({ log, clock, onChange, complain }: ReplicaDeps): 
       loading.set(code, started);
       held = await started;
     }
-    if (held !== undefined) held.usedMs = clock.now();
+    if (held !== undefined) held.usedMs = deps.clock.now();
     return held;
-  }
-
-  async function follow(held: HeldRoom): Promise<void> {
-    for (const row of await log.read({ room: held.entry.room.code, seq: held.seq })) {
-      const before = held.entry;
-      const step = replay(held, row);
-      if (step === "unknown") return renew(held, row);
-      if (step !== "applied") onChange(before, step.entry, step.events);
-    }
-  }
-
-  /** Goes on from the stored state, or past an input of another release that has left none, unless another caller has. */
-  async function renew(held: HeldRoom, row: InputRow): Promise<void> {
-    const state = await log.load(row.room);
-    const stored = state && heldRoomOf(state, held.usedMs);
-    const before = held.entry;
-    if (stored !== undefined && stored.seq > held.seq) {
-      advance(held, stored.entry, { seq: stored.seq, at_ms: stored.atMs });
-      const snapshot = snapshotOf(stored.entry.room, Date.now());
-      onChange(before, stored.entry, snapshot === undefined ? [] : [{ type: "snapshot", snapshot }]);
-    } else if (held.seq < row.seq) {
-      complain(`Table ${row.room} has an input of the type ${row.kind}, which this release does not know.`);
-      advance(held, before, row);
-    }
-    return follow(held);
   }
 
   return {
     rooms,
     hold,
-    follow,
+    follow: (held) => follow(state, held),
     async find(code, suffices) {
       const isKnown = rooms.has(code);
       const held = await hold(code);
-      if (held !== undefined && isKnown && !suffices?.(held.entry)) await follow(held);
+      if (held !== undefined && isKnown && !suffices?.(held.entry)) await follow(state, held);
       return held;
     },
     async followLoading(code) {
       const held = await loading.get(code);
-      if (held !== undefined) await follow(held);
+      if (held !== undefined) await follow(state, held);
     },
-    forget(code) {
-      const before = rooms.get(code)?.entry;
-      rooms.delete(code);
-      if (before !== undefined) onChange(before, undefined, []);
-    },
+    forget: (code) => forget(state, code),
   };
+}
+
+/** The room as the database has it. */
+async function readRoom({ log, clock, complain }: State, code: RoomCode): Promise<HeldRoom | undefined> {
+  const stored = await log.load(code);
+  const held = stored && heldRoomOf(stored, clock.now());
+  if (stored !== undefined && held === undefined)
+    complain(`Table ${code} was stored by another release and cannot be read.`);
+  if (held === undefined) return undefined;
+  for (const row of (await log.read({ room: code, seq: held.seq })).rows) replay(held, row);
+  return held;
+}
+
+async function follow(state: State, held: HeldRoom): Promise<void> {
+  const { entry, seq, atMs } = held;
+  const { code } = entry.room;
+  const sequel = await state.log.read({ room: code, seq });
+  const relation = relationOf({ seq, atMs }, sequel);
+  // A room that this server has removed or forgotten meanwhile is not written back.
+  if (relation !== "continued" && state.rooms.get(code) !== held) return;
+  if (relation === "lost") {
+    if (state.clock.now() - atMs >= FORGET_MS) return forget(state, code);
+    state.onLoss(`it lacks the latest changes of table ${code}, so this server writes them back`);
+    await state.log.restore(stateRowOf({ entry, seq, atMs }));
+  }
+  if (relation === "replaced") {
+    const other = await readRoom(state, code);
+    if (held.seq !== seq || held.atMs !== atMs) return follow(state, held);
+    if (other !== undefined) return adopt(state, held, other);
+  }
+  for (const row of sequel.rows) {
+    const before = held.entry;
+    const step = replay(held, row);
+    if (step === "unknown") return renew(state, held, row);
+    if (step !== "applied") state.onChange(before, step.entry, step.events);
+  }
+}
+
+/**
+ * How the database relates to a room in memory. `continued`: it has the room's last input, and perhaps later ones. `lost`:
+ * it ends before that input. `replaced`: it has another input of that number, or a later state without the inputs between.
+ */
+function relationOf(
+  { seq, atMs }: Pick<HeldRoom, "seq" | "atMs">,
+  { state, atMs: inputMs, rows }: Sequel,
+): "continued" | "lost" | "replaced" {
+  if (state === undefined) return "lost";
+  const storedMs = state.seq === seq ? state.at_ms : inputMs;
+  if (state.seq > seq) return storedMs === atMs && rows[0]?.seq === seq + 1 ? "continued" : "replaced";
+  if (storedMs === undefined) return "lost";
+  return storedMs === atMs ? "continued" : "replaced";
+}
+
+/** Goes on from the stored state, or past an input of another release that has left none, unless another caller has. */
+async function renew(state: State, held: HeldRoom, row: InputRow): Promise<void> {
+  const stored = await state.log.load(row.room);
+  const later = stored && heldRoomOf(stored, held.usedMs);
+  if (later !== undefined && later.seq > held.seq) {
+    adopt(state, held, later);
+  } else if (held.seq < row.seq) {
+    state.complain(`Table ${row.room} has an input of the type ${row.kind}, which this release does not know.`);
+    advance(held, held.entry, row);
+  }
+  return follow(state, held);
+}
+
+/** Replaces the room. The snapshot also resets the revision from which browsers accept the room's events. */
+function adopt({ onChange }: State, held: HeldRoom, { entry, seq, atMs }: HeldRoom): void {
+  const before = held.entry;
+  advance(held, entry, { seq, at_ms: atMs });
+  const snapshot = snapshotOf(entry.room, Date.now());
+  onChange(before, entry, snapshot === undefined ? [] : [{ type: "snapshot", snapshot }]);
+}
+
+function forget({ rooms, onChange }: State, code: RoomCode): void {
+  const before = rooms.get(code)?.entry;
+  rooms.delete(code);
+  if (before !== undefined) onChange(before, undefined, []);
 }

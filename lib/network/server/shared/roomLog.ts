@@ -1,5 +1,6 @@
 /** Reads and writes the tables of shared rooms, many rooms with one query. */
 import { sql } from "kysely";
+import { present } from "@/lib/base/assert";
 import type { StreamKey } from "@/lib/network/server/entry";
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import { createBatches } from "./batches";
@@ -19,11 +20,30 @@ export interface Place {
   readonly seq: number;
 }
 
+/** A number and its time identify an input. After a failover, the same number may have been given to another one. */
+export type Stamp = Pick<InputRow, "seq" | "at_ms">;
+
+/** What the database has of a room from a place on, as of one moment. */
+export interface Sequel {
+  /** Of the stored state; undefined if there is no such room. */
+  readonly state: Stamp | undefined;
+  /** The time of the input at the place; undefined if the database does not have that input. */
+  readonly atMs: number | undefined;
+  /** The inputs after the place, in order. */
+  readonly rows: readonly InputRow[];
+}
+
 export interface RoomLog {
-  /** Appends an input; false if the room has one of this number already. */
-  write(row: InputRow): Promise<boolean>;
-  /** The inputs after a place, in order. */
-  read(after: Place): Promise<readonly InputRow[]>;
+  /**
+   * Appends an input. False if the room has one of this number already, or lacks the input before it.
+   * @param beforeMs the time of the input before
+   */
+  write(row: InputRow, beforeMs: number): Promise<boolean>;
+  read(after: Place): Promise<Sequel>;
+  /** Stores a state that the database has lost, unless the database has a later one, and tells the other servers. */
+  restore(state: StateRow): Promise<void>;
+  /** The inputs with which sessions have joined since a time. */
+  joins(sinceMs: number): Promise<readonly (Place & { readonly stream: StreamKey })[]>;
   load(room: RoomCode): Promise<StateRow | undefined>;
   /** Stores the state of a new room; false if there is a room of this code. */
   add(state: StateRow): Promise<boolean>;
@@ -38,9 +58,21 @@ export interface RoomLog {
   clean(sinceMs: number): Promise<number>;
 }
 
-export function createRoomLog(database: Database): RoomLog {
+type Append = InputRow & { readonly before_ms: number };
+
+/** @param slow the same database, for statements that may take minutes */
+export function createRoomLog(database: Database, slow: Database): RoomLog {
+  const append = createBatches((rows: readonly Append[]) => write(database, rows), WRITES_MAX);
   return {
-    write: createBatches((rows) => write(database, rows), WRITES_MAX),
+    write: (row, beforeMs) => append({ ...row, before_ms: beforeMs }),
+    restore: createBatches((states) => restore(database, states), WRITES_MAX),
+    async joins(sinceMs) {
+      const { rows } = await sql<Place & { readonly stream: StreamKey }>`
+        select room, seq, stream from room_inputs where stream is not null and at_ms >= ${sinceMs}`
+        .execute(database)
+        .catch(failed);
+      return rows;
+    },
     read: createBatches((places) => read(database, places), READS_MAX),
     load: createBatches((rooms) => load(database, rooms), READS_MAX),
     add: createBatches((states) => add(database, states), WRITES_MAX),
@@ -77,21 +109,26 @@ export function createRoomLog(database: Database): RoomLog {
       await database.deleteFrom("room_states").where("room", "=", room).execute().catch(failed);
       await database.deleteFrom("room_inputs").where("room", "=", room).execute().catch(failed);
     },
-    clean: (sinceMs) => clean(database, sinceMs),
+    clean: (sinceMs) => clean(slow, sinceMs),
   };
 }
 
-async function add(database: Database, states: readonly StateRow[]): Promise<readonly boolean[]> {
+function insertStates(states: readonly StateRow[]) {
   const column = <K extends keyof StateRow>(key: K) => states.map((state) => state[key]);
-  const { rows } = await sql<Pick<StateRow, "room">>`
+  return sql`
     insert into room_states (room, seq, at_ms, streams, state)
     select room, seq, at_ms, string_to_array(streams, ' '), state::json
     from unnest(
       ${column("room")}::text[], ${column("seq")}::bigint[], ${column("at_ms")}::bigint[],
       ${states.map(({ streams }) => streams.join(" "))}::text[], ${states.map(({ state }) => JSON.stringify(state))}::text[]
     ) as given(room, seq, at_ms, streams, state)
-    order by room on conflict do nothing
-    returning room`
+    order by room`;
+}
+
+async function add(database: Database, states: readonly StateRow[]): Promise<readonly boolean[]> {
+  const { rows } = await sql<
+    Pick<StateRow, "room">
+  >`${insertStates(states)} on conflict (room) do nothing returning room`
     .execute(database)
     .catch(failed);
   const added = new Set(rows.map(({ room }) => room));
@@ -99,18 +136,40 @@ async function add(database: Database, states: readonly StateRow[]): Promise<rea
   return states.map(({ room }) => added.delete(room));
 }
 
+async function restore(database: Database, states: readonly StateRow[]): Promise<readonly undefined[]> {
+  // One statement cannot update a row twice.
+  const latest = new Map(states.toSorted((a, b) => a.seq - b.seq).map((state) => [state.room, state]));
+  await sql`
+    with restored as (
+      ${insertStates([...latest.values()])}
+      on conflict (room) do update
+        set seq = excluded.seq, at_ms = excluded.at_ms, streams = excluded.streams, state = excluded.state
+        where room_states.seq < excluded.seq
+      returning room, seq
+    )
+    select pg_notify(${CHANNEL}, string_agg(concat_ws(' ', room, seq), ',')) from restored having count(*) > 0`
+    .execute(database)
+    .catch(failed);
+  return states.map(() => undefined);
+}
+
 /** The order keeps servers that write the same rooms from waiting for each other in a circle. */
-async function write(database: Database, rows: readonly InputRow[]): Promise<readonly boolean[]> {
-  const column = <K extends keyof InputRow>(key: K) => rows.map((row) => row[key]);
+async function write(database: Database, rows: readonly Append[]): Promise<readonly boolean[]> {
+  const column = <K extends keyof Append>(key: K) => rows.map((row) => row[key]);
   const added = await sql<Place>`
     with added as (
       insert into room_inputs (room, seq, at_ms, date_ms, kind, stream, input)
       select room, seq, at_ms, date_ms, kind, stream, input::json
       from unnest(
         ${column("room")}::text[], ${column("seq")}::bigint[], ${column("at_ms")}::bigint[], ${column("date_ms")}::bigint[],
-        ${column("kind")}::text[], ${column("stream")}::text[], ${rows.map(({ input }) => JSON.stringify(input))}::text[]
-      ) as given(room, seq, at_ms, date_ms, kind, stream, input)
-      order by room, seq on conflict do nothing
+        ${column("kind")}::text[], ${column("stream")}::text[], ${rows.map(({ input }) => JSON.stringify(input))}::text[],
+        ${column("before_ms")}::bigint[]
+      ) as given(room, seq, at_ms, date_ms, kind, stream, input, before_ms)
+      where before_ms = (
+        select case when stored.seq = given.seq - 1 then stored.at_ms else
+          (select at_ms from room_inputs as before where before.room = given.room and before.seq = given.seq - 1) end
+        from room_states as stored where stored.room = given.room and stored.seq < given.seq)
+      order by room, seq on conflict (room, seq) do nothing
       returning room, seq, stream
     ), told as (
       select pg_notify(${CHANNEL}, string_agg(concat_ws(' ', room, seq, stream), ',')) from added having count(*) > 0
@@ -122,18 +181,34 @@ async function write(database: Database, rows: readonly InputRow[]): Promise<rea
   return rows.map(({ room }) => written.has(room));
 }
 
-async function read(database: Database, places: readonly Place[]): Promise<readonly (readonly InputRow[])[]> {
-  const firsts = new Map<RoomCode, number>();
-  for (const { room, seq } of places) firsts.set(room, Math.min(seq, firsts.get(room) ?? seq));
-  const { rows } = await sql<InputRow>`
-    select room_inputs.* from unnest(${[...firsts.keys()]}::text[], ${[...firsts.values()]}::bigint[]) as known(room, seq)
-    join room_inputs on room_inputs.room = known.room and room_inputs.seq > known.seq
-    order by room_inputs.room, room_inputs.seq`
+/** A place without later inputs gives one row, whose input columns are null. */
+type SequelRow = (InputRow | { readonly seq: null }) & {
+  readonly place: string;
+  readonly state_seq: number | null;
+  readonly state_ms: number;
+  readonly place_ms: number | null;
+};
+
+async function read(database: Database, places: readonly Place[]): Promise<readonly Sequel[]> {
+  const nameOf = ({ room, seq }: Place): string => `${room} ${seq}`;
+  const distinct = [...new Map(places.map((place) => [nameOf(place), place])).values()];
+  const { rows } = await sql<SequelRow>`
+    select concat_ws(' ', known.room, known.seq) as place, stored.seq as state_seq, stored.at_ms as state_ms,
+      (select at_ms from room_inputs as own where own.room = known.room and own.seq = known.seq) as place_ms, later.*
+    from unnest(${distinct.map(({ room }) => room)}::text[], ${distinct.map(({ seq }) => seq)}::bigint[]) as known(room, seq)
+    left join room_states as stored on stored.room = known.room
+    left join room_inputs as later on later.room = known.room and later.seq > known.seq
+    order by later.seq`
     .execute(database)
     .catch(failed);
-  const byRoom = new Map<RoomCode, InputRow[]>();
-  for (const row of rows) byRoom.set(row.room, [...(byRoom.get(row.room) ?? []), row]);
-  return places.map(({ room }) => byRoom.get(room) ?? []);
+  const sequels = new Map<string, Sequel & { readonly rows: InputRow[] }>();
+  for (const { place, state_seq, state_ms, place_ms, ...input } of rows) {
+    const state = state_seq === null ? undefined : { seq: state_seq, at_ms: state_ms };
+    const sequel = sequels.get(place) ?? { state, atMs: place_ms ?? undefined, rows: [] };
+    if (input.seq !== null) sequel.rows.push(input);
+    sequels.set(place, sequel);
+  }
+  return places.map((place) => present(sequels.get(nameOf(place)), "a row for each place"));
 }
 
 async function load(database: Database, rooms: readonly RoomCode[]): Promise<readonly (StateRow | undefined)[]> {

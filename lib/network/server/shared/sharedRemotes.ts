@@ -10,6 +10,8 @@ export const REMOTES_CHANNEL = "room_remotes";
 export interface SharedRemotes extends Remotes {
   /** Something was said in this pairing. */
   wake(id: string): void;
+  /** Notifications may have been lost: every waiting request reads its pairing again. */
+  wakeAll(): void;
 }
 
 export function createSharedRemotes(database: Database, waitMs = REMOTE_WAIT_MS): SharedRemotes {
@@ -24,13 +26,13 @@ export function createSharedRemotes(database: Database, waitMs = REMOTE_WAIT_MS)
     return (await query.executeTakeFirst().catch(failed)) ?? { number: 0, word: null };
   }
 
-  /** Resolves when something is said, or after `waitMs`. */
-  function sleep(id: string): { readonly over: Promise<void>; end(): void } {
+  /** Resolves when something may have been said, or after `forMs`. */
+  function sleep(id: string, forMs: number): { readonly over: Promise<void>; end(): void } {
     const sleepers = waiting.get(id) ?? new Set();
     waiting.set(id, sleepers);
     let end = (): void => {};
     const over = new Promise<void>((resolve) => {
-      const timer = setTimeout(() => end(), waitMs);
+      const timer = setTimeout(() => end(), forMs);
       end = () => {
         clearTimeout(timer);
         sleepers.delete(end);
@@ -42,9 +44,14 @@ export function createSharedRemotes(database: Database, waitMs = REMOTE_WAIT_MS)
     return { over, end: () => end() };
   }
 
+  function wake(id: string): void {
+    for (const end of [...(waiting.get(id) ?? [])]) end();
+  }
+
   return {
-    wake(id) {
-      for (const end of [...(waiting.get(id) ?? [])]) end();
+    wake,
+    wakeAll() {
+      for (const id of [...waiting.keys()]) wake(id);
     },
     async say(id, side, word) {
       await sql`
@@ -59,14 +66,21 @@ export function createSharedRemotes(database: Database, waitMs = REMOTE_WAIT_MS)
     },
     async hear(id, side, after) {
       const other = side === "page" ? "phone" : "page";
-      // Begun before reading, so that no word falls between the two.
-      const { over, end } = sleep(id);
-      const said = await lastOf(id, other);
-      if (said.number === after) await over;
-      end();
-      // The words of a pairing that was deleted count from 1 again.
-      const last = said.number === after ? await lastOf(id, other) : said;
-      return last.number === after ? { number: after, word: null } : last;
+      const untilMs = performance.now() + waitMs;
+      for (;;) {
+        const leftMs = untilMs - performance.now();
+        // Begun before reading, so that no word falls between the two.
+        const { over, end } = sleep(id, Math.max(0, leftMs));
+        // The response has begun and cannot become a problem any more. While the database fails, the request waits.
+        const said = await lastOf(id, other).catch(() => undefined);
+        // The words of a pairing that was deleted count from 1 again.
+        const news = said?.number === after ? undefined : said;
+        if (news !== undefined || leftMs <= 0) {
+          end();
+          return news ?? { number: after, word: null };
+        }
+        await over;
+      }
     },
   };
 }

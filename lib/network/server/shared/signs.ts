@@ -11,8 +11,6 @@ import type { Database } from "./tables";
 
 /** `stream session session`, with commas between browsers. */
 export const SIGNS_CHANNEL = "signs_of_life";
-/** How often each server tells, and so is heard by itself. */
-export const SIGNS_MS = 1_000;
 /** After a longer silence of all servers, this one's own words included, notifications may have been lost. */
 const SILENT_MS = 5_000;
 /** A notification takes 8,000 bytes. */

@@ -5,7 +5,7 @@
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { type EntryInput, entryStep, type RoomEntry } from "@/lib/network/server/entry";
-import type { OnChange } from "@/lib/network/server/rooms";
+import { type OnChange, Unreachable } from "@/lib/network/server/rooms";
 import { inputToJson } from "@/lib/network/server/storedRoom";
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import type { Refusal } from "@/lib/network/signaling/problem";
@@ -17,6 +17,9 @@ import type { InputRow, RoomLog } from "./roomLog";
 const STATE_EVERY = 100;
 /** Inputs are kept for so long, for browsers that come from another server. */
 const KEPT_MS = 10 * 60_000;
+
+/** Tries after which the room has no new input, as when the server first had to restore the room in the database. */
+const IDLE_TRIES_MAX = 5;
 
 export interface WriterDeps {
   readonly log: RoomLog;
@@ -30,15 +33,15 @@ export type Write = (held: HeldRoom, input: EntryInput) => Promise<Result<RoomEn
 
 export function createWriter({ log, clock, onChange, follow }: WriterDeps): Write {
   async function write(held: HeldRoom, input: EntryInput): Promise<Result<RoomEntry, Refusal>> {
-    for (;;) {
+    for (let idle = 0; idle < IDLE_TRIES_MAX; ) {
       const nowMs = await clock.fresh();
-      const { entry, seq } = held;
+      const { entry, seq, atMs: beforeMs } = held;
       const [atMs, dateMs] = [Math.max(held.atMs, nowMs), Date.now()];
       const step = entryStep(entry, input, atMs, dateMs);
       if (step.refused === null) {
         if (step.entry === entry && step.events.length === 0) return ok(entry);
         const row = rowOf(entry.room.code, input, { seq: seq + 1, at_ms: atMs, date_ms: dateMs });
-        if (await log.write(row)) {
+        if (await log.write(row, beforeMs)) {
           // Unless it came back from the database before the answer did.
           if (held.seq === seq) {
             advance(held, step.entry, row);
@@ -50,8 +53,10 @@ export function createWriter({ log, clock, onChange, follow }: WriterDeps): Writ
       }
       await follow(held);
       // A refusal counts if the room was as this server knew it.
-      if (step.refused !== null && held.seq === seq) return err(step.refused);
+      if (step.refused !== null && held.seq === seq && held.entry === entry) return err(step.refused);
+      if (held.seq === seq) idle += 1;
     }
+    throw new Unreachable(`The database accepts no input of table ${held.entry.room.code}`);
   }
 
   /** The next one will do if this fails. */

@@ -10,11 +10,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import type { Timing } from "@/lib/network/server/shared/postgres";
 
 export interface Postgres {
   /** For DATABASE_URL. */
   readonly url: string;
   readonly pid: number;
+  readonly port: number;
+  /** Belongs to the user that runs Postgres. It has Postgres's Unix socket. */
+  readonly folder: string;
   /** Ends it as a crash would. */
   kill(): Promise<void>;
   /** Starts it again on the same port, with what was committed. */
@@ -57,7 +61,7 @@ export async function startPostgres(settings: Readonly<Record<string, string>> =
   );
   const port = await freePort();
   const url = `postgres://postgres@127.0.0.1:${port}/postgres`;
-  const given = Object.entries({ listen_addresses: "127.0.0.1", unix_socket_directories: "", ...settings });
+  const given = Object.entries({ listen_addresses: "127.0.0.1", unix_socket_directories: folder, ...settings });
   let child: ChildProcess | undefined;
 
   async function start(): Promise<void> {
@@ -78,6 +82,8 @@ export async function startPostgres(settings: Readonly<Record<string, string>> =
   await start();
   return {
     url,
+    port,
+    folder,
     get pid() {
       return child?.pid ?? 0;
     },
@@ -89,6 +95,33 @@ export async function startPostgres(settings: Readonly<Record<string, string>> =
     },
   };
 }
+
+/** Runs statements on a connection of their own; resolves to the rows if there is one statement. */
+export async function runSql(url: string, text: string): Promise<readonly Record<string, unknown>[]> {
+  const { default: pg } = await import("pg");
+  const client = new pg.Client({ connectionString: url });
+  client.on("error", () => undefined);
+  await client.connect();
+  try {
+    return (await client.query(text)).rows;
+  } finally {
+    await client.end();
+  }
+}
+
+let databases = 0;
+
+/** Creates an empty database; resolves to its name. */
+export async function newDatabase({ url }: Postgres): Promise<string> {
+  const name = `test${++databases}`;
+  await runSql(url, `create database ${name}`);
+  return name;
+}
+
+export const urlAt = (port: number, database: string): string => `postgres://postgres@127.0.0.1:${port}/${database}`;
+
+/** Short timeouts. A busy machine may exceed them, which makes a server connect again and does no harm. */
+export const QUICK: Timing = { beatMs: 50, answerMs: 1_000, statementMs: 1_000 };
 
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");

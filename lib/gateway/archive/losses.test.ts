@@ -1,0 +1,186 @@
+/** An archive whose database loses blocks, is locked or is full: nothing is misnumbered, and the follower repairs it. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { sql } from "kysely";
+import Sqlite from "libsql";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { createFollower } from "@/lib/gateway/follower";
+import { DatabaseFault } from "@/lib/network/server/shared/health";
+import {
+  newDatabase,
+  POSTGRES_FOLDER,
+  type Postgres,
+  QUICK,
+  startPostgres,
+  urlAt,
+} from "@/lib/network/server/testing/postgres";
+import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
+import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
+import { openShared, openSqlite, type Storage } from "./database";
+import { openTable, type TableArchive } from "./tableArchive";
+import { Contradiction } from "./writes";
+
+const SOON = { timeout: 20_000, interval: 20 };
+const LAST = 8;
+
+let chain: GrowingChain;
+let postgres: Postgres | undefined;
+const folder = mkdtempSync(join(tmpdir(), "roundtable-losses-"));
+beforeAll(async () => {
+  chain = await growingChain();
+  // Block 3 completes a tile of the log, and block 4 changes the validators.
+  for (const [height, count] of [2, 3, 260].entries())
+    await chain.add(Array.from({ length: count }, (_, at) => txOf(`${height}/${at}`, at % 2)));
+  await chain.replace(1);
+  while (chain.blocks.length < LAST) await chain.add([txOf(`${chain.blocks.length}`, 1)]);
+  if (POSTGRES_FOLDER !== undefined) postgres = await startPostgres({ fsync: "off" });
+});
+afterAll(async () => {
+  await postgres?.remove();
+  rmSync(folder, { recursive: true });
+});
+
+const blockAt = (height: number) => present(chain.blocks[height - 1], "a block of the chain");
+const options = { log: () => undefined, timing: { ...QUICK, answerMs: 10_000, statementMs: 10_000 } };
+let files = 0;
+
+async function open(kind: "SQLite" | "Postgres", path = join(folder, `${++files}.db`)): Promise<Storage> {
+  const server = kind === "Postgres" ? present(postgres, "a Postgres") : undefined;
+  const storage = await (server === undefined
+    ? openSqlite(path, options)
+    : openShared(urlAt(server.port, await newDatabase(server)), options));
+  onTestFinished(storage.close);
+  return storage;
+}
+
+async function filled(storage: Storage, until = LAST): Promise<TableArchive> {
+  const archive = await openTable(storage, chain.sealed);
+  for (const block of chain.blocks.slice(0, until)) await archive.append(block);
+  return archive;
+}
+
+/** Copies the chain; returns the heights that it appends. */
+function follow(archive: TableArchive): readonly number[] {
+  const copied: number[] = [];
+  const follower = createFollower({
+    archive,
+    blocksFrom: async (from) => chain.blocks.slice(from - 1).map((block) => ({ ...block, certified: true })),
+    verifier: createMessageVerifier(createVerifier(crypto.subtle)),
+    onBlock: ({ header }) => copied.push(header.height),
+    onFault: (fault) => expect.soft(fault).toBe(null),
+    after(_delayMs, run) {
+      const timer = setTimeout(run, 20);
+      return () => clearTimeout(timer);
+    },
+  });
+  onTestFinished(follower.close);
+  follower.wake();
+  return copied;
+}
+
+async function lose({ database }: Storage, from: number, to: number): Promise<void> {
+  for (const table of ["blocks", "transactions"] as const)
+    await database.deleteFrom(table).where("height", ">=", from).where("height", "<=", to).execute();
+}
+
+const contentOf = async ({ database }: Storage) => [
+  await database.selectFrom("tables").selectAll().execute(),
+  await database.selectFrom("blocks").selectAll().orderBy("height").execute(),
+  await database.selectFrom("transactions").selectAll().orderBy("log_index").execute(),
+  await database.selectFrom("tiles").selectAll().orderBy("level").orderBy("idx").execute(),
+];
+
+describe.each(POSTGRES_FOLDER === undefined ? (["SQLite"] as const) : (["SQLite", "Postgres"] as const))(
+  "%s",
+  (kind) => {
+    test("a block is not written after one that the database has lost", async () => {
+      const storage = await open(kind);
+      const archive = await filled(storage, 5);
+      await lose(storage, 4, 5);
+      await expect(archive.append(blockAt(6))).rejects.toThrow(DatabaseFault);
+      expect(await archive.heads(4, 9)).toEqual([]);
+      expect([archive.tip.height, archive.sets.steps, storage.health.state]).toEqual([3, [], "behind"]);
+      const header = { ...blockAt(4).header, parentId: blockAt(1).blockId };
+      await expect(archive.append({ ...blockAt(4), header })).rejects.toThrow(Contradiction);
+      follow(archive);
+      await expect.poll(() => [archive.tip.height, storage.health.state], SOON).toEqual([LAST, "ok"]);
+    });
+
+    test("no read skips a missing block, or calls its transaction unknown", async () => {
+      const storage = await open(kind);
+      await filled(storage);
+      const reads: readonly ((archive: TableArchive) => Promise<unknown>)[] = [
+        (archive) => archive.heads(5, 2),
+        (archive) => archive.blocks(1, 20, true),
+        (archive) => archive.namespaceBlocks(1, 6, 3),
+        (archive) => archive.find(present(blockAt(LAST).txIds[0], "a transaction")),
+      ];
+      const opened = await Promise.all(reads.map(() => openTable(storage, chain.sealed)));
+      await lose(storage, 6, 6);
+      await lose(storage, LAST, LAST);
+      for (const [at, archive] of opened.entries()) {
+        await expect(reads[at]?.(archive)).rejects.toThrow(DatabaseFault);
+        expect([archive.tip.height, await archive.blocks(6, 3, true)]).toEqual([5, []]);
+      }
+    });
+
+    test("holes that an earlier release has left are filled, and no other blocks are copied again", async () => {
+      const storage = await open(kind);
+      await filled(storage);
+      const whole = await contentOf(storage);
+      await lose(storage, 3, 4);
+      await lose(storage, 7, 7);
+      // The tile that block 3 completed is as it was after block 2.
+      await sql`update tiles set bytes = substr(bytes, 1, 192) where level = 0 and idx = 0`.execute(storage.database);
+      await storage.database.deleteFrom("tiles").where("level", "=", 1).execute();
+      const archive = await openTable(storage, chain.sealed);
+      expect([archive.tip.height, archive.isRefilling]).toEqual([2, true]);
+      const copied = follow(archive);
+      await expect.poll(() => copied, SOON).toEqual([3, 4, 5, 7, 8]);
+      expect([archive.isRefilling, archive.sets.steps.length]).toEqual([false, 1]);
+      expect(await contentOf(storage)).toEqual(whole);
+    });
+  },
+);
+
+test.skipIf(POSTGRES_FOLDER === undefined)(
+  "an idle table refills a Postgres that was replaced by an empty one",
+  async () => {
+    const storage = await open("Postgres");
+    const archive = await filled(storage);
+    const whole = await contentOf(storage);
+    const copied = follow(archive);
+    await sql`drop table tables, blocks, transactions, namespaces, tiles`.execute(storage.database);
+    await expect.poll(() => copied.length, SOON).toBe(LAST);
+    expect(await contentOf(storage)).toEqual(whole);
+  },
+);
+
+test("a SQLite file that is locked is read meanwhile, and written afterwards", async () => {
+  const path = join(folder, "locked.db");
+  const storage = await open("SQLite", path);
+  const archive = await filled(storage, 2);
+  const other = new Sqlite(path);
+  other.exec("begin immediate");
+  follow(archive);
+  await expect.poll(() => storage.health.state, SOON).toBe("busy");
+  expect(await archive.namespaceBlocks(1, 1, 9)).toHaveLength(2);
+  other.exec("rollback");
+  other.close();
+  await expect.poll(() => archive.tip.height, SOON).toBe(LAST);
+});
+
+test("a SQLite file that is full keeps whole blocks, and grows when there is space", async () => {
+  const storage = await open("SQLite");
+  const archive = await filled(storage, 2);
+  await sql`pragma max_page_count = 1`.execute(storage.database);
+  follow(archive);
+  await expect.poll(() => storage.health.state, SOON).toBe("full");
+  expect(await archive.blocks(1, 9, true)).toHaveLength(2);
+  await sql`pragma max_page_count = 100000`.execute(storage.database);
+  await expect.poll(() => archive.tip.height, SOON).toBe(LAST);
+});

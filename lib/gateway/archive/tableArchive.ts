@@ -1,0 +1,181 @@
+/**
+ * One table in the archive. Its tip, log and validator sets are kept in memory. If a read, a write or a check finds that
+ * the database lacks a block up to the tip, they are read again, and the follower appends from the first missing block.
+ */
+import { fromHex } from "@/lib/base/bytes";
+import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
+import { DatabaseFault } from "@/lib/network/server/shared/health";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
+import { openSignedGenesis, type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { growLog } from "@/lib/validator/runtime/log";
+import type { Database, Storage } from "./database";
+import { type Chain, type Found, readChain } from "./extent";
+import { createReads, type Reads } from "./reads";
+import { type Sets, setsAfter } from "./sets";
+import { type ArchivableBlock, Contradiction, hasBlock, writeBlock } from "./writes";
+
+export interface TableArchive extends Reads {
+  readonly sealed: SignedGenesis;
+  readonly config: ChainConfig;
+  /**
+   * The last block up to which none is missing, and the transactions up to that block; 0 before the first. The tip moves
+   * back if the database loses blocks, and jumps ahead when a hole has been filled.
+   */
+  readonly tip: { readonly height: Height; readonly logSize: number };
+  /** The time of the block at the tip; the table's beginning before the first block. */
+  readonly tipTimeMs: number;
+  /** True while blocks above the tip have been in the archive before and are not readable again yet. */
+  readonly isRefilling: boolean;
+  /** The validators that decide the next block, and the changes that led to them. */
+  readonly sets: Sets;
+  /**
+   * Adds the block after the tip, whose certificate was checked or is null.
+   * @throws Contradiction if the archive has another block of this height or the one before, or the log is not the header's
+   * @throws DatabaseFault if the database fails, or lacks the block before; the tip may then have moved back
+   */
+  append(block: ArchivableBlock): Promise<void>;
+  /** Moves the tip back if the database has lost the block at the tip. */
+  check(): Promise<void>;
+}
+
+interface State {
+  readonly storage: Storage;
+  readonly sealed: SignedGenesis;
+  readonly config: ChainConfig;
+  readonly inTurn: SerialQueue;
+  chain: Chain;
+  /** The last stored block when the chain was read. It is above the tip if there is a hole. */
+  stored: Height;
+  /** The greatest height that the archive is known to have had. */
+  highest: Height;
+  /** Many reads may find the same loss; they share one reload. */
+  reloading: Promise<void> | undefined;
+}
+
+export async function openTable(storage: Storage, sealed: SignedGenesis): Promise<TableArchive> {
+  const opened = openSignedGenesis(sealed);
+  if (!opened.ok) throw new Error(opened.error.detail);
+  const config = opened.value.table;
+  const { chain, last } = await load(storage, sealed, config);
+  const inTurn = createSerialQueue();
+  const state: State = { storage, sealed, config, inTurn, chain, stored: last, highest: last, reloading: undefined };
+  moveTo(state, chain);
+  const reads = createReads(storage.database, config, {
+    height: () => heightOf(state),
+    lost: (height) => lost(state, height),
+  });
+  return {
+    ...reads,
+    sealed,
+    config,
+    get tip() {
+      return { height: heightOf(state), logSize: state.chain.log.range.size };
+    },
+    get tipTimeMs() {
+      return state.chain.head?.header.timestampMs ?? sealed.genesis.genesisTimeMs;
+    },
+    get isRefilling() {
+      return isRefilling(state);
+    },
+    get sets() {
+      return state.chain.sets;
+    },
+    async find(id) {
+      const before = state.chain.head;
+      const place = await reads.find(id);
+      if (place !== null) return place;
+      // "Not final" is true only if the database still has all blocks.
+      if (!(await check(state, before)) || isRefilling(state)) throw lacks(state, heightOf(state) + 1);
+      return null;
+    },
+    append: (block) => inTurn(() => append(state, block)),
+    check: async () => void (await check(state, state.chain.head)),
+  };
+}
+
+const heightOf = ({ chain }: State): Height => chain.head?.header.height ?? 0;
+const isRefilling = (state: State): boolean => heightOf(state) < state.highest;
+
+const lacks = ({ sealed }: State, height: Height): DatabaseFault =>
+  new DatabaseFault("behind", `the archive of ${sealed.genesis.roomCode} lacks block ${height}, which is copied again`);
+
+function moveTo(state: State, chain: Chain): void {
+  state.chain = chain;
+  state.highest = Math.max(state.highest, state.stored, heightOf(state));
+  const fault = isRefilling(state) ? lacks(state, heightOf(state) + 1) : null;
+  state.storage.health.report(`archive ${state.config.networkId}`, fault);
+}
+
+async function append(state: State, block: ArchivableBlock): Promise<void> {
+  const { storage, sealed, config, chain } = state;
+  const { header, blockId } = block;
+  const network_id = fromHex(config.networkId);
+  // In these two cases a reload has moved the tip since the caller read it.
+  if (header.height > heightOf(state) + 1) throw lacks(state, heightOf(state) + 1);
+  if (header.height <= heightOf(state))
+    return void (await hasBlock(storage.database, network_id, header.height, blockId));
+  const parentId = chain.head?.blockId ?? genesisBlockId(config.networkId);
+  if (header.parentId !== parentId)
+    throw new Contradiction(`got parent ${header.parentId} at height ${header.height}, the archive has ${parentId}`);
+  const { log, root, tiles } = growLog(chain.log, block.txIds);
+  if (root !== header.logRoot)
+    throw new Contradiction(`got log root ${header.logRoot} at height ${header.height}, want ${root}`);
+  const sets = setsAfter(chain.sets, block);
+  // No other check shows whether the database has lost a table that had no block.
+  if (header.height === 1) await register(storage.database, sealed, config);
+  const outcome = await writeBlock(storage.database, network_id, block, tiles);
+  if (outcome === "no-parent") {
+    await reload(state);
+    throw lacks(state, header.height - 1);
+  }
+  moveTo(state, { head: { header, blockId }, log, sets });
+  // The hole ends here. The blocks after it need not be copied again.
+  if (outcome === "present" && header.height < state.stored) await reload(state);
+}
+
+/** False if the database has lost this block; the chain has then been read again. */
+async function check(state: State, head: Chain["head"]): Promise<boolean> {
+  const network_id = fromHex(state.config.networkId);
+  if (head === null || (await hasBlock(state.storage.database, network_id, head.header.height, head.blockId)))
+    return true;
+  await lost(state, head.header.height);
+  return false;
+}
+
+async function lost(state: State, height: Height): Promise<DatabaseFault> {
+  state.storage.health.note(lacks(state, height));
+  state.reloading ??= state
+    .inTurn(() => reload(state))
+    .finally(() => {
+      state.reloading = undefined;
+    });
+  await state.reloading;
+  return lacks(state, height);
+}
+
+async function reload(state: State): Promise<void> {
+  const { chain, last } = await load(state.storage, state.sealed, state.config);
+  state.stored = last;
+  moveTo(state, chain);
+}
+
+async function load(storage: Storage, sealed: SignedGenesis, config: ChainConfig): Promise<Found> {
+  await register(storage.database, sealed, config);
+  return readChain(storage, config).catch((fault) => {
+    if (fault instanceof DatabaseFault && fault.trouble === "behind") storage.health.note(fault);
+    throw fault;
+  });
+}
+
+/** Stores the sealed record if it is missing. It reads first, so that a known table opens in a read-only database too. */
+async function register(database: Database, sealed: SignedGenesis, { networkId }: ChainConfig): Promise<void> {
+  const network_id = fromHex(networkId);
+  const known = database.selectFrom("tables").select("room").where("network_id", "=", network_id);
+  if ((await known.executeTakeFirst()) !== undefined) return;
+  await database
+    .insertInto("tables")
+    .values({ network_id, room: sealed.genesis.roomCode, sealed: sealedRecordCodec.encode(sealed) })
+    .onConflict((conflict) => conflict.column("network_id").doNothing())
+    .execute();
+}

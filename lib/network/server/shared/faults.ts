@@ -1,0 +1,74 @@
+/**
+ * Classifies the errors of the Postgres driver, and adds what the operator can change. The codes are SQLSTATEs
+ * (https://www.postgresql.org/docs/current/errcodes-appendix.html) and Node's codes for sockets and TLS.
+ */
+import { DatabaseFault, type Trouble } from "./health";
+
+export const codeIn = (error: unknown): string => (error instanceof Error && "code" in error ? String(error.code) : "");
+
+/** Node reports a failure at all addresses of a name as an error without a message. */
+export const messageIn = (error: unknown): string =>
+  error instanceof Error ? error.message || codeIn(error) : String(error);
+
+export const TOO_MANY_CONNECTIONS = "53300";
+export const READ_ONLY = "25006";
+export const NO_SUCH_TABLE = "42P01";
+export const NO_TLS = "The server does not support SSL connections";
+
+/** Why a connection could not be opened. */
+export function connectFault(error: unknown): DatabaseFault {
+  if (error instanceof DatabaseFault) return error;
+  const [code, message] = [codeIn(error), messageIn(error)];
+  const isBusy = code === TOO_MANY_CONNECTIONS || /no more connections|timeout exceeded/.test(message);
+  const hint = HINTS.find(([pattern]) => pattern.test(`${code} ${message}`))?.[1];
+  const isPassing = isBusy || NOT_YET.includes(code) || /timeout/.test(message);
+  return new DatabaseFault(isBusy ? "busy" : "unreachable", hint ? `${message} (${hint})` : message, isPassing);
+}
+
+/** The host or its socket is not up yet, or Postgres is starting or stopping. */
+const NOT_YET = ["ECONNREFUSED", "EHOSTUNREACH", "ENETUNREACH", "ETIMEDOUT", "EAI_AGAIN", "ENOENT", "57P03", "57P01"];
+
+const HINTS: readonly (readonly [RegExp, string])[] = [
+  [/does not support SSL/, "enable ssl at the server, or use sslmode=prefer"],
+  [/ALTNAME_INVALID/, "use a host name that the certificate lists, or sslmode=verify-ca"],
+  [
+    /SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/,
+    "set sslrootcert to the certificate of the server's CA, or use sslmode=require without sslrootcert",
+  ],
+  [/^28P01/, "check the user and the password; in a URL, percent-encode / and % in the password"],
+  [/password must be a/, "the server asks for a password: put one in DATABASE_URL or PGPASSWORD"],
+  [/^28000.*(no encryption|SSL off)/, "the server may require TLS: use sslmode=require"],
+  [/^3D000/, "create it with createdb, or name another database"],
+  [/^53300/, "raise max_connections, or run fewer servers"],
+  [/^ENOTFOUND/, "check the host name"],
+  [/unsupported startup parameter/, "the connection pooler refuses this setting: remove it"],
+];
+
+/** What a failed statement says about the database; null if the statement or its one connection was at fault. */
+export function statementFault(error: unknown): DatabaseFault | null {
+  const code = codeIn(error);
+  const trouble = STATEMENT_TROUBLES.find(([pattern]) => pattern.test(code))?.[1];
+  if (trouble === undefined) return null;
+  if (code !== NO_PRIVILEGE) return new DatabaseFault(trouble, messageIn(error));
+  return new DatabaseFault(
+    trouble,
+    `${messageIn(error)} (grant the user CREATE on the schema and all on its tables)`,
+    false,
+  );
+}
+
+const NO_PRIVILEGE = "42501";
+
+const STATEMENT_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
+  [/^25006$/, "read-only"],
+  [/^53100$/, "full"],
+  // Out of memory or connections, a statement timeout, a lock timeout.
+  [/^(53...|57014|55P03)$/, "busy"],
+  // A table is missing, or its primary key is, as during a restore.
+  [/^(42P01|42P10)$/, "behind"],
+  // I/O errors, corruption, missing privileges.
+  [/^(58...|XX...|42501)$/, "failing"],
+];
+
+/** An unsupported feature, no schema on the search path, or a database table of the same name with other columns. */
+export const isUnsuitable = (code: string): boolean => /^(0A000|3F000|42601|42703)$/.test(code);

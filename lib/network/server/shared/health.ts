@@ -1,0 +1,99 @@
+/** The condition of a database as one process sees it, for the log, the health endpoints and the metrics. */
+import { Unreachable } from "@/lib/network/server/rooms";
+
+/** Each way in which a database can fail, the worst first, and how the log says it. */
+const TROUBLES = {
+  unreachable: "cannot be reached",
+  "read-only": "is read-only",
+  full: "has no disk space left",
+  busy: "is busy",
+  failing: "reports errors",
+  behind: "has lost data",
+  "no-notifications": "delivers no notifications",
+} as const;
+
+export type Trouble = keyof typeof TROUBLES;
+export type DatabaseState = "ok" | Trouble;
+export const DATABASE_STATES = ["ok", ...Object.keys(TROUBLES)] as readonly DatabaseState[];
+
+/** A request that fails with this error may be retried. The message can name hosts: it is for the log, not for clients. */
+export class DatabaseFault extends Unreachable {
+  readonly trouble: Trouble;
+  /** False if waiting is unlikely to help, as with a wrong password. A process that is starting then gives up. */
+  readonly isPassing: boolean;
+
+  constructor(trouble: Trouble, detail: string, isPassing = true) {
+    super(detail);
+    this.trouble = trouble;
+    this.isPassing = isPassing;
+  }
+}
+
+export interface DatabaseStatus {
+  /** The worst current trouble. */
+  readonly state: DatabaseState;
+  /** How many times a trouble has begun. It shows troubles that end between two scrapes. */
+  readonly faults: number;
+}
+
+export interface DatabaseHealth extends DatabaseStatus {
+  /** Sets what one check has found, until that check reports again; null if the check passed. */
+  report(check: string, fault: DatabaseFault | null): void;
+  /** Reports a fault that no check repeats, such as that of one query. The fault counts for a limited time. */
+  note(fault: DatabaseFault): void;
+  /** Stops reporting. */
+  close(): void;
+}
+
+/** @param holdMs how long a noted fault counts */
+export function createDatabaseHealth(log: (line: string) => void, holdMs: number): DatabaseHealth {
+  const found = new Map<string, Trouble>();
+  const timers = new Map<Trouble, NodeJS.Timeout>();
+  const has = (state: DatabaseState): boolean => [...found.values()].some((trouble) => trouble === state);
+  let faults = 0;
+  let isClosed = false;
+
+  function report(check: string, fault: DatabaseFault | null): void {
+    if (isClosed) return;
+    if (fault === null) {
+      if (found.delete(check) && found.size === 0) log("The database works again.");
+      return;
+    }
+    if (!has(fault.trouble)) {
+      faults += 1;
+      log(`The database ${TROUBLES[fault.trouble]}: ${fault.message}.`);
+    }
+    found.set(check, fault.trouble);
+  }
+
+  return {
+    get state() {
+      return DATABASE_STATES.find(has) ?? "ok";
+    },
+    get faults() {
+      return faults;
+    },
+    report,
+    note(fault) {
+      const check = `noted ${fault.trouble}`;
+      report(check, fault);
+      clearTimeout(timers.get(fault.trouble));
+      timers.set(fault.trouble, setTimeout(report, holdMs, check, null).unref());
+    },
+    close() {
+      isClosed = true;
+    },
+  };
+}
+
+/** The status in Prometheus's text format. Web servers and gateways use the same names, so one alert covers both. */
+export const databaseMetrics = ({ state, faults }: DatabaseStatus): string =>
+  [
+    "# HELP roundtable_database_state 1 for the current state of the database, 0 for the other states",
+    "# TYPE roundtable_database_state gauge",
+    ...DATABASE_STATES.map((each) => `roundtable_database_state{state="${each}"} ${Number(each === state)}`),
+    "# HELP roundtable_database_faults_total Times that a trouble with the database has begun",
+    "# TYPE roundtable_database_faults_total counter",
+    `roundtable_database_faults_total ${faults}`,
+    "",
+  ].join("\n");

@@ -1,0 +1,153 @@
+/** Web servers over a real Postgres that loses data or notifications: they say so, and their tables go on. */
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { createHub } from "@/lib/network/server/hub";
+import { createRoutes } from "@/lib/network/server/routes";
+import { startRelay } from "@/lib/network/server/testing/databaseRelay";
+import {
+  newDatabase,
+  POSTGRES_FOLDER,
+  type Postgres,
+  QUICK,
+  runSql,
+  startPostgres,
+  urlAt,
+} from "@/lib/network/server/testing/postgres";
+import { type ApiClient, clientOf, streamId } from "@/lib/network/server/testing/serverFixtures";
+import { createSignalChecks } from "@/lib/network/signaling/checks";
+import { readIceServers } from "@/lib/network/signaling/ice";
+import type { RoomSnapshot } from "@/lib/network/signaling/messages";
+import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { connectDatabase } from "./connect";
+
+const SOON = { timeout: 20_000, interval: 50 };
+/** A request that fails by a timeout would have to be repeated, so these tests keep only the beat short. */
+const TIMING = { ...QUICK, answerMs: 10_000, statementMs: 10_000 };
+
+let postgres: Postgres;
+
+async function start(url: string, timing = TIMING) {
+  const log: string[] = [];
+  const database = await connectDatabase(url, "00000000", (line) => log.push(line), timing);
+  onTestFinished(database.close);
+  const hub = createHub({
+    now: () => performance.now(),
+    dateMs: Date.now,
+    random: (bytes) => crypto.getRandomValues(new Uint8Array(bytes)),
+    checks: createSignalChecks(crypto.subtle),
+    iceServers: readIceServers(undefined),
+    openRooms: database.openRooms,
+    remotes: database.remotes,
+  });
+  return { ...clientOf(createRoutes(() => hub)), hub, log, status: database.status };
+}
+
+let streams = 0;
+
+async function join(server: ApiClient, code: string, name: string, stream = streamId(++streams)): Promise<void> {
+  const presence = await (await createPerson(name)).presence(code, { issuedAtMs: Date.now() });
+  expect((await server.join(code, stream, presence)).status).toBe(200);
+}
+
+async function membersAt(server: ApiClient, code: string): Promise<readonly string[] | number> {
+  const answer = await server.ask("room", undefined, { code });
+  return answer.ok ? ((await answer.json()) as RoomSnapshot).members.map(({ name }) => name) : answer.status;
+}
+
+describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing database", () => {
+  beforeAll(async () => {
+    postgres = await startPostgres({ fsync: "off" });
+  });
+  afterAll(() => postgres.remove());
+  const emptyUrl = async (): Promise<string> => urlAt(postgres.port, await newDatabase(postgres));
+
+  test.each([
+    ["is replaced by an empty one", "drop table room_clock, room_inputs, room_states, moments, remotes"],
+    ["is restored without its rooms", "truncate room_clock, room_inputs, room_states"],
+    [
+      "goes back by an hour",
+      "delete from room_inputs where seq > 1; update room_clock set beat_ms = beat_ms - 3600000",
+    ],
+  ])("if it %s, they write their tables back unasked, and the clock goes on", async (_, damage) => {
+    const url = await emptyUrl();
+    const [one, two] = await Promise.all([start(url), start(url)]);
+    const { code } = await one.room({ seats: 8 });
+    await join(one, code, "Ada");
+    await join(two, code, "Ben");
+    const beforeMs = one.hub.rooms.now();
+    // It is repeated if it loses a deadlock against a server's query.
+    await vi.waitFor(() => runSql(url, damage), SOON);
+    await expect.poll(() => runSql(url, "select seq::int from room_states").catch(String), SOON).toEqual([{ seq: 2 }]);
+    const three = await start(url);
+    expect(await membersAt(three, code)).toEqual(["Ada", "Ben"]);
+    expect(Math.abs(three.hub.rooms.now() - beforeMs)).toBeLessThan(600_000);
+    await join(three, code, "Cy");
+    for (const server of [one, two]) expect(await membersAt(server, code)).toEqual(["Ada", "Ben", "Cy"]);
+    expect([...one.log, ...two.log].join()).toContain("has lost data");
+  });
+
+  test("an input is not written after one that the database has lost", async () => {
+    const url = await emptyUrl();
+    const one = await start(url);
+    const { code } = await one.room({ seats: 8 });
+    for (const name of ["Ada", "Ben"]) await join(one, code, name);
+    await runSql(url, "delete from room_inputs where seq = 2");
+    await join(one, code, "Cy");
+    expect(await membersAt(await start(url), code)).toEqual(["Ada", "Ben", "Cy"]);
+  });
+
+  test("if another server has given the number of a lost input to a new one, all servers take the new one", async () => {
+    const url = await emptyUrl();
+    const one = await start(url);
+    const { code } = await one.room({ seats: 8 });
+    const adas = streamId(++streams);
+    await join(one, code, "Ada", adas);
+    await join(one, code, "Ben");
+    const events = await one.listen(adas);
+    await events.nextOf("snapshot");
+    await runSql(url, "delete from room_inputs where seq = 2");
+    const two = await start(url);
+    await join(two, code, "Cy");
+    await join(one, code, "Di");
+    for (const server of [one, two]) expect(await membersAt(server, code)).toEqual(["Ada", "Cy", "Di"]);
+    expect((await events.nextOf("snapshot")).snapshot.members.map(({ name }) => name)).toEqual(["Ada", "Cy"]);
+  });
+
+  test("without notifications a server says so and polls, until they arrive again", async () => {
+    const name = await newDatabase(postgres);
+    const relay = await startRelay(postgres.port);
+    onTestFinished(relay.close);
+    relay.set("deaf");
+    const [deaf, other] = [
+      await start(`${urlAt(relay.port, name)}?sslmode=disable`),
+      await start(urlAt(postgres.port, name)),
+    ];
+    await expect.poll(() => deaf.status.state, SOON).toBe("no-notifications");
+    expect(deaf.log.join()).toContain("session mode");
+
+    const { code } = await other.room({ seats: 8 });
+    const adas = streamId(++streams);
+    const events = await deaf.listen(adas);
+    await join(other, code, "Ada", adas);
+    await events.nextOf("snapshot");
+    await join(other, code, "Ben");
+    expect((await events.nextOf("presence")).presence.name).toBe("Ben");
+    const remote = { code: "ab".repeat(16) };
+    const word = deaf.tell("remote", undefined, { ...remote, query: "?side=phone&after=0" });
+    await other.ask("remote", { side: "page", word: "next" }, remote);
+    expect(await word).toEqual({ number: 1, word: "next" });
+
+    relay.set("open");
+    await expect.poll(() => deaf.status.state, SOON).toBe("ok");
+  });
+
+  test("while the database is silent, requests get a problem that may be retried", async () => {
+    const relay = await startRelay(postgres.port);
+    onTestFinished(relay.close);
+    const one = await start(`${urlAt(relay.port, await newDatabase(postgres))}?sslmode=disable`, QUICK);
+    relay.set("silent");
+    const refused = await one.ask("rooms", { seats: 4 });
+    expect([refused.status, refused.headers.get("retry-after")]).toEqual([503, "1"]);
+    relay.set("open");
+    await expect.poll(async () => (await one.ask("rooms", { seats: 4 })).status, SOON).toBe(201);
+  });
+});

@@ -1,0 +1,123 @@
+/**
+ * The one way in which web servers and gateways open Postgres: it reads DATABASE_URL, waits for the database, creates the
+ * schema, and leaves the connections to a watchdog (link.ts).
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Kysely, PostgresDialect, sql } from "kysely";
+import type { ClientConfig } from "pg";
+import { createDatabaseHealth, DatabaseFault, type DatabaseHealth } from "./health";
+import { createLink } from "./link";
+import { readTarget } from "./target";
+
+export interface Timing {
+  /** Between two checks, and between two attempts to connect. */
+  readonly beatMs: number;
+  /** To open a connection, to get one from the pool, and to answer the watchdog. */
+  readonly answerMs: number;
+  /** For one statement. */
+  readonly statementMs: number;
+}
+
+export const TIMING: Timing = { beatMs: 1_000, answerMs: 5_000, statementMs: 6_000 };
+/** For statements that read a whole database table. */
+const SLOW_STATEMENT_MS = 10 * 60_000;
+
+/** A fault is noted for longer than a retried statement takes to time out again, so the state does not flap. */
+export const createHealth = (log: (line: string) => void, { statementMs, beatMs }: Timing): DatabaseHealth =>
+  createDatabaseHealth(log, statementMs + 2 * beatMs);
+
+export interface Schema<T> {
+  /** If the database has all of these tables and indexes, `create` is not called. */
+  readonly relations: readonly string[];
+  /** Creates those that are missing. */
+  create(database: Kysely<T>): Promise<void>;
+}
+
+export interface PostgresOptions<T> {
+  readonly url: string;
+  readonly schema: Schema<T>;
+  /** Including the watchdog's connection. */
+  readonly connectionsMax: number;
+  readonly timing: Timing;
+  log(line: string): void;
+  /** Called with each new pool after the first. The host may be another one, and may have other data. */
+  onReconnect?(): void;
+}
+
+export interface Postgres<T> {
+  /** Every query that fails rejects with a DatabaseFault. */
+  readonly database: Kysely<T>;
+  /** The same connections, with a long limit for each statement. */
+  readonly slow: Kysely<T>;
+  readonly health: DatabaseHealth;
+  /** For another connection to the current host; undefined while there is no such host. */
+  config(): ClientConfig | undefined;
+  close(): Promise<void>;
+}
+
+/**
+ * Resolves when the database has the schema. While the database is down, the log says so and this function waits.
+ * @throws if the URL is invalid, or the database refuses it for a reason that waiting does not cure
+ */
+export async function openPostgres<T>(options: PostgresOptions<T>): Promise<Postgres<T>> {
+  const { url, schema, timing, log } = options;
+  const target = readTarget(url, process.env);
+  if (!target.ok) throw new Error(target.error);
+  for (const warning of target.value.warnings) log(warning);
+  const health = createHealth(log, timing);
+  const link = createLink({
+    ...timing,
+    target: target.value,
+    health,
+    connectionsMax: options.connectionsMax,
+    ensureSchema: () => createSchema(database, schema),
+    onReconnect: () => options.onReconnect?.(),
+  });
+  const kysely = (limitMs: number): Kysely<T> =>
+    new Kysely<T>({ dialect: new PostgresDialect({ pool: { connect: () => link.connect(limitMs), end: link.end } }) });
+  const database = kysely(timing.statementMs);
+  await untilAvailable(link.check, health, timing).catch(async (fault) => {
+    health.close();
+    await link.end();
+    throw fault;
+  });
+  link.watch();
+  return {
+    database,
+    slow: kysely(SLOW_STATEMENT_MS),
+    health,
+    config: link.config,
+    async close() {
+      health.close();
+      await link.end();
+    },
+  };
+}
+
+/** Repeats the work of a starting process while it fails with a passing fault. @throws any other fault */
+export async function untilAvailable<T>(work: () => Promise<T>, health: DatabaseHealth, timing: Timing): Promise<T> {
+  for (; ; await sleep(timing.beatMs)) {
+    try {
+      const result = await work();
+      health.report("start", null);
+      return result;
+    } catch (fault) {
+      if (!(fault instanceof DatabaseFault && fault.isPassing)) throw fault;
+      health.report("start", new DatabaseFault(fault.trouble, `${fault.message}. The start waits for it`));
+    }
+  }
+}
+
+/** Any number: it names the lock under which tables are created, because Postgres cannot create one twice at once. */
+const SCHEMA_LOCK = 7_305_117;
+
+async function createSchema<T>(database: Kysely<T>, { relations, create }: Schema<T>): Promise<void> {
+  const missing = await sql`select from unnest(${relations}::text[]) as name where to_regclass(name) is null`.execute(
+    database,
+  );
+  if (missing.rows.length === 0) return;
+  await database.transaction().execute(async (change) => {
+    await sql`select pg_advisory_xact_lock(${SCHEMA_LOCK})`.execute(change);
+    await create(change);
+  });
+}
