@@ -88,6 +88,7 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
       else archiving.isHalted = true;
       warn(willRetry ? "archive" : "halted", fault.message);
     },
+    isActive: observer.isRunning,
     after(delayMs, run) {
       const timer = setTimeout(run, delayMs);
       return () => clearTimeout(timer);
@@ -123,6 +124,7 @@ export function untilArchived(archiving: Archiving, height: Height): Promise<voi
 export async function catchUp(archiving: Archiving): Promise<void> {
   const { archive, isHalted, deps } = archiving;
   if (!deps.isShared || archive === null || isHalted) return;
-  const last = (await archive.heads(archive.tip.height + 1, TAKEN_MAX)).at(-1);
+  // Reading the tip too shows whether the database still has it.
+  const last = (await archive.heads(archive.tip.height, 1 + TAKEN_MAX)).at(-1);
   if (last !== undefined) await untilArchived(archiving, last.header.height);
 }

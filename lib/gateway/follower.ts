@@ -22,6 +22,8 @@ export interface FollowerDeps {
    * faults of its database itself, so they are not reported here.
    */
   readonly onFault: (fault: Error, willRetry: boolean) => void;
+  /** False while no blocks are expected. The follower then makes no queries until it is woken. */
+  readonly isActive: () => boolean;
   readonly after: (delayMs: number, run: () => void) => () => void;
 }
 
@@ -63,7 +65,8 @@ export function createFollower(deps: FollowerDeps): Follower {
       .then((delayMs) => {
         if (state === "closed") return;
         state = "idle";
-        stopWaiting = deps.after(isWoken && delayMs === CHECK_MS ? 0 : delayMs, () => run(deps.archive.check));
+        if (isWoken && lastFault === "") run();
+        else if (lastFault !== "" || deps.isActive()) stopWaiting = deps.after(delayMs, () => run(deps.archive.check));
       });
   }
 

@@ -48,8 +48,8 @@ test("blocks come back as they were, a part at a time, over a restart", async ()
   await archive.close();
   archive = await openArchive(folder, POSTGRES);
   const { roomCode } = chain.table.genesis;
-  expect(await archive.find(roomCode, "00".repeat(32) as NetworkId)).toBe(null);
-  expect((await archive.find(roomCode, null))?.sealed).toEqual(chain.sealed);
+  expect(await archive.records({ networkId: "00".repeat(32) as NetworkId })).toEqual([]);
+  expect(await archive.records({ room: roomCode })).toEqual([chain.sealed]);
   const table = await archive.open(chain.sealed);
   expect(table.tip).toEqual({ height: 3, logSize: 303 });
   for (const block of blocks.slice(3)) await table.append(block);

@@ -4,11 +4,9 @@
  * Gateways may share a database: the second to write a block finds it there, and it has to be the same block.
  */
 import { resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fromHex } from "@/lib/base/bytes";
-import { DatabaseFault, type DatabaseStatus } from "@/lib/network/server/shared/health";
+import type { DatabaseStatus } from "@/lib/network/server/shared/health";
 import { TIMING } from "@/lib/network/server/shared/postgres";
-import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { bytesOf, type Database, openShared, openSqlite, type StorageOptions } from "./database";
@@ -17,16 +15,11 @@ import { type ArchivableBlock, Contradiction } from "./writes";
 
 export { type ArchivableBlock, Contradiction, type TableArchive };
 
-/** While the database fails, every call except `open` and `close` rejects with a DatabaseFault. */
+/** While the database fails, every call except `close` rejects with a DatabaseFault. */
 export interface Archive {
-  /**
-   * A room's table, null if there is none. Should it have been sealed more than once, the newest.
-   * @param networkId the only one that counts; null for any
-   */
-  find(room: string, networkId: NetworkId | null): Promise<TableArchive | null>;
   /** The sealed records of a room code or a network id, the newest first. No table is opened. */
   records(of: { readonly room: string } | { readonly networkId: NetworkId }): Promise<readonly SignedGenesis[]>;
-  /** The table of this record, made if it is new. Waits while the database fails. The caller has checked the signatures. */
+  /** The table of this record, made if it is new. The caller has checked the signatures. */
   open(sealed: SignedGenesis): Promise<TableArchive>;
   /** Whether it has no table at all. */
   isEmpty(): Promise<boolean>;
@@ -48,29 +41,12 @@ export async function openArchive(
     ? openSqlite(resolve(folder, "archive.db"), { log, timing })
     : openShared(url, { log, timing }));
   const { database } = storage;
-  let isClosed = false;
   return {
-    async find(room, networkId) {
-      const records = await readRecords(database, { room });
-      const newest = records.find(({ genesis }) => networkId === null || networkIdOf(genesis) === networkId);
-      return newest === undefined ? null : openTable(storage, newest);
-    },
     records: (of) => readRecords(database, of),
-    async open(sealed) {
-      for (; ; await sleep(timing.beatMs)) {
-        try {
-          return await openTable(storage, sealed);
-        } catch (fault) {
-          if (isClosed || !(fault instanceof DatabaseFault)) throw fault;
-        }
-      }
-    },
+    open: (sealed) => openTable(storage, sealed),
     isEmpty: async () => (await database.selectFrom("tables").select("room").limit(1).executeTakeFirst()) === undefined,
     status: storage.health,
-    close() {
-      isClosed = true;
-      return storage.close();
-    },
+    close: storage.close,
   };
 }
 

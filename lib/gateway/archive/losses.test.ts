@@ -72,6 +72,7 @@ function follow(archive: TableArchive): readonly number[] {
     verifier: createMessageVerifier(createVerifier(crypto.subtle)),
     onBlock: ({ header }) => copied.push(header.height),
     onFault: (fault) => expect.soft(fault).toBe(null),
+    isActive: () => true,
     after(_delayMs, run) {
       const timer = setTimeout(run, 20);
       return () => clearTimeout(timer);
