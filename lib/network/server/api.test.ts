@@ -6,7 +6,8 @@ import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { answerApi } from "./api";
 import type { Endpoint } from "./costs";
-import type { Methods } from "./routes";
+import { createRoutes, type Methods } from "./routes";
+import { startServer } from "./testing/serverFixtures";
 
 let asked: string[];
 let answer: () => Response;
@@ -17,7 +18,7 @@ const routes = new Proxy({} as Readonly<Record<Endpoint, Methods>>, {
       asked.push(`${method} ${String(endpoint)} ${(await params)?.code}`);
       return answer();
     };
-    return { GET: handler, POST: handler };
+    return { GET: handler, POST: handler, PATCH: createRoutes(() => startServer().hub).health.PATCH };
   },
 });
 const url = (path: string): string => `http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`;
@@ -55,7 +56,8 @@ test.each([
 
 test("HEAD is GET without a body, and a method that no endpoint takes is refused", async () => {
   expect(await (await fetch(url("/api/health"), { method: "HEAD" })).text()).toBe("");
-  expect((await fetch(url("/api/health"), { method: "PROPFIND" })).status).toBe(405);
+  const refused = await fetch(url("/api/health"), { method: "PROPFIND" });
+  expect([refused.status, refused.headers.get("allow")]).toEqual([405, "GET, HEAD, OPTIONS"]);
   expect(asked).toEqual(["HEAD health "]);
 });
 

@@ -3,11 +3,9 @@
  * stream a fraction of the memory. The routes are those that app/api hands to Next for its development server.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { refuse } from "@/lib/network/signaling/problem";
 import type { Endpoint } from "./costs";
 import { type ApiRequest, textOf } from "./door";
 import { DATA_POLICY, SECURITY_HEADERS } from "./policy";
-import { answerRefusal } from "./refusals";
 import type { Methods } from "./routes";
 
 type Routes = Readonly<Record<Endpoint, Methods>>;
@@ -18,9 +16,9 @@ export async function answerApi(routes: Routes, request: IncomingMessage, respon
   const { method = "GET", url = "/" } = request;
   const { pathname } = new URL(url, "http://table.invalid");
   // Node leaves out the body of an answer to HEAD.
-  const handler = routes[endpointAt(pathname)][(method === "HEAD" ? "GET" : method) as keyof Methods];
-  if (handler === undefined)
-    return answerRefusal(request, response, refuse("method-not-allowed", `got ${method}, which no endpoint takes`));
+  const methods = routes[endpointAt(pathname)];
+  // A method that Next does not route is refused as PATCH is, which no endpoint takes.
+  const handler = methods[(method === "HEAD" ? "GET" : method) as keyof Methods] ?? methods.PATCH;
   const code = decodeURIComponent(pathname.split("/")[3] ?? "");
   const answer = await handler(apiRequest(request), { params: Promise.resolve({ code }) });
   const text = textOf(answer);

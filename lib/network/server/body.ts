@@ -1,31 +1,104 @@
 /**
- * Reads the whole body of a request before the request is queued for Next, so that a slow sender delays nobody else. A
- * body that is too long is refused while it arrives; Node enforces the timeout (FRONT_OPTIONS in front.ts).
+ * Request bodies, for the web server and the gateway. A body is read completely before its request is queued, so that a
+ * slow sender delays no other client. A body that is too long is refused while it arrives. Node enforces the timeout
+ * (FRONT_OPTIONS in front.ts).
  */
-import { IncomingMessage } from "node:http";
+import { IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { Duplex, Readable } from "node:stream";
 import { err, ok, type Result } from "@/lib/base/result";
-import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 
-export const hasBody = ({ headers }: IncomingMessage): boolean =>
+/** A refusal whose code both servers have. */
+export interface BodyRefusal {
+  readonly code: "body-too-large" | "unsupported-encoding" | "malformed";
+  readonly detail: string;
+  readonly limit?: number;
+}
+
+export const hasBody = ({ headers }: Pick<IncomingMessage, "headers">): boolean =>
   headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0";
 
+/** Whether the client may still be sending the body. */
+export const isUnread = (request: IncomingMessage): boolean => hasBody(request) && !request.complete;
+
+export const tooLarge = (limit: number): BodyRefusal => ({
+  code: "body-too-large",
+  detail: `got a larger body, want at most ${limit} bytes`,
+  limit,
+});
+
+/** Refuses a compressed body, whose bytes would otherwise be taken for its content (RFC 9110 §8.4, RFC 9112 §6.1). */
+export function encodingFault(headers: IncomingMessage["headers"]): BodyRefusal | undefined {
+  const [content, transfer] = [headers["content-encoding"] ?? "", headers["transfer-encoding"] ?? "chunked"];
+  if (!/^chunked$/i.test(transfer))
+    return { code: "malformed", detail: `got Transfer-Encoding ${transfer.slice(0, 40)}, want chunked` };
+  if (/^(identity|[\s,])*$/i.test(content)) return undefined;
+  return { code: "unsupported-encoding", detail: `got Content-Encoding ${content.slice(0, 40)}, want none` };
+}
+
+/** Lets `server` refuse a request with `Expect: 100-continue` before its body is sent (RFC 9110 §10.1.1). */
+export const deferContinue = (server: Server): void =>
+  void server.on("checkContinue", (request, response) => server.emit("request", request, response));
+
+/** Asks for the body, if the client waits for that. */
+export function allowBody({ headers, httpVersion }: IncomingMessage, response: ServerResponse): void {
+  if (httpVersion === "1.1" && headers.expect !== undefined) response.writeContinue();
+}
+
 /** The body; null if the client disconnected. By events, which cost a third of an iterator. @param limit bytes */
-export function readBody(request: IncomingMessage, limit: number): Promise<Result<Uint8Array, Refusal> | null> {
-  const chunks: Uint8Array[] = [];
+export function readBody(request: Readable, limit: number): Promise<Result<Uint8Array, BodyRefusal> | null> {
+  if (request.destroyed) return Promise.resolve(null);
+  // One buffer: a list of chunks of one byte each would take a hundred times the memory.
+  let buffer = Buffer.alloc(0);
   let size = 0;
   return new Promise((resolve) => {
-    const take = (chunk: Uint8Array): void => {
-      size += chunk.length;
-      chunks.push(chunk);
-      if (size <= limit) return;
-      request.off("data", take);
-      resolve(err(refuse("body-too-large", `want at most ${limit} bytes`, { limit })));
-    };
-    request.on("data", take);
-    request.once("end", () => resolve(ok(chunks.length === 1 && chunks[0] ? chunks[0] : Buffer.concat(chunks, size))));
-    // After the end these do nothing.
-    request.on("error", () => resolve(null));
-    request.once("close", () => resolve(null));
+    // The listeners are removed because they hold the body, and the request may live much longer.
+    function settle(result: Result<Uint8Array, BodyRefusal> | null): void {
+      request.off("data", take).off("end", end).off("close", leave).off("error", leave);
+      resolve(result);
+    }
+    function take(chunk: Uint8Array): void {
+      const next = size + chunk.length;
+      if (next > limit) return settle(err(tooLarge(limit)));
+      if (next > buffer.length) buffer = Buffer.concat([buffer], Math.min(limit, Math.max(next, 2 * size)));
+      buffer.set(chunk, size);
+      size = next;
+    }
+    const end = (): void => settle(ok(buffer.subarray(0, size)));
+    const leave = (): void => settle(null);
+    request.on("data", take).on("end", end).on("close", leave).on("error", leave);
+  });
+}
+
+/** Limits for reading on after a refusal: four times the largest body that any path takes, and a pause. */
+const DISCARD_BYTES_MAX = 16 * 1024 * 1024;
+const DISCARD_PAUSE_MS = 1_000;
+
+const refused = new WeakSet<Duplex>();
+
+/** Whether a connection has its last response already, and is only being read to the end. */
+export const isDiscarding = (socket: Duplex): boolean => refused.has(socket);
+
+/**
+ * Reads and drops the rest of a refused body. The response must not end before this resolves: a connection that is
+ * closed with unread bytes is reset, and the client can lose the response.
+ */
+export function discardBody(request: IncomingMessage): Promise<void> {
+  if (!isUnread(request) || request.destroyed) return Promise.resolve(void request.resume());
+  refused.add(request.socket);
+  let bytes = 0;
+  return new Promise((resolve) => {
+    function stop(): void {
+      clearTimeout(pause);
+      request.off("data", count);
+      resolve();
+    }
+    function count(chunk: Uint8Array): void {
+      bytes += chunk.length;
+      if (bytes > DISCARD_BYTES_MAX) stop();
+      else pause.refresh();
+    }
+    const pause = setTimeout(stop, DISCARD_PAUSE_MS);
+    request.on("data", count).once("end", stop).once("close", stop).resume();
   });
 }
 

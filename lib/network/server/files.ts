@@ -27,6 +27,9 @@ const HEADERS = {
   "cache-control": "public, max-age=31536000, immutable",
 };
 
+/** A weight of 0 means "not acceptable" (RFC 9110 §12.4.2). */
+const TAKES_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
+
 interface File {
   readonly content: Buffer;
   readonly type: string;
@@ -49,7 +52,7 @@ export function createFiles(folder: string): AnswerFile {
     const { method, url = "", headers } = request;
     const file = files.get(url.split("?", 1)[0] as string);
     if (file === undefined || (method !== "GET" && method !== "HEAD")) return false;
-    answer(file, /\bgzip\b/.test(String(headers["accept-encoding"])), response).catch(() => response.destroy());
+    answer(file, TAKES_GZIP.test(String(headers["accept-encoding"])), response).catch(() => response.destroy());
     return true;
   };
 }

@@ -8,12 +8,12 @@
 import type { IncomingMessage, Server, ServerOptions, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { err } from "@/lib/base/result";
-import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { answerAlive } from "./alive";
-import { hasBody, readBody, withBody } from "./body";
+import { deferContinue, encodingFault, hasBody, withBody } from "./body";
 import { type Buckets, createBuckets } from "./buckets";
-import { ALIVE_PATH, bodyBytesMax, FAULT_BUCKET } from "./costs";
+import { ALIVE_PATH, FAULT_BUCKET } from "./costs";
+import { credentialOf } from "./credential";
 import { addressKey, CHARGED_HEADER, nearestOf, receiptOf } from "./door";
 import type { AnswerFile } from "./files";
 import { handOn } from "./forward";
@@ -25,6 +25,7 @@ import { answerClientError, answerRefusal, answerTooBusy } from "./refusals";
 import { createResponseDelay, type ResponseDelay } from "./responseDelay";
 import { boundSockets } from "./sockets";
 import { STUCK_MS } from "./stream";
+import { createTransfers, isMomentRead, type Transfers } from "./transfers";
 
 /**
  * For `createServer`. Browsers send their headers at once; slow headers are typical of attempts to hold connections.
@@ -66,8 +67,6 @@ const LANES = { atOnce: 2, perLaneAtOnce: 1, perLaneMax: 512, waitingMax: 2_048 
 const SHARED_LANES = { ...LANES, atOnce: 64, perLaneAtOnce: 8 };
 /** A request holds its place in the queue until Next writes the head of the answer, but at most this long. */
 const PLACE_MAX_MS = 1_000;
-/** What one address may be sending at once: 64 messages of the longest kind, or four moments. */
-const SENDING_BYTES_MAX = 64 * BODY_BYTES_MAX;
 /**
  * Answers to rate-limited requests are delayed by at least a second, and one address gets at most two hundred of them a
  * second: if it uses all the connections that it may have, it waits ten seconds for each.
@@ -82,8 +81,7 @@ interface Front extends FrontDeps {
   readonly responseDelay: ResponseDelay;
   /** Malformed requests per address; beyond the limit answers are delayed. */
   readonly faults: Buckets;
-  /** Bytes that are being received at most, per address. */
-  readonly bodies: Map<string, number>;
+  readonly transfers: Transfers;
   /** Connections with a delayed answer. */
   readonly waiting: WeakSet<Duplex>;
   readonly server: Server;
@@ -97,7 +95,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     lanes: createLanes(deps.hub.rooms.isShared ? SHARED_LANES : LANES),
     responseDelay: createResponseDelay(HOLD),
     faults: createBuckets(FAULT_BUCKET),
-    bodies: new Map(),
+    transfers: createTransfers(),
     waiting: new WeakSet(),
     server,
   };
@@ -107,6 +105,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
   server.on("checkExpectation", (request, response) =>
     answerRefusal(request, response, refuse("malformed", "got an expectation, want none but 100-continue")),
   );
+  deferContinue(server);
   server.on("upgrade", refuseUpgrade);
   // Closes connections whose reader has stopped reading. Event streams are pinged more often than this.
   server.setTimeout(deps.stuckMs ?? STUCK_MS);
@@ -115,14 +114,16 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
 
 async function receive(front: Front, handle: Handle, request: IncomingMessage, response: ServerResponse) {
   const address = identifyClient(front, request);
-  const { url = "", headers } = request;
+  request.url = originForm(request);
+  const { url, headers } = request;
   // Browsers ignore this header over plain http (RFC 6797 §8.1), and https always comes through a proxy.
   if (front.hsts && headers["x-forwarded-proto"] === "https")
     response.setHeader("strict-transport-security", front.hsts);
-  const fault = hostFault(request);
   const isForPrograms = isForGateway(url);
+  // The gateway checks bodies itself, and adds CORS headers to its refusals.
+  const fault = hostFault(request) ?? (isForPrograms || !hasBody(request) ? undefined : encodingFault(headers));
   // The gateway counts for the holder of a key, who may ask more than an address.
-  if (fault === undefined && isForPrograms && front.hub.gateway?.knows(headers.authorization))
+  if (fault === undefined && isForPrograms && front.hub.gateway?.knows(credentialOf(headers)))
     return toGateway(front.hub, address, request, response);
   // It has limits of its own for bodies too.
   const contentLength = isForPrograms ? undefined : headers["content-length"];
@@ -131,8 +132,9 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   if (isForPrograms) return toGateway(front.hub, address, request, response);
   if (front.answerFile?.(request, response)) return;
   headers[CHARGED_HEADER] = receiptOf(front.hub.pass, paid.value);
-  const body = hasBody(request) ? await takeBody(front, address, request, response) : NOTHING;
+  const body = hasBody(request) ? await front.transfers.receive(address, request, response) : NOTHING;
   if (body === null || response.destroyed) return;
+  if (isMomentRead(request) && !(await front.transfers.reserveMoment(address, request, response))) return;
   // Not in turn: behind many who come at once, people who are only there would be taken for gone.
   if (url === ALIVE_PATH && request.method === "POST")
     return void answerAlive(front.hub, address, { request, body }, response).catch(() => response.destroy());
@@ -158,6 +160,12 @@ async function toGateway({ gateway }: Hub, address: string, request: IncomingMes
   await gateway?.start?.();
   if (response.destroyed) return;
   handOn(gateway, address, request, response);
+}
+
+/** The target without the scheme and host that a proxy may put before it (RFC 9112 §3.2.2). */
+function originForm({ url = "", headers }: IncomingMessage): string {
+  const [, host, path] = /^https?:\/\/([^/?#]+)(\/.*)$/i.exec(url) ?? [];
+  return path !== undefined && host === headers.host ? path : url;
 }
 
 /** RFC 9112 §3.2. */
@@ -234,31 +242,6 @@ function answerInTurn(
 
 /** Of a request that has none. */
 const NOTHING = new Uint8Array();
-
-/** The request's body; null if it was refused or the client disconnected. */
-async function takeBody(
-  { bodies }: Front,
-  address: string,
-  request: IncomingMessage,
-  response: ServerResponse,
-): Promise<Uint8Array | null> {
-  const limit = bodyBytesMax(request.url?.split("?", 1)[0] ?? "");
-  // Short bodies count as long ones, so that nobody can hold many of them open. One in chunks does not say its length.
-  const bytes = Math.max(BODY_BYTES_MAX, Number(request.headers["content-length"] ?? limit));
-  const sending = bodies.get(address) ?? 0;
-  if (sending + bytes > SENDING_BYTES_MAX) {
-    answerTooBusy(request, response);
-    return null;
-  }
-  bodies.set(address, sending + bytes);
-  const body = await readBody(request, limit);
-  const left = (bodies.get(address) ?? bytes) - bytes;
-  if (left === 0) bodies.delete(address);
-  else bodies.set(address, left);
-  if (body?.ok) return body.value;
-  if (body !== null) answerRefusal(request, response, body.error);
-  return null;
-}
 
 /** Calls `run` before the head is written. Node calls `writeHead` itself if the handler does not. */
 function onHead(response: ServerResponse, run: () => void): void {

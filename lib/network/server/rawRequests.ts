@@ -59,6 +59,16 @@ export const RAW_REQUESTS: readonly RawRequest[] = [
     code: "malformed",
   },
   { what: "an encoding nobody knows", bytes: post("transfer-encoding: cow\r\n", "{}"), code: "malformed" },
+  {
+    what: "a compressed body",
+    bytes: post("content-encoding: gzip\r\ncontent-length: 2\r\n", "{}"),
+    code: "unsupported-encoding",
+  },
+  {
+    what: "compressed chunks",
+    bytes: post("transfer-encoding: gzip, chunked\r\n", "2\r\n{}\r\n0\r\n\r\n"),
+    code: "malformed",
+  },
   { what: "an address of another server", bytes: get("http://evil.example/"), code: "malformed" },
   { what: "an address of another host", bytes: get("//evil.example/"), code: "malformed" },
   { what: "an address with a backslash", bytes: get("/\\evil.example"), code: "malformed" },

@@ -5,13 +5,10 @@
 import { createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { type Problem, problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
-import { hasBody } from "./body";
+import { headersOf, type Problem, problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { discardBody, isDiscarding, isUnread } from "./body";
 import { DATA_POLICY, SECURITY_HEADERS } from "./policy";
 
-/** Limits for reading on after a refusal (see `linger`). */
-const LINGER_BYTES_MAX = 256 * 1024;
-const LINGER_MS = 1_000;
 /** About the time in which a full queue is worked off. */
 const BUSY_MS = 2_000;
 
@@ -25,39 +22,29 @@ const HEADERS = {
 export function answerRefusal(request: IncomingMessage, response: ServerResponse, refusal: Refusal): void {
   if (response.headersSent) return;
   const problem = problemOf(refusal);
-  const seconds = Math.ceil((refusal.retryAfterMs ?? 0) / 1_000);
-  const isUnread = hasBody(request) && !request.complete;
   // Only browsers ask for pages like this (RFC 9110 §12.5.1).
   const isPage = request.headers.accept?.includes("text/html") ?? false;
+  const text = isPage ? refusalPage(problem) : JSON.stringify(problem);
+  const isEarly = isUnread(request);
   response.writeHead(problem.status, {
     ...HEADERS,
+    ...headersOf(problem),
     ...(isPage ? PAGE_HEADERS : {}),
-    ...(seconds === 0 ? {} : { "retry-after": String(seconds) }),
-    ...(isUnread ? { connection: "close" } : {}),
+    ...(isEarly ? { connection: "close" } : {}),
+    "content-length": Buffer.byteLength(text),
   });
-  response.end(isPage ? refusalPage(problem) : JSON.stringify(problem));
-  if (isUnread) linger(request);
+  if (!isEarly) return void response.end(text);
+  response.write(text);
+  void discardBody(request).then(() => response.end());
 }
 
 export const answerTooBusy = (request: IncomingMessage, response: ServerResponse): void =>
   answerRefusal(request, response, refuse("server-full", "got too many requests at once", { retryAfterMs: BUSY_MS }));
 
-/** Reads on for a while before closing: a connection closed with unread bytes is reset, which can lose the answer. */
-function linger(request: IncomingMessage): void {
-  const { socket } = request;
-  let bytes = 0;
-  const timeout = setTimeout(() => socket.destroy(), LINGER_MS);
-  request.on("data", (chunk: Uint8Array) => {
-    bytes += chunk.length;
-    if (bytes > LINGER_BYTES_MAX) socket.destroy();
-  });
-  request.once("end", () => clearTimeout(timeout));
-  socket.once("close", () => clearTimeout(timeout));
-}
-
 /** Answers bytes that never became a request: no HTTP, headers too long, or too slow. */
 export function answerClientError(fault: NodeJS.ErrnoException, socket: Duplex): void {
   if (fault.code === "ECONNRESET" || !socket.writable) return void socket.destroy();
+  if (isDiscarding(socket)) return void socket.end();
   const problem = problemOf(
     CLIENT_ERRORS[fault.code ?? ""] ?? refuse("malformed", "got bytes that are no HTTP request"),
   );

@@ -160,7 +160,7 @@ describe("every endpoint", () => {
   ];
   test.each(others)("%s answers %s with what it does take", async (endpoint, method) => {
     const response = await server.ask(endpoint, method === "GET" ? undefined : {});
-    expect(response.headers.get("allow")).toBe(method === "GET" ? "POST" : "GET");
+    expect(response.headers.get("allow")).toBe(method === "GET" ? "POST, OPTIONS" : "GET, HEAD, OPTIONS");
     expect(await problemIn(response)).toEqual([405, "method-not-allowed"]);
   });
 
@@ -169,7 +169,7 @@ describe("every endpoint", () => {
     const response = await createRoutes(() => server.hub).rooms.OPTIONS(request, {
       params: Promise.resolve(undefined),
     });
-    expect([response.status, response.headers.get("allow")]).toEqual([204, "POST"]);
+    expect([response.status, response.headers.get("allow")]).toEqual([204, "POST, OPTIONS"]);
   });
 
   test("slows one address down after 1200 tokens, and lets it go on with time", async () => {

@@ -142,12 +142,13 @@ async function aliveHandler(hub: Hub, request: ApiRequest): Answer {
  * if there are too many streams.
  */
 async function eventsHandler(hub: Hub, request: ApiRequest): Answer {
-  if (request.method !== "GET") return err(refuse("method-not-allowed", `got ${request.method}, want GET`));
   const fault = admit(hub, request, ENDPOINT_COST.events) ?? originFault(request);
   if (fault !== undefined) return err(fault);
   const query = new URL(request.url).searchParams;
   const id = parse(streamField, query.get("stream"));
   if (!id.ok) return id;
+  // A HEAD request must not replace the reader of the stream.
+  if (request.method === "HEAD") return ok(eventResponse(new ReadableStream({ start: (events) => events.close() })));
   // public/stream.js reconnects with a new EventSource, which can't set headers.
   const after = request.headers.get("last-event-id") ?? query.get("after");
   const events = await listen(hub, id.value, addressOf(request), after);
@@ -238,7 +239,7 @@ function admit(hub: Hub, request: ApiRequest, cost: number): Refusal | undefined
 
 /** Adds handlers that refuse the other methods, because Next's own 405 has no body. Next derives HEAD from GET. */
 function methods(given: Partial<Methods>): Methods {
-  const allow = Object.keys(given).join(", ");
+  const allow = [...Object.keys(given), ...(given.GET === undefined ? [] : ["HEAD"]), "OPTIONS"].join(", ");
   const options: Handler = async () => new Response(null, { status: 204, headers: { allow } });
   const refused: Handler = async ({ method }) =>
     problemResponse(refuse("method-not-allowed", `got ${method}, want ${allow}`), { allow });

@@ -35,6 +35,7 @@ const PROBLEMS = {
   "records-full": [409, "The room lists no more networks", false],
   "room-closed": [410, "The room is closed", false],
   "body-too-large": [413, "The body is too large", false],
+  "unsupported-encoding": [415, "The body must not be compressed", false],
   "rate-limited": [429, "Too many requests", true],
   "headers-too-large": [431, "The headers are too large", false],
   "gateway-down": [503, "The gateway for programs does not run", true],
@@ -100,6 +101,14 @@ export const describeProblem = <Code extends string>(
   ...(limit === undefined ? {} : { limit }),
   ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
 });
+
+/** The headers that belong to a problem's status (RFC 9110 §10.2.3, §12.5.3). */
+export function headersOf(problem: Pick<Problem, "status" | "retryable" | "retryAfterMs">): Record<string, string> {
+  const { status, retryable } = problem;
+  if (status === 415) return { "accept-encoding": "identity" };
+  const afterMs = problem.retryAfterMs ?? (retryable && (status === 429 || status === 503) ? 1_000 : undefined);
+  return afterMs === undefined ? {} : { "retry-after": String(Math.ceil(afterMs / 1_000)) };
+}
 
 /** A detail may quote input, so its length is limited. */
 const DETAIL_CHARS_MAX = 300;

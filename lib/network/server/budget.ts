@@ -1,0 +1,119 @@
+/**
+ * An amount, such as bytes of memory, that clients hold parts of while their requests are served. A client may hold a
+ * fixed share, and at most half of what the other clients leave, so that a newcomer always finds some room. A request
+ * that finds no room waits behind the earlier requests of its own client only.
+ */
+export interface BudgetSize {
+  readonly total: number;
+  /** At most half of `total`. */
+  readonly perClient: number;
+  /** Requests of one client that may wait for room. Eight times as many may wait in all. */
+  readonly waitingPerClient: number;
+}
+
+export interface Lease {
+  /** Corrects the amount to what is really held, even beyond the limits. Does nothing after `release`. */
+  resize(amount: number): void;
+  /** May be called more than once. */
+  release(): void;
+}
+
+export interface Budget {
+  readonly used: number;
+  /** Null if there is no room now. */
+  tryTake(client: string, amount: number): Lease | null;
+  /** Waits for room. Null after `withinMs`, after `signal` aborts, or if too many requests wait. */
+  take(client: string, amount: number, withinMs: number, signal: AbortSignal): Promise<Lease | null>;
+  /** Whether a request waits for room that this client holds. */
+  isWanted(client: string): boolean;
+}
+
+/** For amounts that are too small to count. */
+export const FREE: Lease = { resize: () => undefined, release: () => undefined };
+
+interface Waiter {
+  readonly amount: number;
+  readonly settle: (lease: Lease | null) => void;
+}
+
+interface State extends BudgetSize {
+  readonly held: Map<string, number>;
+  readonly queues: Map<string, Set<Waiter>>;
+  used: number;
+  waiting: number;
+}
+
+export function createBudget(size: BudgetSize): Budget {
+  const state: State = { ...size, held: new Map(), queues: new Map(), used: 0, waiting: 0 };
+  const tryTake = (client: string, amount: number): Lease | null =>
+    !state.queues.has(client) && fits(state, client, amount) ? lease(state, client, amount) : null;
+  return {
+    get used() {
+      return state.used;
+    },
+    tryTake,
+    take: async (client, amount, withinMs, signal) =>
+      signal.aborted ? null : (tryTake(client, amount) ?? wait(state, client, amount, withinMs, signal)),
+    isWanted: (client) => state.queues.has(client) || (state.waiting > 0 && state.used > state.total / 2),
+  };
+}
+
+function fits({ held, used, total, perClient }: State, client: string, amount: number): boolean {
+  const own = held.get(client) ?? 0;
+  // An amount above the share is served alone.
+  return own + Math.min(amount, perClient) <= Math.min(perClient, (total - (used - own)) / 2);
+}
+
+function lease(state: State, client: string, first: number): Lease {
+  let amount: number | null = 0;
+  function set(next: number | null): void {
+    if (amount === null) return;
+    const change = (next ?? 0) - amount;
+    amount = next;
+    const own = (state.held.get(client) ?? 0) + change;
+    if (own === 0) state.held.delete(client);
+    else state.held.set(client, own);
+    state.used += change;
+    if (change < 0) admitWaiters(state);
+  }
+  set(first);
+  return { resize: set, release: () => set(null) };
+}
+
+/** A client that has just been served goes to the end of the line. */
+function admitWaiters(state: State): void {
+  for (const [client, queue] of [...state.queues])
+    for (const { amount, settle } of queue) {
+      if (!fits(state, client, amount)) break;
+      state.queues.delete(client);
+      state.queues.set(client, queue);
+      settle(lease(state, client, amount));
+    }
+}
+
+function wait(state: State, client: string, amount: number, withinMs: number, signal: AbortSignal) {
+  const { queues, waitingPerClient } = state;
+  const queue = queues.get(client) ?? new Set<Waiter>();
+  if (queue.size >= waitingPerClient || state.waiting >= 8 * waitingPerClient) return null;
+  return new Promise<Lease | null>((resolve) => {
+    const waiter: Waiter = {
+      amount,
+      settle(granted) {
+        clearTimeout(timer);
+        signal.removeEventListener("abort", giveUp);
+        queue.delete(waiter);
+        if (queue.size === 0) queues.delete(client);
+        state.waiting--;
+        resolve(granted);
+      },
+    };
+    function giveUp(): void {
+      waiter.settle(null);
+      admitWaiters(state);
+    }
+    const timer = setTimeout(giveUp, withinMs);
+    signal.addEventListener("abort", giveUp);
+    queues.set(client, queue.add(waiter));
+    state.waiting++;
+  });
+}
