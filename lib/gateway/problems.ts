@@ -15,6 +15,7 @@ const PROBLEMS = {
   "log-full": [409, "The table's log is full", false],
   oversize: [413, "The transaction is too large", false],
   "body-too-large": [413, "The body is too large", false],
+  "unsupported-encoding": [415, "The body must not be compressed", false],
   "rate-limited": [429, "Too many requests", true],
   "pool-full": [503, "Too much is waiting", true],
   "storage-full": [503, "The disk is full", true],
@@ -40,6 +41,9 @@ export const refuse = (
 ): ApiRefusal => ({ code, detail, ...more });
 
 export const isApiCode = (code: string): code is ApiCode => Object.hasOwn(PROBLEMS, code);
+
+export const codesWith = (status: number): readonly string[] =>
+  Object.entries(PROBLEMS).flatMap(([code, [own]]) => (own === status ? [code] : []));
 
 /** The body of an `application/problem+json` answer. */
 export const problemOf = (refusal: ApiRefusal) => describeProblem(PROBLEMS[refusal.code], refusal);

@@ -13,6 +13,8 @@ export interface Settings {
   readonly origins: readonly string[] | "*";
   /** By which the web server in front proves that it is the one; null where there is none. */
   readonly frontPass: string | null;
+  /** Whether a reverse proxy in front of a gateway without a web server sets X-Forwarded-For. */
+  readonly trustsProxy: boolean;
   /** How often the web server in front has had to start this process again. */
   readonly restarts: number;
   /** A Postgres database in place of the SQLite file. */
@@ -53,6 +55,8 @@ export function readSettings(env: Environment, portDefault: number): Result<Sett
     writesNeedKey: write === "keys",
     origins: origins.value,
     frontPass: env.ROUNDTABLE_FRONT_PASS || null,
+    // A web server's gateway inherits the variable, but the proxy is in front of the web server.
+    trustsProxy: env.TRUST_PROXY === "1" && !env.ROUNDTABLE_FRONT_PASS,
     restarts: Number(env.ROUNDTABLE_GATEWAY_RESTARTS || 0),
     databaseUrl,
   });

@@ -1,4 +1,4 @@
-/** Reads transactions that somebody submits: as JSON, one or many, or the bare payload. */
+/** Reads transactions that a client submits: as JSON, one or many, or the bare payload. */
 import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
@@ -8,7 +8,12 @@ import type { Submission } from "./schemas";
 
 export type GivenTransaction = Omit<Transaction, "version">;
 
-export function transactionOf({ payload, text, namespace, salt }: Submission): Result<GivenTransaction, ApiRefusal> {
+export function transactionOf({
+  payload,
+  text,
+  namespace = 0,
+  salt = "",
+}: Submission): Result<GivenTransaction, ApiRefusal> {
   if (text !== undefined && hasHalfCharacter(text)) return err(refuse("malformed", `text: ${HALF_CHARACTER}`));
   const bytes: Bytes = payload === undefined ? new TextEncoder().encode(text ?? "") : fromHex(payload);
   return ok({ namespace, salt: fromHex(salt), payload: bytes });

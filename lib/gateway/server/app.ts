@@ -6,20 +6,22 @@ import { OpenAPIHono } from "@hono/zod-openapi";
 import type { Context, Next } from "hono";
 import { methodNotAllowed } from "hono/method-not-allowed";
 import { routePath } from "hono/route";
-import { VERSION } from "@/lib/base/version";
 import type { Metrics } from "@/lib/gateway/metrics";
 import { refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import type { Tables } from "@/lib/gateway/tables";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/policy";
-import { json, problem } from "./endpoint";
+import { documentOf } from "./describe";
+import { json, problem, UNCACHED } from "./endpoint";
 import { addFinalRoutes } from "./finalRoutes";
 import type { Limits } from "./limits";
 import { reachTable } from "./reach";
 import { addServiceRoutes } from "./serviceRoutes";
 import { sites } from "./sites";
 import { addLiveRoutes, addStreamRoutes } from "./streamRoutes";
+import { addSubmitRoutes } from "./submitRoutes";
 import { addTransactionRoutes } from "./transactionRoutes";
+import { discardUnread } from "./uploads";
 
 export const BASE_PATH = "/api/v1";
 
@@ -35,29 +37,21 @@ export interface AppDeps {
 export function createApp({ tables, settings, limits, metrics, report }: AppDeps): OpenAPIHono {
   const api = new OpenAPIHono();
   api.use("/tables/:table/*", reachTable(tables));
-  addFinalRoutes(api, tables);
+  addFinalRoutes(api, tables, limits);
+  addSubmitRoutes(api, tables, limits);
   addTransactionRoutes(api, tables, limits);
   addStreamRoutes(api, tables, limits);
   addLiveRoutes(api, tables, limits);
-  addServiceRoutes(api, tables);
-  const info = { title: "Roundtable", version: VERSION };
-  const document = api.getOpenAPI31Document({ openapi: "3.1.0", info, servers: [{ url: BASE_PATH }] });
+  addServiceRoutes(api, tables, limits);
+  const document = documentOf(api, BASE_PATH, settings.writesNeedKey);
   api.get("/openapi.json", () => json(document));
 
   const app = new OpenAPIHono();
-  app.use(
-    methodNotAllowed({
-      app,
-      onMethodNotAllowed({ req }, methods) {
-        const answer = problem(refuse("method-not-allowed", `got ${req.method}, want ${methods.join(" or ")}`));
-        answer.headers.set("allow", methods.join(", "));
-        return answer;
-      },
-    }),
-  );
+  app.use(discardUnread);
+  app.use(methodNotAllowed({ app, onMethodNotAllowed: otherMethod }));
   // Only on the gateway's own port: the web server hands on what is below /api/v1.
   app.get("/metrics", async (context) =>
-    context.body(await metrics.read(), 200, { "content-type": metrics.contentType }),
+    context.body(await metrics.read(), 200, { "content-type": metrics.contentType, ...UNCACHED }),
   );
   app.use((context, next) => measure(metrics, context, next));
   app.use(secure);
@@ -70,6 +64,19 @@ export function createApp({ tables, settings, limits, metrics, report }: AppDeps
     return problem(refuse("not-ready", "got an error while answering, want to be asked again"));
   });
   return app;
+}
+
+/** The response to a method that no endpoint at the path takes. */
+function otherMethod(context: Context, methods: readonly string[]): Response {
+  const { method } = context.req;
+  // The new response inherits the headers of the 404 that it replaces.
+  context.res.headers.delete("content-type");
+  const response =
+    method === "OPTIONS"
+      ? new Response(null, { status: 204 })
+      : problem(refuse("method-not-allowed", `got ${method}, want ${methods.join(" or ")}`));
+  response.headers.set("allow", [...methods, "OPTIONS"].join(", "));
+  return response;
 }
 
 /** As the web server's own answers have them; what an endpoint or `sites` has said stays. */

@@ -1,33 +1,23 @@
 /**
  * What every endpoint has: a path, the parameters it takes, the form of its answer. From the same declaration requests
- * are parsed and the interface is described (OpenAPI).
+ * are parsed and the interface is described (describe.ts).
  */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import type { Context } from "hono";
 import type { Result } from "@/lib/base/result";
 import { type ApiRefusal, problemOf, refuse } from "@/lib/gateway/problems";
-import { problemSchema } from "@/lib/gateway/schemas";
+import { headersOf } from "@/lib/network/signaling/problem";
+import { type Description, describeEndpoint } from "./describe";
 import { parse } from "./parameters";
 
-export interface Endpoint<T extends z.ZodRawShape, A extends z.ZodType> {
-  readonly method: "get" | "post";
-  /** As OpenAPI writes it: `/tables/{table}/blocks/{height}`. */
-  readonly path: string;
-  /** One sentence for people. */
-  readonly what: string;
-  /** Parameters; those that the path does not name belong into the query. */
-  readonly takes: T;
-  /** Only for a POST: the types of its body. */
-  readonly body?: Readonly<Record<string, { readonly schema: z.ZodType }>>;
-  readonly answer: A;
-  readonly answerType?: "application/json" | "text/event-stream";
+export interface Endpoint<T extends z.ZodRawShape, A extends z.ZodType> extends Description<T, A> {
   readonly run: (asked: z.output<z.ZodObject<T>>, context: Context) => Promise<Response>;
 }
 
 export function mount<T extends z.ZodRawShape, A extends z.ZodType>(app: OpenAPIHono, endpoint: Endpoint<T, A>): void {
   const { method, path, takes, run } = endpoint;
   const schema = z.strictObject(takes);
-  describe(app, endpoint);
+  describeEndpoint(app, endpoint);
   app.on(method.toUpperCase(), path.replaceAll(/\{(\w+)\}/g, ":$1"), async (context) => {
     const query = new URL(context.req.url).searchParams;
     const given = { ...Object.fromEntries(query), ...context.req.param() };
@@ -38,34 +28,27 @@ export function mount<T extends z.ZodRawShape, A extends z.ZodType>(app: OpenAPI
   });
 }
 
-function describe<T extends z.ZodRawShape, A extends z.ZodType>(app: OpenAPIHono, endpoint: Endpoint<T, A>): void {
-  const { method, path, what, takes, body, answer, answerType = "application/json" } = endpoint;
-  const isInPath = (name: string): boolean => path.includes(`{${name}}`);
-  const pick = (inPath: boolean) =>
-    z.object(Object.fromEntries(Object.entries(takes).filter(([name]) => isInPath(name) === inPath)));
-  app.openAPIRegistry.registerPath({
-    method,
-    path,
-    summary: what,
-    request: { params: pick(true), query: pick(false), ...(body === undefined ? {} : { body: { content: body } }) },
-    responses: {
-      200: { description: "The answer", content: { [answerType]: { schema: answer } } },
-      default: { description: "A refusal", content: { "application/problem+json": { schema: problemSchema } } },
-    },
+export const UNCACHED = { "cache-control": "no-store" };
+
+/** With its length, which a response to HEAD or over HTTP/1.0 would otherwise lack. */
+export function json(value: unknown, status = 200, headers: Readonly<Record<string, string>> = UNCACHED): Response {
+  const text = JSON.stringify(value);
+  const length = String(Buffer.byteLength(text));
+  return new Response(text, {
+    status,
+    headers: { "content-type": "application/json", "content-length": length, ...headers },
   });
 }
 
-const UNCACHED = { "cache-control": "no-store" };
-
-export const json = (value: unknown, status = 200, headers: Readonly<Record<string, string>> = UNCACHED): Response =>
-  new Response(JSON.stringify(value), { status, headers: { "content-type": "application/json", ...headers } });
-
 export function problem(refusal: ApiRefusal): Response {
   const document = problemOf(refusal);
-  const { retryAfterMs } = refusal;
-  const later = retryAfterMs === undefined ? {} : { "retry-after": String(Math.ceil(retryAfterMs / 1_000)) };
-  const headers = { "content-type": "application/problem+json", ...UNCACHED, ...later };
-  return new Response(JSON.stringify(document), { status: document.status, headers });
+  return json(document, document.status, {
+    "content-type": "application/problem+json",
+    ...UNCACHED,
+    ...headersOf(document),
+    // RFC 9110 §15.5.2.
+    ...(document.status === 401 ? { "www-authenticate": 'Bearer realm="roundtable"' } : {}),
+  });
 }
 
 export const answered = (result: Result<unknown, ApiRefusal>): Response =>

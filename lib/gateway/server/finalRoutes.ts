@@ -1,6 +1,7 @@
 /** The endpoints that read final blocks. They answer from the archive, with proofs (lib/gateway/answers.ts). */
 import type { OpenAPIHono, z } from "@hono/zod-openapi";
-import { err, type Result } from "@/lib/base/result";
+import type { Context } from "hono";
+import { err, ok, type Result } from "@/lib/base/result";
 import { block, blocks, consistency, head, headers, inclusion, seats, table } from "@/lib/gateway/answers";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { namespaceBlocks } from "@/lib/gateway/namespaces";
@@ -17,18 +18,19 @@ import {
   seatsSchema,
   tableSchema,
 } from "@/lib/gateway/schemas";
+import type { GatewayTable } from "@/lib/gateway/table";
 import { isNetworkId, type Tables, tableNamed } from "@/lib/gateway/tables";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Json } from "@/lib/protocol/lightClient/json";
+import type { Description } from "./describe";
 import { answered, json, mount } from "./endpoint";
+import type { Limits } from "./limits";
 import { flagParam, hashParam, heightParam, namespaceParam, tableParam, wholeParam } from "./parameters";
+import { boundedRead } from "./responses";
 
-interface FinalRoute<T extends z.ZodRawShape, A extends z.ZodType> {
+interface FinalRoute<T extends z.ZodRawShape, A extends z.ZodType> extends Omit<Description<T, A>, "method"> {
   /** Below the table's own path. */
   readonly path: string;
-  readonly what: string;
-  readonly takes: T;
-  readonly answer: A;
   readonly read: (
     archive: TableArchive,
     asked: z.output<z.ZodObject<T>>,
@@ -37,74 +39,127 @@ interface FinalRoute<T extends z.ZodRawShape, A extends z.ZodType> {
 
 const span = { from: heightParam.default(1), count: wholeParam(1, LIST_MAX).default(20) };
 
-export function addFinalRoutes(app: OpenAPIHono, tables: Tables): void {
-  const add = <T extends z.ZodRawShape, A extends z.ZodType>(route: FinalRoute<T, A>) => addOne(app, tables, route);
+export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
+  const add = <T extends z.ZodRawShape, A extends z.ZodType>(route: FinalRoute<T, A>) =>
+    addOne(app, tables, limits, route);
   add({
-    ...{ path: "", what: "The table: seats, parameters, sealed record, last block." },
-    ...{ takes: {}, answer: tableSchema, read: table },
+    id: "getTable",
+    path: "",
+    what: "The table: seats, parameters, sealed record, last block.",
+    takes: {},
+    answer: tableSchema,
+    read: table,
   });
-  add({ path: "/head", what: "The last block's header.", takes: {}, answer: headSchema, read: head });
-  add({ path: "/headers", what: "Consecutive headers.", takes: span, answer: headersSchema, read: headers });
+  add({ id: "getHead", path: "/head", what: "The last block's header.", takes: {}, answer: headSchema, read: head });
   add({
-    ...{ path: "/blocks", what: "Consecutive blocks, with their transactions if `bodies` is 1." },
-    takes: { ...span, bodies: flagParam.default(false) },
+    id: "listHeaders",
+    path: "/headers",
+    what: "Consecutive headers.",
+    takes: span,
+    answer: headersSchema,
+    read: headers,
+  });
+  add({
+    id: "listBlocks",
+    path: "/blocks",
+    what: "Consecutive blocks, with their transactions if `bodies` is 1.",
+    takes: { ...span, bodies: flagParam },
     answer: blocksSchema,
     read: blocks,
   });
   add({
-    ...{ path: BLOCK_PATH, what: "One block, with all that is needed to check it.", takes: { height: heightParam } },
+    id: "getBlock",
+    path: BLOCK_PATH,
+    what: "One block, with all that is needed to check it.",
+    takes: { height: heightParam },
     answer: blockSchema,
+    statuses: { 200: "Success", 304: "The block that `If-None-Match` names. Only under a network ID." },
     read: (archive, { height }) => block(archive, height),
   });
   add({
-    ...{ path: "/namespaces/{namespace}/blocks", what: "Every block, with one namespace's transactions and a proof." },
+    id: "listNamespaceBlocks",
+    path: "/namespaces/{namespace}/blocks",
+    what: "Every block, with one namespace's transactions and a proof.",
     takes: { ...span, namespace: namespaceParam },
     answer: namespaceBlocksSchema,
     read: (archive, { namespace, ...asked }) => namespaceBlocks(archive, namespace, asked),
   });
   add({
-    ...{ path: "/inclusion", what: "The proof that a transaction is in the log of a height, the last if left out." },
+    id: "getInclusionProof",
+    path: "/inclusion",
+    what: "The proof that a transaction is in the log of a height, the last if left out.",
     takes: { id: hashParam, height: heightParam.optional() },
     answer: inclusionSchema,
     read: (archive, { id, height }) => inclusion(archive, id as TxId, height),
   });
   add({
-    ...{ path: "/consistency", what: "The proof that the log has only grown from one height to another." },
+    id: "getConsistencyProof",
+    path: "/consistency",
+    what: "The proof that the log has only grown from one height to another.",
     takes: { first: heightParam, second: heightParam },
     answer: consistencySchema,
     read: (archive, { first, second }) => consistency(archive, first, second),
   });
   add({
-    ...{ path: "/seats", what: "The changes of the set of seats.", takes: { from: heightParam.default(1) } },
+    id: "listSeatChanges",
+    path: "/seats",
+    what: "The changes of the set of seats.",
+    takes: { from: heightParam.default(1) },
     answer: seatsSchema,
     read: (archive, { from }) => seats(archive, from),
   });
 }
 
 const BLOCK_PATH = "/blocks/{height}";
-/** A height of a network has one block for ever. */
-const FOREVER = { "cache-control": "public, max-age=31536000, immutable" };
 
-export const NOT_STARTED = refuse("not-started", "got a table whose genesis is not signed by all seats yet", {
+const NOT_STARTED = refuse("not-started", "got a table whose genesis is not signed by all seats yet", {
   retryAfterMs: 5_000,
 });
+
+export interface SealedTable {
+  readonly table: GatewayTable;
+  readonly archive: TableArchive;
+}
+
+export function sealedTable(tables: Tables, name: string): Result<SealedTable, ApiRefusal> {
+  const found = tableNamed(tables, name);
+  if (!found.ok) return found;
+  const { archive } = found.value;
+  return archive === null ? err(NOT_STARTED) : ok({ table: found.value, archive });
+}
 
 function addOne<T extends z.ZodRawShape, A extends z.ZodType>(
   app: OpenAPIHono,
   tables: Tables,
-  { path, what, takes, answer, read }: FinalRoute<T, A>,
+  limits: Limits,
+  { path, takes, read, ...description }: FinalRoute<T, A>,
 ): void {
   mount(app, {
-    ...{ method: "get", path: `/tables/{table}${path}`, what, takes: { ...takes, table: tableParam }, answer },
-    async run(asked) {
+    ...description,
+    method: "get",
+    path: `/tables/{table}${path}`,
+    takes: { ...takes, table: tableParam },
+    async run(asked, context) {
       const { table: name, ...rest } = asked as { readonly table: string };
-      const found = tableNamed(tables, name);
+      const found = sealedTable(tables, name);
       if (!found.ok) return answered(found);
-      const { archive } = found.value;
-      if (archive === null) return answered(err(NOT_STARTED));
-      const result = await read(archive, rest as z.output<z.ZodObject<T>>);
-      const isForever = result.ok && path === BLOCK_PATH && isNetworkId(name);
-      return isForever ? json(result.value, 200, FOREVER) : answered(result);
+      return boundedRead(context, limits, async () => {
+        const result = await read(found.value.archive, rest as z.output<z.ZodObject<T>>);
+        // A room code can name another network later.
+        const isForever = result.ok && path === BLOCK_PATH && isNetworkId(name);
+        return isForever ? forever(context, result.value) : answered(result);
+      });
     },
   });
+}
+
+/** A height of a network has one block for ever. Its proof may differ between gateways, so the ETag is weak. */
+function forever({ req }: Context, value: unknown): Response {
+  const tag = `"${req.param("height")?.replace(/\D/g, "")}"`;
+  // `public` would let a shared cache give to any client what a proxy guards with a password (RFC 9111 §3.5).
+  const scope = req.header("authorization") === undefined ? "public" : "private";
+  const caching = { "cache-control": `${scope}, max-age=31536000, immutable`, etag: `W/${tag}` };
+  const known = req.header("if-none-match") ?? "";
+  const isKnown = known === "*" || known.includes(tag);
+  return isKnown ? new Response(null, { status: 304, headers: caching }) : json(value, 200, caching);
 }

@@ -8,8 +8,10 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import { type BucketSize, createBuckets } from "@/lib/network/server/buckets";
+import { credentialOf } from "@/lib/network/server/credential";
 import { addressKey } from "@/lib/network/server/door";
 import { CLIENT_HEADER } from "@/lib/network/server/gatewayDoor";
+import { connectionOf, createMemory, type Memory, type Reader } from "./memory";
 
 /** Requests a second and at once. */
 export const ADDRESS_RATE: BucketSize = { burst: 600, perSecond: 60, keysMax: 10_000 };
@@ -27,21 +29,26 @@ export interface Caller {
   readonly key: string | null;
 }
 
-export interface Limits extends StreamPlaces {
+export interface Limits {
+  /** Streams that are open. */
+  readonly open: number;
+  readonly memory: Memory;
   /** Who asks. Refused where a key is given that nobody knows. */
   callerOf(context: Context): Result<Caller, ApiRefusal>;
   /** The refusal, if the caller has asked too much. */
   charge(caller: Caller, cost: number): ApiRefusal | undefined;
-}
-
-export interface StreamPlaces {
-  readonly open: number;
-  /** Resolves to what gives the place back. */
+  /** The client whose memory a request uses: the holder of its key, or else its address. */
+  readerOf(context: Context): Reader;
+  /** Takes a place for a stream. Returns the function that gives it back. */
   take(context: Context): Result<() => void, ApiRefusal>;
 }
 
 /** @param nowMs monotonic */
-export function createLimits({ keys, frontPass }: Pick<Settings, "keys" | "frontPass">, nowMs: () => number): Limits {
+export function createLimits(
+  { keys, frontPass, trustsProxy }: Pick<Settings, "keys" | "frontPass" | "trustsProxy">,
+  nowMs: () => number,
+  memory: Memory = createMemory(),
+): Limits {
   const addresses = createBuckets(ADDRESS_RATE);
   const { burst, perSecond, keysMax } = ADDRESS_RATE;
   const holders = createBuckets({ burst: KEY_FACTOR * burst, perSecond: KEY_FACTOR * perSecond, keysMax });
@@ -52,18 +59,31 @@ export function createLimits({ keys, frontPass }: Pick<Settings, "keys" | "front
     // The web server in front says for whom it asks, and proves by its pass that it is the one.
     const [pass, address] = (context.req.header(CLIENT_HEADER) ?? "").split(" ");
     if (frontPass !== null && pass === frontPass) return addressKey(address ?? "");
-    return addressKey(getConnInfo(context).remote.address ?? "");
+    const forwarded = trustsProxy ? context.req.header("x-forwarded-for") : undefined;
+    return addressKey(forwarded ?? getConnInfo(context).remote.address ?? "");
   }
 
   return {
     get open() {
       return open;
     },
+    memory,
+    readerOf(context) {
+      const key = holderOf({ keys }, credentialOf(context.req.header()));
+      const response = connectionOf(context)?.outgoing;
+      return {
+        client: key === null ? addressOf(context) : `key ${key}`,
+        signal: context.req.raw.signal,
+        memory,
+        disconnect: () => void response?.destroy(),
+      };
+    },
     callerOf(context) {
       const address = addressOf(context);
-      const authorization = context.req.header("authorization");
-      const key = holderOf({ keys }, authorization);
-      if (authorization !== undefined && key === null)
+      const credential = credentialOf(context.req.header());
+      const key = holderOf({ keys }, credential);
+      // A gateway without keys takes a token for one that was meant for a proxy.
+      if (credential !== undefined && key === null && keys.size > 0)
         return err(refuse("unauthorized", "got a key that this gateway does not know, want one of API_KEYS or none"));
       return ok({ address, key });
     },

@@ -20,8 +20,10 @@ export const hashParam = z
   .refine((hash) => hash !== "", "want 64 hexadecimal digits")
   .openapi({ type: "string", pattern: "^[0-9a-f]{64}$" });
 
+/** False if left out. */
 export const flagParam = z
   .enum(["0", "1"], "want 0 or 1")
+  .optional()
   .transform((text) => text === "1")
   .openapi({ type: "string", enum: ["0", "1"] });
 

@@ -1,9 +1,11 @@
 /** Listens for the gateway's HTTP interface. */
 import { once } from "node:events";
-import type { Server } from "node:http";
+import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { createAdaptorServer } from "@hono/node-server";
+import { getRequestListener } from "@hono/node-server";
+import { deferContinue } from "@/lib/network/server/body";
 import { FRONT_OPTIONS } from "@/lib/network/server/front";
+import { afterEarlierResponses } from "@/lib/network/server/pipelined";
 import { originOfAddress } from "@/lib/network/server/reach";
 import { STUCK_MS } from "@/lib/network/server/stream";
 import { type AppDeps, BASE_PATH, createApp } from "./app";
@@ -21,12 +23,17 @@ const REQUEST_MS = 60_000;
 
 /** @throws where it cannot listen */
 export async function listen(deps: AppDeps): Promise<GatewayServer> {
-  const server = createAdaptorServer({
-    fetch: createApp(deps).fetch,
+  const respond = getRequestListener(createApp(deps).fetch, {
     // `Request` and `Response` of the process stay Node's own: the observers use them.
     overrideGlobalObjects: false,
-    serverOptions: { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
-  }) as Server;
+    // It closes a connection that its response has declared open; `discardUnread` does the job instead.
+    autoCleanupIncoming: false,
+  });
+  const server = createServer(
+    { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
+    (request, response) => afterEarlierResponses(request, response, () => void respond(request, response)),
+  );
+  deferContinue(server);
   // Closes connections whose reader has stopped reading; streams are pinged more often than this.
   server.setTimeout(STUCK_MS);
   server.listen(deps.settings.port, deps.settings.host);

@@ -16,9 +16,11 @@ import { type GatewayTable, readyFault, refusalOf } from "@/lib/gateway/table";
 import { type Tables, tableNamed } from "@/lib/gateway/tables";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { answered, json, mount } from "./endpoint";
-import { ADDRESS_RATE, KEY_FACTOR, STREAMS_MAX, STREAMS_PER_ADDRESS_MAX } from "./limits";
+import { ADDRESS_RATE, KEY_FACTOR, type Limits, STREAMS_MAX, STREAMS_PER_ADDRESS_MAX } from "./limits";
+import { MEMORY_LIMITS } from "./memory";
 import { tableParam } from "./parameters";
-import { BATCH_BYTES_MAX, BODY_BYTES_MAX } from "./transactionRoutes";
+import { boundedRead } from "./responses";
+import { BATCH_BYTES_MAX, BODY_BYTES_MAX, WAIT_MS_MAX } from "./submitRoutes";
 
 const LIMITS = {
   requestsPerSecond: ADDRESS_RATE.perSecond,
@@ -30,20 +32,23 @@ const LIMITS = {
   listBlocks: LIST_MAX,
   streamsPerAddress: STREAMS_PER_ADDRESS_MAX,
   streams: STREAMS_MAX,
+  waitMs: WAIT_MS_MAX,
+  memoryBytesPerClient: MEMORY_LIMITS.bytes.perClient,
+  memoryBytes: MEMORY_LIMITS.bytes.total,
 };
 
-export function addServiceRoutes(app: OpenAPIHono, tables: Tables): void {
+export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
   mount(app, {
-    ...{
-      method: "get",
-      path: "/health",
-      what: "Answers as long as the gateway runs.",
-      takes: {},
-      answer: healthSchema,
-    },
+    id: "getHealth",
+    method: "get",
+    path: "/health",
+    what: "Answers as long as the gateway runs.",
+    takes: {},
+    answer: healthSchema,
     run: async () => json({ status: "ok", version: VERSION, tables: tables.all().length }),
   });
   mount(app, {
+    id: "getReady",
     ...{ method: "get", path: "/ready", takes: { table: tableParam.optional() }, answer: readySchema },
     what: "200 if the table, or every one, is linked to its validators and archived up to its last block; else 503.",
     async run({ table }) {
@@ -54,40 +59,66 @@ export function addServiceRoutes(app: OpenAPIHono, tables: Tables): void {
     },
   });
   mount(app, {
-    ...{ method: "get", path: "/limits", what: "How much may be asked.", takes: {}, answer: limitsSchema },
+    id: "getLimits",
+    method: "get",
+    path: "/limits",
+    what: "How much may be asked.",
+    takes: {},
+    answer: limitsSchema,
     run: async () => json(LIMITS),
   });
-  addObserverRoutes(app, tables);
+  addObserverRoutes(app, tables, limits);
 }
 
 const one = (found: Result<GatewayTable, ApiRefusal>): Result<readonly GatewayTable[], ApiRefusal> =>
   found.ok ? ok([found.value]) : found;
 
-function addObserverRoutes(app: OpenAPIHono, tables: Tables): void {
-  const observed = (path: string, what: string, answer: z.ZodType, read: (table: GatewayTable) => unknown): void =>
+function addObserverRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
+  const observed = (
+    id: string,
+    path: string,
+    what: string,
+    answer: z.ZodType,
+    read: (table: GatewayTable) => unknown,
+  ): void =>
     mount(app, {
-      ...{ method: "get", path: `/tables/{table}${path}`, what, takes: { table: tableParam }, answer },
-      async run({ table }) {
+      id,
+      method: "get",
+      path: `/tables/{table}${path}`,
+      what,
+      takes: { table: tableParam },
+      answer,
+      async run({ table }, context) {
         const found = tableNamed(tables, table);
         if (!found.ok) return answered(found);
         try {
-          return json(toJson(await read(found.value)));
+          const respond = async () => json(toJson(await read(found.value)));
+          // The live state is small, and must not wait behind reads of an archive that does not respond.
+          return await (path.startsWith("/live/") ? respond() : boundedRead(context, limits, respond));
         } catch (fault) {
           return answered(err(refusalOf(fault)));
         }
       },
     });
   observed(
+    "getLiveStatus",
     "/live/status",
     "What `window.roundtable.status()` of the observer says.",
-    z.looseObject({}),
+    z.looseObject({}).openapi("LiveStatus"),
     ({ observer }) => observer.status(),
   );
-  observed("/live/pool", "Transactions that wait: all, and those submitted here.", poolSchema, ({ observer }) => {
-    const { waiting, own } = observer.view().pool;
-    return { waiting, own };
-  });
   observed(
+    "getLivePool",
+    "/live/pool",
+    "Transactions that wait: all, and those submitted here.",
+    poolSchema,
+    ({ observer }) => {
+      const { waiting, own } = observer.view().pool;
+      return { waiting, own };
+    },
+  );
+  observed(
+    "listEvidence",
     "/evidence",
     "Seats that signed two things in one slot, with both.",
     evidenceSchema,

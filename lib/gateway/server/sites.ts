@@ -3,6 +3,7 @@ import type { Context, Next } from "hono";
 import { cors } from "hono/cors";
 import { refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
+import { KEY_HEADER } from "@/lib/network/server/credential";
 import { problem } from "./endpoint";
 
 /** Pages of the sites that the operator names may call; those of others are refused, like their visitors' browsers do. */
@@ -10,13 +11,18 @@ export function sites(origins: Settings["origins"]) {
   const isAllowed = (origin: string): boolean => origins === "*" || origins.includes(origin);
   const allow = cors({
     origin: (origin) => (isAllowed(origin) ? origin : null),
-    allowHeaders: ["authorization", "content-type", "last-event-id"],
-    exposeHeaders: ["retry-after"],
+    allowMethods: ["GET", "HEAD", "POST"],
+    allowHeaders: ["authorization", "cache-control", "content-type", "if-none-match", "last-event-id", KEY_HEADER],
+    exposeHeaders: ["etag", "retry-after", "www-authenticate"],
     maxAge: 86_400,
   });
   return async (context: Context, next: Next): Promise<Response | undefined> => {
     const origin = context.req.header("origin");
-    if (origin === undefined) return void (await next());
+    if (origin === undefined) {
+      await next();
+      // Otherwise a cache would give this response, which has no CORS headers, to a page of another site.
+      return void context.res.headers.append("vary", "Origin");
+    }
     if (!isAllowed(origin) && !isOwn(origin, context))
       return problem(
         refuse("foreign-origin", `got a page of ${origin.slice(0, 100)}, want one that API_ORIGINS names`),

@@ -1,4 +1,5 @@
 /** The endpoints that go on: final blocks from any height, and what a table's observer sees. */
+import { setTimeout as pause } from "node:timers/promises";
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import { z } from "@hono/zod-openapi";
 import { createListeners } from "@/lib/base/listeners";
@@ -10,93 +11,120 @@ import { refuse } from "@/lib/gateway/problems";
 import { streamedBlockSchema } from "@/lib/gateway/schemas";
 import type { GatewayTable } from "@/lib/gateway/table";
 import { type Tables, tableNamed } from "@/lib/gateway/tables";
+import { FREE } from "@/lib/network/server/budget";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { parseEventType } from "@/lib/validator/session/arguments";
 import { answered, mount } from "./endpoint";
-import { NOT_STARTED } from "./finalRoutes";
-import type { StreamPlaces } from "./limits";
+import { type SealedTable, sealedTable } from "./finalRoutes";
+import type { Limits } from "./limits";
+import { buildHeld, type Held, SMALL_BYTES } from "./memory";
 import { flagParam, heightParam, namespaceParam, parse, tableParam } from "./parameters";
-import { type Events, type ServerSent, streamTo, tellOrPing } from "./sse";
+import { type Events, encodeEvents, nextTold, type ServerSent, streamTo } from "./sse";
 
 /** Blocks read at once. */
 const AHEAD = 16;
 
-export function addStreamRoutes(app: OpenAPIHono, tables: Tables, places: StreamPlaces): void {
+export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
   mount(app, {
-    ...{ method: "get", path: "/tables/{table}/stream/blocks", answerType: "text/event-stream" },
-    what: "Final blocks from a height on, each an event whose id is the height. Goes on behind `Last-Event-ID`.",
-    takes: {
-      table: tableParam,
-      from: heightParam.optional(),
-      bodies: flagParam.default(false),
-      namespace: namespaceParam.optional(),
-    },
+    id: "streamBlocks",
+    method: "get",
+    path: "/tables/{table}/stream/blocks",
+    what: "Final blocks from a height on, each an event whose id is the height. Resumes after `Last-Event-ID`.",
+    takes: { table: tableParam, from: heightParam.optional(), bodies: flagParam, namespace: namespaceParam.optional() },
+    headers: z.object({ "last-event-id": z.string().optional() }),
     answer: streamedBlockSchema,
+    answerType: "text/event-stream",
     async run({ table, from, bodies, namespace }, context) {
-      const found = tableNamed(tables, table);
+      const found = sealedTable(tables, table);
       if (!found.ok) return answered(found);
-      const { archive, grown } = found.value;
-      if (archive === null) return answered(err(NOT_STARTED));
       const last = parse(heightParam.optional(), context.req.header("last-event-id") || undefined, "last-event-id");
       if (!last.ok) return answered(last);
-      const next = last.value === undefined ? (from ?? archive.tip.height + 1) : last.value + 1;
-      return streamTo(context, places, blocksFrom(archive, grown, { next, bodies, namespace }));
+      const next = last.value === undefined ? (from ?? found.value.archive.tip.height + 1) : last.value + 1;
+      return streamTo(context, limits, blocksFrom(found.value, { from: next, bodies, namespace }));
     },
   });
 }
 
 interface Wanted {
-  readonly next: number;
+  readonly from: number;
   readonly bodies: boolean;
   readonly namespace: number | undefined;
 }
 
-const blocksFrom = (archive: TableArchive, grown: GatewayTable["grown"], wanted: Wanted): Events =>
-  async function* (signal) {
-    let next = Math.max(1, wanted.next);
-    /** The archive's height when it had nothing more to say. */
+/** Before a stream that found no memory asks for it again. */
+const RETRY_MS = 1_000;
+
+const blocksFrom =
+  ({ table, archive }: SealedTable, wanted: Wanted): Events =>
+  (reader) => {
+    let next = Math.max(1, wanted.from);
+    /** The archive's height when it had nothing more to send. */
     let seen = next - 1;
-    while (!signal.aborted) {
-      if (archive.tip.height <= seen) {
-        const ping = await tellOrPing(grown, signal);
-        if (ping !== null) yield ping;
-        continue;
+    return async () => {
+      while (!reader.signal.aborted) {
+        const { height } = archive.tip;
+        if (height <= seen) {
+          await nextTold(table.grown, reader.signal);
+          continue;
+        }
+        const part = await buildHeld(reader, () => provenEvents(archive, { ...wanted, from: next }));
+        if (part === null) await pause(RETRY_MS);
+        else if (part.count > 0) {
+          next += part.count;
+          seen = next - 1;
+          return part;
+        } else {
+          part.lease.release();
+          seen = height;
+        }
       }
-      seen = archive.tip.height;
-      for (const block of await read(archive, wanted, next)) {
-        const proven = await provenHeads(archive, next);
-        // What proves this block comes with one of the next.
-        if (!proven.ok) break;
-        const { descent, certificate } = proven.value;
-        const data = { ...block, descent: descent.map(toJson), certificate: toJson(certificate) };
-        yield { id: String(next++), data: JSON.stringify(data) };
-        seen = next - 1;
-      }
-    }
+      return null;
+    };
   };
 
-async function read(archive: TableArchive, { bodies, namespace }: Wanted, from: number) {
+/** The next blocks as events, up to the first one that no certificate proves yet. */
+async function provenEvents(archive: TableArchive, wanted: Wanted) {
+  const events: ServerSent[] = [];
+  for (const block of await read(archive, wanted)) {
+    const height = wanted.from + events.length;
+    // A block must never be sent under another height's ID, whatever the archive lacks.
+    if (block.header.height !== height) break;
+    const proven = await provenHeads(archive, height);
+    // What proves this block comes with one of the next.
+    if (!proven.ok) break;
+    const { descent, certificate } = proven.value;
+    const data = { ...block, descent: descent.map(toJson), certificate: toJson(certificate) };
+    events.push({ id: String(height), data: JSON.stringify(data) });
+  }
+  return { bytes: encodeEvents(events), count: events.length };
+}
+
+async function read(archive: TableArchive, { from, bodies, namespace }: Wanted) {
   if (namespace !== undefined) return ofNamespace(archive, namespace, { from, count: AHEAD });
   return (await archive.blocks(from, AHEAD, bodies)).map(blockJson);
 }
 
-/** Events that wait for a reader; with more it is too slow for them, and is told so by the end of the stream. */
-const WAITING_MAX = 1_000;
-
-export function addLiveRoutes(app: OpenAPIHono, tables: Tables, places: StreamPlaces): void {
+export function addLiveRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
+  const typesParam = z
+    .string()
+    .transform((text) => text.split(","))
+    .openapi({ type: "string", description: "Types of events, separated by commas." });
   mount(app, {
-    ...{ method: "get", path: "/tables/{table}/stream/live", answerType: "text/event-stream" },
+    id: "streamLive",
+    method: "get",
+    path: "/tables/{table}/stream/live",
     what: "What the gateway's observer sees, as `window.roundtable.on` gives it. Nothing proves it.",
-    takes: { table: tableParam, types: z.string().transform((text) => text.split(",")) },
+    takes: { table: tableParam, types: typesParam },
     answer: z.looseObject({ type: z.string() }),
+    answerType: "text/event-stream",
     async run({ table, types }, context) {
       const found = tableNamed(tables, table);
       if (!found.ok) return answered(found);
-      const known = types.find((type) => !isEventType(type));
-      if (known !== undefined)
-        return answered(err(refuse("malformed", `types: got ${known.slice(0, 40)}, want a type of event`)));
-      return streamTo(context, places, liveEvents(found.value, types as TraceEvent["type"][]));
+      const unknown = types.find((type) => !isEventType(type));
+      if (unknown !== undefined)
+        return answered(err(refuse("malformed", `types: got ${unknown.slice(0, 40)}, want a type of event`)));
+      return streamTo(context, limits, liveEvents(found.value, new Set(types.filter(isEventType))));
     },
   });
 }
@@ -109,24 +137,40 @@ function isEventType(type: string): type is TraceEvent["type"] {
   }
 }
 
-const liveEvents = ({ observer }: GatewayTable, types: readonly TraceEvent["type"][]): Events =>
-  async function* (signal) {
-    const waiting: TraceEvent[] = [];
+/** Events that may wait for a reader. A slower reader is told so by the end of the stream. */
+const WAITING = { events: 1_000, bytes: 1024 * 1024 };
+
+const liveEvents =
+  ({ observer }: GatewayTable, types: ReadonlySet<TraceEvent["type"]>): Events =>
+  ({ client, memory, signal }) => {
+    const waiting: Held[] = [];
     const arrived = createListeners<void>(() => undefined);
-    const stops = types.map((type) =>
-      observer.on(type, (event) => {
-        waiting.push(event);
-        arrived.tell();
-      }),
-    );
-    try {
-      while (!signal.aborted && waiting.length <= WAITING_MAX) {
-        const event = waiting.shift();
-        const ping: ServerSent | null = event === undefined ? await tellOrPing(arrived, signal) : null;
-        if (event !== undefined) yield { data: JSON.stringify(toJson(event)) };
-        else if (ping !== null) yield ping;
-      }
-    } finally {
-      for (const stop of stops) stop();
+    let waitingBytes = 0;
+    let isOver = false;
+
+    function stop(): void {
+      isOver = true;
+      for (const unsubscribe of subscriptions.splice(0)) unsubscribe();
+      for (const { lease } of waiting.splice(0)) lease.release();
     }
+
+    function add(event: TraceEvent): void {
+      if (isOver) return;
+      const bytes = encodeEvents([{ data: JSON.stringify(toJson(event)) }]);
+      const isTooSlow = waiting.length >= WAITING.events || waitingBytes > WAITING.bytes;
+      waitingBytes += bytes.length;
+      const lease = waitingBytes <= SMALL_BYTES ? FREE : memory.responses.tryTake(client, bytes.length);
+      if (lease !== null) waiting.push({ bytes, lease });
+      if (lease === null || isTooSlow) stop();
+      arrived.tell();
+    }
+
+    const subscriptions = [...types].map((type) => observer.on(type, add));
+    signal.addEventListener("abort", stop);
+    return async () => {
+      while (!isOver && waiting.length === 0) await nextTold(arrived, signal);
+      const part = waiting.shift() ?? null;
+      waitingBytes -= part?.bytes.length ?? 0;
+      return part;
+    };
   };

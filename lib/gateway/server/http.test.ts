@@ -1,0 +1,180 @@
+/** What proxies, caches and HTTP libraries rely on (RFC 9110, 9111, 9112), at the gateway and through the web server. */
+import { once } from "node:events";
+import { text } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { headOf, type Served, sendRaw, serveOverSockets, WAYS } from "@/lib/gateway/testing/sockets";
+import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
+import { BATCH_BYTES_MAX, BODY_BYTES_MAX } from "./submitRoutes";
+
+const KEY = "0123456789abcdef";
+const SITE = "https://app.example";
+const BASIC = `Basic ${btoa("ada:lemons")}`;
+
+let gateway: TestGateway;
+let served: Served;
+let at: string;
+let block: string;
+beforeAll(async () => {
+  gateway = await startTestGateway({ API_KEYS: `app=${KEY}`, API_ORIGINS: SITE });
+  served = await serveOverSockets(gateway);
+  at = `/tables/${gateway.table.room}`;
+  block = `/tables/${gateway.network.table.networkId}/blocks/1`;
+  await gateway.tell("/transactions?wait=final", { text: "first" });
+});
+afterAll(async () => {
+  served.close();
+  await gateway.close();
+});
+
+const statusesIn = (responses: string): readonly number[] =>
+  Array.from(responses.matchAll(/HTTP\/1\.1 (\d+) /g), ([, status]) => Number(status));
+
+describe.each(WAYS)("the %s", (way) => {
+  const ask = (path: string, init: RequestInit = {}) =>
+    fetch(`http://127.0.0.1:${served.ports[way]}/api/v1${path}`, init);
+  const headersOf = async (path: string, headers: Record<string, string> = {}) =>
+    Object.fromEntries((await ask(path, { headers })).headers);
+  const exchange = (bytes: string): Promise<string> => text(sendRaw(served.ports[way], bytes));
+  const CLOSE = { connection: "close" };
+
+  test("refuses a body that is too large, and serves the next client", async () => {
+    for (let turn = 0; turn < 5; turn++) {
+      const large = await ask(`${at}/transactions`, { method: "POST", body: "x".repeat(BODY_BYTES_MAX + 1) });
+      const small = await ask(`${at}/transactions`, { method: "POST", body: `{"text":"${way} ${turn}"}` });
+      expect([large.status, (await large.json()).code, small.status]).toEqual([413, "body-too-large", 202]);
+    }
+  });
+
+  test.each(["content-length", "chunks"])("lets a client that reads last see the refusal: %s", async (framing) => {
+    const body = "x".repeat(2 * BATCH_BYTES_MAX);
+    const line = `POST ${at}/transactions/batch`;
+    const socket = sendRaw(
+      served.ports[way],
+      framing === "chunks"
+        ? `${headOf(line, { "transfer-encoding": "chunked", ...CLOSE })}${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`
+        : headOf(line, { "content-length": body.length, ...CLOSE }) + body,
+    );
+    await once(socket, "drain");
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 413 .*"body-too-large"/is);
+  });
+
+  test("asks for a body only if it will read it", async () => {
+    const body = `{"text":"expected by the ${way}"}`;
+    const expecting = (length: number) =>
+      headOf(`POST ${at}/transactions`, { expect: "100-continue", "content-length": length, ...CLOSE });
+    expect(statusesIn(await exchange(expecting(BODY_BYTES_MAX + 1)))).toEqual([413]);
+    const socket = sendRaw(served.ports[way], expecting(body.length));
+    await once(socket, "readable");
+    socket.write(body);
+    expect(statusesIn(await text(socket))).toEqual([100, 202]);
+  });
+
+  test.each([
+    ["transactions", "application/octet-stream"],
+    ["transactions", "application/json"],
+    ["transactions/batch", "application/json"],
+  ])("refuses a compressed body at %s as %s", async (path, type) => {
+    const headers = { "content-type": type, "content-encoding": "gzip" };
+    const response = await ask(`${at}/${path}`, { method: "POST", headers, body: gzipSync('{"text":"packed"}') });
+    expect([response.status, response.headers.get("accept-encoding")]).toEqual([415, "identity"]);
+  });
+
+  test("refuses compressed chunks", async () => {
+    const headers = { "content-type": "application/octet-stream", "transfer-encoding": "gzip, chunked", ...CLOSE };
+    const request = `${headOf(`POST ${at}/transactions`, headers)}2\r\nab\r\n0\r\n\r\n`;
+    expect(statusesIn(await exchange(request))).toEqual([400]);
+  });
+
+  test("takes content types with parameters, and the identity encoding", async () => {
+    const submit = async (type: string, body: string) => {
+      const headers = { "content-type": type, "content-encoding": "identity" };
+      return (await (await ask(`${at}/transactions`, { method: "POST", headers, body })).json()).id;
+    };
+    const id = await submit("application/json; charset=UTF-8", '{"text":"grüße"}');
+    expect(id).toHaveLength(64);
+    expect(await submit("Application/Octet-Stream; charset=binary", "grüße")).toBe(id);
+  });
+
+  test("leaves a proxy's password alone, finds a key beside it, and says how to send one", async () => {
+    const statusWith = async (headers: Record<string, string>) => (await ask(`${at}/head`, { headers })).status;
+    expect(await statusWith({ authorization: BASIC })).toBe(200);
+    expect(await statusWith({ authorization: BASIC, "x-api-key": KEY })).toBe(200);
+    expect(await statusWith({ authorization: BASIC, "x-api-key": "unknown" })).toBe(401);
+    expect((await headersOf("/health", { authorization: "Bearer unknown" }))["www-authenticate"]).toMatch(/^Bearer /);
+  });
+
+  test("lets caches keep a block under its network ID, and nothing that can change", async () => {
+    const moving = ["", "/head", "/blocks", "/headers", "/blocks/1", "/seats", `/transactions/${"0".repeat(64)}`];
+    const errors = [`${block}000000`, "/nothing", "/tables/ZZZZZZZZ"];
+    for (const path of [...moving.map((each) => at + each), ...errors, "/health", "/ready"])
+      expect((await headersOf(path))["cache-control"], path).toBe("no-store");
+    expect(await headersOf(block)).toMatchObject({ "cache-control": expect.stringMatching(/^public/), vary: "Origin" });
+    expect((await headersOf(block, { authorization: BASIC }))["cache-control"]).toMatch(/^private, .*immutable/);
+    expect(await headersOf(block, { origin: SITE })).toMatchObject({ vary: "Origin" });
+  });
+
+  test("answers a conditional request for a block", async () => {
+    const { etag = "" } = await headersOf(block);
+    const known = await ask(block, { headers: { "if-none-match": `"x", ${etag}`, origin: SITE } });
+    expect([known.status, known.headers.get("access-control-allow-origin")]).toEqual([304, SITE]);
+    expect((await ask(block, { headers: { "if-none-match": 'W/"11"' } })).status).toBe(200);
+  });
+
+  test("answers HEAD with the headers of GET, and OPTIONS and other methods with Allow", async () => {
+    const head = await ask(block, { method: "HEAD" });
+    expect(Number(head.headers.get("content-length"))).toBe((await (await ask(block)).text()).length);
+    const allowed = async (method: string, path: string) => {
+      const { status, headers } = await ask(path, { method });
+      return [status, headers.get("allow"), headers.get("content-type")];
+    };
+    expect(await allowed("OPTIONS", `${at}/transactions`)).toEqual([204, "POST, OPTIONS", null]);
+    expect(await allowed("PUT", `${at}/head`)).toEqual([405, "GET, HEAD, OPTIONS", "application/problem+json"]);
+    const refused = await ask(`${at}/head`, { method: "DELETE", headers: { origin: SITE } });
+    expect([refused.headers.get("access-control-allow-origin"), (await refused.json()).status]).toEqual([SITE, 405]);
+  });
+
+  test("says when to retry a 503", async () => {
+    expect((await headersOf(`/ready?table=${gateway.table.room}`))["retry-after"]).toBe("1");
+  });
+
+  test("answers HTTP/1.0 without chunks", async () => {
+    const response = await exchange(headOf(`GET ${at}/head`, {}, "1.0"));
+    expect(JSON.parse(response.split("\r\n\r\n")[1] ?? "")).toHaveProperty("certificate");
+    const stream = sendRaw(served.ports[way], headOf(`GET ${at}/stream/blocks?from=1`, {}, "1.0"));
+    let seen = "";
+    for await (const chunk of stream) {
+      seen += chunk;
+      if (seen.includes("data: ")) break;
+    }
+    expect(seen).toMatch(/x-accel-buffering: no.*\r\n\r\nid: 1\ndata: /is);
+  });
+
+  test("does not take the body of a GET for a request", async () => {
+    const body = `{"text":"hidden from the ${way}"}`;
+    const inner = headOf(`POST ${at}/transactions`, { "content-length": body.length }) + body;
+    const head = headOf("GET /health", { "transfer-encoding": "chunked", ...CLOSE });
+    await exchange(`${head}${inner.length.toString(16)}\r\n${inner}\r\n0\r\n\r\n`);
+    expect(await (await ask(`${at}/transactions`, { method: "POST", body })).json()).toMatchObject({
+      duplicate: false,
+    });
+  });
+
+  test("accepts pipelined submissions in their order", async () => {
+    const bodies = [`{"text":"long, ${way}"}`.padEnd(600_000), `{"text":"short, ${way}"}`];
+    const requests = bodies.map(
+      (body, i) =>
+        headOf(`POST ${at}/transactions?wait=final`, { "content-length": body.length, ...(i ? CLOSE : {}) }) + body,
+    );
+    const places = (await exchange(requests.join(""))).matchAll(/"final","height":\d+,"index":(\d+)/g);
+    const [first, second] = Array.from(places, ([, index]) => Number(index));
+    expect(second).toBe(Number(first) + 1);
+  });
+});
+
+test("the web server drops the headers that Connection names, and takes a target with its own host", async () => {
+  const port = served.ports["web server"];
+  const named = headOf("GET /health", { connection: "close, x-api-key", "x-api-key": "unknown" });
+  const absolute = headOf("GET /health", { connection: "close" }).replace("/api", "http://table.example/api");
+  for (const request of [named, absolute]) expect(statusesIn(await text(sendRaw(port, request)))).toEqual([200]);
+});

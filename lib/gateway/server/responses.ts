@@ -1,0 +1,38 @@
+/** Sends ordinary responses that may be large within the memory of their client (memory.ts). */
+import type { Context } from "hono";
+import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
+import type { Lease } from "@/lib/network/server/budget";
+import { problem } from "./endpoint";
+import type { Limits } from "./limits";
+import { buildHeld, heldBody, type Reader, SMALL_BYTES } from "./memory";
+
+export const noMemory = (what: string): ApiRefusal =>
+  refuse("busy", `got more ${what} at once than there is memory for, want fewer in parallel`, { retryAfterMs: 1_000 });
+
+/** Responds to a GET or HEAD. @param read has no effects, because it may run twice */
+export async function boundedRead(context: Context, limits: Limits, read: () => Promise<Response>): Promise<Response> {
+  const reader = limits.readerOf(context);
+  const held = await buildHeld(reader, async () => {
+    const response = await read();
+    const hasBody = context.req.method !== "HEAD" && response.body !== null;
+    const { status, headers } = response;
+    return { status, headers, bytes: new Uint8Array(hasBody ? await response.arrayBuffer() : []) };
+  });
+  if (held === null) return problem(noMemory("unread responses"));
+  const { bytes, lease, status, headers } = held;
+  if (bytes.length > SMALL_BYTES)
+    return new Response(heldBody(reader, reader.memory.responses, held), { status, headers });
+  lease.release();
+  return new Response(bytes.length === 0 ? null : bytes, { status, headers });
+}
+
+/** The response to a submission cannot be computed again, so it takes over the memory of its request. */
+export async function submissionResponse(reader: Reader, lease: Lease, response: Response): Promise<Response> {
+  if (Number(response.headers.get("content-length")) <= SMALL_BYTES) {
+    lease.release();
+    return response;
+  }
+  const bytes = new Uint8Array(await response.arrayBuffer());
+  lease.resize(bytes.length);
+  return new Response(heldBody(reader, reader.memory.submissions, { bytes, lease }), response);
+}

@@ -1,0 +1,100 @@
+/** Submissions that wait: for finality if the client asks, and for room while the table stands. */
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { batchAnswerSchema, receiptSchema, submittedSchema } from "@/lib/gateway/schemas";
+import { headOf, type Served, sendRaw, serveOverSockets, WAYS } from "@/lib/gateway/testing/sockets";
+import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
+import { MEMORY_LIMITS } from "./memory";
+
+const numbered = (word: string, count: number) => Array.from({ length: count }, (_, i) => ({ text: `${word} ${i}` }));
+const PATIENT = { timeout: 30_000 };
+
+let gateway: TestGateway;
+let served: Served;
+let at: string;
+beforeAll(async () => {
+  gateway = await startTestGateway({}, { maxBlockTxs: 10 });
+  served = await serveOverSockets(gateway, {
+    ...MEMORY_LIMITS,
+    bytes: { total: 2_000_000, perClient: 500_000, waitingPerClient: 1 },
+  });
+  at = `/tables/${gateway.table.room}`;
+});
+afterAll(async () => {
+  served.close();
+  await gateway.close();
+});
+
+describe("with wait=final", () => {
+  test("a submission is answered with its receipt, also the second time", async () => {
+    for (const duplicate of [false, true]) {
+      const response = await gateway.ask(`${at}/transactions?wait=final`, { text: "pay ada 5" });
+      const submitted = submittedSchema.parse(await response.json());
+      const receipt = receiptSchema.parse(await gateway.tell(`/transactions/${submitted.id}/receipt`));
+      const { txId: id, height, index } = receipt;
+      expect([response.status, submitted]).toEqual([200, { id, duplicate, type: "final", height, index, receipt }]);
+    }
+  });
+
+  test("a batch of several blocks is answered with places in its order, around what is refused", async () => {
+    const transactions = [...numbered("first", 15), { txt: "wrong" }, ...numbered("second", 10)];
+    const { results } = batchAnswerSchema.parse(await gateway.tell("/transactions/batch?wait=final", { transactions }));
+    const told = results.map((result) => ("code" in result ? result.code : result.index));
+    const places = Array.from({ length: 25 }, (_, i) => Number(told[0]) + i);
+    expect(told).toEqual([...places.slice(0, 15), "malformed", ...places.slice(15)]);
+  });
+
+  test.each(["wait=1", "wait=final&waitMs=20001"])("%s is refused", async (query) => {
+    expect((await gateway.ask(`${at}/transactions?${query}`, { text: "never" })).status).toBe(400);
+  });
+});
+
+describe("while the table stands", () => {
+  beforeAll(() => {
+    for (const { runner } of gateway.network.hosts.slice(1)) runner.stop();
+  });
+
+  test("wait=final says in time that a transaction is accepted and pending", async () => {
+    const response = await gateway.ask(`${at}/transactions?wait=final&waitMs=1000`, { text: "pay bob 5" });
+    expect([response.status, await response.json()]).toMatchObject([202, { duplicate: false, type: "pending" }]);
+  });
+
+  test("a batch is accepted as far as there is room, and the rest is to be sent again", async () => {
+    const transactions = numbered("fill", 200);
+    const { results } = batchAnswerSchema.parse(
+      await gateway.tell("/transactions/batch?waitMs=1000", { transactions }),
+    );
+    const told = results.map((result) => ("code" in result ? `${result.code} ${result.retryable};` : "accepted;"));
+    expect(told.join("")).toMatch(/^(accepted;)+(pool-full true;)+$/);
+  });
+
+  describe.each(WAYS)("through the %s", (way) => {
+    const used = (): number => served.memory.submissions.used;
+    const post = (client: string, body: string, length = body.length) =>
+      sendRaw(
+        served.ports[way],
+        headOf(`POST ${at}/transactions/batch`, { "x-forwarded-for": client, "content-length": length }) + body,
+      );
+    const statusFor = async (client: string): Promise<number> => {
+      const url = `http://127.0.0.1:${served.ports[way]}/api/v1${at}/transactions/batch?waitMs=1`;
+      const body = JSON.stringify({ transactions: numbered("other", 1) });
+      return (await fetch(url, { method: "POST", body, headers: { "x-forwarded-for": client } })).status;
+    };
+
+    test("a waiting submission holds its transactions but not its body, and nothing once its client is gone", async () => {
+      const body = JSON.stringify({ transactions: [{ text: "x".repeat(30_000) }] }).padEnd(400_000);
+      const client = post("192.0.2.1", body);
+      await expect.poll(() => used() > 30_000 && used() < 60_000, PATIENT).toBe(true);
+      client.destroy();
+      await expect.poll(used, PATIENT).toBe(0);
+    });
+
+    test("slow uploads use up the memory of their own client only", async () => {
+      const slow = [post("192.0.2.1", "{", 400_000), post("192.0.2.1", "{", 400_000)];
+      await expect.poll(() => served.memory.submissions.isWanted("192.0.2.1"), PATIENT).toBe(true);
+      expect(used()).toBeLessThan(500_000);
+      expect([await statusFor("192.0.2.1"), await statusFor("192.0.2.2")]).toEqual([503, 200]);
+      for (const client of slow) client.destroy();
+      await expect.poll(used, PATIENT).toBe(0);
+    });
+  });
+});
