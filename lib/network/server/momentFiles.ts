@@ -19,7 +19,7 @@ export function momentFiles(folder: string): MomentStore {
       return (await Promise.all(kept)).flat();
     },
     async write(id, bytes) {
-      await mkdir(folder, { recursive: true });
+      await mkdir(folder, { recursive: true, mode: 0o700 });
       await writeFile(`${pathOf(id)}.new`, bytes, { mode: 0o600 });
       await rename(`${pathOf(id)}.new`, pathOf(id));
     },

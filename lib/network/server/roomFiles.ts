@@ -3,7 +3,7 @@
  * are there again, and tabs go on when they reconnect. The file of a table that has not started says in its first fields
  * what servers without `state` read; a table that has started has a file of another name, which they pass over.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
 import {
@@ -55,7 +55,7 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
   }
 
   function write(path: string, content: unknown): void {
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
     // Readable by its owner only: it contains the starter's secret.
     writeFileSync(`${path}.new`, JSON.stringify(content), { mode: 0o600 });
     renameSync(`${path}.new`, path);
@@ -71,12 +71,14 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
   return {
     load(nowMs) {
       const entries = new Map<RoomCode, RoomEntry>();
+      tighten(folder, 0o700);
       // A table that has started may still have the file from before.
       for (const name of namesIn(folder).toSorted((a, b) => Number(a.includes(SEALED)) - Number(b.includes(SEALED)))) {
         const path = join(folder, name);
         const ageMs = Math.max(0, Date.now() - statSync(path).mtimeMs);
         if (ageMs >= ROOM_IDLE_MS) rmSync(path);
         if (ageMs >= ROOM_IDLE_MS || Number(FILE.exec(name)?.[1]) !== port) continue;
+        tighten(path, 0o600);
         const entry = read(path, nowMs, ageMs);
         if (entry.ok) entries.set(entry.value.room.code, entry.value);
         else complain(`${path}: ${entry.error}`);
@@ -172,4 +174,13 @@ function readLobby(stored: Stored, aliveMs: number): Result<RoomEntry, string> {
   const room = newRoom({ code: code.value, name, params, seatsMax: seats }, aliveMs);
   const networks = drafted.flatMap((id) => (id.ok ? [id.value] : []));
   return ok(newEntry({ ...room, attempt: attempt.value, drafted: networks }, starter.value));
+}
+
+/** For a folder of an earlier release, or files restored from a backup. */
+function tighten(path: string, mode: number): void {
+  try {
+    chmodSync(path, mode);
+  } catch {
+    // It does not exist yet, belongs to another user, or lies on a file system without modes.
+  }
 }
