@@ -22,6 +22,8 @@ export interface TableWanted {
   readonly checkpoint: LinkIdentity["checkpoint"];
   /** The server's origin, without a slash at the end. */
   readonly origin: string;
+  /** The Authorization header for a proxy, if the address has a user name or a password. */
+  readonly authorization?: string;
   /** What the link says behind its `?`. */
   readonly query: string;
 }
@@ -43,9 +45,10 @@ export function readTable({
   if (named === null)
     return err(`got --room with ${identity} after its #, want the 64 digits of the table's identity, or nothing`);
   // A link names its server too.
-  const origin = readServer(server === "" ? (/https?:\/\/[^/\s]+(?=\/r\/)/i.exec(room)?.[0] ?? "") : server);
+  const address = server === "" ? (/https?:\/\/[^/\s]+(?=\/r\/)/i.exec(room)?.[0] ?? "") : server;
+  const origin = readServer(address);
   if (!origin.ok) return origin;
-  return ok({ roomCode, ...named, origin: origin.value, query });
+  return ok({ roomCode, ...named, origin: origin.value, ...passwordIn(address), query });
 }
 
 /** The server's origin; its default if nothing is given. */
@@ -54,4 +57,15 @@ export function readServer(server: string): Result<string, string> {
   return /^https?:\/\//i.test(address) && URL.canParse(address)
     ? ok(new URL(address).origin)
     : err(`got --server ${address}, want http://… or https://…`);
+}
+
+/** The Basic credentials (RFC 7617) of an address such as `https://user:password@host`. */
+export function passwordIn(address: string): Pick<TableWanted, "authorization"> {
+  const { username = "", password = "" } = URL.canParse(address) ? new URL(address) : {};
+  if (username === "" && password === "") return {};
+  // A URL holds both percent-encoded, byte by byte, and `btoa` takes one character for each byte.
+  const bytes = `${username}:${password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+  return { authorization: `Basic ${btoa(bytes)}` };
 }

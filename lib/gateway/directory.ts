@@ -11,7 +11,7 @@ const REQUEST_MS = 3_000;
 
 /** For a standalone gateway. It does not trust the server, so it takes neither tables nor records from the answer. */
 export const directoryAt =
-  (origin: string): Directory =>
+  (origin: string, fetch = globalThis.fetch): Directory =>
   async (room) => {
     try {
       const answer = await fetch(`${origin}/api/rooms/${room}`, { signal: AbortSignal.timeout(REQUEST_MS) });

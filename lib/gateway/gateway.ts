@@ -3,7 +3,8 @@ import { accessSync, constants, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import { makeFolder } from "@/lib/validator/headless/folder";
+import { makeFolder } from "@/lib/validator/headless/privateFiles";
+import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { type Archive, openArchive } from "./archive/archive";
 import { createAttendance, OBSERVERS_MAX } from "./attendance";
 import { type Catalog, createCatalog } from "./catalog";
@@ -18,6 +19,8 @@ import { tablesIn } from "./tableFolder";
 export interface GatewayOptions {
   /** The signaling server's origin, without a slash at the end. */
   readonly origin: string;
+  /** For requests to that server (lib/validator/headless/serverFetch.ts). */
+  readonly fetch?: typeof globalThis.fetch;
   /** For the archive and the observers; made if it is missing. */
   readonly folder: string;
   /**
@@ -50,7 +53,7 @@ const FULL = refuse("server-full", `got ${OBSERVERS_MAX} running tables that are
 
 /** @throws where the folder or the port can't be used */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
-  const { origin, directory, settings, tell, report } = options;
+  const { origin, directory, settings, tell, report, fetch = createServerFetch({ origin }) } = options;
   const folder = resolve(options.folder);
   makeFolder(folder);
   // SQLite would only say that it cannot open its file.
@@ -65,8 +68,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     tell,
     isShared: settings.databaseUrl !== undefined,
     isStandalone: directory === null,
-    directory: directory ?? directoryAt(origin),
-    openSession: openObserverSession,
+    directory: directory ?? directoryAt(origin, fetch),
+    openSession: (session, handlers) => openObserverSession({ ...session, fetch }, handlers),
     onTable: (table) => metrics.watch(table),
   });
   const limits = createLimits(settings, () => performance.now());

@@ -23,7 +23,10 @@ export interface SessionHandlers {
   readonly onSealed: (sealed: SignedGenesis) => void;
 }
 
-export type SessionOptions = Pick<HeadlessOptions, "roomCode" | "networkId" | "checkpoint" | "origin" | "folder">;
+export type SessionOptions = Pick<
+  HeadlessOptions,
+  "roomCode" | "networkId" | "checkpoint" | "origin" | "folder" | "fetch"
+>;
 
 /** Resolves to a sentence where the session can't be opened. */
 export async function openObserverSession(

@@ -9,7 +9,7 @@ import { parse, recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
 import { ROOM_CODE } from "@/lib/protocol/chain/names";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
-import { makeFolder } from "@/lib/validator/headless/folder";
+import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { isNetworkId } from "./tables";
 
 export interface TableFolder {

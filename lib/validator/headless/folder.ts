@@ -13,8 +13,6 @@ import { importFolder } from "./folders/importFolder";
 import { FILE_MODE, makeFolder, makePrivate } from "./privateFiles";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "./seats/sqliteSeat";
 
-export { makeFolder };
-
 export interface SeatFolder {
   readonly seats: Seats;
   readonly memory: TabMemory;

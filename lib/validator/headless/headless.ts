@@ -22,6 +22,8 @@ export interface HeadlessOptions {
   readonly checkpoint?: Checkpoint | null;
   /** The server's origin, without a slash at the end. */
   readonly origin: string;
+  /** For requests to the server, where they need a password (serverFetch.ts). */
+  readonly fetch?: typeof globalThis.fetch | undefined;
   /** The data folder; made if it is missing. */
   readonly folder: string;
   readonly name: string;
@@ -55,7 +57,7 @@ export async function openHeadless(
   const folder = await enter(options.folder);
   if (!folder.ok) return folder;
   const wires = await listen(options.origin);
-  const platform = nodePlatform(options.origin, rtc.value, folder.value, wires?.open);
+  const platform = nodePlatform(options.origin, rtc.value, folder.value, wires?.open, options.fetch);
   const { roomCode, networkId, checkpoint = null, name, watch, inOrder = false } = options;
   const session = createSession({
     ...{ platform, roomCode, networkId, checkpoint, name, watch, inOrder },

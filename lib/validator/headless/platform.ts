@@ -3,18 +3,13 @@ import type { WebRtc } from "@/lib/network/links/link";
 import type { OpenWires } from "@/lib/network/links/ports";
 import type { TabPlatform } from "@/lib/validator/session/platform";
 import type { SeatFolder } from "./folder";
+import { createServerFetch } from "./serverFetch";
 import { createFetchStream } from "./stream";
 import { spawnHere } from "./thread";
 
 export interface NodePlatform extends TabPlatform {
   /** Resolves when every request under way has ended, the one that leaves the room included. */
   settled(): Promise<void>;
-}
-
-/** Adds the cause to Node's message "fetch failed": a refused connection, a name that does not resolve. */
-function explain(fault: unknown): never {
-  if (!(fault instanceof TypeError && fault.cause instanceof Error)) throw fault;
-  throw new TypeError(`${fault.message}: ${fault.cause.message}`, { cause: fault.cause });
 }
 
 /** Reports are applied this often: nothing is drawn, only the state of joining is read. */
@@ -26,10 +21,11 @@ export function nodePlatform(
   rtc: WebRtc,
   { seats, memory }: SeatFolder,
   openWires?: OpenWires,
+  serverFetch = createServerFetch({ origin }),
 ): NodePlatform {
   const requests = new Set<Promise<unknown>>();
   const fetch: typeof globalThis.fetch = (input, init) => {
-    const request = globalThis.fetch(input, init).catch(explain);
+    const request = serverFetch(input, init);
     const done = request.catch(() => {}).finally(() => requests.delete(done));
     requests.add(done);
     return request;
