@@ -30,7 +30,8 @@ export function startValidator({ origin, room, folder, name, watch, env }: Valid
   const child = spawn(
     process.execPath,
     [...programArgs("lib/cli/commands/validator.ts"), ...options, ...(watch ? ["--watch"] : [])],
-    { cwd: ROOT, env: { ...process.env, ...env }, stdio: ["ignore", "pipe", "inherit"] },
+    // In one process, so that its figures are the validator's and a crash counts as one.
+    { cwd: ROOT, env: { ...process.env, ...env, ROUNDTABLE_SUPERVISE: "0" }, stdio: ["ignore", "pipe", "inherit"] },
   );
   let height = 0;
   createInterface({ input: child.stdout }).on("line", (line) => {

@@ -1,7 +1,8 @@
 /**
  * `npm run gateway -- --room <code> --server <url>`: an observer of a table that answers programs over HTTP. It runs until
  * it is told to stop; started again in the same folder it goes on where it was. The web server starts one for all tables
- * that were made for programs (lib/cli/gateway/keepGateway.ts).
+ * that were made for programs (lib/cli/gateway/keepGateway.ts). Started on its own, it supervises a child process that
+ * does the work (lib/cli/gateway/superviseGateway.ts).
  */
 import { setTimeout } from "node:timers/promises";
 import { fileFault } from "@/lib/base/fileFault";
@@ -10,16 +11,19 @@ import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
 import { createRequests, type FromGateway, type ToGateway } from "@/lib/cli/gateway/messages";
+import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGateway";
 import { helpText } from "@/lib/cli/help";
-import { readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
+import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
+import { passwordIn, readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { typed } from "@/lib/cli/tools";
 import { lineOf } from "@/lib/cli/validator/lines";
 import type { Directory } from "@/lib/gateway/directory";
-import { type Gateway, openGateway } from "@/lib/gateway/gateway";
+import type { Gateway, GatewayOptions } from "@/lib/gateway/gateway";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { codeOf } from "@/lib/validator/headless/processes";
+import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 
 const OPTIONS = {
   room: { type: "text", what: "the table's code or its link (default every table it has served before)", default: "" },
@@ -37,6 +41,7 @@ const ENVIRONMENT = [
   ["API_WRITE", "keys: only who holds one may submit"],
   ["API_ORIGINS", "https://app.example.org,… or *: other sites whose pages may ask"],
   ["DATABASE_URL", "postgres://…: keep the archive there"],
+  SUPERVISE_VARIABLE,
 ] as const;
 
 const USAGE = helpText(
@@ -66,12 +71,17 @@ interface Wanted {
   /** Null for all that it has served before. */
   readonly table: TableWanted | null;
   readonly origin: string;
+  readonly authorization?: string | undefined;
   readonly folder: string;
   readonly settings: Settings;
 }
 
+const IS_OF_SERVER = process.send !== undefined && EARLIER_RUNS === null;
+
 // The threads of WebRTC would keep the process alive.
-process.exit(await runCommand({ usage: USAGE, read: readWanted, run: serve }));
+process.exit(
+  await runCommand({ usage: USAGE, read: readWanted, run: IS_SUPERVISOR && !IS_OF_SERVER ? superviseGateway : serve }),
+);
 
 function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
@@ -84,31 +94,44 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   const port = parsePort(process.env.PORT);
   const settings = readSettings(process.env, port.ok ? port.value + 1 : 0);
   if (!settings.ok) return settings;
-  return ok({ table: table?.value ?? null, origin: origin.value, folder, settings: settings.value });
+  const { authorization } = table?.value ?? passwordIn(server);
+  return ok({ table: table?.value ?? null, origin: origin.value, authorization, folder, settings: settings.value });
 }
 
 /** Resolves to the exit code. */
-async function serve({ table, ...options }: Wanted): Promise<number> {
+async function serve({ table, authorization, ...options }: Wanted): Promise<number> {
   const { ended, end } = untilEnd();
+  const supervisor =
+    EARLIER_RUNS === null
+      ? null
+      : joinSupervisor<Listening, never>(
+          () => end(0),
+          () => undefined,
+        );
   const tell = (room: string, event: HeadlessEvent): void => {
+    if (event.event === "block") supervisor?.progressed();
     if (TOLD.includes(event.event)) console.log(`${table === null ? `${room}: ` : ""}${lineOf(event)}`);
     if (table !== null && event.event === "failed" && REFUSED.includes(event.code)) end(1);
   };
-  const directory = process.send === undefined ? null : parentDirectory();
-  const opened = await open({ ...options, directory, tell, report: (fault) => console.error(fault) });
+  const directory = IS_OF_SERVER ? parentDirectory() : null;
+  // After a restart the address is known to be right.
+  const onRefused = IS_OF_SERVER || EARLIER_RUNS ? undefined : (detail: string) => end(giveUp(`failed: ${detail}`));
+  const fetch = createServerFetch({ origin: options.origin, authorization, onRefused });
+  const opened = await open({ ...options, fetch, directory, tell, report: (fault) => console.error(fault) });
   if (!opened.ok) return giveUp(opened.error);
   const gateway = opened.value;
   if (table !== null) {
     const added = await gateway.add(table.roomCode, identityOf(table));
     if (!added.ok) return giveUp(added.error);
-  } else if ((await gateway.resume()) === 0 && process.send === undefined) {
+  } else if ((await gateway.resume()) === 0 && !IS_OF_SERVER) {
     await gateway.close();
     console.error(`${options.folder} has no table to return to: name one with --room.`);
     return EXIT_USAGE;
   }
-  if (process.send === undefined)
+  if (IS_OF_SERVER) serveParent(gateway, options.settings.host, () => end(0));
+  else if (process.env.ROUNDTABLE_GATEWAY_ANNOUNCED === undefined)
     console.log(`The gateway is ready: ${gateway.url}${table === null ? "" : `/tables/${table.roomCode}`}`);
-  else serveParent(gateway, options.settings.host, () => end(0));
+  void supervisor?.send({ port: gateway.port });
   const code = await ended;
   await gateway.close();
   return code;
@@ -142,14 +165,16 @@ function serveParent(gateway: Gateway, host: string, end: () => void): void {
   say({ type: "ready", host, port: gateway.port });
 }
 
-async function open(options: Parameters<typeof openGateway>[0], tries = TRIES): Promise<Result<Gateway, string>> {
+async function open(options: GatewayOptions, tries = TRIES): Promise<Result<Gateway, string>> {
+  // Loaded here, so that a supervisor stays small.
+  const { openGateway } = await import("@/lib/gateway/gateway");
   try {
     return ok(await openGateway(options));
   } catch (fault) {
     const { settings } = options;
     // Started by the web server, whose last gateway may still be ending. Another port does too, as the server is told it.
     const mayRetry = tries > 0 || !process.env.GATEWAY_PORT;
-    if (process.send !== undefined && codeOf(fault) === "EADDRINUSE" && settings.port !== 0 && mayRetry) {
+    if (IS_OF_SERVER && codeOf(fault) === "EADDRINUSE" && settings.port !== 0 && mayRetry) {
       await setTimeout(RETRY_MS);
       return open(tries > 0 ? options : { ...options, settings: { ...settings, port: 0 } }, tries - 1);
     }
@@ -157,11 +182,11 @@ async function open(options: Parameters<typeof openGateway>[0], tries = TRIES): 
   }
 }
 
-function startFault(fault: unknown, { settings: { host, port }, folder }: Parameters<typeof openGateway>[0]): string {
+function startFault(fault: unknown, { settings: { host, port }, folder }: GatewayOptions): string {
   if (codeOf(fault) === "EADDRINUSE") return `port ${port} is taken. Choose another with GATEWAY_PORT.`;
   if (codeOf(fault) === "EADDRNOTAVAIL")
     return `${host} is no address of this machine. Choose another with GATEWAY_HOST.`;
-  const way = process.send === undefined ? " Choose another with --data." : "";
+  const way = IS_OF_SERVER ? "" : " Choose another with --data.";
   const isOfFile = fault instanceof Error && "path" in fault;
   return isOfFile ? `the folder ${folder} cannot be used: ${fileFault(fault)}.${way}` : fileFault(fault);
 }

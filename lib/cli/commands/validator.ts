@@ -1,77 +1,75 @@
 /**
  * `npm run validator -- --room <code> --server <url>`: an always-on seat beside the tabs. It runs until it is told to
  * stop, and started again in the same folder it is the same seat. With `--stdin` each line is submitted as a
- * transaction.
+ * transaction. The validator itself runs in a child process, which is restarted when it crashes.
  */
 
 import { setTimeout } from "node:timers/promises";
+import { countOf } from "@/lib/base/words";
 import { onUnread, runCommand } from "@/lib/cli/command";
-import { linesOf } from "@/lib/cli/lines";
+import { type Line, linesOf } from "@/lib/cli/lines";
+import { EARLIER_RUNS, IS_SUPERVISOR } from "@/lib/cli/supervise";
 import { lineOf } from "@/lib/cli/validator/lines";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/validator/options";
+import type { Seat } from "@/lib/cli/validator/seat";
 import { LINE_BYTES_MAX, submitLines } from "@/lib/cli/validator/submitLines";
+import { serveSupervisor, superviseSeat } from "@/lib/cli/validator/supervisedSeat";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import { report } from "@/lib/validator/headless/events";
-import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 
 /** About a block's time, after which the pool may have room again. */
 const RETRY_MS = 100;
 
+/** Loaded on demand, so that the supervisor stays small. */
+const loadSeat = () => import("@/lib/cli/validator/seat");
+
 // The threads of WebRTC would keep the process alive.
-process.exit(await runCommand({ usage: USAGE, read: readWanted, run: validate }));
+process.exit(await runCommand({ usage: USAGE, read: readWanted, run: EARLIER_RUNS === null ? validate : serve }));
 
 /** Resolves to the exit code. */
-async function validate({ stdin, json, ...options }: Wanted): Promise<number> {
-  const opened = await openHeadless(options);
-  if (!opened.ok) {
-    console.error(opened.error);
-    return 1;
-  }
-  const { session, close } = opened.value;
+async function validate(wanted: Wanted): Promise<number> {
   const write = (event: HeadlessEvent): void => {
-    const line = json ? JSON.stringify({ at: new Date().toISOString(), ...event }) : lineOf(event);
+    const line = wanted.json ? JSON.stringify({ at: new Date().toISOString(), ...event }) : lineOf(event);
     process.stdout.write(`${line}\n`);
   };
-  const ended = untilEnd((event) => report(session, event), write);
-  if (stdin) void readLines(opened.value, write);
-  void session.start();
-  const code = await ended;
-  await close();
-  write({ event: "stopped" });
-  return code;
+  const seat = IS_SUPERVISOR ? superviseSeat(write) : (await loadSeat()).runSeat(wanted, null, write);
+  for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, seat.stop);
+  onUnread(seat.stop);
+  const leftOver = wanted.stdin ? readLines(seat, write) : () => null;
+  const code = await seat.ended;
+  const unfinished = leftOver();
+  if (code !== 0 || unfinished === null) return code;
+  console.error(unfinished);
+  return 1;
 }
 
-/** Writes every event, and resolves to the exit code at a signal, when nobody reads on, or when the validator fails. */
-function untilEnd(
-  watch: (tell: (event: HeadlessEvent) => void) => void,
-  write: (event: HeadlessEvent) => void,
-): Promise<number> {
-  return new Promise((end) => {
-    for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => end(0));
-    onUnread(() => end(0));
-    const tell = (event: HeadlessEvent): void => {
-      write(event);
-      if (event.event === "failed") end(1);
-    };
-    process.once("unhandledRejection", (reason) => tell({ event: "failed", code: "crash", detail: String(reason) }));
-    watch(tell);
-  });
+async function serve(wanted: Wanted): Promise<number> {
+  const { runSeat } = await loadSeat();
+  return serveSupervisor((restart, tell) => runSeat(wanted, restart, tell));
 }
 
-/** Begins when the validator runs. The validator goes on when the input ends or breaks off. */
-async function readLines({ session, api }: Headless, write: (event: HeadlessEvent) => void): Promise<void> {
-  await new Promise<void>((started) =>
-    session.store.subscribe(({ record }) => {
-      if (record !== null) started();
-    }),
-  );
-  try {
-    await submitLines(linesOf(process.stdin, LINE_BYTES_MAX), {
-      submit: api.submit,
-      tell: write,
-      pause: () => setTimeout(RETRY_MS),
-    });
-  } catch (fault) {
-    write({ event: "warning", code: "input", detail: fault instanceof Error ? fault.message : String(fault) });
+/**
+ * The validator goes on when the input ends or breaks off. The returned function says, as a sentence, what part of the input
+ * has no answer so far; null if none.
+ */
+function readLines({ submit }: Seat, write: (event: HeadlessEvent) => void): () => string | null {
+  let [read, answered] = [0, 0];
+  let inputFault: string | null = null;
+  async function* counted(): AsyncGenerator<Line> {
+    for await (const line of linesOf(process.stdin, LINE_BYTES_MAX)) {
+      read++;
+      yield line;
+    }
   }
+  const tell = (answer: HeadlessEvent): void => {
+    answered++;
+    write(answer);
+  };
+  submitLines(counted(), { submit, tell, pause: () => setTimeout(RETRY_MS) }).catch((fault) => {
+    inputFault = fault instanceof Error ? fault.message : String(fault);
+    write({ event: "warning", code: "input", detail: inputFault });
+  });
+  return () => {
+    if (answered < read) return `Stopped before the end of the input: submit it again from line ${answered + 1} on.`;
+    return inputFault === null ? null : `The input broke off after ${countOf(read, "line")}: ${inputFault}`;
+  };
 }

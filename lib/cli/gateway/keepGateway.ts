@@ -5,8 +5,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
-import { IS_PACKAGE, programArgs, ROOT } from "@/lib/cli/tools";
+import { commandArgs, createRestarts } from "@/lib/cli/restarts";
 import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import type { GatewayDoor, GatewayPlace } from "@/lib/network/server/gatewayDoor";
@@ -19,9 +18,6 @@ export interface GatewayKeeper extends GatewayDoor {
   end(): void;
 }
 
-const RESTART_MS = { first: 1_000, most: 30_000 };
-/** Who ran this long begins with short pauses again. */
-const STEADY_MS = 60_000;
 /** Starting takes some seconds on a busy machine. */
 const ANSWER_MS = 30_000;
 const CANNOT_START = refuse("gateway-down", "the gateway cannot start; the log of this server says why");
@@ -44,14 +40,13 @@ export function keepGateway(
   const waiting = createRequests<Refusal | null>(ANSWER_MS, NO_ANSWER);
   let child: ChildProcess | null = null;
   let place: GatewayPlace | null = null;
-  let pauseMs = RESTART_MS.first;
-  let restarts = 0;
+  const restarts = createRestarts();
   let hasEnded = false;
 
   function start(): void {
     if (child !== null || hasEnded) return;
-    const startedMs = performance.now();
-    const started = spawnGateway(origin, folder, pass, restarts);
+    restarts.started();
+    const started = spawnGateway(origin, folder, pass, restarts.count);
     child = started;
     started.on("message", (message) => take(message as FromGateway));
     started.once("error", () => undefined);
@@ -61,11 +56,9 @@ export function keepGateway(
       serving.settleAll(NO_ANSWER);
       [child, place] = [null, null];
       if (hasEnded) return;
-      restarts++;
-      if (performance.now() - startedMs >= STEADY_MS) pauseMs = RESTART_MS.first;
+      const pauseMs = restarts.ended();
       console.error(`The gateway has ended (${signal ?? `code ${code}`}). It starts again in ${pauseMs / 1_000} s.`);
       setTimeout(start, pauseMs).unref();
-      pauseMs = Math.min(2 * pauseMs, RESTART_MS.most);
     });
   }
 
@@ -85,7 +78,7 @@ export function keepGateway(
 
   /** A gateway that has ended starts again after its pause, however often it is needed meanwhile. */
   const listening = async (): Promise<Refusal | null> =>
-    place === null ? waiting.ask(() => (restarts === 0 ? start() : undefined)) : null;
+    place === null ? waiting.ask(() => (restarts.count === 0 ? start() : undefined)) : null;
 
   if (existsSync(folder)) start();
   return {
@@ -97,7 +90,7 @@ export function keepGateway(
     },
     knows: (authorization) => holderOf(settings, authorization) !== null,
     async start() {
-      if (restarts === 0) await listening();
+      if (restarts.count === 0) await listening();
     },
     serve: async (room) =>
       (await listening()) ?? (await serving.ask((id) => tell({ type: "serve", id, room }))) ?? undefined,
@@ -109,7 +102,7 @@ export function keepGateway(
 }
 
 const spawnGateway = (origin: string, folder: string, pass: string, restarts: number): ChildProcess =>
-  spawn(process.execPath, [...PROGRAM, "--server", origin, "--data", folder], {
+  spawn(process.execPath, [...commandArgs("gateway"), "--server", origin, "--data", folder], {
     env: {
       ...process.env,
       PORT: new URL(origin).port,
@@ -118,10 +111,6 @@ const spawnGateway = (origin: string, folder: string, pass: string, restarts: nu
     },
     stdio: ["ignore", "inherit", "inherit", "ipc"],
   });
-
-const PROGRAM: readonly string[] = IS_PACKAGE
-  ? [resolve(ROOT, "cli.mjs"), "gateway"]
-  : programArgs("lib/cli/commands/gateway.ts");
 
 /** Whether WebRTC for Node is installed, with its native module for this machine. It is not loaded. */
 export function isWebRtcInstalled(): boolean {

@@ -44,6 +44,8 @@ export function lineOf(event: HeadlessEvent): string {
       return `accepted ${short(event.id)}${event.duplicate ? ", which was here before" : ""}`;
     case "refused":
       return `refused ${JSON.stringify(event.payload)}: ${event.code}: ${event.detail}`;
+    case "waiting":
+      return `waiting for ${event.detail}`;
     case "stopped":
       return "stopped";
     default:
@@ -59,6 +61,7 @@ const WORDS: Readonly<Record<string, string>> = {
   "room-sealed": "the table has started with others, so it watches",
   "wrong-network": "this is not the table that the link names",
   storage: "the seat's files cannot be read or written",
+  "proxy-refused": "a proxy in front of the server refuses this client",
   "store-busy": "waiting until another process closes the store",
   "disk-full": "waiting until the disk has room",
   "store-unreadable": "continuing without stored data that cannot be read",

@@ -2,7 +2,8 @@
 import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
-import { readTable, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
+import { readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 
@@ -15,9 +16,11 @@ const OPTIONS = {
   json: { type: "flag", what: "print one line of JSON per event" },
 } as const satisfies Record<string, OptionSpec>;
 
-export const USAGE = usage("validator", OPTIONS);
+export const USAGE = usage("validator", OPTIONS, [SUPERVISE_VARIABLE]);
 
-export type Wanted = HeadlessOptions & Pick<Options<typeof OPTIONS>, "stdin" | "json">;
+export type Wanted = HeadlessOptions &
+  Pick<TableWanted, "authorization"> &
+  Pick<Options<typeof OPTIONS>, "stdin" | "json">;
 
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);

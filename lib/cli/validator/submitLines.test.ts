@@ -29,6 +29,7 @@ test("a line that cannot be a transaction is refused with the reason, and the ne
     "two",
     "three",
   ]);
+  expect(told.map(({ event }) => event[0]).join("")).toBe("arrara");
   const refused = told.filter(({ event }) => event === "refused");
   expect(refused).toHaveLength(3);
   const answers = [
@@ -44,7 +45,7 @@ test("a line that cannot be a transaction is refused with the reason, and the ne
   for (const answer of answers) expect(refused).toContainEqual(answer);
 });
 
-test("while the pool is full reading waits, and every line is taken in the end", async () => {
+test("while the pool is full reading waits, and every line is taken in the end, in order", async () => {
   const names = Array.from({ length: 3_000 }, (_, i) => `${i}`);
   const taken = new Set<string>();
   let room = 100;
@@ -64,9 +65,9 @@ test("while the pool is full reading waits, and every line is taken in the end",
     },
     tell: ({ event }) => expect(event).toBe("accepted"),
     async pause() {
-      expect(read - taken.size).toBeLessThanOrEqual(256);
+      expect(read - taken.size).toBeLessThanOrEqual(512);
       room = 100;
     },
   });
-  expect([...taken].toSorted()).toEqual(names.toSorted());
+  expect([...taken]).toEqual(names);
 });

@@ -1,14 +1,20 @@
 /**
- * Submits lines as transactions and reports each one's id or why it was refused. While the validator's pool is full,
- * reading waits and no line is dropped.
+ * Submits lines as transactions and reports each one's id or why it was refused, both in the order of the lines. While the
+ * validator does not run or its pool is full, reading waits and no line is dropped.
  */
 
 import type { Line } from "@/lib/cli/lines";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import type { RoundtableApi } from "@/lib/validator/session/api";
+import { NodeError } from "@/lib/validator/session/node";
+
+export interface Accepted {
+  readonly id: TxId;
+  readonly duplicate: boolean;
+}
 
 export interface LineDeps {
-  readonly submit: RoundtableApi["submit"];
+  readonly submit: (payload: Uint8Array) => Promise<Accepted>;
   readonly tell: (answer: HeadlessEvent) => void;
   /** Resolves a moment later. */
   readonly pause: () => Promise<unknown>;
@@ -21,38 +27,89 @@ const AT_ONCE = 256;
 /** Of a refused line, characters. */
 const SHOWN = 80;
 /** Refusals after which the same line may be accepted later. */
-const LATER: readonly string[] = ["pool-full", "not-started", "busy"];
+const LATER: readonly string[] = ["pool-full", "not-started", "busy", "left"];
 
-/** Resolves when every line is answered. */
-export async function submitLines(lines: AsyncIterable<Line>, deps: LineDeps): Promise<void> {
-  let waiting: Promise<void>[] = [];
-  for await (const line of lines) {
-    waiting.push(submitLine(line, deps));
-    if (waiting.length < AT_ONCE) continue;
-    await Promise.all(waiting);
-    waiting = [];
-  }
-  await Promise.all(waiting);
+interface Entry {
+  readonly line: Line;
+  answer: HeadlessEvent | null;
 }
 
-async function submitLine({ bytes, length }: Line, { submit, tell, pause }: LineDeps): Promise<void> {
-  const refuse = (code: string, detail: string): void =>
-    tell({
-      event: "refused",
-      code,
-      detail,
-      payload: new TextDecoder().decode(bytes.subarray(0, 4 * SHOWN)).slice(0, SHOWN),
-    });
-  if (length === 0) return refuse("malformed", "got an empty line, want a transaction");
-  if (length > bytes.length) return refuse("oversize", `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}`);
-  for (;;) {
-    try {
-      const { id, duplicate } = await submit(bytes);
-      return tell({ event: "accepted", id, duplicate });
-    } catch (fault) {
-      const code = fault instanceof Error && "code" in fault ? String(fault.code) : "unknown";
-      if (!LATER.includes(code)) return refuse(code, fault instanceof Error ? fault.message : String(fault));
-      await pause();
+/** Resolves when every line is answered. @throws the error of the input, after the lines before it are answered */
+export async function submitLines(lines: AsyncIterable<Line>, { submit, tell, pause }: LineDeps): Promise<void> {
+  /** Lines whose answer is not reported yet: those under way, and as many that are read ahead. */
+  const queue: Entry[] = [];
+  const [hasRoom, hasNews] = [createSignal(), createSignal()];
+  let isRead = false;
+
+  async function read(): Promise<void> {
+    for await (const line of lines) {
+      queue.push({ line, answer: null });
+      hasNews.give();
+      while (queue.length >= 2 * AT_ONCE) await hasRoom.next();
     }
   }
+
+  async function attempt(entry: Entry): Promise<void> {
+    entry.answer = await answerTo(entry.line, submit);
+    for (let answer = queue[0]?.answer; answer; answer = queue[0]?.answer) {
+      queue.shift();
+      tell(answer);
+    }
+    hasRoom.give();
+  }
+
+  const reading = read().finally(() => {
+    isRead = true;
+    hasNews.give();
+  });
+  reading.catch(() => undefined);
+  // After a refusal only the first line is tried, so that no later line overtakes it.
+  for (let count = 1; queue.length > 0 || !isRead; ) {
+    if (queue.length === 0) await hasNews.next();
+    const batch = queue.filter(({ answer }) => answer === null).slice(0, count);
+    await Promise.all(batch.map(attempt));
+    const isRefused = batch.some(({ answer }) => answer === null);
+    count = isRefused ? 1 : AT_ONCE;
+    if (isRefused) await pause();
+  }
+  await reading;
+}
+
+/** Null if the line is to be submitted again. */
+async function answerTo({ bytes, length }: Line, submit: LineDeps["submit"]): Promise<HeadlessEvent | null> {
+  const refused = (code: string, detail: string): HeadlessEvent => ({
+    event: "refused",
+    code,
+    detail,
+    payload: new TextDecoder().decode(bytes.subarray(0, 4 * SHOWN)).slice(0, SHOWN),
+  });
+  if (length === 0) return refused("malformed", "got an empty line, want a transaction");
+  if (length > bytes.length)
+    return refused("oversize", `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}`);
+  try {
+    const { id, duplicate } = await submit(bytes);
+    return { event: "accepted", id, duplicate };
+  } catch (fault) {
+    const { code, detail } = refusalOf(fault);
+    return LATER.includes(code) ? null : refused(code, detail);
+  }
+}
+
+export const refusalOf = (fault: unknown): { readonly code: string; readonly detail: string } => ({
+  code: fault instanceof Error && "code" in fault ? String(fault.code) : "unknown",
+  detail: fault instanceof Error ? fault.message : String(fault),
+});
+
+export const notStarted = (): NodeError => new NodeError("not-started", "the validator does not run");
+
+/** Wakes the one task that waits for it. */
+function createSignal(): { next(): Promise<void>; give(): void } {
+  let wake = (): void => undefined;
+  return {
+    next: () =>
+      new Promise((resolve) => {
+        wake = resolve;
+      }),
+    give: () => wake(),
+  };
 }

@@ -54,6 +54,8 @@ export type HeadlessEvent =
   /** A line of --stdin is durable here, or was refused. */
   | { readonly event: "accepted"; readonly id: TxId; readonly duplicate: boolean }
   | { readonly event: "refused"; readonly code: string; readonly detail: string; readonly payload: string }
+  /** The validator has made no progress for some seconds. `detail` completes the words "waiting for". */
+  | { readonly event: "waiting"; readonly what: "server" | "seats" | "table" | "validators"; readonly detail: string }
   | { readonly event: "stopped" };
 
 /** Reports the events of a session from now on. */

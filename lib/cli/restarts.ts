@@ -1,0 +1,50 @@
+/** How a command runs in a child process that is restarted, because the native code of WebRTC can crash. */
+import { resolve } from "node:path";
+import { IS_PACKAGE, programArgs, ROOT } from "./tools";
+
+export type RestartedCommand = "validator" | "gateway";
+
+/** The arguments that make Node run the command. */
+export const commandArgs = (command: RestartedCommand): readonly string[] =>
+  IS_PACKAGE ? [resolve(ROOT, "cli.mjs"), command] : programArgs(`lib/cli/commands/${command}.ts`);
+
+export interface Restarts {
+  /** The number of runs that have ended. */
+  readonly count: number;
+  /** The number of the latest runs that have all ended early. */
+  readonly inRow: number;
+  /** Call when a run starts. */
+  started(): void;
+  /** Call when the run has done useful work: its end then does not count as early. */
+  progressed(): void;
+  /** Call when a run has ended. Returns the pause before the next run: 1 s, doubled after each early end, up to 30 s. */
+  ended(): number;
+}
+
+const FIRST_MS = 1_000;
+const LONGEST_MS = 30_000;
+/** A run of this length has not ended early. */
+const STEADY_MS = 60_000;
+
+export function createRestarts(nowMs = (): number => performance.now()): Restarts {
+  let [count, inRow, startedMs] = [0, 0, 0];
+  return {
+    get count() {
+      return count;
+    },
+    get inRow() {
+      return inRow;
+    },
+    started() {
+      startedMs = nowMs();
+    },
+    progressed() {
+      inRow = 0;
+    },
+    ended() {
+      if (nowMs() - startedMs >= STEADY_MS) inRow = 0;
+      count++;
+      return Math.min(FIRST_MS * 2 ** inRow++, LONGEST_MS);
+    },
+  };
+}

@@ -1,0 +1,134 @@
+/** `validator` and `gateway` as processes, behind a password: a crash of the child is invisible but for a warning. */
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { PROCESSES } from "@/lib/validator/headless/processes";
+import { isWebRtcInstalled } from "./gateway/keepGateway";
+import { commandArgs, createRestarts, type RestartedCommand } from "./restarts";
+import { serveSignaling } from "./testing/signalingServer";
+
+/** Starting a process takes a second, or many where others do the same. */
+const PATIENCE = { timeout: 60_000 };
+
+const home = mkdtempSync(join(tmpdir(), "roundtable-supervise-"));
+const server = await serveSignaling(`Basic ${btoa("ada:lem@ns")}`);
+const running: ChildProcessWithoutNullStreams[] = [];
+afterEach(() => {
+  for (const child of running.splice(0)) child.kill("SIGKILL");
+});
+afterAll(() => {
+  server.stop();
+  rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+});
+
+function run(command: RestartedCommand, code: string, flags: readonly string[] = [], password = "lem%40ns") {
+  const folder = join(home, `${command}-${code}`);
+  const link = `${server.url.replace("//", `//ada:${password}@`)}/r/${code}`;
+  const child = spawn(process.execPath, [...commandArgs(command), "--room", link, "--data", folder, ...flags], {
+    env: { ...process.env, GATEWAY_PORT: "0", DATABASE_URL: "" },
+  });
+  running.push(child);
+  const [out, err]: [string[], string[]] = [[], []];
+  createInterface({ input: child.stdout }).on("line", (line) => out.push(line));
+  createInterface({ input: child.stderr }).on("line", (line) => err.push(line));
+  const closed = once(child, "close");
+  return {
+    child,
+    out,
+    err,
+    exitCode: async (): Promise<unknown> => (await closed)[0],
+    of: <T extends HeadlessEvent["event"]>(type: T) =>
+      out
+        .map((line) => JSON.parse(line) as HeadlessEvent)
+        .filter((event): event is Extract<HeadlessEvent, { event: T }> => event.event === type),
+    /** The process that has the store. */
+    worker: () => Number.parseInt(readFileSync(join(folder, command === "gateway" ? code : "", "lock"), "utf8"), 10),
+  };
+}
+
+describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
+  test("validator: no line and no block is lost, doubled or reordered by a crash", async () => {
+    const { code } = await server.room({ seats: 1, preset: "fast" });
+    const validator = run("validator", code, ["--stdin", "--json"]);
+    const lines = Array.from({ length: 1_500 }, (_, i) => (i % 500 === 499 ? "" : `pay ${i}`));
+    validator.child.stdin.end(`${lines.join("\n")}\n`);
+    await vi.waitFor(() => expect(validator.of("block")).not.toEqual([]), { ...PATIENCE, interval: 5 });
+    process.kill(validator.worker(), "SIGKILL");
+    const final = () => validator.of("block").reduce((sum, { txCount }) => sum + txCount, 0);
+    await vi.waitFor(
+      () =>
+        expect([validator.of("mode").at(-1)?.mode, validator.of("warning")]).toMatchObject([
+          "validating",
+          [{ code: "crash" }],
+        ]),
+      PATIENCE,
+    );
+    await vi.waitFor(() => expect(final()).toBe(1_497), PATIENCE);
+    validator.child.kill("SIGTERM");
+    expect([await validator.exitCode(), validator.err]).toEqual([0, []]);
+
+    const answers = validator.out.flatMap((line) => /"event":"(accepted|refused)"/.exec(line)?.[1] ?? []);
+    expect(answers).toEqual(lines.map((line) => (line === "" ? "refused" : "accepted")));
+    const ids = validator.of("accepted").map(({ id }) => id);
+    let position = 0;
+    for (const [i, { height, txCount, txIds }] of validator.of("block").entries()) {
+      expect([height, txIds]).toEqual([i + 1, ids.slice(position, position + txIds.length)]);
+      position += txCount;
+    }
+    for (const type of ["joined", "sealed", "table", "stopped"] as const) expect(validator.of(type)).toHaveLength(1);
+  });
+
+  test("validator: says what it waits for, and does not exit with 0 before its input is answered", async () => {
+    const { code } = await server.room({ seats: 2 });
+    const validator = run("validator", code, ["--stdin"]);
+    validator.child.stdin.write("pay ada 5\n");
+    await vi.waitFor(
+      () => expect(validator.out).toContain("waiting for the table to start: 1 of 2 seats are taken"),
+      PATIENCE,
+    );
+    validator.child.kill("SIGINT");
+    expect([await validator.exitCode(), validator.err]).toEqual([1, [expect.stringContaining("from line 1 on")]]);
+  });
+
+  test.each(["validator", "gateway"] as const)("%s: a wrong password ends it, and is not printed", async (command) => {
+    const refused = run(command, "7QK4MZ2X", [], "oranges");
+    expect(await refused.exitCode()).toBe(1);
+    const said = [...refused.out, ...refused.err].join("\n");
+    expect(said).toContain("got status 401");
+    expect(said).not.toMatch(/oranges|restarts|\n\s+at /);
+  });
+
+  test("gateway: returns to its port after a crash, and leaves no process when it is killed", async () => {
+    const { code } = await server.room({ seats: 2 });
+    const gateway = run("gateway", code);
+    await vi.waitFor(() => expect(gateway.out.join("\n")).toContain("joined room"), PATIENCE);
+    const ready = (): readonly string[] => gateway.out.flatMap((line) => /ready: (\S+)\/tables/.exec(line)?.[1] ?? []);
+    const crashed = gateway.worker();
+    process.kill(crashed, "SIGKILL");
+    await vi.waitFor(() => expect(gateway.worker()).not.toBe(crashed), PATIENCE);
+    await vi.waitFor(async () => expect((await fetch(`${ready()[0]}/health`)).status).toBe(200), PATIENCE);
+    const worker = gateway.worker();
+    gateway.child.kill("SIGKILL");
+    await vi.waitFor(() => expect(PROCESSES.isRunning(worker)).toBe(false), PATIENCE);
+    expect([ready().length, gateway.err]).toEqual([
+      1,
+      ["warning: the gateway has crashed (SIGKILL) and restarts in 1 s"],
+    ]);
+  });
+});
+
+test("the pause doubles with each early end, and starts anew after progress or a long run", () => {
+  let nowMs = 0;
+  const restarts = createRestarts(() => nowMs);
+  expect(Array.from({ length: 7 }, () => restarts.ended() / 1_000)).toEqual([1, 2, 4, 8, 16, 30, 30]);
+  restarts.progressed();
+  expect([restarts.ended(), restarts.ended(), restarts.inRow]).toEqual([1_000, 2_000, 2]);
+  restarts.started();
+  nowMs += 60_000;
+  expect([restarts.ended(), restarts.inRow, restarts.count]).toEqual([1_000, 1, 10]);
+});

@@ -1,0 +1,53 @@
+/** Test support: the real signaling routes on a port, without pages, for validators and gateways that run as processes. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
+import type { ReadableStream } from "node:stream/web";
+import { createHub } from "@/lib/network/server/hub";
+import { createRoutes } from "@/lib/network/server/routes";
+import { type ApiClient, clientOf } from "@/lib/network/server/testing/serverFixtures";
+import { createSignalChecks } from "@/lib/network/signaling/checks";
+import { readIceServers } from "@/lib/network/signaling/ice";
+
+export interface SignalingServer extends Pick<ApiClient, "room"> {
+  readonly url: string;
+  stop(): void;
+}
+
+/** @param authorization every request without this header is refused, as by a proxy with a password */
+export async function serveSignaling(authorization: string): Promise<SignalingServer> {
+  const hub = createHub({
+    now: () => performance.now(),
+    dateMs: () => Date.now(),
+    random: (bytes) => crypto.getRandomValues(new Uint8Array(bytes)),
+    checks: createSignalChecks(crypto.subtle),
+    iceServers: readIceServers("[]"),
+  });
+  const routes = createRoutes(() => hub);
+  const server = createServer(async (request, response) => {
+    if (request.headers.authorization !== authorization) return void response.writeHead(401).end("<h1>401</h1>");
+    const url = new URL(request.url ?? "", "http://table.example");
+    const [, , , code = "", action] = url.pathname.split("/");
+    const endpoint = code === "" ? "events" : action === "join" || action === "signal" ? action : "room";
+    const gone = new AbortController();
+    response.once("close", () => gone.abort());
+    const method = request.method === "POST" ? "POST" : "GET";
+    const init = { method, signal: gone.signal, body: method === "POST" ? await text(request).catch(() => "") : null };
+    const answer = await routes[endpoint][method](new Request(url, init), { params: Promise.resolve({ code }) });
+    response.writeHead(answer.status, Object.fromEntries(answer.headers));
+    // A client leaves a stream in the middle.
+    await pipeline(Readable.fromWeb(answer.body as ReadableStream), response).catch(() => undefined);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    room: clientOf(routes).room,
+    stop() {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}

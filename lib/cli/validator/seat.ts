@@ -1,0 +1,66 @@
+/** The validator that `npm run validator` runs, in the process that has its store and its links. */
+
+import type { Height } from "@/lib/protocol/chain/ids";
+import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
+import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
+import { createServerFetch } from "@/lib/validator/headless/serverFetch";
+import { reportWaits } from "@/lib/validator/headless/waiting";
+import { fillingGap } from "./continuity";
+import type { Wanted } from "./options";
+import { type LineDeps, notStarted } from "./submitLines";
+
+export interface Seat {
+  /** Resolves to the exit code, after the last event. */
+  readonly ended: Promise<number>;
+  readonly submit: LineDeps["submit"];
+  stop(): void;
+}
+
+export interface Restart {
+  /** The last block that the run before the crash has reported; null if it reported none. */
+  readonly height: Height | null;
+}
+
+/** @param restart null for the first run */
+export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: HeadlessEvent) => void): Seat {
+  let headless: Headless | null = null;
+  let end = (_code: number): void => undefined;
+  const ending = new Promise<number>((resolve) => {
+    end = resolve;
+  });
+  const gap = fillingGap(restart?.height ?? null, () => headless?.api, tell);
+
+  function take(event: HeadlessEvent): void {
+    void gap(event);
+    if (event.event === "failed") end(1);
+  }
+
+  async function run(): Promise<number> {
+    // After a restart the address is known to be right, and the table goes on without its server.
+    const onRefused = (detail: string) =>
+      restart === null ? take({ event: "failed", code: "proxy-refused", detail }) : undefined;
+    const fetch = createServerFetch({ origin: wanted.origin, authorization: wanted.authorization, onRefused });
+    const opened = await openHeadless({ ...wanted, fetch });
+    if (!opened.ok) {
+      console.error(opened.error);
+      return 1;
+    }
+    headless = opened.value;
+    const { session, close } = headless;
+    process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
+    report(session, take);
+    const stopReporting = reportWaits(session.store, take);
+    void session.start();
+    const code = await ending;
+    stopReporting();
+    await close();
+    await gap({ event: "stopped" });
+    return code;
+  }
+
+  return {
+    ended: run(),
+    submit: (payload) => headless?.api.submit(payload) ?? Promise.reject(notStarted()),
+    stop: () => end(0),
+  };
+}

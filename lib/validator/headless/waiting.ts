@@ -1,0 +1,42 @@
+/** Says what a headless validator waits for, once the wait has lasted a few seconds. */
+import type { TabState } from "@/lib/validator/session/state";
+import type { TabStore } from "@/lib/validator/session/store";
+import type { HeadlessEvent } from "./events";
+
+type Waiting = Extract<HeadlessEvent, { event: "waiting" }>;
+
+/** A wait is reported when two looks in a row find it. */
+const LOOK_MS = 2_500;
+
+/** Reports each wait once; returns how to stop. */
+export function reportWaits(store: Pick<TabStore, "getState">, tell: (event: Waiting) => void): () => void {
+  let seen: string | undefined;
+  let told: string | undefined;
+  const timer = setInterval(() => {
+    const waiting = waitOf(store.getState());
+    if (waiting === null) told = undefined;
+    else if (waiting.detail === seen && waiting.detail !== told) {
+      told = waiting.detail;
+      tell(waiting);
+    }
+    seen = waiting?.detail;
+  }, LOOK_MS);
+  return () => clearInterval(timer);
+}
+
+/** Null while it opens its store or waits for its disk: a warning says that. */
+export function waitOf({ self, room, record, lobbySeats, view }: TabState): Waiting | null {
+  const waiting = (what: Waiting["what"], detail: string): Waiting => ({ event: "waiting", what, detail });
+  if (self === null || view.mode.type === "stopped" || view.mode.type === "halted") return null;
+  if (record === null || view.table === null) {
+    if (room === null) return waiting("server", "the server to admit it to the room");
+    if (room.networks.length > 0) return waiting("table", "the table that the link names");
+    return waiting("seats", `the table to start: ${lobbySeats.length} of ${room.seatsMax} seats are taken`);
+  }
+  const linked = new Set([view.seat, ...view.peers.map(({ seat }) => seat)].filter((seat) => seat !== null)).size;
+  if (view.seat === null) return linked === 0 ? waiting("validators", "a link to a validator") : null;
+  const { n, q } = view.table;
+  return linked < q
+    ? waiting("validators", `a quorum: ${linked} of ${n} validators are linked, ${q} are needed`)
+    : null;
+}
