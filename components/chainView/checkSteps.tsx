@@ -16,6 +16,7 @@ const WORDS: Readonly<Record<CheckStep["name"], string>> = {
   "transaction id": "Transaction id is its hash",
   inclusion: "In the signed log",
   place: "Place in its block",
+  "own chain": "In the chain that this tab has",
   "older block": "This block is signed",
   "newer block": "The newest block is signed",
   consistency: "The older log is the beginning of the newer one",

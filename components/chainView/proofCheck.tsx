@@ -8,7 +8,7 @@ import { Payload } from "@/components/inspect/payload";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { countOf } from "@/lib/base/words";
 import { checkProof, entryOf, type InclusionBundle, type ProofFile } from "@/lib/page/state/checking";
-import { useTabState } from "@/lib/page/state/useTab";
+import { useTab, useTabState } from "@/lib/page/state/useTab";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
 import { CheckSteps, StepList, Verdict } from "./checkSteps";
 import { PathDrawing } from "./pathDrawing";
@@ -78,18 +78,19 @@ interface Check {
 }
 
 function useCheck(proof: ProofFile): Check {
+  const tab = useTab();
   const [check, setCheck] = useState<Check | null>(null);
   useEffect(() => {
     let isAsked = true;
     const steps: CheckStep[] = [];
     const show = (holds: boolean | null) => isAsked && setCheck({ of: proof, steps: [...steps], holds });
-    void checkProof(proof, (step) => {
+    void checkProof(tab, proof, (step) => {
       steps.push(step);
       show(null);
     }).then(show);
     return () => {
       isAsked = false;
     };
-  }, [proof]);
+  }, [tab, proof]);
   return check?.of === proof ? check : { of: proof, steps: [], holds: null };
 }

@@ -4,6 +4,8 @@
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { BlockDetail, InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
@@ -14,7 +16,7 @@ import { entryOf, type ProofFile, proofFromText, verifyProof } from "@/lib/proto
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
 import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { afterStep, decidingSet, firstSet, type KnownSets, lastSet } from "@/lib/protocol/lightClient/sets";
-import type { CheckStep } from "@/lib/protocol/lightClient/steps";
+import { type CheckStep, type Finding, fails, holds, runChecks } from "@/lib/protocol/lightClient/steps";
 import type { Tab } from "./tab";
 
 /** Components only pass these on to a check. */
@@ -69,8 +71,32 @@ async function opened({ session }: Tab, record: SignedGenesis, tell: Tell): Prom
   return sets;
 }
 
-export const checkProof = (proof: ProofFile, tell: Tell): Promise<boolean> =>
-  verifyProof(proof, verifier(), nowMs, tell);
+/**
+ * Reports each step; true if the proof holds. P34: once this table's validators have changed, former ones could have
+ * signed a proof that holds by itself, so its block must also be the one that this tab's validator has.
+ */
+export async function checkProof({ session }: Pick<Tab, "session">, proof: ProofFile, tell: Tell): Promise<boolean> {
+  if (!(await verifyProof(proof, verifier(), nowMs, tell))) return false;
+  const { record, view } = session.store.getState();
+  const isOwn = record !== null && networkIdOf(record.genesis) === networkIdOf(proof.sealed.genesis);
+  if (!isOwn || view.seatedFrom <= 1) return true;
+  return runChecks([["own chain", () => compareWithOwn(session, entryOf(proof).header)]], nowMs, tell);
+}
+
+async function compareWithOwn(session: Tab["session"], header: InclusionBundle["header"]): Promise<Finding> {
+  const { height } = header;
+  try {
+    const { block } = await session.node().ask({ type: "block", height });
+    if (block === null)
+      return fails(`got block ${height}, which this tab does not have yet: check the proof again later`);
+    const blockId = blockIdOf(header);
+    return blockId === block.blockId
+      ? holds(`block ${height} is the one that this tab has`)
+      : fails(`got block ${blockId} of height ${height}, want ${block.blockId}: former validators may have signed it`);
+  } catch (error) {
+    return fails(`got no block ${height} to compare with: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
 
 /** Parses a proof file; an error says what is wrong with it. */
 export const readProof = proofFromText;

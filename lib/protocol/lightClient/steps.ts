@@ -20,6 +20,7 @@ export type CheckName =
   | "transaction id"
   | "inclusion"
   | "place"
+  | "own chain"
   | "older block"
   | "newer block"
   | "consistency";
