@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
+import { deadlineMs } from "./clock";
 import type { Effect } from "./effect";
 import { attested, block, finalized, nullified, peerOf, proposal, tipAfter } from "./testing/testMessages";
 import { broadcasts, createTestSeat, type TestSeat, votesAsked } from "./testing/testSeat";
@@ -95,6 +96,26 @@ describe("P14: after a block that took long", () => {
     const slow = 3.2 * roundMs;
     expect(factors([0.7 * roundMs], [0.8 * roundMs], [slow], [slow], [slow], [slow])).toEqual([1, 2, 4, 8, 8, 8]);
     expect(factors([slow], [slow], [1.4 * roundMs], [0], [0], [0])).toEqual([2, 4, 2, 1, 1, 1]);
+  });
+
+  test.each([
+    ["once if one validator has proposed all slow blocks", [3, 3, 3, 3], [2, 2, 2, 2]],
+    ["once if one validator has proposed a slow block and committed for the next", [2, 2, 0], [2, 2, 2]],
+    ["again when the slow rounds have no leader in common", [2, 3, 0, 2], [2, 4, 8, 16]],
+  ])("deadlines double %s", (_when, proposers, want) => {
+    const seat = createTestSeat({ seat: null, poolWaiting: 1 });
+    const got = proposers.map((proposer) => {
+      const at = { round: 0, height: seat.state.current.height };
+      const next = block(table, proposer, at, { parent: seat.state.tip, txIds: [hashOf<TxId>(`of ${at.height}`)] });
+      const certificate = finalized(next.blockId, QUORUM, at);
+      seat.wait(0.9 * deadlineMs(table, seat.state.current, 0));
+      seat.hear(proposer, proposal(table, proposer, next, at));
+      seat.hear(2, certificate);
+      seat.check(next);
+      seat.dispatch({ type: "decided", tip: tipAfter(next), certificate });
+      return deadlineMs(table, seat.state.current, 0) / roundMs;
+    });
+    expect(got).toEqual(want);
   });
 
   test("deadlines are longer if the round was left before its votes had come", () => {

@@ -2,6 +2,7 @@
  * P14: durations of a round, measured on the local monotonic clock from entering it. Rounds advance by certificates;
  * wall clocks are never compared for that.
  */
+import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Round } from "@/lib/protocol/chain/ids";
 import type { Timer, TimerKind } from "./effect";
@@ -51,18 +52,31 @@ export const heightsUntilIdle = ({ params }: ChainConfig): number =>
 /** A deadline is long enough for a decision that takes this share of it, the wait of an empty block aside. */
 const ENOUGH = 0.75;
 
+export type Pace = Pick<HeightState, "baseStep" | "slowLeaders">;
+export const FIRST_PACE: Pace = { baseStep: 0, slowLeaders: null };
+
+/**
+ * What the next height starts with. The proposer or the committer of a round can delay it until just before the deadline,
+ * and would gain time with each doubling. So slow rounds that one validator has all led raise the exponent only once.
+ */
+export function nextPace(table: ChainConfig, decided: HeightState, of: Round, isEmpty: boolean, nowMs: number): Pace {
+  const baseStep = nextBaseStep(table, decided, of, isEmpty, nowMs);
+  const exponent = exponentOf(table, decided, decided.round);
+  if (baseStep === 0) return FIRST_PACE;
+  if (baseStep <= exponent || table.f === 0) return { baseStep, slowLeaders: decided.slowLeaders };
+  const proposer = decided.rounds.get(of)?.proposal?.proposal.seat;
+  const leaders = proposer === undefined ? [] : [proposer, committerOf(table, decided.height, of)];
+  if (decided.slowLeaders === null) return { baseStep, slowLeaders: leaders };
+  const slowLeaders = decided.slowLeaders.filter((seat) => leaders.includes(seat));
+  return { baseStep: slowLeaders.length > 0 ? exponent : baseStep, slowLeaders };
+}
+
 /**
  * The next height starts with the shortest deadlines that were long enough for this decision, one step away from the
  * present ones at most. So a table on slow machines need not fail f + 1 rounds at each height before it decides.
  * @param of the round that was decided; if this seat had left it, the round was too short
  */
-export function nextBaseStep(
-  table: ChainConfig,
-  decided: HeightState,
-  of: Round,
-  isEmpty: boolean,
-  nowMs: number,
-): number {
+function nextBaseStep(table: ChainConfig, decided: HeightState, of: Round, isEmpty: boolean, nowMs: number): number {
   const exponent = exponentOf(table, decided, decided.round);
   if (of < decided.round) return Math.min(EXPONENT_MAX, exponent + 1);
   const tookMs = nowMs - decided.enteredAtMs - (isEmpty ? idleMs(table, decided) : 0);

@@ -41,7 +41,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     tip: durable.tip,
     tipCertificate: durable.tipCertificate,
     // The round limits which votes are tallied (P23), and the seat's own votes must all be.
-    current: { ...emptyHeight(height, 0, 0), round: highestRound(own) },
+    current: { ...emptyHeight(height, 0), round: highestRound(own) },
     ahead: null,
     poolWaiting: durable.poolWaiting,
     // A start counts as activity (P14).

@@ -6,12 +6,14 @@ import type { Tip } from "@/lib/protocol/chain/validity";
 import { takeAhead } from "./ahead";
 import {
   deadlineMs,
+  FIRST_PACE,
   firstStatusMs,
   graceMs,
   hasIdleMode,
   heightsUntilIdle,
   idleMs,
-  nextBaseStep,
+  nextPace,
+  type Pace,
   timerFor,
 } from "./clock";
 import { isCollected, judgeCollector } from "./collect";
@@ -90,16 +92,16 @@ export function enterHeight(
   const decision = tip.height === current.height ? current.decision : null;
   const isEmpty = tip.logSize === context.state.tip.logSize;
   if (!isEmpty) postponeIdle(context, tip.height);
-  const baseStep =
+  const pace =
     decision === null
-      ? 0
-      : nextBaseStep(context.table, current, decision.certificate.round, isEmpty, context.now.monotonicMs);
+      ? FIRST_PACE
+      : nextPace(context.table, current, decision.certificate.round, isEmpty, context.now.monotonicMs);
   if (decision !== null) judgeCollector(context);
   const next = draftState(context);
   next.tip = tip;
   next.tipCertificate = certificate;
   next.voteFloor = Math.max(next.voteFloor, tip.height + 1);
-  next.current = emptyHeight(tip.height + 1, current.entry, baseStep);
+  next.current = emptyHeight(tip.height + 1, current.entry, pace);
   beginRound(context, 0, "decided");
   takeAhead(context);
   if (decision !== null && context.state.seat !== null) tellStragglers(context, current, sameSeats);
@@ -120,12 +122,13 @@ function tellStragglers(context: StepContext, { decision, rounds, height }: Heig
     if (!sameSeats || seat === null || (isLate(seat) && isToTell(context, seat, height))) sendStatus(context, peer);
 }
 
-export const emptyHeight = (height: Height, entry: number, baseStep: number): HeightState => ({
+export const emptyHeight = (height: Height, entry: number, pace: Pace = FIRST_PACE): HeightState => ({
   height,
   round: 0,
   entry,
   enteredAtMs: 0,
-  baseStep,
+  baseStep: pace.baseStep,
+  slowLeaders: pace.slowLeaders,
   phase: freshPhase(false, false),
   rounds: new Map(),
   blocks: new Map(),

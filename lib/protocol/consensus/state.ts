@@ -69,6 +69,8 @@ export interface HeightState {
   readonly enteredAtMs: number;
   /** P14: the exponent with which the deadlines of this height start. */
   readonly baseStep: number;
+  /** P14: the seats that led every slow round which has raised the exponent since it was 0; null if none has. */
+  readonly slowLeaders: readonly Seat[] | null;
   readonly phase: RoundPhase;
   readonly rounds: ReadonlyMap<Round, RoundState>;
   readonly blocks: ReadonlyMap<BlockId, BlockState>;

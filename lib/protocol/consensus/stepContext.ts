@@ -137,6 +137,7 @@ const copyOfHeight = (current: HeightState): Draft<HeightState> => ({
   entry: current.entry,
   enteredAtMs: current.enteredAtMs,
   baseStep: current.baseStep,
+  slowLeaders: current.slowLeaders,
   phase: current.phase,
   rounds: current.rounds,
   blocks: current.blocks,
