@@ -10,6 +10,12 @@ export const codeIn = (page: string): readonly string[] => [
   ),
 ];
 
+/** The text of each block of code in one of these languages, indented blocks too. */
+export const blocksIn = (page: string, ...languages: readonly string[]): readonly string[] =>
+  Array.from(page.matchAll(/^ *```(\w*).*\n([\s\S]*?)^ *```/gm)).flatMap(([, language = "", code = ""]) =>
+    languages.includes(language.toLowerCase()) ? [code] : [],
+  );
+
 /** Targets within the project, as written. */
 export function linksIn(page: string): readonly string[] {
   const text = page.replace(BLOCK, "");
