@@ -9,6 +9,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import type { ArchivableBlock, Archive, TableArchive } from "./archive/archive";
+import { type Certifier, createCertifier } from "./certifier";
 import { createFollower, type Follower } from "./follower";
 import type { Observer } from "./observer";
 
@@ -29,6 +30,7 @@ export interface Archiving {
   readonly grown: Listeners<ArchivableBlock>;
   archive: TableArchive | null;
   follower: Follower | null;
+  certifier: Certifier | null;
   /** Why the archive can't be opened or written at present. */
   fault: string | null;
   /** Two final blocks of one height are known (P24). */
@@ -47,6 +49,7 @@ export const createArchiving = (deps: ArchivingDeps): Archiving => ({
   grown: createListeners((fault) => deps.warn("listener", String(fault))),
   archive: null,
   follower: null,
+  certifier: null,
   fault: null,
   isHalted: deps.wasHalted,
   isClosed: false,
@@ -66,6 +69,7 @@ export async function startArchiving(archiving: Archiving, sealed: SignedGenesis
   }
   archiving.fault = null;
   if (archiving.isClosed || wasHalted) return;
+  archiving.certifier = certifierOf(archiving, archiving.archive);
   archiving.follower = followerOf(archiving, archiving.archive);
   archiving.follower.wake();
 }
@@ -81,6 +85,7 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
     verifier: createMessageVerifier(createVerifier(crypto.subtle)),
     onBlock(block) {
       archiving.fault = null;
+      archiving.certifier?.onBlock(block);
       archiving.grown.tell(block);
     },
     onFault(fault, willRetry) {
@@ -89,11 +94,22 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
       warn(willRetry ? "archive" : "halted", fault.message);
     },
     isActive: observer.isRunning,
-    after(delayMs, run) {
-      const timer = setTimeout(run, delayMs);
-      return () => clearTimeout(timer);
-    },
+    after,
   });
+}
+
+const certifierOf = ({ deps: { observer, warn } }: Archiving, archive: TableArchive): Certifier =>
+  createCertifier({
+    archive,
+    certificateAt: async (height) => (await observer.ask({ type: "block", height })).block?.certificate ?? null,
+    onUnproven: (height) => warn("not-certified", `no peer has supplied a certificate that proves block ${height} yet`),
+    isActive: observer.isRunning,
+    after,
+  });
+
+function after(delayMs: number, run: () => void): () => void {
+  const timer = setTimeout(run, delayMs);
+  return () => clearTimeout(timer);
 }
 
 /** The blocks from a height on that another gateway has archived; none if that height itself is missing. */

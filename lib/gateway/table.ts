@@ -91,6 +91,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     async close() {
       archiving.isClosed = true;
       archiving.follower?.close();
+      archiving.certifier?.close();
       await observer.close();
     },
   };

@@ -9,13 +9,14 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
 import { openSignedGenesis, type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { growLog } from "@/lib/validator/runtime/log";
+import { type Certificates, createCertificates } from "./certificates";
 import type { Database, Storage } from "./database";
 import { type Chain, type Found, readChain } from "./extent";
 import { createReads, type Reads } from "./reads";
 import { type Sets, setsAfter } from "./sets";
 import { type ArchivableBlock, Contradiction, hasBlock, writeBlock } from "./writes";
 
-export interface TableArchive extends Reads {
+export interface TableArchive extends Reads, Certificates {
   readonly sealed: SignedGenesis;
   readonly config: ChainConfig;
   /**
@@ -67,6 +68,7 @@ export async function openTable(storage: Storage, sealed: SignedGenesis): Promis
   });
   return {
     ...reads,
+    ...createCertificates(storage.database, config.networkId),
     sealed,
     config,
     get tip() {
