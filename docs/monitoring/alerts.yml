@@ -22,6 +22,10 @@ groups:
         for: 5m
         annotations:
           summary: "The archive of table {{ $labels.table }} lacks {{ $value }} blocks"
+      - alert: LogNearlyFull
+        expr: roundtable_log_used_ratio >= 0.8
+        annotations:
+          summary: "The log of table {{ $labels.table }} is {{ $value | humanizePercentage }} full; plan a new table"
       - alert: SeatSignedTwice
         expr: increase(roundtable_evidence_total[1h]) > 0
         annotations:

@@ -23,6 +23,7 @@ test("blocks, submissions and their way to the log are counted by table, request
   await gateway.ask(`/tables/${room}/transactions`, { text: "" });
   await gateway.ask(`/tables/${room}/nowhere/${"x".repeat(40)}`);
   await gateway.archived(id);
+  expect(await read(`roundtable_log_used_ratio${of}`)).toBe(1 / 2 ** 24);
   const height = await read(`roundtable_head_height${of}`);
   expect(height).toBeGreaterThan(0);
   expect(await read(`roundtable_transactions_final_total${of}`)).toBe(1);

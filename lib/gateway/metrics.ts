@@ -58,9 +58,9 @@ export function createMetrics(tables: Tables, streams: () => number, restarts: n
   };
 }
 
-/** Read from each table at the time of the question. */
-function addTableGauges(registry: Registry, tables: Tables): void {
-  const gauge = (name: string, help: string, read: (table: GatewayTable) => number | undefined) =>
+const tableGauge =
+  (registry: Registry, tables: Tables) =>
+  (name: string, help: string, read: (table: GatewayTable) => number | undefined) =>
     new Gauge({
       ...{ name: `roundtable_${name}`, help, labelNames: ["table"], registers: [registry] },
       collect() {
@@ -71,6 +71,10 @@ function addTableGauges(registry: Registry, tables: Tables): void {
         }
       },
     });
+
+/** Read from each table at the time of the question. */
+function addTableGauges(registry: Registry, tables: Tables): void {
+  const gauge = tableGauge(registry, tables);
   gauge("head_height", "Height of the last block in the archive", ({ archive }) => archive?.tip.height);
   gauge("table_observed", "1 while the table has an observer", ({ observer }) => Number(observer.isInRoom()));
   new Gauge({
@@ -86,6 +90,9 @@ function addTableGauges(registry: Registry, tables: Tables): void {
     },
   });
   gauge("mempool_transactions", "Transactions that wait", ({ observer }) => observer.view().pool.waiting);
+  gauge("log_used_ratio", "Size of the log as a fraction of maxLogSize", ({ archive }) =>
+    archive === null ? undefined : archive.tip.logSize / archive.config.params.maxLogSize,
+  );
   gauge("archive_lag_blocks", "Final blocks that are not in the archive yet", ({ archive, observer }) =>
     archive === null ? undefined : Math.max(0, observer.view().tip.height - archive.tip.height),
   );

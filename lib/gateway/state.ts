@@ -21,9 +21,6 @@ export async function stateOf(table: GatewayTable, archive: TableArchive, id: Tx
       await table.archived(status.height);
       return (await finalState(table, archive, id)) ?? err(NOT_ARCHIVED);
     }
-    const isFull = archive.tip.logSize >= archive.config.params.maxLogSize;
-    if (status.type === "pooled" && isFull)
-      return ok({ id, type: "refused", code: "log-full", detail: "the log ended before its turn" });
     return ok({ id, ...status });
   } catch (fault) {
     return err(refusalOf(fault));

@@ -161,7 +161,7 @@ export type Answer =
   | { readonly type: "proof"; readonly proof: InclusionBundle | null }
   | { readonly type: "receipt"; readonly receipt: Receipt | null }
   /** What waits here, and its size as it is encoded. */
-  | { readonly type: "pool"; readonly transactions: number; readonly bytes: number }
+  | { readonly type: "pool"; readonly transactions: number; readonly bytes: number; readonly own: number }
   | { readonly type: "consistency"; readonly proof: readonly Bytes[] }
   /** `base`: the view before the first event that the worker still has. */
   | { readonly type: "trace"; readonly events: readonly TraceEvent[]; readonly base: View }

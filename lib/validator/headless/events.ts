@@ -2,8 +2,10 @@
  * The events of a headless validator, a flat object each: `npm run validator -- --json` prints them, one a line.
  * Without `--json` each is a sentence (lib/cli/validator/lines.ts).
  */
+
 import type { BlockId, Height, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { NULLIFY_REASONS } from "@/lib/protocol/chain/votes";
+import { logWarningOf } from "@/lib/trace/logWarning";
 import type { Mode, TraceEvent } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState, UserError } from "@/lib/validator/session/state";
@@ -94,6 +96,8 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
   if (view.table !== null && before.view.table === null)
     told.push({ event: "table", seat: view.seat, validators: view.table.validators.map(({ name }) => name) });
   if (online !== before.online && online !== null) told.push({ event: online ? "online" : "offline" });
+  const log = logWarningOf(view);
+  if (log !== null && log.code !== logWarningOf(before.view)?.code) told.push({ event: "warning", ...log });
   if (trouble !== null && !isSame(trouble, before.trouble))
     told.push({ event: isFatal(state, trouble) ? "failed" : "warning", code: trouble.code, detail: trouble.detail });
   return told;

@@ -265,8 +265,8 @@ describe("P7: an own block", () => {
     expect(header.timestampMs).toBe(table.genesis.genesisTimeMs + 1);
   });
 
-  test("does not take more than the log has room for", () => {
-    expect(proposed({ params: { maxLogSize: 2 } }, fill).header).toMatchObject({ txCount: 2, logSize: 2 });
+  test("does not take more than the log has room for beside its reserve for changes", () => {
+    expect(proposed({ params: { maxLogSize: 3 } }, fill).header).toMatchObject({ txCount: 2, logSize: 2 });
   });
 });
 

@@ -1,4 +1,5 @@
 /** Blocks of the height being decided: building own ones, fetching those of others, checking them (P7, P8, P20). */
+
 import { present } from "@/lib/base/assert";
 import { type Bytes, equalBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
@@ -6,6 +7,7 @@ import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
+import { proposalLimit } from "@/lib/protocol/chain/logCapacity";
 import { extensionOf } from "@/lib/protocol/chain/namespaces";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
@@ -32,7 +34,7 @@ export function buildBlock(context: Context, build: Build): void {
   const { height, round, commitment, wallMs } = build;
   const { tip } = node.core;
   const { params } = node.table;
-  const txs = Math.min(txsInBlock(node.table, node.blockTxsMax, round), params.maxLogSize - tip.logSize);
+  const txs = Math.min(txsInBlock(node.table, node.blockTxsMax, round), proposalLimit(node.table) - tip.logSize);
   const taken = takeFromPool(node.pool, { txs, bytes: params.maxBlockBytes }, height);
   if (awaitsVerdicts(context, taken, height)) {
     node.gathering = build;
@@ -77,7 +79,8 @@ export function resumeBuild(context: Context): void {
 function withChange(context: Context, taken: readonly Pooled[], height: Height) {
   const { node } = context;
   const txIds = taken.map(({ id }) => id);
-  for (const [id, verdict] of node.changes) {
+  const hasRoom = node.core.tip.logSize < node.table.params.maxLogSize;
+  for (const [id, verdict] of hasRoom ? node.changes : []) {
     const change = verdict === "valid" ? pendingChange(node.table, height, pooledTx(node.pool, id)) : null;
     if (change === null) continue;
     const others = txIds.filter((other) => other !== id);

@@ -22,6 +22,7 @@ import { isAway, LOOK_MS, presentSeats, silentSince, welcome } from "./absence";
 import { isAskedBy, keepAsk, keysOf, linkedNewcomers } from "./asks";
 import { type Context, feed, neighbours, sendTo, trace } from "./context";
 import type { SeatingPurpose } from "./effect";
+import { isStranded } from "./logRoom";
 import { ASK_HEIGHTS_MAX, ASKS_MAX, type Ask, LAG_MAX } from "./seatingState";
 import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
 import type { NodeState } from "./state";
@@ -141,9 +142,10 @@ function wordFor({ node, now }: Context, { change, approvals }: Ask): "vouched" 
  * P32: a validator approves the end of its own seat only when the transactions that it has accepted are final, because its
  * disk may have the only copy. Later submissions are not awaited, so a steady load cannot prevent the handover.
  */
-function awaitsOwn({ core, pool }: NodeState, ask: Ask): boolean {
+function awaitsOwn(node: NodeState, ask: Ask): boolean {
+  const { core, pool } = node;
   if (ask.change.type === "add" || ask.change.seat !== core.seat) return false;
-  ask.awaited = (ask.awaited ?? ownIds(pool)).filter((id) => isOwn(pool, id));
+  ask.awaited = (ask.awaited ?? ownIds(pool)).filter((id) => isOwn(pool, id) && !isStranded(node, id));
   return ask.awaited.length > 0;
 }
 

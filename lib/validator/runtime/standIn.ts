@@ -23,7 +23,7 @@ import { silentSince } from "./absence";
 import type { Context } from "./context";
 import { ASK_HEIGHTS_MAX, ASK_RATE, type Ask, LAG_MAX } from "./seatingState";
 import type { NodeState } from "./state";
-import { storeSubmission } from "./transactions";
+import { NO_REQUEST, storeSubmission } from "./transactions";
 
 type AskMessage = Extract<SeatMessage, { type: "ask" }>;
 
@@ -33,8 +33,6 @@ const SILENT_MS = 30_000;
 export const TURN_MS = 20_000;
 /** An ask is renewed when so few heights are left to it. */
 const HEIGHTS_LEFT_MIN = 32;
-/** A submission of this validator itself: nobody waits for the answer. */
-const NO_REQUEST = -1;
 
 /** Whether this validator would take a seat. One whose seat was given away never asks again with the same keys (P32). */
 const isStandingIn = ({ newcomer, core, table, sets }: NodeState): boolean =>

@@ -1,10 +1,12 @@
 /** The state of a running validator. Plain data, so that the simulator can copy and rewind it. */
+
 import type { PeerId } from "@/lib/base/peer";
 import type { TokenBucket } from "@/lib/base/tokenBucket";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
+import { proposalLimit } from "@/lib/protocol/chain/logCapacity";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
@@ -173,7 +175,7 @@ export interface NewestBlocks {
 
 /** How many transactions could be proposed: those in the pool, as far as the log has room (P7, P19). */
 export const proposable = ({ pool, log, table }: NodeState): number =>
-  Math.min(poolSize(pool), table.params.maxLogSize - log.range.size);
+  Math.min(poolSize(pool), Math.max(0, proposalLimit(table) - log.range.size));
 
 export function createNodeState(
   about: Pick<NodeState, "table" | "sets" | "sealed" | "signingKey" | "newcomer" | "checkpoint">,

@@ -3,10 +3,12 @@
  * table that takes in far more than it can decide has less and less time to decide anything. So while some blocks' worth
  * wait here already, further ones stay outside, and whoever submits them waits for the answer.
  */
+
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { LANE_LIMITS, ownBytes, ownSize, poolSize } from "@/lib/protocol/mempool/pool";
 import type { RequestId, SubmitAnswer } from "./effect";
+import { shareOf } from "./logRoom";
 import { dispatch } from "./perform";
 import { type Outside, STOPPED, type ValidatorRuntime } from "./validatorRuntime";
 
@@ -51,10 +53,13 @@ function refusal({ alive, pause, requests, outside }: ValidatorRuntime, tx: Tran
   return requests.size >= REQUESTS_MAX || outside.bytes + encodedTxBytes(tx) > BYTES_MAX ? BUSY : null;
 }
 
-/** Includes the limits of the own lane: a later submission would overtake one that the lane refuses. */
+/** Includes the limits of the own lane and of the log: a later submission would overtake one that is refused for now. */
 function hasRoom({ deps: { node }, requests, outside }: ValidatorRuntime, tx: Transaction): boolean {
   const beingStored = requests.size - outside.queue.size;
-  if (ownSize(node.pool) + beingStored >= REQUESTS_MAX) return false;
+  const share = shareOf(node);
+  // A full log refuses the submission for good, so there is nothing to wait for.
+  if (share === 0) return true;
+  if (ownSize(node.pool) + beingStored >= Math.min(REQUESTS_MAX, share)) return false;
   if (ownBytes(node.pool) + outside.admittedBytes + encodedTxBytes(tx) > BYTES_MAX) return false;
   const { params, validators } = node.table;
   const most = BLOCKS_AHEAD * Math.max(1, params.roundMs / 1_000) * node.blockTxsMax;

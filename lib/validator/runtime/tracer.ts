@@ -2,6 +2,7 @@
  * Writes the trace: numbers the events, links each to the message that caused it, follows own submissions, and keeps
  * the view up to date. Only the latest events are kept in memory.
  */
+
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
@@ -11,6 +12,7 @@ import { SUMMARY_TX_IDS_MAX, type TraceEvent, type TraceFact, type TxStatus } fr
 import { TRACKED_TXS_MAX, type View } from "@/lib/trace/view";
 import { factOf, idsOf, messageFact } from "./describe";
 import type { NodeNote } from "./effect";
+import { acceptedSize, isStranded, STRANDED } from "./logRoom";
 import type { NodeState } from "./state";
 import type { Watch } from "./validatorRuntime";
 
@@ -76,6 +78,8 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
     },
     follow(next) {
       node = next;
+      // Own transactions may be pending from before a restart.
+      if (ownSize(next.pool) > 0) record({ type: "pool", waiting: poolSize(next.pool), own: ownSize(next.pool) });
     },
     note(note) {
       if (node === null) return;
@@ -122,13 +126,14 @@ function createGathered() {
       if (named.length < SUMMARY_TX_IDS_MAX) named.push(...note.ids.slice(0, SUMMARY_TX_IDS_MAX - named.length));
       return true;
     },
-    take({ pool }: NodeState): TraceFact[] {
+    take(node: NodeState): TraceFact[] {
+      const { pool } = node;
       const facts: TraceFact[] = [];
       const sizesOf = (ids: readonly TxId[]) => ids.map((id) => sizeOf(pool, id));
       if (counts.own > 0) facts.push({ type: "pooled", count: counts.own, ids: own, own: true, sizes: sizesOf(own) });
       if (counts.others > 0)
         facts.push({ type: "pooled", count: counts.others, ids: others, own: false, sizes: sizesOf(others) });
-      if (isPoolStale) facts.push({ type: "pool", waiting: poolSize(pool), own: ownSize(pool) });
+      if (isPoolStale) facts.push({ type: "pool", waiting: poolSize(pool), own: acceptedSize(node) });
       [own, others, counts, isPoolStale] = [[], [], { own: 0, others: 0 }, false];
       return facts;
     },
@@ -159,7 +164,9 @@ function createFollowed(): (node: NodeState, note: NodeNote) => TraceFact[] {
   return (node, note) => {
     if (note.type === "pooled" && note.own) follow(node, note.ids);
     const facts = progress(node, note, followed);
-    if (note.type === "final") for (const { id } of facts) followed.delete(id);
+    if (note.type !== "final") return facts;
+    for (const id of followed) if (isStranded(node, id)) facts.push({ type: "tx", id, status: STRANDED });
+    for (const { id } of facts) followed.delete(id);
     return facts;
   };
 }

@@ -104,21 +104,23 @@ describe("P19: a submission", () => {
     ]);
   });
 
-  test("that would come behind what fills the log is refused, one that waits or is final already is not", () => {
-    const params = { maxLogSize: 2 };
-    const made = createTestNode({ params }).table;
-    const node = linked({ params, chain: chainOf(made, [["first"]]) });
-    const told = ["second", "third", "second", "first"].flatMap((text, i) => answers(submit(node, txOf(text), i)));
+  test("gets a share of the log's last places; one that waits or is final already is not refused", () => {
+    const params = { maxLogSize: 12 };
+    const node = linked({ params, chain: chainOf(createTestNode({ params }).table, [["first"]]) });
+    const told = ["b", "c", "d", "b", "first"].flatMap((text, i) => answers(submit(node, txOf(text), i)));
     expect(told).toMatchObject([
       { ok: true, duplicate: false },
-      { ok: false, rejection: { code: "log-full" } },
+      { ok: true, duplicate: false },
+      { ok: false, rejection: { code: "pool-full" } },
       { ok: true, duplicate: true },
       { ok: true, duplicate: true },
     ]);
+    all(node, node.hear(2, { type: "transactions", txs: [..."uvwxyz"].map((text) => txOf(text)) }));
+    expect(answers(submit(node, txOf("d")))).toMatchObject([{ ok: false, rejection: { code: "log-full" } }]);
   });
 
   test("P7: counts as waiting only as far as the log has room for it", () => {
-    const params = { maxLogSize: 2 };
+    const params = { maxLogSize: 3 };
     const chain = chainOf(createTestNode({ params }).table, [["first"]]);
     const node = linked({ params, chain });
     all(node, node.hear(2, { type: "transactions", txs: [txOf("second"), txOf("third")] }));

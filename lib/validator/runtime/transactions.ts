@@ -2,6 +2,7 @@
  * P19: submissions on their way into the mempool, in the order in which they were made. A submission is accepted once it
  * is durable here. spreading.ts sends it on; arrivals.ts takes in the transactions of peers.
  */
+
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -9,10 +10,11 @@ import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { bodyIn } from "@/lib/protocol/gossip/assembly";
-import { confirm, pooledTx, submitToPool, withdraw } from "@/lib/protocol/mempool/pool";
+import { confirm, isOwn, ownSize, pooledTx, submitToPool, withdraw } from "@/lib/protocol/mempool/pool";
 import type { TxPlace } from "@/lib/validator/storage/store";
 import { type Context, feed, trace } from "./context";
 import type { RequestId } from "./effect";
+import { isStranded, shareOf } from "./logRoom";
 import { scheduleFlush, sendBodies } from "./spreading";
 import { type NodeState, proposable } from "./state";
 
@@ -20,6 +22,9 @@ import { type NodeState, proposable } from "./state";
  * One request gets at most the bodies of the largest block: a small message must not cost hundreds of megabytes (P23).
  */
 const ANSWER_BYTES_MAX = PARAM_RANGES.maxBlockBytes[1];
+
+/** An approved change that this validator submits itself: nobody waits for the answer, and it may use the log's reserve. */
+export const NO_REQUEST = -1;
 
 export function onSubmit(context: Context, request: RequestId, tx: Transaction): void {
   const { node, out } = context;
@@ -58,8 +63,7 @@ export function settleSubmissions({ submitting }: NodeState, ids: readonly TxId[
 /** Adds a transaction that is not in the log to the mempool, and answers when it is durable. */
 export function storeSubmission(context: Context, request: RequestId, id: TxId, tx: Transaction): void {
   const { node, out } = context;
-  if (!hasRoom(node, id)) return answer(context, request, id, LOG_FULL);
-  const added = submitToPool(node.pool, id, tx);
+  const added = logRefusal(node, request, id) ?? submitToPool(node.pool, id, tx);
   if (typeof added === "object") return answer(context, request, id, added);
   // A duplicate is written again, which is harmless: so it is answered after the first one is durable.
   out.push({
@@ -72,12 +76,20 @@ export function storeSubmission(context: Context, request: RequestId, id: TxId, 
 
 const LOG_FULL = reject("log-full", "got a transaction for a log that is full, or will be by what waits already");
 
-/**
- * Whether the log has room after all transactions in the pool; without it this one could never become final. Others may
- * accept transactions at the same moment, so this is an estimate.
- */
-const hasRoom = ({ pool, log, table }: NodeState, id: TxId): boolean =>
-  pool.laneOf.has(id) || log.range.size + pool.laneOf.size < table.params.maxLogSize;
+const SHARE_USED = reject(
+  "pool-full",
+  "got a transaction for a log that is nearly full, want earlier ones final first",
+);
+
+/** Undefined if the log has room for the transaction, so that it can become final. */
+function logRefusal(node: NodeState, request: RequestId, id: TxId): Rejection | undefined {
+  const { pool, log, table } = node;
+  if (request === NO_REQUEST) return log.range.size < table.params.maxLogSize ? undefined : LOG_FULL;
+  if (pool.laneOf.has(id)) return isOwn(pool, id) || !isStranded(node, id) ? undefined : LOG_FULL;
+  const share = shareOf(node);
+  if (share === 0) return LOG_FULL;
+  return ownSize(pool) + pool.unwritten.size < share ? undefined : SHARE_USED;
+}
 
 export function onSubmitted(context: Context, request: RequestId, id: TxId, duplicate: boolean): void {
   const { node, out } = context;

@@ -1,4 +1,5 @@
 /** Answers the page's questions from the store and the running validator. */
+
 import { unreachable } from "@/lib/base/assert";
 import { type Answer, EVENTS_PER_ANSWER_MAX, type Question } from "@/lib/port/port";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
@@ -8,6 +9,7 @@ import { wireOf } from "@/lib/protocol/wire/codec";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
+import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/runtime/logRoom";
 import { blockDetail, consistencyProof, inclusionBundle, placeOf, seatSteps } from "@/lib/validator/runtime/proofs";
 import { receiptOf } from "@/lib/validator/runtime/receipt";
 import { writeRecording } from "@/lib/validator/runtime/recording";
@@ -66,7 +68,7 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
       };
     case "pool": {
       const { pool } = runner.node;
-      return { type: "pool", transactions: poolSize(pool), bytes: poolBytes(pool) };
+      return { type: "pool", transactions: poolSize(pool), bytes: poolBytes(pool), own: acceptedSize(runner.node) };
     }
     case "consistency": {
       const proof = await consistencyProof(store, question.first, question.second);
@@ -121,6 +123,7 @@ async function statusOf(node: NodeState, store: Store, txId: TxId): Promise<TxSt
   const [place = null] = withUnstored(node.unstored, [txId], [stored]);
   if (place !== null) return { type: "final", ...place };
   if (pooledTx(node.pool, txId) === undefined) return { type: "unknown" };
+  if (isStranded(node, txId)) return STRANDED;
   const { height, rounds } = node.core.current;
   const inBlock = (blockId: BlockId) => node.assembly.blocks.get(blockId)?.position.has(txId) ?? false;
   for (const [round, { attested }] of rounds)
