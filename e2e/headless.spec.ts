@@ -98,6 +98,49 @@ test("a folder belongs to one process, a room that is not there is said, and a r
   await expect.poll(() => ada.of("block").length, { timeout: READY_MS }).toBeGreaterThan(blocks + 1);
 });
 
+test("a tab and a process warn before they abandon pending transactions, and when the log fills up", async ({
+  network,
+  start,
+}) => {
+  const code = await network.room({ seats: 2, params: { maxLogSize: 40 } });
+  const [process, ada] = [start(code, "node"), await network.tab(code)];
+  await Promise.all([expectValidating(process), expectRole(ada, "validating")]);
+  const asksBeforeUnload = () =>
+    ada.page.evaluate(() => !window.dispatchEvent(new Event("beforeunload", { cancelable: true })));
+  expect(await asksBeforeUnload()).toBe(false);
+
+  // Neither is a quorum alone.
+  await ada.pause();
+  const ids = [await process.submit("pending at the process")];
+  expect(await process.end("SIGTERM")).toBe(0);
+  expect(process.told.slice(-2)).toMatchObject([{ code: "not-final" }, { event: "stopped" }]);
+  await ada.resume();
+  ids.push((await ada.submit("pending at the tab")).id);
+  await expect.poll(asksBeforeUnload).toBe(true);
+  await ada.page.locator('a[href="/"]:visible').first().click();
+  const question = ada.page.getByRole("dialog", { name: "Leave this page?" });
+  await expect(question).toContainText("1 transaction that this tab accepted is not final yet");
+  await question.getByRole("button", { name: "Stay" }).click();
+  // The count survives a reload, at which the browser asks.
+  const asked = ada.page.waitForEvent("dialog").then(async (dialog) => dialog.accept().then(() => dialog.type()));
+  await ada.reload();
+  expect(await asked).toBe("beforeunload");
+  await expect.poll(asksBeforeUnload, { timeout: READY_MS }).toBe(true);
+
+  const back = start(code, "node");
+  for (const id of ids) await expectFinal(ada, id);
+  await expect.poll(asksBeforeUnload).toBe(false);
+
+  const notices = ada.page.getByRole("region", { name: "Notices" });
+  await Promise.all(Array.from({ length: 30 }, (_, i) => ada.submit(`filling ${i}`)));
+  await expect(notices).toContainText("The log holds 32 of at most 40 transactions", { timeout: READY_MS });
+  await expect.poll(() => back.of("warning").map((it) => it.code)).toContain("log-nearly-full");
+  const last = await Promise.allSettled(Array.from({ length: 8 }, (_, i) => ada.submit(`last ${i}`)));
+  expect(last.filter(({ status }) => status === "fulfilled")).toHaveLength(3);
+  await expect(notices).toContainText("The table's log is full");
+  await expect.poll(() => back.of("warning").map((it) => it.code)).toContain("log-full");
+});
+
 async function tableOf(actor: HeadlessActor) {
   await expect.poll(() => actor.of("table"), { message: `${actor.name} knows the table` }).toHaveLength(1);
   return actor.of("table")[0] as ReturnType<typeof actor.of<"table">>[number];

@@ -1,5 +1,8 @@
 "use client";
-/** Asks before leaving the page ends practice validators, and before this validator leaves the network. */
+/**
+ * Asks before leaving the page ends practice validators or abandons pending transactions, and before this validator leaves
+ * the network.
+ */
 import { LogOut } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
@@ -10,9 +13,9 @@ import { Bar } from "./bar";
 import { useShell } from "./shellState";
 
 export function Leaving() {
-  const { session } = useTab();
+  const { session, isSandbox } = useTab();
   const { dialog, open } = useShell();
-  const loss = useTabState(lossOf);
+  const loss = useTabState((state) => (isSandbox ? null : lossOf(state)));
   const consequences = useTabState(leaveWords);
   const handOver = useLiveView(handOverWords);
   const hasSeat = useLiveView(({ seat }) => seat !== null);
@@ -25,7 +28,7 @@ export function Leaving() {
     <>
       <Question
         title="Leave this page?"
-        text={loss ?? ""}
+        text={loss ?? "Your transactions are final now, so nothing is lost."}
         isOpen={href !== null}
         onStay={() => ask(null)}
         onLeave={() => {
@@ -69,7 +72,7 @@ export function Leaving() {
           tone="plain"
           icon={<LogOut />}
           title="Handing over …"
-          text="Keep this tab open until your seat has its new owner: that takes a few blocks."
+          text="Keep this tab open until your seat has its new owner. Your pending transactions become final first; the handover then takes a few blocks."
         />
       )}
     </>

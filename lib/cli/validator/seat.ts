@@ -1,5 +1,6 @@
 /** The validator that `npm run validator` runs, in the process that has its store and its links. */
 
+import { countOf } from "@/lib/base/words";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
@@ -46,14 +47,16 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
       return 1;
     }
     headless = opened.value;
-    const { session, close } = headless;
+    const { session, pending, close } = headless;
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
     report(session, take);
     const stopReporting = reportWaits(session.store, take);
     void session.start();
     const code = await ending;
     stopReporting();
+    const notFinal = await pending();
     await close();
+    if (notFinal > 0) take(pendingWarning(notFinal, wanted.folder));
     await gap({ event: "stopped" });
     return code;
   }
@@ -64,3 +67,9 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     stop: () => end(0),
   };
 }
+
+const pendingWarning = (count: number, folder: string): HeadlessEvent => ({
+  event: "warning",
+  code: "not-final",
+  detail: `${countOf(count, "accepted transaction is", "accepted transactions are")} not final. Start this validator again with the folder ${folder}, which may have the only copy.`,
+});

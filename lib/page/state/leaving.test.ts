@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { peerUp, viewOf } from "@/lib/trace/testing/samples";
+import type { View } from "@/lib/trace/view";
 import { leaveWords, lossOf } from "./leaving";
 
 describe("before somebody leaves", () => {
@@ -10,11 +11,20 @@ describe("before somebody leaves", () => {
     [1, "1 practice validator runs in this page and will not come back. The others go on without it."],
     [3, `3 ${GONE} Without them this table makes no more blocks.`],
   ])("with %i practice validators the page says: %s", (practice, words) => {
-    expect(lossOf({ view: viewOf([]), practice })).toBe(words);
+    expect(lossOf({ view: viewOf([]), practice, left: false })).toBe(words);
+  });
+
+  test("pending own transactions are a loss until they are final, or until the log has ended", () => {
+    const view = viewOf([{ type: "pool", waiting: 5, own: 2 }]);
+    const loss = (of: View) => lossOf({ view: of, practice: 0, left: false });
+    expect(loss(view)).toContain("2 transactions that this tab accepted are not final yet");
+    expect(leaveWords({ view, members: [], online: true })).toContain("2 transactions");
+    expect(loss(viewOf([{ type: "pool", waiting: 5, own: 0 }]))).toBeNull();
+    expect(loss({ ...view, final: view.table?.params.maxLogSize ?? 0 })).toBeNull();
   });
 
   test("a table that has not begun loses nothing", () => {
-    expect(lossOf({ view: { ...viewOf([]), table: null }, practice: 3 })).toBeNull();
+    expect(lossOf({ view: { ...viewOf([]), table: null }, practice: 3, left: false })).toBeNull();
   });
 
   test.each([

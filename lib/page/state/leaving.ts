@@ -1,13 +1,28 @@
 /** What is lost when this page closes, and what follows when its validator leaves: shown before it happens. */
+
 import { countOf } from "@/lib/base/words";
 import { nameParts } from "@/lib/page/selectors/names";
 import { linkOf, onlineOf, takesPart } from "@/lib/page/selectors/seatSummary";
+import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 
-/** Null if nothing is lost: a person's seat is stored in the browser, the keys of practice validators are not. */
-export function lossOf({ view: { table }, practice }: Pick<TabState, "view" | "practice">): string | null {
+/** Null if closing the page loses nothing. */
+export function lossOf({ view, practice, left }: Pick<TabState, "view" | "practice" | "left">): string | null {
+  const losses = [left ? null : pendingLoss(view), practiceLoss(view, practice)].filter((loss) => loss !== null);
+  return losses.length === 0 ? null : losses.join(" ");
+}
+
+/** P19: an accepted transaction is on this disk only. Null if none is pending, or if a full log has ended their wait. */
+export function pendingLoss({ table, pool, final }: View): string | null {
+  if (table === null || pool.own === 0 || logLevel(table, final) === "closed") return null;
+  const [them, they] = pool.own === 1 ? ["it", "it"] : ["them", "they"];
+  return `${countOf(pool.own, "transaction that this tab accepted is", "transactions that this tab accepted are")} not final yet. Only this browser has stored ${them}, so ${they} can be lost unless you return to the table in this browser.`;
+}
+
+/** A person's seat is stored in the browser, the keys of practice validators are not. */
+function practiceLoss({ table }: View, practice: number): string | null {
   if (table === null || practice === 0) return null;
   const gone = `${countOf(practice, "practice validator runs", "practice validators run")} in this page and will not come back.`;
   const them = practice === 1 ? "it" : "them";
@@ -25,7 +40,7 @@ export function leaveWords(state: Pick<TabState, "view" | "members" | "online">)
     others >= q
       ? "The others are enough to go on."
       : `${countOf(others, "other is", "others are")} online and ${countOf(q, "is", "are")} needed, so the table stands still until somebody comes back.`;
-  return `This validator stops voting and closes its links. ${then} Your seat stays yours in this browser.`;
+  return `This validator stops voting and closes its links. ${then} Your seat stays yours in this browser. ${pendingLoss(view) ?? ""}`.trim();
 }
 
 /** What happens to the seat if its owner leaves for good; null if nobody can take it over, and the table needs it. */

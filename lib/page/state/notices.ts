@@ -2,15 +2,18 @@
  * All notices of a page, the most serious first. Each says what is wrong, what still works, and at most one thing to
  * do. The page displays the first one.
  */
+
 import { countOf } from "@/lib/base/words";
 import { aboutWords, catchUpLeftMs } from "@/lib/page/selectors/catchUp";
 import { nameParts } from "@/lib/page/selectors/names";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import { isHere, isShort, linkOf, onlineOf, type SeatLink } from "@/lib/page/selectors/seatSummary";
+import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
 import { BEHIND_MIN } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import { browserNotices } from "./browserNotices";
+import { pendingLoss } from "./leaving";
 import { modeNotices } from "./modeNotices";
 import type { Notice } from "./notice";
 
@@ -23,6 +26,7 @@ export const noticesOf = (state: TabState, inSandbox = false): readonly Notice[]
     lobbyNotice(state),
     offlineNotice(state),
     quorumNotice(state, inSandbox),
+    logNotice(state),
     ...(state.left ? [] : modes(state).filter(isIdle)),
     ...smallNotices(state),
   ].filter((notice) => notice !== null);
@@ -32,13 +36,13 @@ const modes = ({ view }: TabState): readonly Notice[] => modeNotices(view).filte
 /** A tab that only watches is less important than problems of the table. */
 const isIdle = ({ kind, tone }: Notice): boolean => kind === "observing" && tone === "plain";
 
-const leftNotice = ({ left }: TabState): Notice | null =>
+const leftNotice = ({ left, view }: TabState): Notice | null =>
   left
     ? {
         kind: "left",
         tone: "plain",
         title: "You have left the table",
-        text: "Your links are closed. Your seat stays yours in this browser; what you see is how things stood.",
+        text: `Your links are closed. Your seat stays yours in this browser; what you see is how things stood. ${pendingLoss(view) ?? ""}`.trim(),
         action: "rejoin",
       }
     : null;
@@ -55,6 +59,25 @@ function errorNotice({ trouble, view, left, online, linkage }: TabState): Notice
   if (trouble.code === "unreachable" && view.peers.length > 0) return null;
   const { title, text, action } = trouble;
   return { kind: "trouble", tone: "fail", title, text, action };
+}
+
+const LOG_TITLES: Readonly<Record<LogWarning["code"], string>> = {
+  "log-nearly-full": "The table's log is nearly full",
+  "log-full": "The table's log is full",
+  "log-stranded": "The log filled up before your transactions were final",
+};
+
+function logNotice({ view, left }: TabState): Notice | null {
+  const warning = left ? null : logWarningOf(view);
+  if (warning === null) return null;
+  const { code, detail } = warning;
+  return {
+    kind: code,
+    tone: code === "log-stranded" ? "fail" : "warn",
+    title: LOG_TITLES[code],
+    text: detail,
+    action: "dismiss",
+  };
 }
 
 /** Before sealing only the server knows the table. */

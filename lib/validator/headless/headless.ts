@@ -36,6 +36,8 @@ export interface HeadlessOptions {
 export interface Headless {
   readonly session: Session;
   readonly api: RoundtableApi;
+  /** How many transactions were accepted here and are not final. */
+  pending(): Promise<number>;
   /** Leaves the room; resolves when everything is written and the folder is unlocked. */
   close(): Promise<void>;
 }
@@ -67,6 +69,13 @@ export async function openHeadless(
   return ok({
     session,
     api: createApi(session),
+    async pending() {
+      // The view lags behind the validator, and is all that is left of one that has failed.
+      const late = new Promise<null>((giveUp) => platform.after(LEAVE_MS, () => giveUp(null)));
+      const ask = async () => session.node().ask({ type: "pool" });
+      const pool = await Promise.race([ask().catch(() => null), late]);
+      return (pool ?? session.store.getState().view.pool).own;
+    },
     async close() {
       session.leave();
       wires?.close();

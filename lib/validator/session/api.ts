@@ -104,7 +104,8 @@ export interface RoundtableApi {
   /** The same as `exitIdle`, under its older name. */
   rouse(): void;
   /**
-   * Leaves the table: closes links, event stream and timers. The seat stays this tab's.
+   * Leaves the table: closes links, event stream and timers. The seat stays this tab's. Accepted transactions that are not
+   * final (`view().pool.own`) stay on this disk, and are sent again after `rejoin`.
    *
    * @example roundtable.leave()
    */
