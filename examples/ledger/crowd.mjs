@@ -5,6 +5,7 @@
  */
 import { generateKeyPairSync, sign } from "node:crypto";
 import { writeFileSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
 import { createClient } from "roundtable-sdk";
 import { accountOf, applyBlock, emptyState, FIRST_BALANCE, signedText, stateHash } from "./state.mjs";
 
@@ -25,6 +26,7 @@ if (task === "submit") await submit(Number(number));
 else {
   while (state.height < Number(number)) {
     const blocks = await client.getNamespaceBlocks({ namespace: NAMESPACE, from: state.height + 1, count: 256 });
+    if (blocks.length === 0) await setTimeout(500);
     for (const block of blocks) if (state.height < Number(number)) applyBlock(state, block);
   }
   console.log(JSON.stringify({ height: state.height, hash: stateHash(state) }));

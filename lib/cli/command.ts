@@ -87,10 +87,10 @@ function failAtExit(code: number): void {
   if (code === 0) process.exitCode = 1;
 }
 
-/** Resolves at Ctrl+C, SIGTERM or a closed terminal, to the exit code that a shell would report. */
+/** Resolves at Ctrl+C or SIGTERM, to the exit code that a shell would report. */
 export const interrupted = (): Promise<number> =>
   new Promise((end) => {
-    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+    for (const signal of ["SIGINT", "SIGTERM"] as const)
       process.once(signal, () => end(128 + constants.signals[signal]));
   });
 

@@ -60,7 +60,7 @@ test.skipIf(isWindows).concurrent("submit that is interrupted says how far it ca
   child.stdin?.write(numbered(1));
   await until(() => said.out !== "");
   child.kill("SIGINT");
-  expect(await ended).toMatchObject({ code: 130, err: expect.stringContaining("After 1 lines: interrupted") });
+  expect(await ended).toMatchObject({ code: 130, err: expect.stringContaining("After 1 line: interrupted") });
 });
 
 test.skipIf(isWindows).concurrent("submit refuses a folder as its input", async () => {

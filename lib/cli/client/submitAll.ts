@@ -75,6 +75,8 @@ async function* batchesOf(lines: AsyncIterable<Line>): AsyncGenerator<readonly L
       batch.push(line.value);
       next = iterator.next();
     }
+    // A read that fails while the batch is under way is reported when its turn comes.
+    next.catch(() => undefined);
     yield batch;
   }
 }

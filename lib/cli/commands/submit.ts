@@ -3,6 +3,7 @@
  * The same line in the same namespace is one transaction, so the command can be repeated after a failure.
  */
 import { fstatSync } from "node:fs";
+import { countOf } from "@/lib/base/words";
 import type { Options } from "@/lib/cli/arguments";
 import { withDoubts } from "@/lib/cli/client/doubts";
 import { type Finality, followFinality } from "@/lib/cli/client/finality";
@@ -30,6 +31,7 @@ const lines = { answered: 0, refused: 0 };
 let finality: Finality | null = null;
 /** The exit code, once the output takes no more. */
 let unread: number | null = null;
+let isEnded = false;
 
 process.exitCode = await runWith("submit", OPTIONS, submit, KEY_VARIABLE);
 
@@ -48,6 +50,7 @@ async function submit(options: Options<typeof OPTIONS>): Promise<number> {
     ),
     interrupted().then((signalled) => stopEarly(signalled, "interrupted")),
   ]);
+  isEnded = true;
   finality?.stop();
   progress.end();
   return exitSoon(code);
@@ -59,7 +62,7 @@ function refuse(why: string): number {
 }
 
 function stopEarly(code: number, why: string): number {
-  progress.say(`After ${lines.answered} lines: ${why}`);
+  progress.say(`After ${countOf(lines.answered, "line")}: ${why}`);
   progress.say("Run the command again with the same input to finish. Lines that were accepted count once.");
   return code;
 }
@@ -67,6 +70,8 @@ function stopEarly(code: number, why: string): number {
 async function submitLines(client: Client, { namespace, wait, json }: Options<typeof OPTIONS>): Promise<number> {
   const input = watchInput();
   const submitBatch: Client["submitBatch"] = async (list) => {
+    // After a signal nothing more is sent in the moment before the process ends.
+    if (isEnded) await new Promise(() => {});
     // A closed output is a failure only if it leaves lines unsubmitted.
     if (unread !== null) throw new Error(`the output ${unread === EXIT_UNREAD ? "was closed" : "cannot be written"}`);
     if (wait) finality ??= await patience.during("the server", followFinality(client, patience.wait));
