@@ -6,7 +6,9 @@ import { createLimits } from "@/lib/gateway/server/limits";
 import { createMemory, MEMORY_LIMITS, type Memory } from "@/lib/gateway/server/memory";
 import { listen } from "@/lib/gateway/server/server";
 import { holderOf } from "@/lib/gateway/settings";
+import { answerApi } from "@/lib/network/server/api";
 import { createFront, FRONT_OPTIONS } from "@/lib/network/server/front";
+import { createRoutes } from "@/lib/network/server/routes";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import type { TestGateway } from "./testGateway";
 
@@ -17,6 +19,8 @@ export interface Served {
   readonly ports: Readonly<Record<(typeof WAYS)[number], number>>;
   readonly memory: Memory;
   openStreams(): number;
+  /** Breaks all connections to the web server, which then finds no gateway until the result is called. */
+  takeGatewayDown(): () => void;
   close(): void;
 }
 
@@ -32,13 +36,24 @@ export async function serveOverSockets({ deps }: TestGateway, memoryLimits = MEM
     serve: async () => undefined,
   };
   const web = createServer(FRONT_OPTIONS);
-  const receive = createFront(web, { hub, trustsProxy: true })(async (_request, response) => void response.end("page"));
+  const routes = createRoutes(() => hub);
+  const receive = createFront(web, { hub, trustsProxy: true })((request, response) =>
+    answerApi(routes, request, response),
+  );
   web.on("request", (request, response) => void receive(request, response));
   await once(web.listen(0, "127.0.0.1"), "listening");
   return {
     ports: { gateway: gateway.port, "web server": (web.address() as AddressInfo).port },
     memory: limits.memory,
     openStreams: () => limits.open,
+    takeGatewayDown() {
+      const door = hub.gateway;
+      hub.gateway = null;
+      web.closeAllConnections();
+      return () => {
+        hub.gateway = door;
+      };
+    },
     close() {
       web.closeAllConnections();
       web.close();
