@@ -26,6 +26,16 @@ groups:
         expr: roundtable_log_used_ratio >= 0.8
         annotations:
           summary: "The log of table {{ $labels.table }} is {{ $value | humanizePercentage }} full; plan a new table"
+      # Gateways give these two figures at /metrics, and web servers at /api/health?format=prometheus.
+      - alert: DatabaseInTrouble
+        expr: roundtable_database_state{state!="ok"} == 1
+        for: 30s
+        annotations:
+          summary: "The database of {{ $labels.instance }} is in the state {{ $labels.state }}; the process's log says why"
+      - alert: DatabaseFailsOften
+        expr: increase(roundtable_database_faults_total[15m]) > 5
+        annotations:
+          summary: "The database of {{ $labels.instance }} has failed more than five times in 15 minutes"
       - alert: SeatSignedTwice
         expr: increase(roundtable_evidence_total[1h]) > 0
         annotations:
