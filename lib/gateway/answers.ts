@@ -4,6 +4,7 @@
  */
 import { toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
+import type { Trouble } from "@/lib/network/server/shared/health";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";
@@ -24,9 +25,15 @@ type Answer<T> = Promise<Result<T, ApiRefusal>>;
 /** Headers after the one that is asked for, until a certificate proves them all. */
 const DESCENT_MAX = 15;
 
+/** The fault's own message can name hosts, so a client is told only the state. */
+export const databaseRefusal = (trouble: Trouble): ApiRefusal =>
+  refuse("not-ready", `got a database in the state "${trouble}", want to be asked again`, { retryAfterMs: 1_000 });
+
 /** The newest block with its certificate. */
 export const head = async (archive: TableArchive) =>
-  archive.tip.height === 0 ? err(NOTHING_FINAL) : headAt(archive, archive.tip.height);
+  archive.tip.height === 0 && !archive.isRefilling
+    ? err(NOTHING_FINAL)
+    : headAt(archive, Math.max(1, archive.tip.height));
 
 const NOTHING_FINAL = refuse("not-final", "got a table without a final block yet, want to be asked again");
 
@@ -62,7 +69,8 @@ export async function provenHeads(archive: TableArchive, height: Height): Answer
   return ok({ header: first.header, blockId: first.blockId, descent, certificate: last.certificate });
 }
 
-function heightFault({ tip }: TableArchive, height: Height): ApiRefusal | undefined {
+function heightFault({ tip, isRefilling }: TableArchive, height: Height): ApiRefusal | undefined {
+  if (height > tip.height && isRefilling) return databaseRefusal("behind");
   if (height < 1) return refuse("unknown-height", `got height ${height}, want at least 1`);
   if (height > tip.height) return refuse("not-final", `got height ${height}, want at most ${tip.height} as of now`);
   return undefined;
@@ -73,8 +81,15 @@ export interface Span {
   readonly count: number;
 }
 
+/** The part of a span up to the tip. Another gateway may have written further, and this one could not prove those blocks. */
+export const untilTip = ({ tip }: TableArchive, { from, count }: Span): Span => ({
+  from,
+  count: Math.max(0, Math.min(count, tip.height + 1 - from)),
+});
+
 /** What a list ends with: the proof of its last block, and where the next one begins. */
 export async function ending(archive: TableArchive, from: Height, last: Pick<Header, "height"> | undefined) {
+  if (last === undefined && archive.isRefilling) return err(databaseRefusal("behind"));
   if (last === undefined) return ok({ descent: [], certificate: null, next: from });
   const proven = await provenHeads(archive, last.height);
   if (!proven.ok) return proven;
@@ -82,13 +97,15 @@ export async function ending(archive: TableArchive, from: Height, last: Pick<Hea
   return ok({ descent: descent.map(toJson), certificate: toJson(certificate), next: last.height + 1 });
 }
 
-export async function headers(archive: TableArchive, { from, count }: Span) {
+export async function headers(archive: TableArchive, span: Span) {
+  const { from, count } = untilTip(archive, span);
   const found = (await archive.heads(from, count)).map(({ header }) => header);
   const end = await ending(archive, from, found.at(-1));
   return end.ok ? ok({ headers: found.map(toJson), ...end.value }) : end;
 }
 
-export async function blocks(archive: TableArchive, { from, count, bodies }: Span & { readonly bodies: boolean }) {
+export async function blocks(archive: TableArchive, { bodies, ...span }: Span & { readonly bodies: boolean }) {
+  const { from, count } = untilTip(archive, span);
   const found = await archive.blocks(from, count, bodies);
   const end = await ending(archive, from, found.at(-1)?.header);
   return end.ok ? ok({ blocks: found.map(blockJson), ...end.value }) : end;

@@ -72,6 +72,7 @@ export function createCatalog(deps: CatalogDeps): Catalog {
   }
   return {
     isStandalone: deps.isStandalone,
+    database: deps.archive.status,
     all: () => allOf(state).map(({ table }) => table),
     reach: (name, need) => starting.then(() => reach(state, name, need)),
     add: async (room, link) => present(await start(reopen(state, room, link)), "the table of a room code").observe(),
@@ -113,8 +114,14 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
   if (need.observer && state.served.has(table.room)) await found.observe().then(found.started);
   await table.opened();
   // If the archive fails, so does the request itself.
-  if (need.archive) await table.catchUp().catch(() => undefined);
+  if (need.archive) await catchUp(found);
   return undefined;
+}
+
+/** If the archive has lost blocks of a table without validators, the store of the table's observer still has them. */
+async function catchUp({ table, observe }: ServedTable): Promise<void> {
+  await table.catchUp().catch(() => undefined);
+  if (table.archive?.isRefilling) void observe();
 }
 
 /** Resolves to false if the directory gave no answer. @throws where the archive can't be read */
@@ -237,5 +244,5 @@ async function look(state: State): Promise<void> {
   const rooms = state.due.splice(0, LOOKED_AT_ONCE);
   await Promise.all(rooms.map((room) => update(state, room)));
   // Streams of a table without an observer go on with the blocks of other gateways.
-  await Promise.allSettled(idle.filter(({ roomCode }) => rooms.includes(roomCode)).map(({ table }) => table.catchUp()));
+  await Promise.allSettled(idle.filter(({ roomCode }) => rooms.includes(roomCode)).map(catchUp));
 }

@@ -6,12 +6,12 @@
 import { ok } from "@/lib/base/result";
 import { proveNamespace } from "@/lib/protocol/chain/namespaceProof";
 import { toJson } from "@/lib/protocol/lightClient/json";
-import { blockJson, ending, rangeBefore, type Span } from "./answers";
+import { blockJson, ending, rangeBefore, type Span, untilTip } from "./answers";
 import type { TableArchive } from "./archive/archive";
 import type { ArchivedBlock } from "./archive/reads";
 
 export async function namespaceBlocks(archive: TableArchive, namespace: number, span: Span) {
-  const blocks = await ofNamespace(archive, namespace, span);
+  const blocks = await ofNamespace(archive, namespace, untilTip(archive, span));
   const end = await ending(archive, span.from, blocks.at(-1)?.header);
   return end.ok ? ok({ blocks, ...end.value }) : end;
 }

@@ -4,6 +4,7 @@
  * reads them ignores those it does not know.
  */
 import { z } from "@hono/zod-openapi";
+import { DATABASE_STATES } from "@/lib/network/server/shared/health";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 
 export const HEIGHT_MAX = Number.MAX_SAFE_INTEGER;
@@ -229,7 +230,15 @@ export const batchAnswerSchema = z
   .openapi("BatchResults");
 
 export const poolSchema = z.object({ waiting: count, own: count }).openapi("Pool");
-export const healthSchema = z.object({ status: z.literal("ok"), version: z.string(), tables: count }).openapi("Health");
+export const healthSchema = z
+  .object({
+    /** `degraded` while the database is in any state but `ok`. */
+    status: z.enum(["ok", "degraded"]),
+    version: z.string(),
+    tables: count,
+    database: z.enum(DATABASE_STATES),
+  })
+  .openapi("Health");
 export const readySchema = z.object({ ready: z.literal(true) }).openapi("Ready");
 export const limitsSchema = z
   .object({

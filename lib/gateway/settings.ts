@@ -1,5 +1,6 @@
 /** What the operator of a gateway decides by environment variables: where it listens, who may write, which sites. */
 import { err, ok, type Result } from "@/lib/base/result";
+import { readTarget } from "@/lib/network/server/shared/target";
 
 export interface Settings {
   readonly host: string;
@@ -45,9 +46,8 @@ export function readSettings(env: Environment, portDefault: number): Result<Sett
   const origins = readOrigins(env.API_ORIGINS ?? "");
   if (!origins.ok) return origins;
   const databaseUrl = env.DATABASE_URL || undefined;
-  // Its driver would look for a host that the value does not name. Sockets begin with a slash or a word of their own.
-  if (databaseUrl !== undefined && !/^(postgres(ql)?:\/\/|socket:|\/)/i.test(databaseUrl))
-    return err("got a DATABASE_URL of another kind, want postgres://…");
+  const target = databaseUrl === undefined ? undefined : readTarget(databaseUrl, env);
+  if (target?.ok === false) return target;
   return ok({
     host: env.GATEWAY_HOST || "127.0.0.1",
     port,

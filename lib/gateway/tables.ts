@@ -1,12 +1,16 @@
 /** The tables that a gateway serves, found by room code or network id. */
 import { err, ok, type Result } from "@/lib/base/result";
+import type { DatabaseStatus } from "@/lib/network/server/shared/health";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
+import { databaseRefusal } from "./answers";
 import { type ApiRefusal, refuse } from "./problems";
 import { type GatewayTable, observerRefusal, readyFault } from "./table";
 
 export interface Tables {
   /** Whether the operator has chosen the tables. Behind a web server visitors create them. */
   readonly isStandalone: boolean;
+  /** Of the archive that all tables share. */
+  readonly database: DatabaseStatus;
   all(): readonly GatewayTable[];
   /**
    * Prepares a request: opens the table if it is open to programs and not served yet, and brings it up to date.
@@ -46,6 +50,9 @@ const RETRY_AFTER_MS = 2_000;
  * decides: behind a web server any visitor can create one that never begins. A standalone gateway needs one ready table.
  */
 export async function readyRefusal(tables: Tables, name: string | undefined): Promise<ApiRefusal | undefined> {
+  const { state } = tables.database;
+  // A table whose lost blocks no observer here can supply stays behind, and must not fail the whole gateway.
+  if (state !== "ok" && (state !== "behind" || tables.all().some(isBeingRefilled))) return databaseRefusal(state);
   if (name === undefined) {
     const faults = tables.all().map(readyFault);
     const isReady = !tables.isStandalone || faults.includes(undefined);
@@ -54,6 +61,10 @@ export async function readyRefusal(tables: Tables, name: string | undefined): Pr
   const unreached = await tables.reach(name, { archive: true, observer: false });
   const found = unreached === undefined ? tableNamed(tables, name) : err(unreached);
   if (!found.ok) return found.error;
+  if (found.value.archive?.isRefilling) return databaseRefusal("behind");
   const fault = readyFault(found.value);
   return observerRefusal(found.value) ?? (fault === undefined ? undefined : refuse("not-ready", fault));
 }
+
+const isBeingRefilled = ({ archive, observer }: GatewayTable): boolean =>
+  archive?.isRefilling === true && observer.isRunning() && observer.view().tip.height > archive.tip.height;

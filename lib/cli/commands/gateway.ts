@@ -20,6 +20,7 @@ import { lineOf } from "@/lib/cli/validator/lines";
 import type { Directory } from "@/lib/gateway/directory";
 import type { Gateway, GatewayOptions } from "@/lib/gateway/gateway";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
+import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { codeOf } from "@/lib/validator/headless/processes";
@@ -117,7 +118,11 @@ async function serve({ table, authorization, ...options }: Wanted): Promise<numb
   // After a restart the address is known to be right.
   const onRefused = IS_OF_SERVER || EARLIER_RUNS ? undefined : (detail: string) => end(giveUp(`failed: ${detail}`));
   const fetch = createServerFetch({ origin: options.origin, authorization, onRefused });
-  const opened = await open({ ...options, fetch, directory, tell, report: (fault) => console.error(fault) });
+  if (IS_OF_SERVER) process.once("disconnect", () => end(0));
+  // Opening waits for as long as the database is down.
+  const opening = open({ ...options, fetch, directory, tell, report: (fault) => console.error(fault) });
+  const opened = await Promise.race([opening, ended]);
+  if (typeof opened === "number") return opened;
   if (!opened.ok) return giveUp(opened.error);
   const gateway = opened.value;
   if (table !== null) {
@@ -128,7 +133,7 @@ async function serve({ table, authorization, ...options }: Wanted): Promise<numb
     console.error(`${options.folder} has no table to return to: name one with --room.`);
     return EXIT_USAGE;
   }
-  if (IS_OF_SERVER) serveParent(gateway, options.settings.host, () => end(0));
+  if (IS_OF_SERVER) serveParent(gateway, options.settings.host);
   else if (process.env.ROUNDTABLE_GATEWAY_ANNOUNCED === undefined)
     console.log(`The gateway is ready: ${gateway.url}${table === null ? "" : `/tables/${table.roomCode}`}`);
   void supervisor?.send({ port: gateway.port });
@@ -156,12 +161,11 @@ function parentDirectory(): Directory {
 }
 
 /** Takes tables from the web server that has started this process. */
-function serveParent(gateway: Gateway, host: string, end: () => void): void {
+function serveParent(gateway: Gateway, host: string): void {
   process.on("message", async (message: ToGateway) => {
     if (message.type === "serve")
       say({ type: "served", id: message.id, refusal: (await gateway.serve(message.room)) ?? null });
   });
-  process.once("disconnect", end);
   say({ type: "ready", host, port: gateway.port });
 }
 
@@ -182,10 +186,11 @@ async function open(options: GatewayOptions, tries = TRIES): Promise<Result<Gate
   }
 }
 
-function startFault(fault: unknown, { settings: { host, port }, folder }: GatewayOptions): string {
+function startFault(fault: unknown, { settings: { host, port, databaseUrl }, folder }: GatewayOptions): string {
   if (codeOf(fault) === "EADDRINUSE") return `port ${port} is taken. Choose another with GATEWAY_PORT.`;
   if (codeOf(fault) === "EADDRNOTAVAIL")
     return `${host} is no address of this machine. Choose another with GATEWAY_HOST.`;
+  if (fault instanceof DatabaseFault) return `${databaseUrl === undefined ? folder : "DATABASE_URL"}: ${fault.message}`;
   const way = IS_OF_SERVER ? "" : " Choose another with --data.";
   const isOfFile = fault instanceof Error && "path" in fault;
   return isOfFile ? `the folder ${folder} cannot be used: ${fileFault(fault)}.${way}` : fileFault(fault);

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { hostname as machineName, networkInterfaces } from "node:os";
 import { resolve } from "node:path";
-import { setTimeout as pause, setInterval } from "node:timers/promises";
+import { setInterval } from "node:timers/promises";
 import { ok } from "@/lib/base/result";
 import { addressLines, parsePort } from "@/lib/cli/address";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
@@ -32,11 +32,6 @@ import { readIceServers } from "@/lib/network/signaling/ice";
 const SHELL_PID = process.env.npm_lifecycle_event === undefined ? undefined : process.ppid;
 /** Short enough that the port is free when somebody starts the server again by hand. */
 const SHELL_CHECK_MS = 500;
-
-/** How long a database may take to start. */
-const DATABASE_MS = 60_000;
-/** Nobody listens there, or Postgres is just starting. */
-const NOT_YET: readonly string[] = ["ECONNREFUSED", "EAI_AGAIN", "57P03"];
 
 const TYPED = typed("start");
 const USAGE = helpText(
@@ -102,18 +97,17 @@ async function start(args: readonly string[]): Promise<number> {
   return 0;
 }
 
-/** Where this server shares its tables with others; null where it is alone. A database may start later than a server. */
+/** Where this server shares its tables with others; null where it is alone. Waits while the database is down. */
 async function openDatabase(url: string | undefined): Promise<SharedDatabase | null> {
   if (url === undefined) return null;
   const boot = Buffer.from(crypto.getRandomValues(new Uint8Array(4))).toString("hex");
-  for (const untilMs = performance.now() + DATABASE_MS; ; await pause(1_000)) {
-    try {
-      return await connectDatabase(url, boot, (what) => console.error(what));
-    } catch (failure) {
-      const { code = "" } = failure as NodeJS.ErrnoException;
-      if (!NOT_YET.includes(code) || performance.now() > untilMs) throw failure;
-    }
-  }
+  const waiting = new AbortController();
+  // The wait has no end of its own, so it has to notice that npm was ended.
+  shellEnded(waiting.signal).then(
+    () => process.exit(1),
+    () => undefined,
+  );
+  return connectDatabase(url, boot, (what) => console.error(what)).finally(() => waiting.abort());
 }
 
 interface Served {
@@ -176,9 +170,9 @@ function originHere(hostname: string, port: number): string {
 }
 
 /** A shell that is ended does not end its children, so the server would go on and hold the port. */
-async function shellEnded(): Promise<void> {
+async function shellEnded(signal?: AbortSignal): Promise<void> {
   if (SHELL_PID === undefined) return new Promise(() => {});
-  for await (const _ of setInterval(SHELL_CHECK_MS, undefined, { ref: false })) {
+  for await (const _ of setInterval(SHELL_CHECK_MS, undefined, { ref: false, signal })) {
     if (process.ppid !== SHELL_PID) return;
   }
 }

@@ -6,11 +6,13 @@ import { OpenAPIHono } from "@hono/zod-openapi";
 import type { Context, Next } from "hono";
 import { methodNotAllowed } from "hono/method-not-allowed";
 import { routePath } from "hono/route";
+import { databaseRefusal } from "@/lib/gateway/answers";
 import type { Metrics } from "@/lib/gateway/metrics";
 import { refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import type { Tables } from "@/lib/gateway/tables";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/policy";
+import { DatabaseFault, databaseMetrics } from "@/lib/network/server/shared/health";
 import { documentOf } from "./describe";
 import { json, problem, UNCACHED } from "./endpoint";
 import { addFinalRoutes } from "./finalRoutes";
@@ -51,7 +53,10 @@ export function createApp({ tables, settings, limits, metrics, report }: AppDeps
   app.use(methodNotAllowed({ app, onMethodNotAllowed: otherMethod }));
   // Only on the gateway's own port: the web server hands on what is below /api/v1.
   app.get("/metrics", async (context) =>
-    context.body(await metrics.read(), 200, { "content-type": metrics.contentType, ...UNCACHED }),
+    context.body(`${await metrics.read()}${databaseMetrics(tables.database)}`, 200, {
+      "content-type": metrics.contentType,
+      ...UNCACHED,
+    }),
   );
   app.use((context, next) => measure(metrics, context, next));
   app.use(secure);
@@ -60,6 +65,8 @@ export function createApp({ tables, settings, limits, metrics, report }: AppDeps
   app.route(BASE_PATH, api);
   app.notFound(({ req }) => problem(refuse("unknown-endpoint", `got ${req.path.slice(0, 80)}`)));
   app.onError((fault) => {
+    // The archive has logged it, once for all requests.
+    if (fault instanceof DatabaseFault) return problem(databaseRefusal(fault.trouble));
     report(fault);
     return problem(refuse("not-ready", "got an error while answering, want to be asked again"));
   });

@@ -1,8 +1,7 @@
 /** The endpoints about the gateway itself, and what its observers know that nothing proves. */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
-import { err, ok, type Result } from "@/lib/base/result";
+import { err, ok } from "@/lib/base/result";
 import { VERSION } from "@/lib/base/version";
-import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import {
   BATCH_MAX,
   evidenceSchema,
@@ -12,8 +11,9 @@ import {
   poolSchema,
   readySchema,
 } from "@/lib/gateway/schemas";
-import { type GatewayTable, readyFault, refusalOf } from "@/lib/gateway/table";
-import { type Tables, tableNamed } from "@/lib/gateway/tables";
+import { type GatewayTable, refusalOf } from "@/lib/gateway/table";
+import { readyRefusal, type Tables, tableNamed } from "@/lib/gateway/tables";
+import { healthOf } from "@/lib/network/server/shared/health";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { answered, json, mount } from "./endpoint";
 import { ADDRESS_RATE, KEY_FACTOR, type Limits, STREAMS_MAX, STREAMS_PER_ADDRESS_MAX } from "./limits";
@@ -42,20 +42,18 @@ export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limit
     id: "getHealth",
     method: "get",
     path: "/health",
-    what: "Answers as long as the gateway runs.",
+    what: "Answers as long as the gateway runs, and tells the state of its database.",
     takes: {},
     answer: healthSchema,
-    run: async () => json({ status: "ok", version: VERSION, tables: tables.all().length }),
+    run: async () => json({ ...healthOf(tables.database), version: VERSION, tables: tables.all().length }),
   });
   mount(app, {
     id: "getReady",
     ...{ method: "get", path: "/ready", takes: { table: tableParam.optional() }, answer: readySchema },
-    what: "200 if the table, or every one, is linked to its validators and archived up to its last block; else 503.",
+    what: "200 if the database works and the table, if one is named, is linked to its validators and archived; else 503.",
     async run({ table }) {
-      const found = table === undefined ? ok(tables.all()) : one(tableNamed(tables, table));
-      if (!found.ok) return answered(found);
-      const fault = found.value.map(readyFault).find((each) => each !== undefined);
-      return answered(fault === undefined ? ok({ ready: true }) : err(refuse("not-ready", fault)));
+      const refusal = await readyRefusal(tables, table);
+      return answered(refusal === undefined ? ok({ ready: true }) : err(refusal));
     },
   });
   mount(app, {
@@ -69,9 +67,6 @@ export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limit
   });
   addObserverRoutes(app, tables, limits);
 }
-
-const one = (found: Result<GatewayTable, ApiRefusal>): Result<readonly GatewayTable[], ApiRefusal> =>
-  found.ok ? ok([found.value]) : found;
 
 function addObserverRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
   const observed = (

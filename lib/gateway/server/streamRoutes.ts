@@ -12,6 +12,7 @@ import { streamedBlockSchema } from "@/lib/gateway/schemas";
 import type { GatewayTable } from "@/lib/gateway/table";
 import { type Tables, tableNamed } from "@/lib/gateway/tables";
 import { FREE } from "@/lib/network/server/budget";
+import { DatabaseFault } from "@/lib/network/server/shared/health";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { parseEventType } from "@/lib/validator/session/arguments";
@@ -52,7 +53,7 @@ interface Wanted {
   readonly namespace: number | undefined;
 }
 
-/** Before a stream that found no memory asks for it again. */
+/** Before a stream that found no memory, or a failing database, tries again. */
 const RETRY_MS = 1_000;
 
 const blocksFrom =
@@ -68,7 +69,9 @@ const blocksFrom =
           await nextTold(table.grown, reader.signal);
           continue;
         }
-        const part = await buildHeld(reader, () => provenEvents(archive, { ...wanted, from: next }));
+        const part = await buildHeld(reader, () => provenEvents(archive, { ...wanted, from: next })).catch(
+          unlessOfDatabase,
+        );
         if (part === null) await pause(RETRY_MS);
         else if (part.count > 0) {
           next += part.count;
@@ -82,6 +85,12 @@ const blocksFrom =
       return null;
     };
   };
+
+/** A stream outlasts a fault of the database. @throws any other fault */
+function unlessOfDatabase(fault: unknown): null {
+  if (fault instanceof DatabaseFault) return null;
+  throw fault;
+}
 
 /** The next blocks as events, up to the first one that no certificate proves yet. */
 async function provenEvents(archive: TableArchive, wanted: Wanted) {

@@ -13,6 +13,7 @@ import { type AppDeps, createApp } from "@/lib/gateway/server/app";
 import { createLimits } from "@/lib/gateway/server/limits";
 import { readSettings } from "@/lib/gateway/settings";
 import { createTable, type GatewayTable } from "@/lib/gateway/table";
+import { QUICK } from "@/lib/network/server/testing/postgres";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -45,8 +46,9 @@ export async function startTestGateway(
 ): Promise<TestGateway> {
   const network = await createTestNetwork(4, params);
   const folder = mkdtempSync(join(tmpdir(), "roundtable-gateway-"));
-  const archive = await openArchive(folder, undefined);
   const warnings: string[] = [];
+  const log = (line: string) => void warnings.push(`database: ${line}`);
+  const archive = await openArchive(folder, env.DATABASE_URL, { log, timing: QUICK });
   const observer = observerOf(network, network.hosts[0] as TestHost);
   const room = network.sealed.genesis.roomCode;
   const warn = (code: string, detail: string) => void warnings.push(`${code}: ${detail}`);
@@ -54,7 +56,7 @@ export async function startTestGateway(
   await network.until(() => table.archive !== null);
   const settings = readSettings(env, 3001);
   if (!settings.ok) throw new Error(settings.error);
-  const tables = { isStandalone: true, all: () => [table], reach: async () => undefined };
+  const tables = { isStandalone: true, database: archive.status, all: () => [table], reach: async () => undefined };
   // No time passes for them: what was spent does not come back.
   const limits = createLimits(settings.value, () => 0);
   const metrics = createMetrics(tables, () => limits.open, 0);

@@ -19,6 +19,7 @@ import type { Moments } from "./moments";
 import { createRemotes, type Remotes } from "./remotes";
 import type { RoomFiles } from "./roomFiles";
 import type { Listeners, OnChange, Rooms } from "./rooms";
+import type { DatabaseStatus } from "./shared/health";
 import { attach, closeReader, continues, type StreamContext, send as sendTo, tend, timeIn } from "./stream";
 import { createStreams, type Streams } from "./streams";
 import type { StunPlace } from "./stunSocket";
@@ -42,6 +43,8 @@ export interface HubDeps {
   readonly moments?: Moments;
   /** For presenters whose page and phone may reach different servers; by default in memory. */
   readonly remotes?: Remotes;
+  /** Of the database that several servers share. */
+  readonly database?: DatabaseStatus;
 }
 
 export interface Hub extends HubDeps {

@@ -42,10 +42,12 @@ function startHub(shared: SharedDatabase | null): Hub {
     random: (bytes: number) => crypto.getRandomValues(new Uint8Array(bytes)),
   };
   const moments = createMoments(shared?.moments ?? momentFiles(MOMENTS), clock);
-  void moments.sweep();
+  // If the store fails, the next sweep makes up for this one.
+  const sweepMoments = (): void => void moments.sweep().catch(() => undefined);
+  sweepMoments();
   const hub = createHub({
     ...clock,
-    ...(shared === null ? {} : { openRooms: shared.openRooms, remotes: shared.remotes }),
+    ...(shared === null ? {} : { openRooms: shared.openRooms, remotes: shared.remotes, database: shared.status }),
     moments,
     checks: createSignalChecks(crypto.subtle),
     iceServers: readIceServers(process.env.ICE_SERVERS),
@@ -53,6 +55,6 @@ function startHub(shared: SharedDatabase | null): Hub {
   });
   // The timers must not keep a stopping process alive.
   setInterval(() => sweep(hub), SWEEP_MS).unref();
-  setInterval(() => void moments.sweep(), SWEEP_MOMENTS_MS).unref();
+  setInterval(sweepMoments, SWEEP_MOMENTS_MS).unref();
   return hub;
 }

@@ -38,6 +38,7 @@ import { GATEWAY_DOWN } from "./gatewayDoor";
 import { bill, charge, type Hub, listen } from "./hub";
 import { type Caller, join } from "./join";
 import { unreached } from "./rooms";
+import { databaseMetrics, healthOf } from "./shared/health";
 import { signal } from "./signal";
 
 export type Handler = (request: ApiRequest, context: RouteContext) => Promise<Response>;
@@ -155,15 +156,22 @@ async function eventsHandler(hub: Hub, request: ApiRequest): Answer {
   return events.ok ? ok(eventResponse(events.value)) : events;
 }
 
-/** `GET /api/health`: load figures. Refuses with `misconfigured` if ICE_SERVERS is not valid. */
+/**
+ * `GET /api/health`: load figures and the state of the database; with `?format=prometheus`, that state as metrics. Refuses
+ * with `misconfigured` if ICE_SERVERS is not valid.
+ */
 async function healthHandler(hub: Hub, request: ApiRequest): Answer {
   const fault = admit(hub, request, ENDPOINT_COST.health);
   if (fault !== undefined) return err(fault);
   if (!hub.iceServers.ok) return hub.iceServers;
+  if (new URL(request.url).searchParams.get("format") === "prometheus") {
+    const headers = { "content-type": "text/plain; version=0.0.4; charset=utf-8", "cache-control": "no-store" };
+    return ok(new Response(hub.database === undefined ? "" : databaseMetrics(hub.database), { headers }));
+  }
   const streams = [...hub.streams.byId.values()];
   return ok(
     jsonResponse({
-      status: "ok",
+      ...(hub.database === undefined ? { status: "ok" } : healthOf(hub.database)),
       boot: hub.boot,
       rooms: hub.rooms.size,
       streams: streams.length,

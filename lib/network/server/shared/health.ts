@@ -86,6 +86,10 @@ export function createDatabaseHealth(log: (line: string) => void, holdMs: number
   };
 }
 
+/** The fields of a health response. Its HTTP status stays 200: restarting the process would not repair the database. */
+export const healthOf = ({ state }: DatabaseStatus) =>
+  ({ status: state === "ok" ? "ok" : "degraded", database: state }) as const;
+
 /** The status in Prometheus's text format. Web servers and gateways use the same names, so one alert covers both. */
 export const databaseMetrics = ({ state, faults }: DatabaseStatus): string =>
   [

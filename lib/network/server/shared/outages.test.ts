@@ -37,8 +37,9 @@ async function start(url: string, timing = TIMING) {
     iceServers: readIceServers(undefined),
     openRooms: database.openRooms,
     remotes: database.remotes,
+    database: database.status,
   });
-  return { ...clientOf(createRoutes(() => hub)), hub, log, status: database.status };
+  return { ...clientOf(createRoutes(() => hub)), hub, log };
 }
 
 let streams = 0;
@@ -121,7 +122,11 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
       await start(`${urlAt(relay.port, name)}?sslmode=disable`),
       await start(urlAt(postgres.port, name)),
     ];
-    await expect.poll(() => deaf.status.state, SOON).toBe("no-notifications");
+    await expect
+      .poll(() => deaf.tell("health", undefined), SOON)
+      .toMatchObject({ status: "degraded", database: "no-notifications" });
+    const metrics = await deaf.ask("health", undefined, { query: "?format=prometheus" });
+    expect(await metrics.text()).toContain('roundtable_database_state{state="no-notifications"} 1');
     expect(deaf.log.join()).toContain("session mode");
 
     const { code } = await other.room({ seats: 8 });
@@ -137,7 +142,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
     expect(await word).toEqual({ number: 1, word: "next" });
 
     relay.set("open");
-    await expect.poll(() => deaf.status.state, SOON).toBe("ok");
+    await expect.poll(() => deaf.tell("health", undefined), SOON).toMatchObject({ status: "ok", database: "ok" });
   });
 
   test("while the database is silent, requests get a problem that may be retried", async () => {
