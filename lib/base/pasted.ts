@@ -99,6 +99,14 @@ export function tableLinkIn(text: string): TableLink | null {
   return code === null ? null : { code, query: "", identity: "" };
 }
 
+/** The server of a table's link, with its password and its path prefix; undefined if the text has no link. */
+export const serverIn = (text: string): string | undefined =>
+  /https?:\/\/[^\s?#]+?(?=\/r\/|\/api\/v1\/tables\/)/i.exec(text.replace(UNSEEN, ""))?.[0];
+
+/** A server's address, or a link, without the quotes and punctuation around it. The caller checks the result. */
+export const addressIn = (text: string): string =>
+  text.replace(UNSEEN, "").replace(/^[\s\p{Pi}"'`<(„]+|[\s\p{Pi}\p{Pf}"'`>).,;]{1,8}$/gu, "");
+
 /** The part of a link after `#`, without the `#`: see {@link TableLink.identity}. */
 export function identityIn(fragment: string): string {
   // A browser's "link to highlighted text" appends its own part.

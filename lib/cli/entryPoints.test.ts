@@ -2,13 +2,14 @@
  * Every entry point that takes typed or pasted text, against every spelling of its kind of input. To add an entry point,
  * add a line to the table of its kind. The query of the events has one entry point: see eventQuery.test.ts.
  */
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { identityIn, momentIdIn, momentKeyIn } from "@/lib/base/pasted";
 import type { Result } from "@/lib/base/result";
-import { hashParam, heightParam } from "@/lib/gateway/server/parameters";
+import { hashParam, heightParam, tableParam } from "@/lib/gateway/server/parameters";
 import type { Endpoint } from "@/lib/network/server/costs";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { nameField, parse } from "@/lib/network/signaling/fields";
@@ -21,6 +22,7 @@ import { parseSelection } from "@/lib/page/state/selection";
 import { emptyForm, faultsOf, isFine, paramsOf } from "@/lib/page/state/tableForm";
 import { recordedNameFault } from "@/lib/protocol/chain/names";
 import { idOf, tableOf } from "@/lib/sdk/arguments";
+import { serverOf } from "@/lib/sdk/server";
 import { parseHeight, parseKey, parseNamespace, parseTxId } from "@/lib/validator/session/arguments";
 import { parseOptions } from "./arguments";
 import { readWanted } from "./validator/options";
@@ -109,6 +111,7 @@ const codeOf = (address: string | null) => address?.slice("/r/".length);
 table("a room code", CODE, copiedCode(CODE), {
   "the field on the start page": (typed) => codeOf(destinationOf(typed)),
   "/r/<code>": (typed) => codeOf(inPath(typed)),
+  "/api/v1/tables/<code>": (typed) => tableParam.parse(typed),
   "--room": (typed) => flags("--room", typed).roomCode,
   "the SDK's table": (typed) => tableOf({ table: typed }).table,
 });
@@ -136,7 +139,18 @@ table(
   },
 );
 
+const ORIGIN = "https://table.example";
+const ADDRESSES = [` ${ORIGIN}/\n`, `<${ORIGIN}>`, `“${ORIGIN}”.`, `\u202a${ORIGIN}\u202c`, LINK.toUpperCase()];
+table("a server's address", ORIGIN, ADDRESSES, {
+  "--server": (typed) => flags("--server", typed).origin,
+  "the SDK's url": (typed) => serverOf(typed).url,
+});
+
+const LINKS = [`Join: <${LINK}>`, LINK.replace("/r/", "\u200b/R/"), `${ORIGIN}/api/v1/tables/${CODE}`];
+table("the server of a link", ORIGIN, LINKS, { "--room": (typed) => flags("--room", typed).origin });
+
 table("a network ID", HASH, copiedHex(HASH), {
+  "/api/v1/tables/<network ID>": (typed) => tableParam.parse(typed),
   "the fragment of a table's address": (typed) => identityIn(encodeURIComponent(typed)),
   "the SDK's table": (typed) => tableOf({ table: typed }).networkId,
   "the SDK's networkId": (networkId) => tableOf({ table: CODE, networkId }).networkId,

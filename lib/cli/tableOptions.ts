@@ -1,5 +1,5 @@
 /** Which table a command is to join: `--room` takes a code or a link as people copy them, and a link names its server. */
-import { tableLinkIn } from "@/lib/base/pasted";
+import { addressIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
@@ -45,7 +45,7 @@ export function readTable({
   if (named === null)
     return err(`got --room with ${identity} after its #, want the 64 digits of the table's identity, or nothing`);
   // A link names its server too.
-  const address = server === "" ? (/https?:\/\/[^/\s]+(?=\/r\/)/i.exec(room)?.[0] ?? "") : server;
+  const address = server === "" ? (serverIn(room) ?? "") : server;
   const origin = readServer(address);
   if (!origin.ok) return origin;
   return ok({ roomCode, ...named, origin: origin.value, ...passwordIn(address), query });
@@ -53,7 +53,7 @@ export function readTable({
 
 /** The server's origin; its default if nothing is given. */
 export function readServer(server: string): Result<string, string> {
-  const address = server === "" ? SERVER : server.trim();
+  const address = server === "" ? SERVER : addressIn(server);
   return /^https?:\/\//i.test(address) && URL.canParse(address)
     ? ok(new URL(address).origin)
     : err(`got --server ${address}, want http://… or https://…`);
@@ -61,7 +61,7 @@ export function readServer(server: string): Result<string, string> {
 
 /** The Basic credentials (RFC 7617) of an address such as `https://user:password@host`. */
 export function passwordIn(address: string): Pick<TableWanted, "authorization"> {
-  const { username = "", password = "" } = URL.canParse(address) ? new URL(address) : {};
+  const { username = "", password = "" } = URL.canParse(addressIn(address)) ? new URL(addressIn(address)) : {};
   if (username === "" && password === "") return {};
   // A URL holds both percent-encoded, byte by byte, and `btoa` takes one character for each byte.
   const bytes = `${username}:${password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>

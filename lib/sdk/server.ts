@@ -1,5 +1,7 @@
 /** Where requests go and which credentials they carry. */
+
 import { withoutPassword } from "@/lib/base/address";
+import { addressIn } from "@/lib/base/pasted";
 import { malformed } from "./refusals";
 
 export interface Server {
@@ -14,10 +16,11 @@ export interface Server {
  * @throws RoundtableError `malformed`
  */
 export function serverOf(url: string, key?: string): Server {
-  const address = URL.canParse(url) ? new URL(url) : null;
+  const written = addressIn(String(url));
+  const address = URL.canParse(written) ? new URL(written) : null;
   if (address === null || !/^https?:$/.test(address.protocol))
     throw malformed(`got url ${withoutPassword(String(url)).slice(0, 80)}, want http://… or https://…`);
-  const prefix = address.pathname.replace(/\/r\/(?!(.*\/)?r\/).*|\/+$/, "");
+  const prefix = address.pathname.replace(/\/r\/(?!(.*\/)?r\/).*|\/+$/i, "");
   return { url: `${address.origin}${prefix}`, credentials: credentialsOf(address, key) };
 }
 

@@ -1,5 +1,7 @@
 /** The client with which a command reads a table or writes into it. */
+
 import { withoutPassword } from "@/lib/base/address";
+import { addressIn, serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
@@ -29,7 +31,7 @@ export function clientOf(
     networkId === null || checkpoint === null
       ? (networkId ?? roomCode)
       : `/r/${roomCode}#${identityText({ networkId, checkpoint })}`;
-  const url = options.server.trim() || serverIn(options.room) || origin;
+  const url = addressIn(options.server) || serverIn(options.room) || origin;
   try {
     const given = key === undefined || key === "" ? {} : { key };
     return ok(createClient({ url, table, timeoutMs: PATIENCE_MS, onRetry, ...given }));
@@ -37,9 +39,6 @@ export function clientOf(
     return err(fault instanceof Error ? fault.message : String(fault));
   }
 }
-
-/** The server of a table's link, with its password and its path prefix; undefined if the text has no link. */
-export const serverIn = (text: string): string | undefined => /https?:\/\/[^\s?#]+?(?=\/r\/)/i.exec(text)?.[0];
 
 /** The newest height that the gateway has; 0 before the first block. */
 export async function newestHeight(client: Pick<Client, "getHead">): Promise<number> {
