@@ -6,6 +6,7 @@
 import { Component, type ReactNode, useEffect } from "react";
 import { toast } from "sonner";
 import { Button } from "@/components/ui/button";
+import { CancelOpening } from "@/components/ui/loading";
 
 interface Props {
   readonly fallback: (error: Error, retry: () => void) => ReactNode;
@@ -76,7 +77,7 @@ export const Guarded = ({ what, children }: GuardedProps) => (
 /** For parts that were just opened: reports why they did not open, and lets the user try again. */
 export const Opened = ({ what, onClose, children }: GuardedProps & { readonly onClose: () => void }) => (
   <ErrorBoundary fallback={({ message }) => <Unopened what={what} message={message} onClose={onClose} />}>
-    {children}
+    <CancelOpening value={onClose}>{children}</CancelOpening>
   </ErrorBoundary>
 );
 
