@@ -32,7 +32,7 @@ export async function assemblePackage(folder: string): Promise<void> {
   copy(ownParts(BUILT), join(dist, ".next", "static"));
   copy(resolve(ROOT, "public"), join(dist, "public"));
   copy(resolve(WASM_FOLDER, "LICENSES.txt"), join(dist, "LICENSES.txt"));
-  if (folder !== ROOT) for (const name of BESIDE) copy(resolve(ROOT, name), join(folder, name));
+  if (folder !== ROOT) copyBeside(folder);
   removePrivate(join(dist, ".next"));
   // The nearest package.json marks the folder that is served.
   writeFileSync(join(dist, "package.json"), `${JSON.stringify({ type: "module" })}\n`);
@@ -49,6 +49,14 @@ const fileName = (name: string, hash: string): string => `${name}-${VERSION}-${h
 
 const copy = (from: string, to: string): void =>
   cpSync(from, to, { recursive: true, dereference: true, filter: (path) => !LEFT_OUT.test(path) });
+
+/** Without the checkout's scripts: npm 12 warns of `prepare`, which does nothing in a package. */
+function copyBeside(folder: string): void {
+  for (const name of BESIDE) copy(resolve(ROOT, name), join(folder, name));
+  const path = join(folder, "package.json");
+  const manifest = { ...JSON.parse(readFileSync(path, "utf8")), scripts: undefined, devDependencies: undefined };
+  writeFileSync(path, `${JSON.stringify(manifest, null, 2)}\n`);
+}
 
 const filesIn = (folder: string): readonly string[] =>
   readdirSync(folder, { recursive: true, encoding: "utf8" })
