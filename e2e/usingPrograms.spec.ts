@@ -1,0 +1,64 @@
+/** Runs every JavaScript program of docs/using.md, as it stands on that page, in the console of a validator's tab. */
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { expect } from "@playwright/test";
+import { programArgs, ROOT } from "@/lib/cli/tools";
+import { expectGuest, test } from "./actors";
+
+/** The programs by the heading above them. */
+const PROGRAMS = readFileSync(resolve(ROOT, "docs/using.md"), "utf8")
+  .split(/^#+ /m)
+  .flatMap((section) =>
+    Array.from(section.matchAll(/^```(?:js|javascript|ts)\n(.*?)^```/gms), ([, code = ""]) => ({
+      heading: section.split("\n", 1)[0]?.replaceAll("`", "") ?? "",
+      code,
+    })),
+  );
+
+test("the programs of docs/using.md do what the page says", async ({ network }) => {
+  const room = await network.room({ seats: 1 });
+  const ada = await network.tab(room, "?new");
+  await expect.poll(async () => (await ada.status()).role).toBe("validating");
+  const printed: string[] = [];
+  ada.page.on("console", (message) => message.type() === "log" && printed.push(message.text()));
+  const left = [...PROGRAMS];
+  /** The transaction of the first program, to which later ones refer. */
+  let id = "";
+  /** Runs the program under a heading, and returns an expression over its variables. */
+  function run<T>(heading: string, result: string): Promise<T> {
+    const at = left.findIndex((program) => program.heading === heading);
+    expect(at, `a program under “${heading}”`).toBeGreaterThanOrEqual(0);
+    return ada.page.evaluate(`(async (id) => { { ${left.splice(at, 1)[0]?.code}\nreturn ${result}; } })("${id}")`);
+  }
+  function expectVerified(input: string): void {
+    const verify = spawnSync(process.execPath, [...programArgs("lib/cli/commands/verify.ts"), "-"], { input });
+    expect([verify.status, String(verify.stdout)]).toEqual([0, expect.stringContaining("pay Ada 5")]);
+  }
+
+  id = await run("window.roundtable", "id");
+  await expect.poll(() => printed).toHaveLength(1);
+  expectVerified(printed.pop() ?? "");
+  expect(await run("status", "[role, seat, height > tip.height]")).toEqual(["validating", 0, true]);
+  expect(await run("view", "newest.id")).toMatch(/^[0-9a-f]{64}$/);
+  expect(await run("transaction", "type")).toBe("final");
+  expect(await run("block", "[header.height > 0, Array.isArray(txIds)]")).toEqual([true, true]);
+  expectVerified(await run("receipt", "file"));
+  expectVerified(await run("proof", "text"));
+  expect(await run("trace", "blocks.flatMap(({ block }) => block.txIds)")).toEqual([id]);
+
+  await run("on", "void (window.stopPrinting = stop)");
+  expect(await run("submit", "[id.length, duplicate]")).toEqual([64, false]);
+  await expect.poll(() => printed).toContainEqual(expect.stringMatching(/^\d+ 1$/));
+  await ada.page.evaluate("stopPrinting()");
+  expect(await run("faults", "[fault.fault.type, roundtable.faults.list()]")).toEqual(["withhold", []]);
+
+  const eve = await network.tab(room, "?watch");
+  await expectGuest(eve);
+  await eve.page.evaluate(() => window.roundtable?.seats.standIn());
+  await expect.poll(() => ada.page.evaluate(() => window.roundtable?.seats.list()?.standIns.length)).toBe(1);
+  await run("seats", "undefined");
+  await expect.poll(async () => (await eve.status()).seat, { timeout: 60_000 }).toBe(1);
+
+  expect(left, "programs that this test does not run").toEqual([]);
+});
