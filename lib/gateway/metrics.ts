@@ -4,6 +4,7 @@
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import { remember } from "@/lib/base/recent";
+import { databaseMetrics } from "@/lib/network/server/shared/health";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import type { GatewayTable } from "./table";
 import type { Tables } from "./tables";
@@ -49,7 +50,7 @@ export function createMetrics(tables: Tables, streams: () => number, restarts: n
   });
   return {
     contentType: registry.contentType,
-    read: () => registry.metrics(),
+    read: async () => `${await registry.metrics()}\n${databaseMetrics(tables.database)}`,
     watch: createWatch(registry),
     answered(route, method, status, seconds) {
       requests.inc({ route, method, status });
@@ -96,18 +97,10 @@ function addTableGauges(registry: Registry, tables: Tables): void {
   gauge("archive_lag_blocks", "Final blocks that are not in the archive yet", ({ archive, observer }) =>
     archive === null ? undefined : Math.max(0, observer.view().tip.height - archive.tip.height),
   );
-  new Gauge({
-    ...{ name: "roundtable_last_block_timestamp_seconds", help: "Time of the last final block", registers: [registry] },
-    labelNames: ["table"],
-    async collect() {
-      this.reset();
-      for (const table of tables.all()) {
-        // One table whose archive fails must not cost the figures of all others.
-        const lastMs = await lastBlockMs(table).catch(() => null);
-        if (lastMs !== null) this.set({ table: table.room }, lastMs / 1_000);
-      }
-    },
-  });
+  // From the archive's tip, because a gateway that was started at a table that stands still has seen no block.
+  gauge("last_block_timestamp_seconds", "Time of the last final block", ({ archive, observer }) =>
+    archive === null || archive.isRefilling || !observer.isInRoom() ? undefined : archive.tipTimeMs / 1_000,
+  );
   new Gauge({
     ...{ name: "roundtable_mempool_bytes", help: "Size of the transactions that wait", registers: [registry] },
     labelNames: ["table"],
@@ -141,16 +134,6 @@ function addTableGauges(registry: Registry, tables: Tables): void {
         if (archive !== null) this.inc({ table: room }, archive.tip.logSize);
     },
   });
-}
-
-/**
- * From the archive, because a gateway that has been started at a table that stands still has seen no block. Before the
- * first block it is the table's beginning; null for a table that has not begun, or that everybody has left for good.
- */
-async function lastBlockMs({ archive, observer }: GatewayTable): Promise<number | null> {
-  if (archive === null || !observer.isInRoom()) return null;
-  const [last] = archive.tip.height === 0 ? [] : await archive.heads(archive.tip.height, 1);
-  return last?.header.timestampMs ?? archive.sealed.genesis.genesisTimeMs;
 }
 
 function createWatch(registry: Registry): Metrics["watch"] {

@@ -12,7 +12,7 @@ import { refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import type { Tables } from "@/lib/gateway/tables";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/policy";
-import { DatabaseFault, databaseMetrics } from "@/lib/network/server/shared/health";
+import { DatabaseFault } from "@/lib/network/server/shared/health";
 import { documentOf } from "./describe";
 import { json, problem, UNCACHED } from "./endpoint";
 import { addFinalRoutes } from "./finalRoutes";
@@ -53,10 +53,7 @@ export function createApp({ tables, settings, limits, metrics, report }: AppDeps
   app.use(methodNotAllowed({ app, onMethodNotAllowed: otherMethod }));
   // Only on the gateway's own port: the web server hands on what is below /api/v1.
   app.get("/metrics", async (context) =>
-    context.body(`${await metrics.read()}${databaseMetrics(tables.database)}`, 200, {
-      "content-type": metrics.contentType,
-      ...UNCACHED,
-    }),
+    context.body(await metrics.read(), 200, { "content-type": metrics.contentType, ...UNCACHED }),
   );
   app.use((context, next) => measure(metrics, context, next));
   app.use(secure);
