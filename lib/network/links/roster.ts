@@ -53,8 +53,12 @@ export function admit(
   roster.members.delete(session);
   roster.members.set(session, member);
   if (roster.members.size <= MEMBERS_MAX) return;
-  const oldest = [...roster.members.keys()].find((each) => each !== session && !isInUse(each));
-  if (oldest !== undefined) roster.members.delete(oldest);
+  // Anyone can make up sessions, so they must not displace the session of a seat that has no link yet.
+  const unused = [...roster.members.values()].filter((each) => each.session !== session && !isInUse(each.session));
+  const seats = unused.filter((each) => each.seatKey !== null);
+  const isSpare = (each: Member): boolean => each.seatKey === null || seats.some((other) => supersedes(other, each));
+  const oldest = unused.find(isSpare) ?? unused[0];
+  if (oldest !== undefined) roster.members.delete(oldest.session);
 }
 
 export function dismiss(roster: Roster, session: SessionId): void {

@@ -55,6 +55,10 @@ describe("the roster", () => {
     admit(all, { session: id(5_000), seatKey: null, issuedAtMs: 0 }, inUse);
     expect(all.members.size).toBe(2 * ROOM_SESSIONS_MAX + 1);
   });
+
+  test("keeps the session of a seat however many observers announce themselves", () => {
+    expect(sessions(current(roster(2, 300)))).toEqual(expect.arrayContaining([id(1), id(2)]));
+  });
 });
 
 describe("a seat", () => {

@@ -65,6 +65,17 @@ test.each<readonly [string, readonly (readonly [from: number, seat: number])[], 
   expect([...wanted].sort()).toEqual(seats);
 });
 
+test("a newcomer asks for each silent seat in turn, since a faulty validator may be silent towards it alone", () => {
+  const node = newcomer();
+  const wanted = [60_000, 60_000 + TURN_MS].map((nowMs) => {
+    for (const seat of [0, 2]) hear(node, seat, nowMs);
+    node.seating.decidedMs = nowMs;
+    pursue({ node, now: { monotonicMs: nowMs, wallMs: 0 }, out: [], queue: [] });
+    return node.seating.own?.seat;
+  });
+  expect(wanted.sort()).toEqual([1, 3]);
+});
+
 test("P29: a consent that was signed while others took over is not sent", () => {
   const node = newcomer();
   const [change] = asked(node).flatMap(({ purpose }) => (purpose.type === "consent" ? [purpose.change] : []));

@@ -1,6 +1,6 @@
 /**
  * P31, the newcomer's side: who has keys and no seat asks for one, gathers approvals, and submits the approved change as a
- * transaction. It asks for a seat that a validator invited it to, or for the seat that has been silent for longest.
+ * transaction. It asks for a seat that a validator invited it to, or for a seat that is silent.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
@@ -83,7 +83,7 @@ export function pursue(context: Context): void {
 }
 
 /**
- * An invitation by more than f validators decides. Fewer may all be faulty, so their invitations and the silent seat take
+ * An invitation by more than f validators decides. Fewer may all be faulty, so their invitations and the silent seats take
  * turns: a false invitation delays the newcomer by one turn.
  */
 function wantedSeat(node: NodeState, nowMs: number): Seat {
@@ -94,22 +94,14 @@ function wantedSeat(node: NodeState, nowMs: number): Seat {
   const invitersOf = (seat: Seat): number => invited.filter((each) => each === seat).length;
   const [favourite] = invited.toSorted((a, b) => invitersOf(b) - invitersOf(a));
   if (favourite !== undefined && invitersOf(favourite) > table.f) return favourite;
-  const silent = silentLongest(node, nowMs);
-  const possible = silent === null ? invited : [...invited, silent];
+  const possible = [...invited, ...silentSeats(node, nowMs)];
   // Before any seat is free the ask only makes the keys known.
   return possible[Math.floor(nowMs / TURN_MS) % possible.length] ?? own?.seat ?? 0;
 }
 
-function silentLongest(node: NodeState, nowMs: number): Seat | null {
-  let silent: Seat | null = null;
-  let longestMs = SILENT_MS;
-  for (let seat = 0; seat < node.table.n; seat++) {
-    const sinceMs = silentSince(node, seat);
-    if (sinceMs === null || nowMs - sinceMs < longestMs) continue;
-    [silent, longestMs] = [seat, nowMs - sinceMs];
-  }
-  return silent;
-}
+/** A faulty validator may be silent towards this newcomer alone, so the longest silence does not decide. */
+const silentSeats = (node: NodeState, nowMs: number): readonly Seat[] =>
+  [...node.table.validators.keys()].filter((seat) => nowMs - (silentSince(node, seat) ?? nowMs) >= SILENT_MS);
 
 /**
  * The message by which this validator asks for a seat, its consent signed; null if it wants another one by now, or if
