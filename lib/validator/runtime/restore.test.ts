@@ -67,6 +67,18 @@ test("P22: a block whose record is damaged is fetched from the neighbours again,
   expect(ada.stops).toEqual([]);
 });
 
+test("P22: a damaged block is also fetched when a client of this validator reads it", async () => {
+  network = await createTestNetwork(4);
+  const [ada] = network.hosts as [TestHost];
+  await network.until(() => network.hosts.every((host) => finalHeight(host) >= 3));
+  const restored = new Promise<void>((resolve) => network.restart(0, damaged(2, resolve)));
+  await network.until(() => network.hosts.every((host) => finalHeight(host) >= 5));
+  expect(await ada.runner.whole.blocks(1, 3, 1e6)).toHaveLength(1);
+  await expect(ada.runner.whole.blocks(2, 2, 1e6)).rejects.toMatchObject({ code: "failed" });
+  await restored;
+  expect(await ada.runner.whole.blocks(1, 3, 1e6)).toHaveLength(3);
+});
+
 test("P22: where no neighbour has it, it is said, and the validator goes on without it", async () => {
   network = await createTestNetwork(1);
   const [ada] = network.hosts as [TestHost];

@@ -20,7 +20,7 @@ import { dispatch, onStorageFailed, perform } from "./perform";
 import type { Recorder } from "./recorder";
 import { createRestorer } from "./restore";
 import type { NodeState } from "./state";
-import { withFinalBlocks } from "./storedReads";
+import { withFinalBlocks, withRestoring } from "./storedReads";
 import { nobodyOutside, submit } from "./submissions";
 import { createTimers } from "./timers";
 import { end, type RunnerDeps, type ValidatorRuntime } from "./validatorRuntime";
@@ -63,7 +63,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   return {
     node: deps.node,
     store: deps.store,
-    whole: runtime.past.whole,
+    whole: withRestoring(runtime.past.whole, runtime.restorer.lack),
     messageVerifier: deps.messageVerifier,
     recorder: deps.recorder ?? null,
     begin(effects) {

@@ -2,7 +2,9 @@
  * The store for whoever is not the validator itself, which knows its latest blocks (unstored.ts): a read finds every block
  * that is final here, though the next height does not wait for the disk (P12).
  */
+import type { Height } from "@/lib/protocol/chain/ids";
 import type { Store } from "@/lib/validator/storage/store";
+import { isUnreadable, readable } from "./serve";
 
 /** @param stored resolves when the blocks that are final are durable */
 export function withFinalBlocks(store: Store, stored: () => Promise<void>): Store {
@@ -21,5 +23,26 @@ export function withFinalBlocks(store: Store, stored: () => Promise<void>): Stor
     lastBlock: after(store.lastBlock),
     log: after(store.log),
     tile: after(store.tile),
+  };
+}
+
+/**
+ * A read that meets a damaged block fails, and has the block fetched from a peer (restore.ts), so that a later read succeeds.
+ * A range ends before a damaged block.
+ */
+export function withRestoring(store: Store, lack: (height: Height) => void): Store {
+  return {
+    ...store,
+    block: (height) =>
+      store.block(height).catch((fault) => {
+        if (isUnreadable(fault)) lack(height);
+        throw fault;
+      }),
+    blocks: (from, countMax, bytesMax) =>
+      store.blocks(from, countMax, bytesMax).catch(async (fault) => {
+        const before = isUnreadable(fault) ? await readable(store, from, countMax, lack) : [];
+        if (before.length === 0) throw fault;
+        return before;
+      }),
   };
 }

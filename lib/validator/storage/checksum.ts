@@ -32,10 +32,10 @@ export function unguard(place: string, guarded: Bytes): Bytes | undefined {
 const CORRECTED_BYTES_MAX = 11_450;
 const POLYNOMIAL = 0xedb88320;
 
-/** The bytes without their checksum, if exactly one bit of a small record has flipped; else undefined. */
-export function correct(place: string, guarded: Bytes): Bytes | undefined {
+/** The bytes without their checksum, if exactly one bit of a record of at most `bytesMax` has flipped; else undefined. */
+export function correct(place: string, guarded: Bytes, bytesMax = CORRECTED_BYTES_MAX): Bytes | undefined {
   const length = guarded.length - SUM_BYTES;
-  if (length < 0 || length > CORRECTED_BYTES_MAX) return undefined;
+  if (length < 0 || length > bytesMax) return undefined;
   const bytes = guarded.slice(0, length);
   // The sum is linear: its difference depends only on the distance of the flipped bit from the end.
   const difference = sum(place, bytes) ^ new DataView(guarded.buffer, guarded.byteOffset).getUint32(length);

@@ -15,7 +15,7 @@ import { createPoolIndex, type PoolIndex } from "./poolIndex";
 import { loadReadSet, readFloor, scopeOf } from "./readSet";
 import { readBlocks, readLastBlock, readMissing, readTile, readTip } from "./reads";
 import { rebuilding } from "./rebuild";
-import { open, poolRecord } from "./records";
+import { DamagedRecord, open, openWhole, poolRecord } from "./records";
 import { createReserve, isQuota, type Reserve } from "./reserve";
 import { fillBlocks, restoreBlock } from "./restore";
 import type { Shape } from "./runs";
@@ -182,8 +182,7 @@ async function openPoolIndex(engine: Engine, index: IdIndex): Promise<PoolIndex>
   const entries = await engine.read(["pool"], (reader) => reader.entries("pool", EVERYTHING));
   for (const { key, value } of entries) {
     const record = open("pool", key, poolRecord, value);
-    // No vote rests on the pool, so a damaged record is dropped like an empty one.
-    const waiting = record === "damaged" || record === undefined ? [] : record;
+    const waiting = (record === "damaged" ? await rebuiltPool(engine, key) : record) ?? [];
     pool.add(
       key,
       waiting.map(({ id }) => id),
@@ -191,6 +190,16 @@ async function openPoolIndex(engine: Engine, index: IdIndex): Promise<PoolIndex>
     await dropFinal({ pool, index }, waiting);
   }
   return pool;
+}
+
+/** No vote rests on the pool, so a record that stays damaged is dropped like an empty one. The boot image reports it. */
+async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEntry[] | undefined> {
+  const read = () =>
+    engine.read(["pool"], async (reader) => openWhole("pool", key, poolRecord, await reader.get("pool", key)));
+  return rebuilding(engine, read).catch((fault) => {
+    if (fault instanceof DamagedRecord) return undefined;
+    throw fault;
+  });
 }
 
 async function dropFinal({ pool, index }: Pick<Memory, "pool" | "index">, entries: readonly PoolEntry[]) {

@@ -4,7 +4,7 @@ import { openDB } from "idb";
 import { expect, test } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
 import { configOf } from "@/lib/protocol/chain/genesis";
-import { txIdsOf } from "@/lib/protocol/chain/transaction";
+import { txIdOf, txIdsOf } from "@/lib/protocol/chain/transaction";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { EMPTY_RANGE } from "@/lib/protocol/merkle/range";
 import { appendToTiles, dirtyTiles, tileKey } from "@/lib/protocol/merkle/tiles";
@@ -16,8 +16,8 @@ import {
   sampleBlock,
   sampleChain,
   sampleIdentity,
-  samplePoolEntry,
   samplePublicKey,
+  sampleTx,
   sealedRecordOf,
 } from "./contract/samples";
 import { flipBits } from "./contract/subjects";
@@ -28,18 +28,23 @@ const SEALED = sealedRecordOf("a table", 0);
 const { networkId, validators } = configOf(SEALED.genesis);
 /** The IDs of the third block are too many for a bit to be corrected, and the log has two tiers of tiles. */
 const COUNTS = [3, 0, 400, 0, 0, 2, 5];
-const CHAIN = sampleChain(COUNTS.length, (i) => Array.from({ length: COUNTS[i] ?? 0 }, (_, at) => `${i}/${at}`), 1).map(
+const CHAIN = sampleChain(COUNTS.length, (i) => Array.from({ length: COUNTS[i] ?? 0 }, (_, at) => `${i}/${at}`)).map(
   (block, i) => {
     const body = block.body.map((tx, at) => ({ ...tx, namespace: 1_000 * i + at }));
     return finalOf({ ...block, body, txIds: txIdsOf(networkId, body) });
   },
 );
+/** Its record is too large for the checksum alone, as is the body of the third block. */
+const POOL = Array.from({ length: 300 }, (_, i) => sampleTx(`pending ${i}`)).map((tx) => ({
+  id: txIdOf(networkId, tx),
+  tx,
+}));
 const IDS = CHAIN.flatMap(({ txIds }) => txIds);
 const TILES = dirtyTiles(0, IDS.length).map(({ tile }) => tile);
 const OPTIONS = { shape: { runIds: 256, bucketIds: 256, levels: 2 } };
 
 /** A seat with every kind of record. @param skipped so many blocks were skipped at first, and share a record of IDs */
-async function fill(name: string, skipped: number): Promise<string> {
+async function fill(name: string, skipped: number, isBackfilled = true): Promise<string> {
   const store = await createSeat(sampleIdentity(name), samplePublicKey(name), OPTIONS);
   const leaves = IDS.map((id) => leafHash(fromHex(id)));
   const { tiles: bytes } = appendToTiles(EMPTY_RANGE, leaves, new Map());
@@ -51,12 +56,12 @@ async function fill(name: string, skipped: number): Promise<string> {
   await store.write({ sealed: SEALED, promisedAttempt: 0, promisedNetwork: networkId, voteFloor: next });
   const final = { blocks: CHAIN.slice(skipped), tiles, set: { from: next, seats: validators } };
   await store.write({ final: skipped === 0 ? final : { ...final, skipped: part } });
-  await store.fill(early, { from: 1, until: skipped + 1 });
+  if (isBackfilled) await store.fill(early, { from: 1, until: skipped + 1 });
   await store.write({
     slots: [attestation(next, 0, "a")],
     certificates: [attestationCertificate(next, 0, "a")],
     candidates: [sampleBlock({ ...lastOf(CHAIN), body: [] }, ["a"])],
-    pool: [samplePoolEntry("p")],
+    pool: POOL,
   });
   await store.settled();
   store.close();
@@ -84,8 +89,8 @@ async function recordsOf(seat: string, tables: readonly TableName[]): Promise<(r
   return tables.flatMap((table, i) => (keys[i] ?? []).map((key) => [table, String(key)] as const));
 }
 
-test("one flipped bit in any record changes no answer", async () => {
-  const seat = await fill("one bit", 0);
+test.each([0, 6])("one flipped bit in any record changes no answer, where %i blocks are missing", async (skipped) => {
+  const seat = await fill(`one bit ${skipped}`, skipped, false);
   const before = await answersOf(seat);
   const records = await recordsOf(seat, TABLES);
   expect(new Set(records.map(([table]) => table)).size).toBe(TABLES.length - 1); // All but evidence.
@@ -110,4 +115,12 @@ test("IDs whose body is damaged too are an error, not a wrong answer", async () 
   const [ids, body] = [await recordsOf(seat, ["ids"]), await recordsOf(seat, ["bodies"])];
   for (const record of [...ids.slice(0, 1), ...body.slice(0, 1)]) await flipBits(seat, ...record);
   await expect(answersOf(seat)).rejects.toMatchObject({ code: "failed" });
+});
+
+test("accepted transactions that are lost with their record are reported", async () => {
+  const seat = await fill("pool", 0);
+  for (const record of await recordsOf(seat, ["pool"])) await flipBits(seat, ...record);
+  const store = await openSeat(seat, OPTIONS);
+  expect(await store.boot()).toMatchObject({ intact: true, pool: [], isPoolDamaged: true });
+  store.close();
 });

@@ -11,7 +11,8 @@ import { txIdsOf } from "@/lib/protocol/chain/transaction";
 import { leafHash, nodeHash } from "@/lib/protocol/merkle/hasher";
 import { EMPTY_RANGE } from "@/lib/protocol/merkle/range";
 import { appendToTiles, readNode, tileKey } from "@/lib/protocol/merkle/tiles";
-import type { Engine, Put, Reader } from "./engine";
+import { corrected } from "./corrections";
+import type { Engine, Put, Reader, TableName } from "./engine";
 import { idsRecord, recordOf } from "./idsRecord";
 import { below, blockKey, EVERYTHING, type KeyRange, numberOf, onwards, tileRecordKey, within } from "./keys";
 import { idsIn, recordsAt } from "./logReads";
@@ -32,16 +33,21 @@ export async function rebuilding<T>(engine: Engine, read: () => Promise<T>): Pro
   }
 }
 
-/** False if the record is not derived, or if what it is derived from is not stored. */
+const REBUILT: readonly TableName[] = ["ids", "tiles", "bodies", "pool"];
+
+/** False if neither a correction (corrections.ts) nor other records give the record back. */
 async function rebuild(engine: Engine, { table, key }: DamagedRecord): Promise<boolean> {
-  if (table !== "ids" && table !== "tiles") return false;
+  if (!REBUILT.includes(table)) return false;
   return rebuilding(engine, () =>
-    engine.write(["marks", "blocks", "bodies", "ids", "tiles"], "strict", async (reader) => {
-      const record = await (table === "ids" ? idsAnew(reader, key) : tileAnew(reader, key));
+    engine.write([...REBUILT, "marks", "blocks"], "strict", async (reader) => {
+      const record = (await corrected(reader, table, key)) ?? (await derived(reader, table, key));
       return { changes: record === undefined ? [] : [record], value: record !== undefined };
     }),
   );
 }
+
+const derived = (reader: Reader, table: TableName, key: string): Promise<Put | undefined> | undefined =>
+  table === "ids" ? idsAnew(reader, key) : table === "tiles" ? tileAnew(reader, key) : undefined;
 
 /** Block records read at once. */
 const BLOCKS_AT_ONCE = 256;
