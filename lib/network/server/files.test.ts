@@ -89,7 +89,7 @@ describe("the files of the build", () => {
   });
 
   test("are only read", async () => {
-    expect((await ask("font.woff2", { method: "POST", body: "x" })).status).toBe(404);
+    expect((await ask("font.woff2", { method: "POST", body: "x" })).status).toBe(405);
   });
 
   test("come to a whole lecture hall behind one address that opens a link together", async () => {

@@ -88,6 +88,7 @@ export const RAW_REQUESTS: readonly RawRequest[] = [
     bytes: `DELETE /api/rooms HTTP/1.1\r\n${HOST}\r\n`,
     code: "method-not-allowed",
   },
+  { what: "a file to be replaced", bytes: `PUT /stream.js HTTP/1.1\r\n${HOST}\r\n`, code: "method-not-allowed" },
   {
     what: "JSON of another page",
     bytes: post("origin: https://evil.example\r\ncontent-length: 2\r\n", "{}"),
