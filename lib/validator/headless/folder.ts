@@ -54,8 +54,9 @@ function seatsIn(root: string, ending: RegExp): readonly string[] {
   return [...new Set(readdirSync(root).flatMap((name) => pattern.exec(name)?.[1] ?? []))].toSorted();
 }
 
-/** The entries that a validator creates in its folder. */
-const OWN_ENTRY = /^([0-9A-Z]{8}-[0-9a-f]{64}|memory\.json$|memory\.json\.new$|lock$|lock\.[0-9a-f]{32}$)/;
+/** The entries that a validator, or a gateway for its observer, creates in the folder. */
+const OWN_ENTRY =
+  /^([0-9A-Z]{8}-[0-9a-f]{64}|memory\.json$|memory\.json\.new$|sealed(\.new)?$|lock$|lock\.[0-9a-f]{32}$)/;
 
 /** Earlier releases left keys readable by all users. A folder that also holds other files, such as /tmp, keeps its mode. */
 function tighten(root: string): void {

@@ -28,11 +28,12 @@ export function reportWaits(store: Pick<TabStore, "getState">, tell: (event: Wai
 export function waitOf({ self, room, record, lobbySeats, view }: TabState): Waiting | null {
   const waiting = (what: Waiting["what"], detail: string): Waiting => ({ event: "waiting", what, detail });
   if (self === null || view.mode.type === "stopped" || view.mode.type === "halted") return null;
-  if (record === null || view.table === null) {
+  if (record === null) {
     if (room === null) return waiting("server", "the server to admit it to the room");
     if (room.networks.length > 0) return waiting("table", "the table that the link names");
     return waiting("seats", `the table to start: ${lobbySeats.length} of ${room.seatsMax} seats are taken`);
   }
+  if (view.table === null) return null;
   const linked = new Set([view.seat, ...view.peers.map(({ seat }) => seat)].filter((seat) => seat !== null)).size;
   if (view.seat === null) return linked === 0 ? waiting("validators", "a link to a validator") : null;
   const { n, q } = view.table;

@@ -28,6 +28,8 @@ export interface StartDeps {
   /** Null for an observer. */
   readonly keys: Opened["keys"];
   readonly restarted: boolean;
+  /** Before a restart the disk was reported as full. */
+  readonly wasFull: boolean;
   /** Read just before it begins. */
   readonly isPaused: () => boolean;
   readonly messageVerifier: MessageVerifier;
@@ -87,9 +89,11 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     onStop: stopped,
     interference,
   });
+  let { wasFull } = deps;
   const stopWatching = watchDisk(store, clock, (full) => {
     runner.storageFull(full);
-    if (full !== tracer.view.storageFull) tracer.record({ type: "storage", full });
+    if (full !== tracer.view.storageFull || wasFull) tracer.record({ type: "storage", full });
+    wasFull = false;
   });
   if (deps.isPaused()) runner.pause();
   runner.begin(effects);

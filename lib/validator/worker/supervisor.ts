@@ -148,6 +148,7 @@ async function run(
       ? { height: 0, id: genesisBlockId(table.networkId) }
       : { height: image.tip.header.height, id: image.tip.blockId };
   const blocks = await historyOf(store, tip.height);
+  const wasFull = tracer.view.storageFull;
   tracer.record({
     type: "began",
     table: tableViewOf(present),
@@ -162,6 +163,7 @@ async function run(
   tracer.record({ type: "mode", mode: seat === null ? { type: "observing", why } : { type: "validating" } });
   const runner = await startValidator({
     ...{ table, sealed, store, image, keys, restarted, messageVerifier, clock, tracer, link: links.link },
+    wasFull,
     isPaused: () => supervisor.isPaused,
     onStop: (stop) => void onStopped(supervisor, stop, tip.height),
     injector: supervisor.injector,
