@@ -15,6 +15,8 @@ const ALL = -1;
 /** How long `--once` waits for a gateway that is behind and gets no block, and how often it asks. */
 const BEHIND_MS = 45_000;
 const BEHIND_LOOK_MS = 500;
+/** The gateway of a busy table is often a block behind for a moment, which is not worth a message. */
+const QUIET_LOOKS = 3;
 const LIST_BLOCKS = 256;
 const OPTIONS = {
   ...TABLE_OPTIONS,
@@ -61,16 +63,17 @@ function stopEarly(code: number, why: string): number {
 /** Prints what is final now. The gateway's newest block is the table's only if the gateway is ready. */
 async function printFinal(client: Client, wanted: Wanted): Promise<number> {
   await patience.during("the server", client.getTable());
-  let untilMs: number | null = null;
-  for (let seen = 0; ; await setTimeout(BEHIND_LOOK_MS)) {
+  let [seen, untilMs] = [-1, 0];
+  for (let looks = 0; ; looks++) {
     const readiness = await patience.during("the server", readinessOf(client));
     const last = await patience.during("the newest block", newestHeight(client));
     await printUpTo(client, last, wanted);
     if (readiness.ready) return 0;
-    if (untilMs === null) progress.say(`Waiting for the gateway to catch up with the table: ${readiness.detail}`);
-    if (untilMs === null || last > seen) [untilMs, seen] = [Date.now() + BEHIND_MS, last];
+    if (looks === QUIET_LOOKS) progress.say(`Waiting for the gateway to catch up with the table: ${readiness.detail}`);
+    if (last > seen) [untilMs, seen] = [Date.now() + BEHIND_MS, last];
     if (Date.now() >= untilMs)
       return stopEarly(1, `the gateway is still not ready, so newer blocks may be missing: ${readiness.detail}`);
+    await setTimeout(BEHIND_LOOK_MS);
   }
 }
 
