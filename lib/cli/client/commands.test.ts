@@ -1,7 +1,7 @@
 /** `submit` and `follow` as they are used in a pipe: what they print and how they end. */
 import { execFile } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { serveGateway } from "@/lib/cli/testing/gatewayServer";
+import { serveGateway, withoutWaits } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
@@ -34,7 +34,7 @@ function run(command: string, args: readonly string[], input = ""): Promise<Ende
       process.execPath,
       [...programArgs(`lib/cli/commands/${command}.ts`), ...own, ...args],
       { cwd: ROOT },
-      (_failure, out, err) => done({ code: child.exitCode ?? 1, out, err }),
+      (_failure, out, err) => done({ code: child.exitCode ?? 1, out, err: withoutWaits(err) }),
     );
     child.stdin?.end(input);
   });

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync } from "node:fs";
 import { expect, test, vi } from "vitest";
-import { serveGateway } from "@/lib/cli/testing/gatewayServer";
+import { serveGateway, withoutWaits } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
@@ -30,7 +30,7 @@ async function table() {
     child.stdout?.on("data", (text) => (said.out += text));
     child.stderr?.on("data", (text) => (said.err += text));
     child.stdin?.on("error", () => undefined);
-    const ended = once(child, "close").then(([code]) => ({ code, ...said }));
+    const ended = once(child, "close").then(([code]) => ({ code, out: said.out, err: withoutWaits(said.err) }));
     return { child, said, ended: ended.finally(served.stop) };
   }
   return { chain, gateway, start };
@@ -88,7 +88,7 @@ test.concurrent("submit --wait says what it waits for, and takes all places from
   };
   const { child, said, ended } = start("submit", ["--wait"]);
   child.stdin?.end(numbered(50));
-  await until(() => said.err !== "");
+  await until(() => said.err.includes("Line 1"));
   const { txIds } = await chain.add(gateway.pool);
   const out = txIds.map((id, i) => `${id}\t3\t${2 + i}\n`).join("");
   const err = expect.stringContaining(`Line 1 was accepted as ${txIds[0]}. Waiting for it to become final.`);

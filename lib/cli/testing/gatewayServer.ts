@@ -27,3 +27,7 @@ export async function serveGateway(gateway: TestGateway): Promise<{ readonly url
   };
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, stop };
 }
+
+/** The standard error without the notices of a slow server, which a busy test machine may or may not cause. */
+export const withoutWaits = (err: string): string =>
+  err.replace(/^(Waiting for .*|The server answers again\.)\n/gm, "");
