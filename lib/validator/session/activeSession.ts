@@ -171,8 +171,11 @@ function openNode(
       if (report.type === "opened") {
         node.onReport = null;
         resolve(report);
-      } else if (report.type === "failed") reject(new NodeError(report.code, report.detail));
-      else if (report.type === "warning") showStorageWarning(store, report.warning);
+      } else if (report.type === "failed") {
+        // A gateway tries again and again, and would keep a worker of each attempt.
+        node.close();
+        reject(new NodeError(report.code, report.detail));
+      } else if (report.type === "warning") showStorageWarning(store, report.warning);
       else rest.push(report);
     };
     node.post(open, [open.mesh]);

@@ -19,7 +19,8 @@ export interface Served {
 }
 
 export function serveHost(about: Pick<Platform, "seats" | "subtle" | "post">): Served {
-  const platform = platformOf(about);
+  const deferring = new MessageChannel();
+  const platform = platformOf(about, deferring);
   let host: Promise<(message: ToNode) => Promise<void>> | null = null;
   function fail(reason: unknown): void {
     platform.post({
@@ -31,7 +32,9 @@ export function serveHost(about: Pick<Platform, "seats" | "subtle" | "post">): S
   return {
     receive(message) {
       if (message.type === "open") host ??= createHost(message, platform);
-      host?.then((handle) => handle(message)).catch(fail);
+      const handled = host?.then((handle) => handle(message)).catch(fail);
+      // In a process that goes on, an open port would keep the closed host in memory.
+      if (message.type === "close") void handled?.then(() => deferring.port1.close());
     },
     fail,
   };
@@ -51,8 +54,8 @@ const clock: Clock = {
   },
 };
 
-function platformOf(about: Pick<Platform, "seats" | "subtle" | "post">): Platform {
-  const defer = createDefer(new MessageChannel());
+function platformOf(about: Pick<Platform, "seats" | "subtle" | "post">, deferring: MessageChannel): Platform {
+  const defer = createDefer(deferring);
   return {
     ...about,
     clock,
