@@ -28,6 +28,8 @@ export interface Archiving {
   readonly deps: ArchivingDeps;
   /** Told of each block once it is in the archive. */
   readonly grown: Listeners<ArchivableBlock>;
+  /** Told when the table is found halted. */
+  readonly halts: Listeners<void>;
   archive: TableArchive | null;
   follower: Follower | null;
   certifier: Certifier | null;
@@ -47,6 +49,7 @@ const TAKEN_MAX = 64;
 export const createArchiving = (deps: ArchivingDeps): Archiving => ({
   deps,
   grown: createListeners((fault) => deps.warn("listener", String(fault))),
+  halts: createListeners((fault) => deps.warn("listener", String(fault))),
   archive: null,
   follower: null,
   certifier: null,
@@ -74,6 +77,11 @@ export async function startArchiving(archiving: Archiving, sealed: SignedGenesis
   archiving.follower.wake();
 }
 
+export function halt(archiving: Archiving): void {
+  archiving.isHalted = true;
+  archiving.halts.tell();
+}
+
 function followerOf(archiving: Archiving, archive: TableArchive): Follower {
   const { observer, isShared, warn } = archiving.deps;
   return createFollower({
@@ -90,7 +98,7 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
     },
     onFault(fault, willRetry) {
       if (willRetry) archiving.fault = fault.message;
-      else archiving.isHalted = true;
+      else halt(archiving);
       warn(willRetry ? "archive" : "halted", fault.message);
     },
     isActive: observer.isRunning,

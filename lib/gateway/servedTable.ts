@@ -91,7 +91,9 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
     wasLobby: false,
     hear(hasSeat) {
       turn.isSeatKnown = hasSeat;
-      if (turn.hasSeat()) attendance.request(turn);
+      const wasRefused = turn.isRefused;
+      turn.isRefused = turn.hasSeat() && !attendance.request(turn);
+      if (turn.isRefused && !wasRefused) warn("no-observer", "validators are present, and every observer is in use");
     },
     observe: async () => (attendance.request(turn) ? turn.entered : ok(undefined)),
     started: async () => (table.networkId === null || observer.fault() !== null ? undefined : turn.started),
@@ -110,6 +112,8 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
 interface Turn extends Attendee {
   /** Whether a validator is present, by the last word of the server or the observer. */
   isSeatKnown: boolean;
+  /** Whether it has validators and got no observer when it last asked. */
+  isRefused: boolean;
   entered: Promise<Result<void, string>>;
   started: Promise<void>;
   expectStart(): void;
@@ -119,6 +123,7 @@ interface Turn extends Attendee {
 function createTurn(table: GatewayTable, observer: KeptObserver): Turn {
   const turn: Turn = {
     isSeatKnown: false,
+    isRefused: false,
     entered: Promise.resolve(ok(undefined)),
     started: Promise.resolve(),
     endStart: () => undefined,

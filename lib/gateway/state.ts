@@ -1,7 +1,9 @@
-/** How far a transaction has come: final by the archive, before that by what the observer knows. */
+/** How far a transaction has come: final by the archive, before that by what the observer or another gateway knows. */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { Json } from "@/lib/protocol/lightClient/json";
+import { STRANDED } from "@/lib/validator/runtime/logRoom";
 import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
 import { receiptOf } from "./receipt";
@@ -13,6 +15,14 @@ type State = Result<Json<TransactionStateJson>, ApiRefusal>;
 export async function stateOf(table: GatewayTable, archive: TableArchive, id: TxId): Promise<State> {
   const final = await finalState(table, archive, id);
   if (final !== null) return final;
+  const own = await observedState(table, archive, id);
+  const isInDoubt = own.ok ? own.value.type === "unknown" : own.error.code !== "halted";
+  if (!isInDoubt || !(await table.isPendingElsewhere(id))) return own;
+  const isLogClosed = logLevel(archive.sets.config, archive.tip.logSize) === "closed";
+  return ok(isLogClosed ? { id, ...STRANDED } : { id, type: "pooled", own: false });
+}
+
+async function observedState(table: GatewayTable, archive: TableArchive, id: TxId): Promise<State> {
   const refusal = observerRefusal(table);
   if (refusal !== undefined) return err(refusal);
   try {

@@ -7,8 +7,9 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { trackAccepted } from "./accepted";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
-import { type ArchivingDeps, catchUp, createArchiving, startArchiving, untilArchived } from "./archiving";
+import { type ArchivingDeps, catchUp, createArchiving, halt, startArchiving, untilArchived } from "./archiving";
 import { OBSERVER_DOWN, type Observer } from "./observer";
 import { type ApiRefusal, isApiCode, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
@@ -23,9 +24,13 @@ export interface GatewayTable {
   readonly observer: Observer;
   /** Told of each block once it is in the archive. */
   readonly grown: Listeners<ArchivableBlock>;
+  /** Told when the table is found halted. */
+  readonly halts: Listeners<void>;
   /** Told what came of each submission. */
   readonly submissions: Listeners<Result<Submitted, ApiRefusal>>;
   submit(tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>>;
+  /** Whether another gateway on the same database has accepted a transaction. */
+  isPendingElsewhere(id: TxId): Promise<boolean>;
   /** What is wrong with this table at present. */
   faults(): Readonly<Record<TableFault, boolean>>;
   /** Opens the archive of a verified record, if none is open. Resolves after the first try; later ones follow. */
@@ -55,6 +60,8 @@ export function createTable(deps: TableDeps): GatewayTable {
   const { room, observer, warn } = deps;
   const archiving = createArchiving(deps);
   const submissions = createListeners<Result<Submitted, ApiRefusal>>((fault) => warn("listener", String(fault)));
+  const { pending } = deps.archive;
+  const accepted = pending && trackAccepted(pending);
   let networkId: NetworkId | null = null;
   let opening: Promise<void> | undefined;
 
@@ -63,6 +70,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     observer,
     submissions,
     grown: archiving.grown,
+    halts: archiving.halts,
     get networkId() {
       return networkId;
     },
@@ -86,29 +94,34 @@ export function createTable(deps: TableDeps): GatewayTable {
       const refusal = observerRefusal(table);
       const result = refusal === undefined ? await submitTo(observer, tx) : err(refusal);
       submissions.tell(result);
+      if (result.ok && networkId !== null) await accepted?.add(networkId, result.value.id);
       return result;
     },
+    isPendingElsewhere: async (id) => (networkId === null ? false : (pending?.has({ networkId, id }) ?? false)),
     async close() {
+      accepted?.close();
       archiving.isClosed = true;
       archiving.follower?.close();
       archiving.certifier?.close();
       await observer.close();
     },
   };
+  table.grown.add(({ txIds }) => accepted?.onFinal(txIds));
   observer.on("final", () => archiving.follower?.wake());
-  observer.on("halted", () => {
-    archiving.isHalted = true;
-  });
+  observer.on("halted", () => halt(archiving));
+  archiving.halts.add(() => accepted?.close());
   observer.onSealed((sealed) => void table.follow(sealed).then(() => archiving.follower?.wake()));
   return table;
 }
 
 /** Why the table takes no transactions and can't tell of pending ones; undefined if it may be asked. */
 export function observerRefusal(table: GatewayTable): ApiRefusal | undefined {
-  const { halted, observer } = table.faults();
-  if (halted) return refuse("halted", `got table ${table.room}, which has two final blocks of one height`);
-  return observer ? refuse("table-down", OBSERVER_DOWN, { retryAfterMs: RETRY_AFTER_MS }) : undefined;
+  const down = refuse("table-down", OBSERVER_DOWN, { retryAfterMs: RETRY_AFTER_MS });
+  return haltedRefusal(table) ?? (table.faults().observer ? down : undefined);
 }
+
+export const haltedRefusal = ({ room, faults }: GatewayTable): ApiRefusal | undefined =>
+  faults().halted ? refuse("halted", `got table ${room}, which has two final blocks of one height`) : undefined;
 
 /** Why a table is not ready, as a sentence; undefined if it is. */
 export function readyFault({ room, archive, observer }: GatewayTable): string | undefined {

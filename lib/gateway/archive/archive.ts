@@ -10,6 +10,7 @@ import { TIMING } from "@/lib/network/server/shared/postgres";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { bytesOf, type Database, openShared, openSqlite, type StorageOptions } from "./database";
+import { createPendingList, type PendingList } from "./pending";
 import { openTable, type TableArchive } from "./tableArchive";
 import { type ArchivableBlock, Contradiction } from "./writes";
 
@@ -23,6 +24,8 @@ export interface Archive {
   open(sealed: SignedGenesis): Promise<TableArchive>;
   /** Whether it has no table at all. */
   isEmpty(): Promise<boolean>;
+  /** Null for a SQLite file, which belongs to one gateway. */
+  readonly pending: PendingList | null;
   readonly status: DatabaseStatus;
   close(): Promise<void>;
 }
@@ -45,6 +48,7 @@ export async function openArchive(
     records: (of) => readRecords(database, of),
     open: (sealed) => openTable(storage, sealed),
     isEmpty: async () => (await database.selectFrom("tables").select("room").limit(1).executeTakeFirst()) === undefined,
+    pending: url === undefined ? null : createPendingList(database),
     status: storage.health,
     close: storage.close,
   };

@@ -156,8 +156,16 @@ const SCHEMA: Schema<ArchiveTables> = {
     "tiles",
     "transactions_by_id",
     "transactions_by_namespace",
+    "pending",
   ],
-  create: (database) => createTables(database, "bytea"),
+  async create(database) {
+    await createTables(database, "bytea");
+    // See pending.ts.
+    await sql`
+      create table if not exists pending (
+        network_id bytea not null, tx_id bytea not null, until timestamptz not null, primary key (network_id, tx_id)
+      )`.execute(database);
+  },
 };
 
 /** Waits while the database is down. @param url as in DATABASE_URL @throws if the database refuses the URL */

@@ -107,10 +107,7 @@ function addObserverRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): vo
     "/live/pool",
     "Transactions that wait: all, and those submitted here.",
     poolSchema,
-    ({ observer }) => {
-      const { waiting, own } = observer.view().pool;
-      return { waiting, own };
-    },
+    ({ observer }) => ({ waiting: observer.status().pool, own: observer.view().pool.own }),
   );
   observed(
     "listEvidence",

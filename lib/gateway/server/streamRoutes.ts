@@ -9,7 +9,7 @@ import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { ofNamespace } from "@/lib/gateway/namespaces";
 import { refuse } from "@/lib/gateway/problems";
 import { streamedBlockSchema } from "@/lib/gateway/schemas";
-import type { GatewayTable } from "@/lib/gateway/table";
+import { type GatewayTable, haltedRefusal } from "@/lib/gateway/table";
 import { type Tables, tableNamed } from "@/lib/gateway/tables";
 import { FREE } from "@/lib/network/server/budget";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
@@ -42,6 +42,8 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
       const last = parse(heightParam.optional(), context.req.header("last-event-id") || undefined, "last-event-id");
       if (!last.ok) return answered(last);
       const next = last.value === undefined ? (from ?? found.value.archive.tip.height + 1) : last.value + 1;
+      const halted = next > found.value.archive.tip.height ? haltedRefusal(found.value.table) : undefined;
+      if (halted !== undefined) return answered(err(halted));
       return streamTo(context, limits, blocksFrom(found.value, { from: next, bodies, namespace }));
     },
   });
@@ -62,11 +64,21 @@ const blocksFrom =
     let next = Math.max(1, wanted.from);
     /** The archive's height when it had nothing more to send. */
     let seen = next - 1;
+    const changes = {
+      add(listener: () => void) {
+        const stops = [table.grown.add(listener), table.halts.add(listener)];
+        return () => {
+          for (const stop of stops) stop();
+        };
+      },
+    };
     return async () => {
       while (!reader.signal.aborted) {
         const { height } = archive.tip;
         if (height <= seen) {
-          await nextTold(table.grown, reader.signal);
+          // The client learns the reason when it connects again.
+          if (table.faults().halted) break;
+          await nextTold(changes, reader.signal);
           continue;
         }
         const part = await buildHeld(reader, () => provenEvents(archive, { ...wanted, from: next })).catch(

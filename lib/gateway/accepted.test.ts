@@ -1,0 +1,33 @@
+import { afterEach, expect, test, vi } from "vitest";
+import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
+import { trackAccepted } from "./accepted";
+import { LISTED_MS } from "./archive/pending";
+
+afterEach(() => vi.useRealTimers());
+
+test("accepted transactions are listed again before they expire, also after a failure, until they are final", async () => {
+  vi.useFakeTimers();
+  const [network, first, second] = ["n" as NetworkId, "first" as TxId, "second" as TxId];
+  const listedMs = new Map<TxId, number>();
+  let isDown = true;
+  const accepted = trackAccepted({
+    async keep({ id }) {
+      if (isDown) throw new Error("the database is down");
+      listedMs.set(id, Date.now());
+      return true;
+    },
+    has: async ({ id }) => listedMs.has(id),
+    sweep: async () => undefined,
+  });
+  const listed = () => [...listedMs].filter(([, atMs]) => Date.now() - atMs < LISTED_MS).map(([id]) => id);
+  await Promise.all([accepted.add(network, first), accepted.add(network, second)]);
+  isDown = false;
+  await vi.advanceTimersByTimeAsync(3 * LISTED_MS);
+  expect(listed()).toEqual([first, second]);
+  accepted.onFinal([first]);
+  await vi.advanceTimersByTimeAsync(LISTED_MS);
+  expect(listed()).toEqual([second]);
+  accepted.close();
+  await vi.advanceTimersByTimeAsync(LISTED_MS);
+  expect(listed()).toEqual([]);
+});

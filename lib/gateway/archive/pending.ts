@@ -1,0 +1,58 @@
+/**
+ * The ids of transactions that a gateway has accepted and that are not final yet. Validators send pending transactions
+ * only to each other, so without this list the other gateways on the database would call them unknown. An entry expires
+ * unless its gateway renews it: if that gateway is lost, clients learn that they have to submit again.
+ */
+import { sql } from "kysely";
+import { fromHex, toHex } from "@/lib/base/bytes";
+import { createBatches } from "@/lib/network/server/shared/batches";
+import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
+import { bytesOf, type Database, type Stored } from "./database";
+
+export interface PendingList {
+  /** Lists a transaction for {@link LISTED_MS}. Resolves to false, without listing it, if it is final. */
+  keep(entry: PendingEntry): Promise<boolean>;
+  has(entry: PendingEntry): Promise<boolean>;
+  /** Deletes the expired entries of all gateways. */
+  sweep(): Promise<void>;
+}
+
+export interface PendingEntry {
+  readonly networkId: NetworkId;
+  readonly id: TxId;
+}
+
+export const LISTED_MS = 60_000;
+const KEPT_AT_ONCE = 2_000;
+
+export const createPendingList = (database: Database): PendingList => ({
+  keep: createBatches((entries) => keepAll(database, entries), KEPT_AT_ONCE),
+  async has({ networkId, id }) {
+    const { rows } = await sql`
+      select from pending where network_id = ${fromHex(networkId)} and tx_id = ${fromHex(id)} and until > now()`.execute(
+      database,
+    );
+    return rows.length > 0;
+  },
+  async sweep() {
+    await sql`
+      delete from pending where ctid in (select ctid from pending where until <= now() for update skip locked)`.execute(
+      database,
+    );
+  },
+});
+
+/** The order keeps gateways that list the same transactions from a deadlock. */
+async function keepAll(database: Database, entries: readonly PendingEntry[]): Promise<readonly boolean[]> {
+  const { rows } = await sql<{ readonly network_id: Stored; readonly tx_id: Stored }>`
+    insert into pending (network_id, tx_id, until)
+    select distinct decode(network, 'hex'), decode(id, 'hex'), now() + ${LISTED_MS} * interval '1 millisecond'
+    from unnest(${entries.map(({ networkId }) => networkId)}::text[], ${entries.map(({ id }) => id)}::text[])
+      as given(network, id)
+    where not exists (select from transactions where network_id = decode(network, 'hex') and tx_id = decode(id, 'hex'))
+    order by 1, 2
+    on conflict (network_id, tx_id) do update set until = excluded.until
+    returning network_id, tx_id`.execute(database);
+  const kept = new Set(rows.map((row) => toHex(bytesOf(row.network_id)) + toHex(bytesOf(row.tx_id))));
+  return entries.map(({ networkId, id }) => kept.has(networkId + id));
+}
