@@ -22,6 +22,11 @@ groups:
         for: 5m
         annotations:
           summary: "The archive of table {{ $labels.table }} lacks {{ $value }} blocks"
+      - alert: TableFault
+        expr: roundtable_table_fault == 1
+        for: 2m
+        annotations:
+          summary: "Table {{ $labels.table }} has the fault {{ $labels.fault }}; the gateway's log says why"
       - alert: LogNearlyFull
         expr: roundtable_log_used_ratio >= 0.8
         annotations:
