@@ -108,7 +108,7 @@ function sessionOf({ session, fault, isInRoom }: State): ObserverSession {
   if (session !== null) return session;
   if (fault !== null) throw new NodeError("table-down", OBSERVER_DOWN);
   if (isInRoom) throw new NodeError("not-ready", "got a request while the table's observer is starting");
-  throw new NodeError("server-full", "got a request that needs an observer of the table, and none is free");
+  throw new NodeError("server-full", NO_OBSERVER);
 }
 
 function subscribe({ session, subscriptions }: State, start: Subscription["start"]): () => void {
@@ -183,6 +183,8 @@ async function closeSession(state: State): Promise<void> {
   [state.session, state.isRunning] = [null, false];
   await session?.close().catch((thrown: unknown) => tell({ event: "warning", code: "close", detail: String(thrown) }));
 }
+
+export const NO_OBSERVER = "got a request that needs an observer of the table, and none is free";
 
 /** For clients. The reason may name paths of the server, so it goes to the log alone. */
 export const OBSERVER_DOWN = "got a table whose observer has failed and is being restarted; the gateway's log says why";

@@ -10,7 +10,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { trackAccepted } from "./accepted";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
 import { type ArchivingDeps, catchUp, createArchiving, halt, startArchiving, untilArchived } from "./archiving";
-import { OBSERVER_DOWN, type Observer } from "./observer";
+import { NO_OBSERVER, OBSERVER_DOWN, type Observer } from "./observer";
 import { type ApiRefusal, isApiCode, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
 
@@ -115,9 +115,13 @@ export function createTable(deps: TableDeps): GatewayTable {
 }
 
 /** Why the table takes no transactions and can't tell of pending ones; undefined if it may be asked. */
-export function observerRefusal(table: GatewayTable): ApiRefusal | undefined {
-  const down = refuse("table-down", OBSERVER_DOWN, { retryAfterMs: RETRY_AFTER_MS });
-  return haltedRefusal(table) ?? (table.faults().observer ? down : undefined);
+export const observerRefusal = (table: GatewayTable): ApiRefusal | undefined =>
+  haltedRefusal(table) ?? unobservedRefusal(table);
+
+export function unobservedRefusal({ observer }: GatewayTable): ApiRefusal | undefined {
+  const later = { retryAfterMs: RETRY_AFTER_MS };
+  if (observer.fault() !== null) return refuse("table-down", OBSERVER_DOWN, later);
+  return observer.isInRoom() ? undefined : refuse("server-full", NO_OBSERVER, later);
 }
 
 export const haltedRefusal = ({ room, faults }: GatewayTable): ApiRefusal | undefined =>

@@ -63,7 +63,9 @@ export async function readyRefusal(tables: Tables, name: string | undefined): Pr
   if (!found.ok) return found.error;
   if (found.value.archive?.isRefilling) return databaseRefusal("behind");
   const fault = readyFault(found.value);
-  return observerRefusal(found.value) ?? (fault === undefined ? undefined : refuse("not-ready", fault));
+  const isFaulty = found.value.faults().halted || found.value.faults().observer;
+  if (isFaulty) return observerRefusal(found.value);
+  return fault === undefined ? undefined : refuse("not-ready", fault);
 }
 
 const isBeingRefilled = ({ archive, observer }: GatewayTable): boolean =>

@@ -11,7 +11,7 @@ import {
   poolSchema,
   readySchema,
 } from "@/lib/gateway/schemas";
-import { type GatewayTable, refusalOf } from "@/lib/gateway/table";
+import { type GatewayTable, refusalOf, unobservedRefusal } from "@/lib/gateway/table";
 import { readyRefusal, type Tables, tableNamed } from "@/lib/gateway/tables";
 import { healthOf } from "@/lib/network/server/shared/health";
 import { toJson } from "@/lib/protocol/lightClient/json";
@@ -86,6 +86,8 @@ function addObserverRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): vo
       async run({ table }, context) {
         const found = tableNamed(tables, table);
         if (!found.ok) return answered(found);
+        const unobserved = unobservedRefusal(found.value);
+        if (unobserved !== undefined) return answered(err(unobserved));
         try {
           const respond = async () => json(toJson(await read(found.value)));
           // The live state is small, and must not wait behind reads of an archive that does not respond.
@@ -107,7 +109,10 @@ function addObserverRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): vo
     "/live/pool",
     "Transactions that wait: all, and those submitted here.",
     poolSchema,
-    ({ observer }) => ({ waiting: observer.status().pool, own: observer.view().pool.own }),
+    ({ observer }) => {
+      const { waiting, own } = observer.view().pool;
+      return { waiting, own };
+    },
   );
   observed(
     "listEvidence",
