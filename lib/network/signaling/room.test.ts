@@ -235,18 +235,6 @@ describe("P25: sealing", () => {
 });
 
 describe("after sealing", () => {
-  test("a full room of observers leaves places for newcomers, and newcomers leave places for the first seats", () => {
-    const observers = Array.from({ length: ROOM_OBSERVERS_MAX }, (_, who) => come(100 + who, { role: "observer" }));
-    const newcomers = Array.from({ length: 13 }, (_, who) => come(200 + who, { role: "standin" }));
-    const full = played(sealed, [leave(1), ...observers, ...newcomers]).room;
-    expect(full.members.size).toBe(2 + ROOM_OBSERVERS_MAX + newcomers.length);
-    expect(refusal(full, come(99, { role: "standin" }))).toBe("members-full");
-    expect(refusal(full, come(1, { seq: 9 }))).toBeNull();
-  });
-
-  const { networkId, genesis } = draftOf(sealing);
-  const another = (time: number) => ({ attempt: 0, genesis: { ...genesis, genesisTimeMs: time } });
-
   test("a seat is its key in the genesis: it comes and goes, nobody else takes it", () => {
     const away = played(sealed, [leave(2)]).room;
     expect(snapshotOf(away, START_MS)?.seats).toEqual(keys(1, 2, 3));

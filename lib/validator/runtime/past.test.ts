@@ -92,6 +92,8 @@ function withoutPast(
   };
 }
 
+const bare: Alter = (range) => ({ ...range, blocks: range.blocks.map((block) => ({ ...block, certificate: null })) });
+
 const heightsOf = ({ blocks }: MemoryTables): number[] => blocks.flatMap((block) => block.header.height);
 
 describe("P22: blocks that were left out", () => {
@@ -239,10 +241,6 @@ describe("P22: blocks that were left out", () => {
   });
 
   test("get their certificates from another peer if the first one leaves them out", async () => {
-    const bare: Alter = (range) => ({
-      ...range,
-      blocks: range.blocks.map((block) => ({ ...block, certificate: null })),
-    });
     const { past, own, wait } = withoutPast([bare, (range) => range]);
     past.begin();
     await wait();
@@ -253,10 +251,6 @@ describe("P22: blocks that were left out", () => {
   });
 
   test("P30: do not take the certificate from the block of a change", async () => {
-    const bare: Alter = (range) => ({
-      ...range,
-      blocks: range.blocks.map((block) => ({ ...block, certificate: null })),
-    });
     const { past, node, own } = withoutPast([bare]);
     node.sets.push({ from: LAST + 2, seats: table.validators });
     await past.whole.blocks(LAST, 1, 1e9);
