@@ -235,6 +235,9 @@ describe("P25: sealing", () => {
 });
 
 describe("after sealing", () => {
+  const { networkId, genesis } = draftOf(sealing);
+  const another = (time: number) => ({ attempt: 0, genesis: { ...genesis, genesisTimeMs: time } });
+
   test("a seat is its key in the genesis: it comes and goes, nobody else takes it", () => {
     const away = played(sealed, [leave(2)]).room;
     expect(snapshotOf(away, START_MS)?.seats).toEqual(keys(1, 2, 3));
