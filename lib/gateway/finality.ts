@@ -9,7 +9,7 @@ const LAST_LOOK_MS = 2_000;
 
 /** The places of those transactions that are final when all of them are, or when `signal` aborts. Never throws. */
 export async function untilFinal(
-  archive: Pick<TableArchive, "find">,
+  archive: Pick<TableArchive, "find" | "tip">,
   grown: GatewayTable["grown"],
   ids: readonly TxId[],
   signal: AbortSignal,
@@ -27,7 +27,9 @@ export async function untilFinal(
       });
       // The client must learn that its transaction is accepted, even while the archive fails.
       const place = await archive.find(id).catch(() => null);
-      if (place !== null || isLast) return place;
+      // In a shared archive another gateway may have written a block that this one cannot prove yet.
+      if (place !== null && place.height <= archive.tip.height) return place;
+      if (isLast) return null;
       await woken;
     }
   }

@@ -6,11 +6,12 @@ import type { Json } from "@/lib/protocol/lightClient/json";
 import { STRANDED } from "@/lib/validator/runtime/logRoom";
 import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
-import { receiptOf } from "./receipt";
 import type { TransactionStateJson } from "./schemas";
 import { type GatewayTable, observerRefusal, refusalOf } from "./table";
 
-type State = Result<Json<TransactionStateJson>, ApiRefusal>;
+type Final = Extract<TransactionStateJson, { readonly type: "final" }>;
+/** Without the receipt of a final transaction, which takes its whole block to make. */
+type State = Result<Json<Exclude<TransactionStateJson, Final> | Omit<Final, "receipt">>, ApiRefusal>;
 
 export async function stateOf(table: GatewayTable, archive: TableArchive, id: TxId): Promise<State> {
   const final = await finalState(table, archive, id);
@@ -47,6 +48,5 @@ async function finalState(table: GatewayTable, archive: TableArchive, id: TxId):
   // In a shared archive another gateway may have written the block a moment before this one.
   await table.archived(place.height);
   if (place.height > archive.tip.height) return err(observerRefusal(table) ?? NOT_ARCHIVED);
-  const receipt = await receiptOf(archive, id);
-  return receipt.ok ? ok({ id, type: "final", ...place, receipt: receipt.value }) : receipt;
+  return ok({ id, type: "final", ...place });
 }

@@ -5,7 +5,7 @@ import { receiptSchema, transactionStateSchema } from "@/lib/gateway/schemas";
 import { stateOf } from "@/lib/gateway/state";
 import type { Tables } from "@/lib/gateway/tables";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { answered, mount, problem } from "./endpoint";
+import { answered, json, mount, problem } from "./endpoint";
 import { sealedTable } from "./finalRoutes";
 import type { Limits } from "./limits";
 import { hashParam, tableParam } from "./parameters";
@@ -23,7 +23,14 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
       const found = sealedTable(tables, asked.table);
       if (!found.ok) return problem(found.error);
       const { table, archive } = found.value;
-      return boundedRead(context, limits, async () => answered(await stateOf(table, archive, asked.id as TxId)));
+      const id = asked.id as TxId;
+      // It may wait for the archive, and must not hold up other reads meanwhile.
+      const state = await stateOf(table, archive, id);
+      if (!state.ok || state.value.type !== "final") return answered(state);
+      return boundedRead(context, limits, async () => {
+        const receipt = await receiptOf(archive, id);
+        return receipt.ok ? json({ ...state.value, receipt: receipt.value }) : problem(receipt.error);
+      });
     },
   });
   mount(app, {
