@@ -1,0 +1,67 @@
+/** A part of the page that is still loading says so, one that fails to load says so, and an address may be typed. */
+import { expect, type Page } from "@playwright/test";
+import { createNetwork, expectRole, test } from "./actors";
+
+const SCRIPTS = "**/_next/static/**/*.js";
+const loading = (page: Page, what: string) => page.getByRole("status").filter({ hasText: `Loading ${what} …` });
+
+/** Holds back the page's further scripts. After the returned function is called, they and all later ones fail. */
+async function holdScripts(page: Page): Promise<() => void> {
+  let fail = (): void => {};
+  const failing = new Promise<void>((resolve) => {
+    fail = resolve;
+  });
+  await page.route(SCRIPTS, (route) => failing.then(() => route.abort()));
+  return fail;
+}
+
+test("views and dialogs say that they are loading, and that loading failed", async ({ context, baseURL }) => {
+  // A network of its own, because the console reports the scripts that failed.
+  const network = createNetwork(context, baseURL ?? "");
+  const code = await network.room({ seats: 2 });
+  // In the lobby the page loads no part ahead.
+  const ada = await network.tab(code, "?new");
+  const { page } = ada;
+  await expect(page.getByRole("img", { name: /^QR code/ })).toBeVisible();
+  const fail = await holdScripts(page);
+  await expectRole(await network.tab(code, "?new"), "validating");
+  const open = (name: string) =>
+    page.getByRole("navigation", { name: "Views" }).getByRole("button", { name, exact: true }).click();
+  for (const name of ["Timeline", "Chain", "Pool", "Validators", "Events", "Lab", "Learn"]) {
+    await open(name);
+    await expect(page.getByRole("main", { name }).getByRole("status")).toHaveText("Loading the view …");
+  }
+  await page.keyboard.press("ControlOrMeta+k");
+  await expect(loading(page, "the list of actions")).toBeVisible();
+  await page.keyboard.press("Escape");
+  await expect(loading(page, "the list of actions")).toBeHidden();
+  await page.keyboard.press("ControlOrMeta+k");
+  await expect(loading(page, "the list of actions")).toBeVisible();
+
+  fail();
+  await expect(page.getByText("The list of actions did not open")).toBeVisible();
+  await expect(page.getByRole("main").getByRole("alert")).toContainText("the server did not provide it");
+  await page.unrouteAll({ behavior: "wait" });
+  await page.getByRole("button", { name: "Draw it again" }).click();
+  await expect(page.getByRole("main").getByRole("heading").first()).not.toHaveText("This view has a fault");
+  await expect(loading(page, "the view")).toBeHidden();
+});
+
+test("a page says that it is loading before its scripts are there", async ({ page, network }) => {
+  const code = await network.room();
+  await page.route(SCRIPTS, (route) => route.abort());
+  for (const [path, what] of [
+    [`/r/${code}`, "the table"],
+    ["/sandbox", "the sandbox"],
+    ["/m/0123456789abcdef", "the moment"],
+  ] as const) {
+    await page.goto(path);
+    await expect(loading(page, what)).toBeVisible();
+  }
+});
+
+test("the server takes an address as it is typed", async ({ request, baseURL }) => {
+  for (const path of ["/r/7QK4%20MZ2X", "/r/7qk4-mz2x", "/R/7QK4MZ2X", "/r/%E2%80%8E7QK4%C2%A0MZ2X."])
+    expect((await request.get(`${path}?watch=1`)).url()).toBe(`${baseURL}/r/7QK4MZ2X?watch=1`);
+  expect(await (await request.get(`/remote/${"AB".repeat(16)}).`)).text()).toContain("Ready to begin");
+});
