@@ -2,8 +2,10 @@
 import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { test } from "@/e2e/actors";
+import { installCommand } from "@/lib/base/npmCommands";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
+import { expectNothingPrivate, expectPastedCommands } from "./offered";
 import { submitThroughKills } from "./outside";
 import { must, openShell } from "./people";
 import { makePackage, NEWEST_NODE, newestNode, packageHome, removePackage } from "./setup";
@@ -22,13 +24,20 @@ test("npx ./roundtable-X.tgz start", async ({ context }) => {
   await expectToWork(openShell(packageHome()), `npx --yes ./roundtable-${VERSION}.tgz`, context, 2);
 });
 
-test("npm i -g ./roundtable-X.tgz && roundtable start, on the newest Node", async ({ context }) => {
+test("npm i -g from a checkout's server, on the newest Node; then the commands of its start page", async ({
+  context,
+  baseURL,
+}) => {
   const prefix = join(packageHome(), "global");
   const shell = openShell(join(packageHome(), "anywhere"), [newestNode(), join(prefix, "bin")]);
   expect(await must(shell, "node --version")).toMatch(new RegExp(`^v${NEWEST_NODE}\\.`));
-  await must(shell, `npm install --global --prefix "${prefix}" ../roundtable-${VERSION}.tgz`);
+  await must(shell, `${installCommand(`${baseURL}/packages/roundtable.tgz`)} --global --prefix "${prefix}"`);
   expect(await must(shell, "roundtable --version")).toBe(`${VERSION}\n`);
+  expectNothingPrivate(join(prefix, "lib/node_modules/roundtable"));
   await expectToWork(shell, "roundtable", context);
+  const server = await shell.serve("roundtable start");
+  await expectPastedCommands(openShell(join(packageHome(), "empty")), server.origin, context);
+  await server.stop();
 });
 
 /** The commands' own tests, on the newest Node too. */
