@@ -94,6 +94,9 @@ export async function openSqlite(path: string, { log, timing }: StorageOptions):
     // A power cut may take the last blocks; the observer still has them. The file itself stays whole.
     await sql`pragma journal_mode = WAL`.execute(database);
     await sql`pragma synchronous = NORMAL`.execute(database);
+    // On macOS only F_FULLFSYNC flushes the cache of the drive.
+    await sql`pragma fullfsync = ON`.execute(database);
+    await sql`pragma checkpoint_fullfsync = ON`.execute(database);
     await createTables(database, "blob");
   }
   async function close(): Promise<void> {
