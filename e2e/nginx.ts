@@ -1,0 +1,86 @@
+/**
+ * A real nginx with the configuration that docs/operating.md prints. Only the addresses and the certificate are
+ * replaced. It listens on loopback, and writes only into its own folder.
+ */
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { expect } from "@playwright/test";
+import { blocksIn } from "@/lib/cli/build/markdown";
+import { ROOT } from "@/lib/cli/tools";
+
+/** Undefined where nginx is not installed. */
+export const NGINX = [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin", "/usr/local/sbin"]
+  .map((folder) => join(folder, "nginx"))
+  .find(existsSync);
+
+export interface Nginx {
+  readonly origin: string;
+  /** Redirects to `origin`. */
+  readonly plainOrigin: string;
+  /** The file of its self-signed certificate. */
+  readonly certificate: string;
+  /** Its errors so far. */
+  log(): string;
+  stop(): Promise<void>;
+}
+
+const HOST = "127.0.0.1";
+
+/** @param upstreamPort of a server on loopback */
+export async function startNginx(upstreamPort: string): Promise<Nginx> {
+  if (NGINX === undefined) throw new Error("there is no nginx on this machine");
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-nginx-"));
+  // Under root the workers run as another user, and buffer bodies here.
+  chmodSync(folder, 0o755);
+  const [certificate, key] = [join(folder, "fullchain.pem"), join(folder, "privkey.pem")];
+  const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=${HOST}`.split(" ");
+  execFileSync("openssl", [...request, "-addext", `subjectAltName=IP:${HOST}`, "-keyout", key, "-out", certificate], {
+    stdio: "ignore",
+  });
+  const [secure, plain] = await Promise.all([freeAddress(), freeAddress()]);
+  const printed = blocksIn(readFileSync(join(ROOT, "docs/operating.md"), "utf8"), "nginx");
+  const site = (printed.find((block) => block.includes("proxy_pass")) ?? "")
+    .replace("127.0.0.1:3000", `${HOST}:${upstreamPort}`)
+    .replace("listen 443", `listen ${secure}`)
+    .replace("listen 80", `listen ${plain}`)
+    .replace("https://$host", `https://${secure}`)
+    .replaceAll("/etc/letsencrypt/live/table.example.org", folder);
+  // A changed manual must not make this test listen on other interfaces, or forward to another server.
+  expect(site.match(/(?<=^\s*(listen|server) )[^\s;{]+/gm)).toEqual([`${HOST}:${upstreamPort}`, secure, plain]);
+  const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
+  const main = "daemon off; pid nginx.pid; lock_file nginx.lock; error_log stderr; events {}";
+  writeFileSync(join(folder, "nginx.conf"), `${main}\nhttp { access_log off; ${temporary.join(" ")}\n${site}}\n`);
+  const child = spawn(NGINX, ["-p", folder, "-c", "nginx.conf", "-e", "stderr"], {
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  const exited = once(child, "exit");
+  let log = "";
+  child.stderr.on("data", (text) => (log += text));
+  const nginx: Nginx = {
+    origin: `https://${secure}`,
+    plainOrigin: `http://${plain}`,
+    certificate,
+    log: () => log,
+    async stop() {
+      child.kill();
+      await exited;
+      rmSync(folder, { recursive: true, force: true });
+    },
+  };
+  // nginx writes this file once it listens.
+  await expect.poll(() => existsSync(join(folder, "nginx.pid")) || child.exitCode !== null).toBe(true);
+  if (child.exitCode !== null) throw new Error(`nginx does not take the manual's configuration: ${log}`);
+  return nginx;
+}
+
+async function freeAddress(): Promise<string> {
+  const server = createServer().listen(0, HOST);
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return `${HOST}:${port}`;
+}
