@@ -9,7 +9,13 @@ async function standIn(newcomer: Actor): Promise<void> {
   await expectRole(newcomer, "observing");
   const notices = newcomer.page.getByRole("region", { name: "Notices" });
   await expect(notices.getByText("All seats are taken")).toBeVisible({ timeout: JOIN_MS });
-  await notices.getByRole("button", { name: "Stand in" }).click();
+  await notices
+    .getByRole("button", { name: "Stand in" })
+    .click({ timeout: JOIN_MS })
+    .catch(async (cause) => {
+      const shown = `${await notices.innerText()}\n${JSON.stringify(await newcomer.status())}`;
+      throw new Error(`${newcomer.name} cannot stand in:\n${shown}`, { cause });
+    });
   await expect.poll(async () => (await newcomer.status()).why).toBe("standing-in");
 }
 
