@@ -25,7 +25,7 @@ export function reportWaits(store: Pick<TabStore, "getState">, tell: (event: Wai
 }
 
 /** Null while it opens its store or waits for its disk: a warning says that. */
-export function waitOf({ self, room, record, lobbySeats, view }: TabState): Waiting | null {
+function waitOf({ self, room, record, lobbySeats, view }: TabState): Waiting | null {
   const waiting = (what: Waiting["what"], detail: string): Waiting => ({ event: "waiting", what, detail });
   if (self === null || view.mode.type === "stopped" || view.mode.type === "halted") return null;
   if (record === null) {
