@@ -13,7 +13,7 @@ async function standIn(newcomer: Actor): Promise<void> {
     .getByRole("button", { name: "Stand in" })
     .click({ timeout: JOIN_MS })
     .catch(async (cause) => {
-      const shown = `${await notices.innerText()}\n${JSON.stringify(await newcomer.status())}`;
+      const shown = `${await notices.textContent()}\n${JSON.stringify(await newcomer.status())}`;
       throw new Error(`${newcomer.name} cannot stand in:\n${shown}`, { cause });
     });
   await expect.poll(async () => (await newcomer.status()).why).toBe("standing-in");
