@@ -8,35 +8,53 @@ import type { Page } from "@playwright/test";
 const LOOKS = ["getByRole", "getByText", "getByLabel", "locator", "screenshot"] as const;
 /** Tells the page that it is in sight. */
 const SEEN = "e2e-seen";
+/** Tells the page that it is behind again. */
+const UNSEEN = "e2e-unseen";
+
+/** The pages that have been told that they are in sight. */
+const inSight = new WeakSet<Page>();
 
 /** Call before the page is opened. */
 export async function keepBehind(page: Page): Promise<void> {
-  await page.addInitScript((seen) => {
-    let isSeen = sessionStorage.getItem(seen) !== null;
-    Object.defineProperty(document, "visibilityState", { get: () => (isSeen ? "visible" : "hidden") });
-    Object.defineProperty(document, "hidden", { get: () => !isSeen });
-    addEventListener(seen, () => {
-      isSeen = true;
-      // It stays in sight when it is loaded again.
-      sessionStorage.setItem(seen, "");
-      document.dispatchEvent(new Event("visibilitychange"));
-    });
-  }, SEEN);
-  let isSeen = false;
+  await page.addInitScript(
+    ([seen, unseen]) => {
+      let isSeen = sessionStorage.getItem(seen) !== null;
+      Object.defineProperty(document, "visibilityState", { get: () => (isSeen ? "visible" : "hidden") });
+      Object.defineProperty(document, "hidden", { get: () => !isSeen });
+      addEventListener(seen, () => {
+        isSeen = true;
+        // It stays in sight when it is loaded again.
+        sessionStorage.setItem(seen, "");
+        document.dispatchEvent(new Event("visibilitychange"));
+      });
+      addEventListener(unseen, () => {
+        isSeen = false;
+        sessionStorage.removeItem(seen);
+        document.dispatchEvent(new Event("visibilitychange"));
+      });
+    },
+    [SEEN, UNSEEN] as const,
+  );
   for (const name of LOOKS) {
     const look = page[name].bind(page) as (...args: unknown[]) => unknown;
     Object.assign(page, {
       [name](...args: unknown[]) {
         // What is looked for is asked of the page after this, and found once it is drawn.
-        if (!isSeen)
+        if (!inSight.has(page))
           page
             .evaluate((seen) => dispatchEvent(new Event(seen)), SEEN)
             .then(
-              () => (isSeen = true),
+              () => inSight.add(page),
               () => undefined,
             );
         return look(...args);
       },
     });
   }
+}
+
+/** Puts a page of {@link keepBehind} behind again, until the test next looks at it. */
+export async function lookAway(page: Page): Promise<void> {
+  await page.evaluate((unseen) => dispatchEvent(new Event(unseen)), UNSEEN);
+  inSight.delete(page);
 }

@@ -1,6 +1,7 @@
 /** Seats change hands: a table lives on when none of its founders is left (P28 – P33). */
 import { expect } from "@playwright/test";
 import { type Actor, expectRole, expectSameTip, JOIN_MS, openView, test } from "@/e2e/actors";
+import { keepBehind, lookAway } from "@/e2e/behind";
 import { runInPage } from "@/e2e/pageProgram";
 import { beginLoad, endLoad, expectAllFinal } from "./load";
 
@@ -17,6 +18,7 @@ async function standIn(newcomer: Actor): Promise<void> {
       throw new Error(`${newcomer.name} cannot stand in:\n${shown}`, { cause });
     });
   await expect.poll(async () => (await newcomer.status()).why).toBe("standing-in");
+  await lookAway(newcomer.page);
 }
 
 /** Everybody who stays gives the free seat to the only one who waits. */
@@ -24,6 +26,7 @@ async function give(seat: number, by: readonly Actor[]): Promise<void> {
   for (const { page } of by) {
     await openView(page, "Validators");
     await page.getByRole("button", { name: new RegExp(`^Give .* seat ${seat} \\(`) }).click();
+    await lookAway(page);
   }
 }
 
@@ -62,7 +65,9 @@ test("four newcomers replace the four founders under load, and every transaction
   await Promise.all(founders.map(beginLoad));
   for (const [seat, leaver] of founders.entries()) {
     // Another browser: in their own the founders' seats are still free to return to.
-    const newcomer = await network.tab(code, "", await browser.newContext({ reducedMotion: "reduce" }));
+    const page = await browser.newPage({ reducedMotion: "reduce" });
+    await keepBehind(page);
+    const newcomer = await network.visit(page, code);
     await standIn(newcomer);
     const ids = await endLoad(leaver);
     seated = seated.filter((actor) => actor !== leaver);
