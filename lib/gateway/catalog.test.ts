@@ -72,6 +72,14 @@ describe.runIf((await loadWebRtc()).ok)("a gateway", { timeout: 240_000 }, () =>
     expect(await gateway.ask(`/tables/${lobbies[1]}`)).toMatchObject({ http: 404, code: "unknown-table" });
   });
 
+  test("reports that a table is deserted once its validator has left", async () => {
+    const gateway = await site.gateway();
+    const { code, validator } = await runningTable(gateway);
+    expect(await gateway.ask(`/ready?table=${code}`)).not.toHaveProperty("deserted");
+    await validator.close();
+    await answers(gateway, `/ready?table=${code}`, { http: 503, code: "not-ready", deserted: true });
+  });
+
   test("halts a table that forks, keeps it halted after a restart, and goes on with the others", async () => {
     let gateway = await site.gateway();
     const good = await runningTable(gateway);

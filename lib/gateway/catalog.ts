@@ -74,6 +74,7 @@ export function createCatalog(deps: CatalogDeps): Catalog {
     isStandalone: deps.isStandalone,
     database: deps.archive.status,
     all: () => allOf(state).map(({ table }) => table),
+    isDeserted: ({ room }) => state.served.get(room)?.isDeserted() ?? false,
     reach: (name, need) => starting.then(() => reach(state, name, need)),
     add: async (room, link) => present(await start(reopen(state, room, link)), "the table of a room code").observe(),
     async resume() {

@@ -31,6 +31,8 @@ export type ApiCode = keyof typeof PROBLEMS;
 
 export interface ApiRefusal extends Omit<Refusal, "code"> {
   readonly code: ApiCode;
+  /** Of `/ready` alone: no validator of the table is present, and the archive has every block that the gateway knows of. */
+  readonly deserted?: true;
 }
 
 /** @param detail one sentence of the form "got X, want Y" */
@@ -46,4 +48,7 @@ export const codesWith = (status: number): readonly string[] =>
   Object.entries(PROBLEMS).flatMap(([code, [own]]) => (own === status ? [code] : []));
 
 /** The body of an `application/problem+json` answer. */
-export const problemOf = (refusal: ApiRefusal) => describeProblem(PROBLEMS[refusal.code], refusal);
+export const problemOf = (refusal: ApiRefusal) => ({
+  ...describeProblem(PROBLEMS[refusal.code], refusal),
+  ...(refusal.deserted && { deserted: true }),
+});

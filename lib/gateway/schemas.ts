@@ -221,6 +221,7 @@ export const problemSchema = z
     retryable: z.boolean(),
     limit: z.int().optional(),
     retryAfterMs: z.int().optional(),
+    deserted: z.boolean().optional(),
   })
   .openapi("Problem");
 

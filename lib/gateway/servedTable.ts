@@ -17,6 +17,8 @@ export interface ServedTable {
   wasLobby: boolean;
   /** Takes the server's word on whether a validator is present, and requests an observer if one is. */
   hear(hasSeat: boolean): void;
+  /** Whether the server has said that no validator is present. */
+  isDeserted(): boolean;
   /** Requests an observer. Resolves when its session is open or none is free, else to the reason why it failed. */
   observe(): Promise<Result<void, string>>;
   /** Resolves when an observer that has just entered a sealed table can be asked, or has failed. */
@@ -95,6 +97,7 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
       turn.isRefused = turn.hasSeat() && !attendance.request(turn);
       if (turn.isRefused && !wasRefused) warn("no-observer", "validators are present, and every observer is in use");
     },
+    isDeserted: () => (observer.hasSeat() ?? turn.isSeatKnown) === false,
     observe: async () => (attendance.request(turn) ? turn.entered : ok(undefined)),
     started: async () => (table.networkId === null || observer.fault() !== null ? undefined : turn.started),
     adopt(sealed) {
@@ -110,8 +113,8 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
 
 /** The table as attendance.ts sees it, and what requests wait for after its observer was told to enter. */
 interface Turn extends Attendee {
-  /** Whether a validator is present, by the last word of the server or the observer. */
-  isSeatKnown: boolean;
+  /** Whether a validator is present, by the last word of the server or the observer; null before the first. */
+  isSeatKnown: boolean | null;
   /** Whether it has validators and got no observer when it last asked. */
   isRefused: boolean;
   entered: Promise<Result<void, string>>;
@@ -122,7 +125,7 @@ interface Turn extends Attendee {
 
 function createTurn(table: GatewayTable, observer: KeptObserver): Turn {
   const turn: Turn = {
-    isSeatKnown: false,
+    isSeatKnown: null,
     isRefused: false,
     entered: Promise.resolve(ok(undefined)),
     started: Promise.resolve(),
@@ -136,7 +139,7 @@ function createTurn(table: GatewayTable, observer: KeptObserver): Turn {
     },
     hasSeat() {
       turn.isSeatKnown = observer.hasSeat() ?? turn.isSeatKnown;
-      return turn.isSeatKnown && !table.faults().halted;
+      return turn.isSeatKnown === true && !table.faults().halted;
     },
     isSealed: () => table.networkId !== null,
     enter() {

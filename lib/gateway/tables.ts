@@ -12,6 +12,8 @@ export interface Tables {
   /** Of the archive that all tables share. */
   readonly database: DatabaseStatus;
   all(): readonly GatewayTable[];
+  /** Whether the server has said that no validator of the table is present. False while the gateway cannot tell. */
+  isDeserted(table: GatewayTable): boolean;
   /**
    * Prepares a request: opens the table if it is open to programs and not served yet, and brings it up to date.
    * Resolves to a refusal if the gateway can't find out at present whether there is such a table.
@@ -65,7 +67,11 @@ export async function readyRefusal(tables: Tables, name: string | undefined): Pr
   const fault = readyFault(found.value);
   const isFaulty = found.value.faults().halted || found.value.faults().observer;
   if (isFaulty) return observerRefusal(found.value);
-  return fault === undefined ? undefined : refuse("not-ready", fault);
+  if (fault === undefined) return undefined;
+  const { archive, observer } = found.value;
+  const { tip, behindBy } = observer.view();
+  const hasAll = archive !== null && archive.tip.height >= tip.height && behindBy === 0;
+  return { ...refuse("not-ready", fault), ...(hasAll && tables.isDeserted(found.value) && { deserted: true }) };
 }
 
 const isBeingRefilled = ({ archive, observer }: GatewayTable): boolean =>

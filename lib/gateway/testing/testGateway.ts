@@ -56,7 +56,13 @@ export async function startTestGateway(
   await network.until(() => table.archive !== null);
   const settings = readSettings(env, 3001);
   if (!settings.ok) throw new Error(settings.error);
-  const tables = { isStandalone: true, database: archive.status, all: () => [table], reach: async () => undefined };
+  const tables = {
+    isStandalone: true,
+    database: archive.status,
+    all: () => [table],
+    isDeserted: () => false,
+    reach: async () => undefined,
+  };
   // No time passes for them: what was spent does not come back.
   const limits = createLimits(settings.value, () => 0);
   const metrics = createMetrics(tables, () => limits.open, 0);
