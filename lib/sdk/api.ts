@@ -173,7 +173,7 @@ export interface Client {
   /** The newest final block that the server has. Its log extends that of every head before. */
   getHead(): Promise<Head>;
   /** Whether the gateway has a link to a validator and has archived every block it knows of. This is its own report. */
-  getReadiness(): Promise<{ readonly ready: true } | { readonly ready: false; readonly detail: string }>;
+  getReadiness(): Promise<Readiness>;
   /** Consecutive headers; none beyond the head. */
   getHeaders(range?: RangeOptions): Promise<readonly Head[]>;
   getBlock(wanted: { readonly height: number }): Promise<Block>;
@@ -197,6 +197,11 @@ export interface Client {
   /** Verifies that the log has only grown since the last verified head. */
   checkGrowth(): Promise<{ readonly older: Checkpoint | null; readonly newer: Checkpoint }>;
 }
+
+/** `deserted`: no validator is present, so the gateway gets no further block until one returns. */
+export type Readiness =
+  | { readonly ready: true }
+  | { readonly ready: false; readonly detail: string; readonly deserted: boolean };
 
 /** Why one transaction of a batch was refused. */
 export interface RoundtableFault {

@@ -35,10 +35,7 @@ export function createClient(options: ClientOptions): Client {
   return {
     getTable: async () => tableView((await open()).table),
     getHead: async () => (await advance()).head,
-    async getReadiness() {
-      const detail = await transport.whyBehind();
-      return detail === null ? { ready: true } : { ready: false, detail };
-    },
+    getReadiness: transport.readiness,
     async getHeaders(given) {
       const range = rangeOf(given);
       return reading((table) => readHeaders(table, range));

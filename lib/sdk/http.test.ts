@@ -161,11 +161,21 @@ const watchedAt = (url: string): Promise<readonly number[]> =>
 
 test.each<readonly [string, (response: ServerResponse) => unknown]>([
   ["refuses", (response) => page(response, 429)],
+  ["forbids", (response) => page(response, 403)],
+  ["has no route for", (response) => page(response, 404)],
   ["replaces with a page", (response) => page(response, 200)],
   ["cuts within the first event", (response) => response.write("id: 1\ndata: {", () => response.destroy()) || true],
 ])("a watch gets its blocks behind a proxy that %s every stream", async (_what, spoil) => {
   const { url } = await serve((request, response) => request.url?.includes("stream") && spoil(response));
   expect(await watchedAt(url)).toEqual([1, 2, 3]);
+});
+
+test("a watch ends behind a proxy that forbids streams and blocks", async () => {
+  const { url } = await serve((request, response) => request.url?.includes("blocks") && page(response, 403));
+  const errors: unknown[] = [];
+  open(url).watchBlocks({ onBlock: () => expect.unreachable(), onError: (error) => errors.push(error) });
+  await vi.waitUntil(() => errors.length === 2, { timeout: 20_000 });
+  expect(errors).toMatchObject([{ retryable: true }, { code: "unauthorized", retryable: false }]);
 });
 
 test("a watch gets its blocks behind a proxy that silently holds every stream back", async () => {

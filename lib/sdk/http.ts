@@ -59,17 +59,22 @@ function movedRequest(request: HttpRequest, { redirected, url, status }: Respons
 const isTemporary = (status: number): boolean =>
   [408, 425, 429].includes(status) || (status >= 500 && status !== 501 && status !== 505);
 
+/** Errors whose problem details say `deserted`, as those of `/ready` may. */
+export const ofDesertedTable = new WeakSet<RoundtableError>();
+
 /** The gateway answers with problem details (RFC 9457). Any other error response is judged by its status. */
 async function errorOf(response: Response, address: string): Promise<RoundtableError> {
   const { status, headers, url } = response;
   const problem = await jsonOf(response, address).catch(() => null);
-  const { code, detail, retryable, retryAfterMs } = (problem ?? {}) as Readonly<Record<string, unknown>>;
+  const { code, detail, retryable, retryAfterMs, deserted } = (problem ?? {}) as Readonly<Record<string, unknown>>;
   const waitMs = typeof retryAfterMs === "number" ? retryAfterMs : retryAfterOf(headers);
   const target = headers.get("location") ?? (url === "" || url === address ? null : url);
   const moved = target === null ? "" : `; the server redirects to ${target.slice(0, 200)}`;
   if (typeof code === "string" && typeof retryable === "boolean") {
     const note = code === "unauthorized" || code === "method-not-allowed" ? moved : "";
-    return withWait(new RoundtableError(code, `${detail ?? code}${note}`, retryable), waitMs);
+    const error = new RoundtableError(code, `${typeof detail === "string" ? detail : code}${note}`, retryable);
+    if (deserted === true) ofDesertedTable.add(error);
+    return withWait(error, waitMs);
   }
   const [ownCode, want] = meaningOf(status);
   const asked = waitMs === null ? "" : ` (retry after ${Math.ceil(waitMs / 1_000)} s)`;

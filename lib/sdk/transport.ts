@@ -1,7 +1,8 @@
 /** Requests to the routes of one table, each with a time limit. Nothing here trusts or checks an answer. */
 import { readEvents } from "@/lib/base/sse";
+import type { Readiness } from "./api";
 import { RoundtableError } from "./error";
-import { chunksOf, exchange, foreign, jsonOf, RESPONSE_CHARS_MAX, unreachable } from "./http";
+import { chunksOf, exchange, foreign, jsonOf, ofDesertedTable, RESPONSE_CHARS_MAX, unreachable } from "./http";
 import { hasCode, persist } from "./retry";
 import type { Server } from "./server";
 
@@ -12,8 +13,7 @@ export interface Transport {
   post(path: string, body: object, untilMs: number): Promise<unknown>;
   /** The data of each event of one connection, until it ends. */
   events(path: string, query: Query, signal: AbortSignal): AsyncGenerator<unknown>;
-  /** Why the gateway may lack the table's newest blocks; null if it reports no reason. */
-  whyBehind(): Promise<string | null>;
+  readiness(): Promise<Readiness>;
   /** The same transport, whose `get` makes one attempt and ends with the signal. */
   once(signal: AbortSignal): Transport;
 }
@@ -72,18 +72,21 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
       for await (const { data } of readEvents(heard(response), new TextDecoder(), { charsMax: RESPONSE_CHARS_MAX }))
         yield JSON.parse(data);
     } catch (fault) {
-      throw fault instanceof RoundtableError ? fault : unreachable(address, fault);
+      if (!(fault instanceof RoundtableError)) throw unreachable(address, fault);
+      // A proxy may bar streams alone. If it bars ordinary requests too, the next of those ends the watch.
+      const isBarred = fault.code === "unauthorized" || fault.code === "unknown-endpoint";
+      throw isBarred ? new RoundtableError("unreachable", fault.detail, true) : fault;
     } finally {
       connection.close();
     }
   }
 
-  const askReady = (untilMs: number): Promise<string | null> =>
+  const askReady = (untilMs: number): Promise<Readiness> =>
     send(`${url}/api/v1/ready?table=${encodeURIComponent(table)}`, untilMs).then(
-      () => null,
+      () => ({ ready: true }),
       (fault: unknown) => {
-        if (hasCode(fault, "not-ready")) return fault.detail;
-        throw fault;
+        if (!hasCode(fault, "not-ready") && !hasCode(fault, "table-down")) throw fault;
+        return { ready: false, detail: fault.detail, deserted: ofDesertedTable.has(fault) };
       },
     );
 
@@ -92,7 +95,7 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
       persist(triedMs, (untilMs) => send(addressOf(path, query), untilMs), onRetry),
     post: (path, body, untilMs) => send(addressOf(path, {}), untilMs, JSON.stringify(body)),
     events,
-    whyBehind: () => persist(timeoutMs, askReady, onRetry),
+    readiness: () => persist(timeoutMs, askReady, onRetry),
     once: (signal) => ({
       ...transport,
       get: (path, query = {}) => send(addressOf(path, query), Date.now() + ANSWER_MS, undefined, signal),

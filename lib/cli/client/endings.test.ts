@@ -112,6 +112,26 @@ test.concurrent("follow --once waits for a gateway that is behind", async () => 
   expect(await ended).toMatchObject({ code: 0, out: expect.stringMatching(/pay ada 5\n.*pay ben 2\n$/) });
 });
 
+test.concurrent("follow --once prints the archive of a table without validators, says so, and exits with 0", async () => {
+  const { gateway, start } = await table();
+  const refusal = { code: "not-ready", detail: "got no link", retryable: true, deserted: true };
+  gateway.change = (path, answer) => (path === "ready" ? Response.json(refusal, { status: 503 }) : answer);
+  expect(await start("follow", ["--once"]).ended).toEqual({
+    code: 0,
+    out: expect.stringMatching(/pay ada 5\n.*pay ben 2\n$/),
+    err: expect.stringContaining("No validator is present. The gateway's archive ends at block 2"),
+  });
+});
+
+test.concurrent("follow --once prints the archive while the gateway's observer is down", async () => {
+  const { gateway, start } = await table();
+  gateway.change = (path, answer) => (path === "ready" ? problem(503, "table-down", true) : answer);
+  const { said, ended } = start("follow", ["--once"]);
+  await until(() => said.out.includes("pay ben 2"));
+  gateway.change = (_path, answer) => answer;
+  expect(await ended).toMatchObject({ code: 0 });
+}, 60_000);
+
 test.skipIf(isWindows).concurrent("follow --once that is interrupted names the next block", async () => {
   const { child, ended } = await followBehind();
   child.kill("SIGTERM");

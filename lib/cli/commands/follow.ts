@@ -60,7 +60,7 @@ function stopEarly(code: number, why: string): number {
   return code;
 }
 
-/** Prints what is final now. The gateway's newest block is the table's only if the gateway is ready. */
+/** Prints what is final now. A gateway that is not ready may get more blocks, unless all validators have left. */
 async function printFinal(client: Client, wanted: Wanted): Promise<number> {
   await patience.during("the server", client.getTable());
   let [seen, untilMs] = [-1, 0];
@@ -69,6 +69,10 @@ async function printFinal(client: Client, wanted: Wanted): Promise<number> {
     const last = await patience.during("the newest block", newestHeight(client));
     await printUpTo(client, last, wanted);
     if (readiness.ready) return 0;
+    if (readiness.deserted && looks >= QUIET_LOOKS) {
+      progress.say(`No validator is present. The gateway's archive ends at block ${last}; a validator may have more.`);
+      return 0;
+    }
     if (looks === QUIET_LOOKS) progress.say(`Waiting for the gateway to catch up with the table: ${readiness.detail}`);
     if (last > seen) [untilMs, seen] = [Date.now() + BEHIND_MS, last];
     if (Date.now() >= untilMs)
