@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { createFetcher, due, FETCH_RETRY_MS, type Fetcher, forgetHolder, got, want } from "./fetcher";
+import { createFetcher, due, FETCH_RETRY_MS, type Fetcher, forgetAnnounced, forgetHolder, got, want } from "./fetcher";
 
 const [A, B, C] = ["a", "b", "c"].map((name) => hashOf<TxId>(name)) as [TxId, TxId, TxId];
 const peer = (name: string): PeerId => name as PeerId;
@@ -14,6 +14,15 @@ const asked = (fetcher: Fetcher<TxId>, nowMs: number, anyone = ""): string =>
   [...due(fetcher, nowMs, peers(anyone))].map(([to, ids]) => `${to}${ids.length}`).join(" ");
 
 describe("P23: what is wanted", () => {
+  test("is requested from another holder when the announcements of the first one are dropped", () => {
+    const fetcher = createFetcher<TxId>();
+    for (const id of [A, B]) want(fetcher, id, peers("x"), false);
+    want(fetcher, A, peers("y"), false);
+    expect(asked(fetcher, 0)).toBe("x2");
+    forgetAnnounced(fetcher, peer("x"));
+    expect([asked(fetcher, 1), [...fetcher.wants.keys()], [...fetcher.announced]]).toEqual(["y1", [A], [["y", 1]]]);
+  });
+
   test("is asked of who announced it first, once until it is late", () => {
     const fetcher = createFetcher<TxId>();
     want(fetcher, A, peers("x"), false);

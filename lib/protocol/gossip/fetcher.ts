@@ -80,22 +80,27 @@ export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
   for (const [id, { needed }] of fetcher.wants) if (needed) fetcher.wants.delete(id);
 }
 
-/** Drops what this peer announced first and no block needs. */
+/** Drops what this peer announced first and no block needs. An id that others have announced too is requested from them. */
 export function forgetAnnounced<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
-  if (fetcher.announced.has(peer))
-    for (const [id, { announcer }] of fetcher.wants) if (announcer === peer) fetcher.wants.delete(id);
-  fetcher.announced.delete(peer);
+  if (!fetcher.announced.has(peer)) return;
+  for (const [id, wanted] of fetcher.wants) {
+    if (wanted.announcer !== peer) continue;
+    dropHolder(fetcher, wanted, peer);
+    if (wanted.holders.length === 0) got(fetcher, id);
+  }
 }
 
 export function forgetHolder<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
-  for (const wanted of fetcher.wants.values()) {
-    const at = wanted.holders.indexOf(peer);
-    if (at < 0) continue;
-    wanted.holders.splice(at, 1);
-    if (at === 0) wanted.askedAtMs = null;
-    if (wanted.announcer === peer) move(fetcher, wanted, wanted.holders[0] ?? null);
-  }
+  for (const wanted of fetcher.wants.values()) dropHolder(fetcher, wanted, peer);
   fetcher.announced.delete(peer);
+}
+
+function dropHolder<Id extends string>(fetcher: Fetcher<Id>, wanted: Want, peer: PeerId): void {
+  const at = wanted.holders.indexOf(peer);
+  if (at < 0) return;
+  wanted.holders.splice(at, 1);
+  if (at === 0) wanted.askedAtMs = null;
+  if (wanted.announcer === peer) move(fetcher, wanted, wanted.holders[0] ?? null);
 }
 
 /** The requests due now, by peer. `anyone`: peers to ask for needed ids that the known holders do not deliver. */

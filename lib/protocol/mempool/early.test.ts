@@ -126,3 +126,35 @@ test("a peer's transaction that could not be stored here returns to its place be
   decide();
   expect(log).toEqual([first, second]);
 });
+
+test("an own submission whose second write succeeds after a later one does not block the own lane", () => {
+  const { pool, decide, log } = createProposer();
+  const [twice, other] = ["twice", "other"] as [TxId, TxId];
+  for (const id of [twice, other, twice]) submitToPool(pool, id, txOf());
+  withdraw(pool, twice);
+  confirm(pool, other);
+  confirm(pool, twice);
+  decide();
+  expect(log.toSorted()).toEqual([other, twice]);
+});
+
+test("a predecessor that could not be stored here and arrives again behind its successor does not block the lane", () => {
+  const { pool, receive, decide, log } = createProposer();
+  submitToPool(pool, "a0" as TxId, txOf());
+  receive("seat 1", "a1", "a0");
+  withdraw(pool, "a0" as TxId);
+  receive("seat 1", "a0", null);
+  decide();
+  expect(log.toSorted()).toEqual(["a0", "a1"]);
+});
+
+test("a peer's transaction still follows a predecessor that was submitted here afterwards", () => {
+  const { pool, receive, decide, log } = createProposer();
+  receive("seat 1", "a0", null);
+  receive("seat 1", "a1", "a0");
+  submitToPool(pool, "a0" as TxId, txOf());
+  decide();
+  confirm(pool, "a0" as TxId);
+  decide();
+  expect(log).toEqual(["a0", "a1"]);
+});

@@ -139,6 +139,8 @@ describe("P19: the pool", () => {
     const seated = { seat: 63, guestLane: "guest 1" } as const;
     expect([laneOf(seated), laneOf(guest(3)), laneOf(undefined)]).toEqual(["seat 63", "guest 3", "guest 0"]);
     expect(freeGuestLane([guest(0), seated, guest(2)])).toBe("guest 1");
+    // Eight observers and sixteen newcomers.
+    expect(freeGuestLane(Array.from({ length: 23 }, (_, place) => guest(place)))).toBe("guest 23");
   });
 });
 

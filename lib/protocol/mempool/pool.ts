@@ -14,8 +14,8 @@ import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transacti
 export type LaneId = "own" | GuestLane | `seat ${Seat}`;
 export type GuestLane = `guest ${number}`;
 
-/** As many as there are observers that a tab serves (lib/network/links/topology.ts). */
-const GUEST_LANES = 8;
+/** One for each peer without a seat that a tab serves (lib/network/links/topology.ts), so that none can fill another's. */
+const GUEST_LANES = 24;
 
 /** Of a neighbour, what decides where the transactions wait that it brings. */
 interface Bringer {
@@ -198,7 +198,8 @@ export function takeFromPool(
   rotation: number,
 ): Pooled[] {
   const taken = new Map<TxId, Pooled>();
-  const mayFollow = ({ after }: Pooled): boolean => after === null || taken.has(after) || !pool.laneOf.has(after);
+  const mayFollow = (next: Pooled): boolean =>
+    next.after === null || taken.has(next.after) || !waitsFor(pool, next, next.after);
   let room = limits.bytes;
   let open = turnsOf(pool, rotation);
   for (let before = -1; taken.size > before; open = open.filter((turn) => turn.length > 0)) {
@@ -211,6 +212,15 @@ export function takeFromPool(
     }
   }
   return [...taken.values()];
+}
+
+/**
+ * A failed write can leave a predecessor behind its successor, where waiting would block the lane. So a transaction waits
+ * only for an earlier arrival, or for the own lane, which waits for no other lane.
+ */
+function waitsFor(pool: Pool, next: Pooled, predecessor: TxId): boolean {
+  const entry = entryOf(pool, predecessor);
+  return entry !== undefined && (entry.arrival < next.arrival || (isOwn(pool, predecessor) && !isOwn(pool, next.id)));
 }
 
 /** Lanes that take turns with each other, the next one first. */

@@ -67,6 +67,22 @@ test("a transaction whose predecessor a greeting peer does not name stays out of
   expect(nextBlock(node)).toEqual([]);
 });
 
+test.each(["unknown", ID_C] as const)("a copy with the predecessor %s leaves the request to other holders", (after) => {
+  const node = linked();
+  for (const holder of [NEW, OLD]) hear(node, holder, { type: "announce", ids: [ID_A] });
+  hear(node, NEW, { type: "transactions", txs: [A], after: [after] });
+  expect(node.node.txWants.wants.get(ID_A)?.holders).toContain(peerOf(OLD));
+  hear(node, OLD, { type: "transactions", txs: [A] });
+  expect([nextBlock(node), node.node.txWants.wants.size]).toEqual([[ID_A], 0]);
+});
+
+test("a held transaction is not requested again from its only holder", () => {
+  const node = linked();
+  hear(node, NEW, { type: "announce", ids: [ID_B] });
+  hear(node, NEW, { type: "transactions", txs: [B], after: [ID_A] });
+  expect(node.node.txWants.wants.size).toBe(0);
+});
+
 test("submissions are accepted in their order although the store answers in another", () => {
   const node = linked();
   for (const asked of submit(node, [A, B, C]).reverse()) node.settle(asked);

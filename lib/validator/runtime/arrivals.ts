@@ -6,7 +6,7 @@ import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
-import { forgetAnnounced, want } from "@/lib/protocol/gossip/fetcher";
+import { forgetAnnounced, got, want } from "@/lib/protocol/gossip/fetcher";
 import { isHeld, offer, release } from "@/lib/protocol/mempool/early";
 import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
@@ -36,6 +36,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     }
     const id = txIdOf(node.table.networkId, tx);
     const predecessor = message.after?.[i] ?? unnamed;
+    if (endsRequest(node, from, id)) got(node.txWants, id);
     supplyBody(context, id, tx);
     // The proposer passes on what it was given.
     if (pooledTx(node.pool, id) !== undefined) node.passOn.given.delete(id);
@@ -50,6 +51,17 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   const asked = [...ids, ...others];
   if (txs.length > 0 && mayLookUp(node, from, loadOf(asked, txs)))
     out.push({ type: "lookUp", ids: asked, purpose: { type: "deliver", from, txs, after, tip: node.core.tip.height } });
+}
+
+/**
+ * A peer can keep its copy out of the mempool by a false predecessor. So while another holder has not sent its copy, the
+ * request stays open until the transaction is in the mempool. A block needs only the bytes.
+ */
+function endsRequest({ txWants, pool, early }: NodeState, from: PeerId, id: TxId): boolean {
+  const wanted = txWants.wants.get(id);
+  if (wanted === undefined) return false;
+  if (wanted.needed || pool.laneOf.has(id)) return true;
+  return wanted.holders.every((holder) => holder === from || isHeld(early, holder, id));
 }
 
 /** @param ids of the transactions, followed by those of their other predecessors */
@@ -67,6 +79,8 @@ export function onDelivered(
   for (const [i, tx] of txs.entries()) {
     const id = ids[i] as TxId;
     if (final.has(id)) continue;
+    // A block that was proposed during the look-up may need it.
+    if (node.txWants.wants.get(id)?.needed && got(node.txWants, id)) supplyBody(context, id, tx);
     const predecessor = after[i] ?? null;
     const isPending = predecessor !== null && !final.has(predecessor);
     const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: isPending ? predecessor : null });
@@ -90,6 +104,7 @@ export function releaseEarly(context: Context): void {
 
 function onPooled(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
+  for (const id of ids) got(node.txWants, id);
   // A seat sees to it that all seats get its transactions; those of an observer are passed on.
   if ((node.peers.get(from)?.seat ?? null) === null) for (const id of ids) node.outbox.push(id);
   else take(context, from, ids);

@@ -161,7 +161,6 @@ interface Content {
 /** A transaction arrived, by gossip or as an answer. */
 export function supplyBody(context: Context, id: TxId, tx: Transaction): void {
   const { node } = context;
-  got(node.txWants, id);
   for (const { blockId } of supply(node.assembly, id, tx, node.table.params.maxBlockBytes)) proceed(context, blockId);
 }
 
