@@ -63,6 +63,13 @@ describe("P8: a proposed block", () => {
     expect(votes(proposed)).toEqual(["attest"]);
   });
 
+  test("whose bodies are being looked up in the log is attested without another copy of them", () => {
+    const node = linked();
+    const heard = node.hear(1, { type: "transactions", txs: BODY });
+    all(node, propose(node, BLOCK));
+    expect(votes(all(node, heard))).toEqual(["attest"]);
+  });
+
   test("is fetched from somebody else when its proposer does not hand it over", () => {
     const node = linked();
     all(node, propose(node, BLOCK));
