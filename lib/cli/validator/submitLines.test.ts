@@ -1,7 +1,9 @@
 /** Every line is answered, and none is lost while the pool is full. */
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Line } from "@/lib/cli/lines";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import { LANE_LIMITS } from "@/lib/protocol/mempool/pool";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { NodeError } from "@/lib/validator/session/node";
 import { LINE_BYTES_MAX, submitLines } from "./submitLines";
@@ -70,4 +72,24 @@ test("while the pool is full reading waits, and every line is taken in the end, 
     },
   });
   expect([...taken]).toEqual(names);
+});
+
+test("a short line does not overtake a long one that the validator has no bytes left for", async () => {
+  const long = new Uint8Array(256 * 1024);
+  const lines = Array.from({ length: 300 }, (_, i) => (i % 2 === 0 ? long : long.subarray(0, i)));
+  const taken: number[] = [];
+  let waitingBytes = 0;
+  await submitLines(from(lines.map((bytes) => ({ bytes, length: bytes.length }))), {
+    async submit({ length }) {
+      if (waitingBytes + length > LANE_LIMITS.own.bytes) throw new NodeError("pool-full", "");
+      waitingBytes += length;
+      taken.push(length);
+      await setImmediate();
+      waitingBytes -= length;
+      return { id: `${length}` as TxId, duplicate: false };
+    },
+    tell: ({ event }) => expect(event).toBe("accepted"),
+    pause: setImmediate,
+  });
+  expect(taken).toEqual(lines.map(({ length }) => length));
 });

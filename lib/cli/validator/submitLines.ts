@@ -24,6 +24,11 @@ export interface LineDeps {
 export const LINE_BYTES_MAX = 512 * 1024;
 /** Submitted at once; the disk takes them together. */
 const AT_ONCE = 256;
+/**
+ * So many bytes at most, well below what a validator lets wait (lib/validator/runtime/submissions.ts). Beyond that it would
+ * refuse a long line for now, and accept a short one behind it.
+ */
+const AT_ONCE_BYTES = 8 * LINE_BYTES_MAX;
 /** Of a refused line, characters. */
 const SHOWN = 80;
 /** Refusals after which the same line may be accepted later. */
@@ -66,13 +71,25 @@ export async function submitLines(lines: AsyncIterable<Line>, { submit, tell, pa
   // After a refusal only the first line is tried, so that no later line overtakes it.
   for (let count = 1; queue.length > 0 || !isRead; ) {
     if (queue.length === 0) await hasNews.next();
-    const batch = queue.filter(({ answer }) => answer === null).slice(0, count);
+    const batch = batchOf(queue, count);
     await Promise.all(batch.map(attempt));
     const isRefused = batch.some(({ answer }) => answer === null);
     count = isRefused ? 1 : AT_ONCE;
     if (isRefused) await pause();
   }
   await reading;
+}
+
+/** The first lines that have no answer. */
+function batchOf(queue: readonly Entry[], count: number): readonly Entry[] {
+  let bytes = 0;
+  return queue
+    .filter(({ answer }) => answer === null)
+    .slice(0, count)
+    .filter(({ line }) => {
+      bytes += line.bytes.length;
+      return bytes <= AT_ONCE_BYTES;
+    });
 }
 
 /** Null if the line is to be submitted again. */
