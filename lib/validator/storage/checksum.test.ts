@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ascii } from "@/lib/protocol/crypto/hash";
-import { correct, crc32, guard, unguard } from "./checksum";
+import { crc32, guard, unflip, unguard } from "./checksum";
 
 test("the check value of CRC-32 is 0xcbf43926", () => {
   expect(crc32(ascii("123456789"))).toBe(0xcbf43926);
@@ -43,13 +43,9 @@ test("one flipped bit is corrected, and two are never taken for one", () => {
     fc.property(bytes, fc.nat(), fc.nat(), (record, first, second) => {
       const guarded = guard("slots/1", record);
       const [one, other] = [first % (8 * guarded.length), second % (8 * guarded.length)];
-      expect(correct("slots/1", withFlipped(guarded, one))).toEqual(record);
-      expect(correct("slots/2", guarded)).toBeUndefined();
-      if (one !== other) expect(correct("slots/1", withFlipped(guarded, one, other))).toBeUndefined();
+      expect(unflip("slots/1", withFlipped(guarded, one))).toEqual(record);
+      expect(unflip("slots/2", guarded)).toBeUndefined();
+      if (one !== other) expect(unflip("slots/1", withFlipped(guarded, one, other))).toBeUndefined();
     }),
   );
-});
-
-test("a large record is not corrected", () => {
-  expect(correct("ids/0", withFlipped(guard("ids/0", new Uint8Array(11_451)), 0))).toBeUndefined();
 });

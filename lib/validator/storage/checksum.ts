@@ -25,17 +25,15 @@ export function unguard(place: string, guarded: Bytes): Bytes | undefined {
   return sum(place, bytes) === want ? bytes : undefined;
 }
 
-/**
- * Up to 91,607 bits, any two messages with their CRC-32 differ in at least four bits. So two flipped bits are never taken for
- * one, and heavier damage is in at most one case of 46,000. A full tile of the log fits.
- */
-const CORRECTED_BYTES_MAX = 11_450;
 const POLYNOMIAL = 0xedb88320;
 
-/** The bytes without their checksum, if exactly one bit of a record of at most `bytesMax` has flipped; else undefined. */
-export function correct(place: string, guarded: Bytes, bytesMax = CORRECTED_BYTES_MAX): Bytes | undefined {
+/**
+ * The bytes without their checksum, and with the one bit flipped back that explains a wrong sum; undefined if none does.
+ * Heavier damage can look the same, so the caller must confirm the result with a hash or a signature.
+ */
+export function unflip(place: string, guarded: Bytes): Bytes | undefined {
   const length = guarded.length - SUM_BYTES;
-  if (length < 0 || length > bytesMax) return undefined;
+  if (length < 0) return undefined;
   const bytes = guarded.slice(0, length);
   // The sum is linear: its difference depends only on the distance of the flipped bit from the end.
   const difference = sum(place, bytes) ^ new DataView(guarded.buffer, guarded.byteOffset).getUint32(length);

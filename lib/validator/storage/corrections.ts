@@ -1,25 +1,31 @@
 /**
- * Corrects one flipped bit in a large record. Its checksum alone could mistake heavier damage for one bit (checksum.ts), so
- * the result counts only if transaction hashes confirm it.
+ * Corrects one flipped bit in a record. Its checksum could mistake heavier damage for one bit (checksum.ts), so the result
+ * counts only if hashes or signatures confirm it. Votes and their marks are never corrected: their loss is safe (P17).
  */
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
+import { votesIn } from "@/lib/protocol/chain/certificate";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import { openSignedGenesis } from "@/lib/protocol/chain/sealing";
 import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
+import { setHashOf } from "@/lib/protocol/chain/validatorSet";
+import { signedBytes } from "@/lib/protocol/chain/votes";
+import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { readNode, tileOf } from "@/lib/protocol/merkle/tiles";
-import { correct } from "./checksum";
+import { unflip } from "./checksum";
 import type { Put, Reader, TableName } from "./engine";
 import { idsRecord, unpackIds } from "./idsRecord";
-import { numberKey, numberOf, tileRecordKey, within } from "./keys";
-import { readSealed } from "./readSet";
-import { blockRecord, open, openBody, plainRecord, poolRecord, put } from "./records";
+import { EVERYTHING, numberKey, numberOf, SETS, tileRecordKey, within } from "./keys";
+import { readSealed, readSets } from "./readSet";
+import { blockRecord, open, openBody, plainRecord, poolRecord, put, sealedRecord, setRecord } from "./records";
 import { StorageError } from "./store";
 
 /** The record as it was written; undefined if that is not certain. */
 export async function corrected(reader: Reader, table: TableName, key: string): Promise<Put | undefined> {
   const guarded = await reader.get(table, key);
-  const bytes = guarded && correct(`${table}/${key}`, guarded, Number.POSITIVE_INFINITY);
+  const bytes = guarded && unflip(`${table}/${key}`, guarded);
   if (bytes === undefined) return undefined;
   const record = put(table, key, plainRecord, bytes);
   return (await isConfirmed(reader, record, bytes)) ? record : undefined;
@@ -42,9 +48,48 @@ async function isConfirmed(reader: Reader, record: Put, bytes: Bytes): Promise<b
     }
     case "bodies":
       return isFinalBody(reader, record);
+    case "blocks":
+      return isSignedBlock(reader, bytes);
+    case "marks":
+      if (record.key === "sealed") return isSignedGenesis(bytes);
+      return record.key.startsWith(`${SETS}/`) && isNamedSet(reader, bytes);
     default:
       return false;
   }
+}
+
+function isSignedGenesis(bytes: Bytes): boolean {
+  const decoded = sealedRecord.decode(bytes);
+  if (!decoded.ok) return false;
+  const opened = openSignedGenesis(decoded.value);
+  return opened.ok && opened.value.toVerify.every((it) => verifyZip215(it.signature, it.bytes, it.key));
+}
+
+/** Whether the block before the set, or the newest block, has its hash. */
+async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
+  const [set, sealed] = [setRecord.decode(bytes), await readSealed(reader)];
+  if (!set.ok || sealed === null) return false;
+  const hash = setHashOf(networkIdOf(sealed.genesis), set.value);
+  for (const key of [numberKey(set.value.from - 1), (await reader.lastKey("blocks", EVERYTHING)) ?? ""]) {
+    const block = open("blocks", key, blockRecord, await reader.get("blocks", key));
+    if (typeof block === "object" && block.header.seatsAfter === hash) return true;
+  }
+  return false;
+}
+
+/** Whether the header has its ID, and every signature of its certificate verifies. */
+async function isSignedBlock(reader: Reader, bytes: Bytes): Promise<boolean> {
+  const [decoded, sealed] = [blockRecord.decode(bytes), await readSealed(reader)];
+  if (!decoded.ok || sealed === null) return false;
+  const { blockId, header, certificate, certified } = decoded.value;
+  if (blockIdOf(header) !== blockId) return false;
+  if (certificate === null) return !certified;
+  const networkId = networkIdOf(sealed.genesis);
+  const seats = (await readSets(reader)).findLast(({ from }) => from <= header.height)?.seats;
+  return votesIn(certificate).every((vote) => {
+    const key = (seats ?? sealed.genesis.validators)[vote.seat]?.signingKey;
+    return key !== undefined && verifyZip215(vote.signature, signedBytes(networkId, vote), fromHex(key));
+  });
 }
 
 /** Whether the body with this piece has the transactions of the final block of its height. */

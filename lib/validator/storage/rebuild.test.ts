@@ -21,12 +21,13 @@ import {
   sealedRecordOf,
 } from "./contract/samples";
 import { flipBits } from "./contract/subjects";
-import { TABLES, type TableName } from "./engine";
+import type { TableName } from "./engine";
+import { numberOf } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";
 
 const SEALED = sealedRecordOf("a table", 0);
 const { networkId, validators } = configOf(SEALED.genesis);
-/** The IDs of the third block are too many for a bit to be corrected, and the log has two tiers of tiles. */
+/** The log has two tiers of tiles. */
 const COUNTS = [3, 0, 400, 0, 0, 2, 5];
 const CHAIN = sampleChain(COUNTS.length, (i) => Array.from({ length: COUNTS[i] ?? 0 }, (_, at) => `${i}/${at}`)).map(
   (block, i) => {
@@ -34,8 +35,7 @@ const CHAIN = sampleChain(COUNTS.length, (i) => Array.from({ length: COUNTS[i] ?
     return finalOf({ ...block, body, txIds: txIdsOf(networkId, body) });
   },
 );
-/** Its record is too large for the checksum alone, as is the body of the third block. */
-const POOL = Array.from({ length: 300 }, (_, i) => sampleTx(`pending ${i}`)).map((tx) => ({
+const POOL = Array.from({ length: 3 }, (_, i) => sampleTx(`pending ${i}`)).map((tx) => ({
   id: txIdOf(networkId, tx),
   tx,
 }));
@@ -89,14 +89,27 @@ async function recordsOf(seat: string, tables: readonly TableName[]): Promise<(r
   return tables.flatMap((table, i) => (keys[i] ?? []).map((key) => [table, String(key)] as const));
 }
 
-test.each([0, 6])("one flipped bit in any record changes no answer, where %i blocks are missing", async (skipped) => {
+test.each([0, 6])("one flipped bit in the log changes no answer, where %i blocks are missing", async (skipped) => {
   const seat = await fill(`one bit ${skipped}`, skipped, false);
   const before = await answersOf(seat);
-  const records = await recordsOf(seat, TABLES);
-  expect(new Set(records.map(([table]) => table)).size).toBe(TABLES.length - 1); // All but evidence.
-  for (const [table, key] of records) await flipBits(seat, table, key, 0b1000);
-  expect(await answersOf(seat)).toBe(before);
+  for (const [table, key] of await recordsOf(seat, ["ids", "tiles", "bodies", "pool", "runs", "buckets"])) {
+    if (table === "bodies" && numberOf(key) > CHAIN.length) continue; // A vote rests on the body of a candidate.
+    await flipBits(seat, table, key, 0b1000);
+    expect(await answersOf(seat), `${table}/${key}`).toBe(before);
+  }
 });
+
+test.each(["slots", "certificates", "candidates", "marks"] as const)(
+  "P17: one flipped bit in %s is a loss of memory, and is not corrected",
+  async (table) => {
+    const seat = await fill(`lost ${table}`, 0);
+    const key = table === "marks" ? "floor" : (await recordsOf(seat, [table]))[0]?.[1];
+    await flipBits(seat, table, key ?? "", 0b1000);
+    const store = await openSeat(seat, OPTIONS);
+    expect((await store.boot()).intact).toBe(false);
+    store.close();
+  },
+);
 
 test.each([0, 6])("IDs and tiles are rebuilt after any damage, where %i blocks were backfilled", async (skipped) => {
   const seat = await fill(`rebuilt ${skipped}`, skipped);

@@ -33,13 +33,13 @@ export async function rebuilding<T>(engine: Engine, read: () => Promise<T>): Pro
   }
 }
 
-const REBUILT: readonly TableName[] = ["ids", "tiles", "bodies", "pool"];
+const REBUILT: readonly TableName[] = ["ids", "tiles", "bodies", "pool", "blocks", "marks"];
 
 /** False if neither a correction (corrections.ts) nor other records give the record back. */
 async function rebuild(engine: Engine, { table, key }: DamagedRecord): Promise<boolean> {
   if (!REBUILT.includes(table)) return false;
   return rebuilding(engine, () =>
-    engine.write([...REBUILT, "marks", "blocks"], "strict", async (reader) => {
+    engine.write(REBUILT, "strict", async (reader) => {
       const record = (await corrected(reader, table, key)) ?? (await derived(reader, table, key));
       return { changes: record === undefined ? [] : [record], value: record !== undefined };
     }),

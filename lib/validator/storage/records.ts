@@ -20,7 +20,7 @@ import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { type Transaction, transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX, validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import { slotMessagePart } from "@/lib/protocol/chain/votes";
-import { correct, guard, unguard } from "./checksum";
+import { guard, unguard } from "./checksum";
 import type { Change, Entry, Put, TableName } from "./engine";
 import { idsPart } from "./idsRecord";
 import { blockKey, numberKey, numberOf } from "./keys";
@@ -107,10 +107,7 @@ export class DamagedRecord extends StorageError {
   }
 }
 
-/**
- * The value of a record, `damaged` if its checksum or form is wrong, undefined if there is none. One flipped bit in a small
- * record is corrected, because no peer has a copy of a key, a vote floor or a submission.
- */
+/** The value of a record, `damaged` if its checksum or form is wrong, undefined if there is none. */
 export function open<T>(
   table: TableName,
   key: string,
@@ -118,8 +115,7 @@ export function open<T>(
   guarded: Bytes | undefined,
 ): T | "damaged" | undefined {
   if (guarded === undefined) return undefined;
-  const place = `${table}/${key}`;
-  const bytes = unguard(place, guarded) ?? correct(place, guarded);
+  const bytes = unguard(`${table}/${key}`, guarded);
   const opened = bytes && record.decode(bytes);
   return opened?.ok ? opened.value : "damaged";
 }

@@ -195,7 +195,7 @@ async function detach(database: Connection): Promise<void> {
 }
 
 /** https://sqlite.org/rescode.html */
-function explain(fault: unknown): StorageError {
+export function explain(fault: unknown): StorageError {
   if (fault instanceof StorageError) return fault;
   const code = codeOf(fault);
   const detail = fault instanceof Error ? fault.message : String(fault);

@@ -3,7 +3,7 @@ import * as fs from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Sqlite from "libsql";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { sqliteSubject } from "@/lib/validator/headless/testing/sqliteSubject";
 import { CONTRACT } from "@/lib/validator/storage/contract/contract";
 import { follow } from "@/lib/validator/storage/contract/histories";
@@ -17,6 +17,8 @@ import {
   samplePoolEntry,
   sampleTx,
 } from "@/lib/validator/storage/contract/samples";
+import { StorageError } from "@/lib/validator/storage/store";
+import * as engines from "./sqliteEngine";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "./sqliteSeat";
 
 /** Runs of four ids: a log of a few dozen has runs of every level. */
@@ -160,6 +162,43 @@ describe("a store in a SQLite file", () => {
     const [left, isIntact] = await openWith(log.length / 2);
     expect(left).toBeLessThan(2);
     expect(isIntact).toBe(false);
+  });
+
+  test("P17: still knows that its log lost votes after the disk refused to record that", async () => {
+    const path = pathFor();
+    const store = await create(path);
+    for (const height of [1, 2, 3]) await store.write({ slots: [attestation(height, 0, "a")] });
+    const [file, log] = [await fs.readFile(path), await fs.readFile(`${path}-wal`)];
+    await end(store);
+    await fs.writeFile(path, file);
+    await fs.writeFile(`${path}-wal`, log.fill(7, 100, 200));
+    const { openSqliteEngine } = engines;
+    const opening = vi.spyOn(engines, "openSqliteEngine").mockImplementationOnce(async () => ({
+      ...(await openSqliteEngine(path)),
+      write: () => Promise.reject(new StorageError("quota", "the disk is full")),
+    }));
+    await expect(openSqliteSeat(path, OPTIONS)).rejects.toMatchObject({ code: "quota" });
+    opening.mockRestore();
+    const again = await openSqliteSeat(path, OPTIONS);
+    expect(await again.boot()).toMatchObject({ slots: [], intact: false });
+    await again.write({ voteFloor: 4 });
+    await end(again);
+    const last = await openSqliteSeat(path, OPTIONS);
+    expect((await last.boot()).intact).toBe(true);
+    await end(last);
+  });
+
+  test("has its key after one bit of the key has flipped", async () => {
+    const path = pathFor();
+    await end(await create(path));
+    const identity = sampleIdentity("ada");
+    const file = await fs.readFile(path);
+    const at = file.indexOf(identity.vrfSecret);
+    file.writeUInt8(file.readUInt8(at) ^ 1, at);
+    await fs.writeFile(path, file);
+    const store = await openSqliteSeat(path, OPTIONS);
+    expect(await store.boot()).toMatchObject({ identity, intact: true });
+    await end(store);
   });
 
   test.skipIf(process.platform !== "linux")("is closed when its store is, so that Windows can rename it", async () => {

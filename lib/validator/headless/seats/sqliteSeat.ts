@@ -5,15 +5,18 @@
 import { existsSync } from "node:fs";
 import * as fs from "node:fs/promises";
 import { dirname } from "node:path";
+import { makeFile } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
 import { FIRST_MARKS, retiredIdentity } from "@/lib/validator/storage/birth";
+import type { Birth } from "@/lib/validator/storage/boot";
+import { unflip } from "@/lib/validator/storage/checksum";
 import { type DurableOptions, type DurableStore, openDurableStore } from "@/lib/validator/storage/durable";
 import type { Change, Reader } from "@/lib/validator/storage/engine";
 import { only } from "@/lib/validator/storage/keys";
 import { open, put } from "@/lib/validator/storage/records";
 import { type Identity, StorageError } from "@/lib/validator/storage/store";
 import { birthOf, type IdentityRecord, identityRecord, recordOf } from "./identityRecord";
-import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
+import { explain, openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
 import { isWalDamaged } from "./walDamage";
 
 export interface SqliteOptions extends DurableOptions {
@@ -47,10 +50,15 @@ export async function createSqliteSeat(
 export async function openSqliteSeat(path: string, options: SqliteOptions = {}): Promise<SqliteStore> {
   // SQLite would make a file that is missing.
   if (!existsSync(path)) throw new StorageError("lost", `there is no seat ${path}`);
-  const isDamaged = isWalDamaged(`${path}-wal`);
+  // SQLite discards a damaged log, also if the write below fails. So a file of its own keeps the fact until then.
+  const notice = `${path}-damaged`;
+  if (isWalDamaged(`${path}-wal`)) await createDurably(notice);
   const engine = await openSqliteEngine(path, options.pagesMax);
   try {
-    if (isDamaged) await engine.write(["marks"], "strict", async () => ({ changes: [FLOOR_LOST], value: undefined }));
+    if (existsSync(notice)) {
+      await engine.write(["marks"], "strict", async () => ({ changes: [FLOOR_LOST], value: undefined }));
+      await fs.rm(notice);
+    }
     const store = await openDurableStore(engine, await engine.read(["marks"], readBirth), options);
     return { ...store, closed: engine.closed, retire: () => retire(engine) };
   } catch (fault) {
@@ -63,10 +71,16 @@ export async function openSqliteSeat(path: string, options: SqliteOptions = {}):
 /** P17: without the vote floor no vote is sent, until it is raised above all that may be missing. */
 export const FLOOR_LOST: Change = { type: "remove", table: "marks", range: only("floor") };
 
-async function readBirth(reader: Reader) {
-  const record = open("marks", IDENTITY, identityRecord, await reader.get("marks", IDENTITY));
-  if (record === undefined || record === "damaged") throw new StorageError("lost", "the file holds no key");
-  return birthOf(record);
+async function readBirth(reader: Reader): Promise<Birth> {
+  const guarded = await reader.get("marks", IDENTITY);
+  const record = open("marks", IDENTITY, identityRecord, guarded);
+  if (typeof record === "object") return birthOf(record);
+  // The record has a hash of its keys, which confirms the correction of one bit.
+  const bytes = guarded && unflip(`marks/${IDENTITY}`, guarded);
+  const corrected = bytes && identityRecord.decode(bytes);
+  const birth = corrected?.ok ? birthOf(corrected.value) : undefined;
+  if (!birth?.whole) throw new StorageError("lost", "the file holds no key");
+  return birth;
 }
 
 const IDENTITY = "identity";
@@ -89,6 +103,15 @@ export async function fillNew(path: string, fill: (engine: SqliteEngine) => Prom
     engine.close();
   }
   await engine.closed();
+}
+
+async function createDurably(path: string): Promise<void> {
+  try {
+    makeFile(path);
+    await syncFolder(dirname(path));
+  } catch (fault) {
+    throw explain(fault);
+  }
 }
 
 /** The new name is on the disk when the promise resolves. */
