@@ -85,7 +85,7 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
     },
     refuseNew() {
       if (!seats.isOfProcess || unreadable.size === 0) return;
-      const way = "Restore it from a backup, or move it out of its folder to start with an empty store";
+      const way = "Move it out of its folder to start with an empty store. An older copy of a seat could vote twice";
       throw new StorageError("failed", `${details()}. ${way}`);
     },
     report() {
