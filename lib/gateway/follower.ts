@@ -41,7 +41,7 @@ export function createFollower(deps: FollowerDeps): Follower {
   let state: "idle" | "copying" | "closed" = "idle";
   let isWoken = false;
   let stopWaiting = (): void => {};
-  let lastFault = "";
+  let lastFault: Error | null = null;
 
   async function copy(): Promise<void> {
     do {
@@ -59,14 +59,15 @@ export function createFollower(deps: FollowerDeps): Follower {
     void Promise.resolve(first?.())
       .then(copy)
       .then(() => {
-        lastFault = "";
+        lastFault = null;
         return CHECK_MS;
       }, onFault)
       .then((delayMs) => {
         if (state === "closed") return;
         state = "idle";
-        if (isWoken && lastFault === "") run();
-        else if (lastFault !== "" || deps.isActive()) stopWaiting = deps.after(delayMs, () => run(deps.archive.check));
+        if (isWoken && lastFault === null) run();
+        else if (lastFault !== null || deps.isActive())
+          stopWaiting = deps.after(delayMs, () => run(deps.archive.check));
       });
   }
 
@@ -74,15 +75,19 @@ export function createFollower(deps: FollowerDeps): Follower {
   function onFault(fault: Error): number {
     const willRetry = !(fault instanceof Contradiction);
     // A fault that stays for a while is reported once.
-    const isNews = state !== "closed" && fault.message !== lastFault && !(fault instanceof DatabaseFault);
-    lastFault = fault.message;
+    const isNews = state !== "closed" && fault.message !== lastFault?.message && !(fault instanceof DatabaseFault);
+    lastFault = fault;
     if (!willRetry) state = "closed";
     if (isNews) deps.onFault(fault, willRetry);
     return RETRY_MS;
   }
 
   return {
-    wake: () => run(),
+    wake() {
+      // A failing database is tried once a second, however many blocks become final meanwhile.
+      if (state === "idle" && lastFault instanceof DatabaseFault) return;
+      run();
+    },
     close() {
       state = "closed";
       stopWaiting();

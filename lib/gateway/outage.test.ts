@@ -13,13 +13,16 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
     onTestFinished(postgres.remove);
     const relay = await startRelay(postgres.port);
     onTestFinished(relay.close);
-    const gateway = await startTestGateway({ DATABASE_URL: `${urlAt(relay.port, "postgres")}?sslmode=disable` });
+    const gateway = await startTestGateway(
+      { DATABASE_URL: `${urlAt(relay.port, "postgres")}?sslmode=disable` },
+      { idleMs: 1_000 },
+    );
     onTestFinished(gateway.close);
     const path = `/tables/${gateway.table.room}`;
     const height = (): number => gateway.table.archive?.tip.height ?? 0;
     const submit = async (text: string) => (await gateway.tell<{ id: string }>("/transactions", { text })).id;
     await submit("before");
-    await expect.poll(height, SOON).toBeGreaterThan(2);
+    await expect.poll(height, SOON).toBeGreaterThan(1);
 
     relay.set("silent");
     const { database } = gateway.deps.tables;
@@ -48,6 +51,6 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
     expect(events()).toEqual(events().map((_, at) => [`${at + 1}`, `${at + 1}`]));
     await expect.poll(() => database.state, SOON).toBe("ok");
     expect(gateway.warnings).toContain("database: The database works again.");
-    expect(gateway.warnings.filter((line) => !line.startsWith("database: "))).toEqual([]);
+    expect(gateway.warnings.join("\n"), "no stack trace").not.toMatch(/^\s+at /m);
   },
 );

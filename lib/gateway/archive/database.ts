@@ -75,7 +75,7 @@ export interface StorageOptions {
 }
 
 /** SQLite waits for a lock synchronously, so the whole gateway stands still for this long. */
-const SQLITE_BUSY_MS = 200;
+const SQLITE_BUSY_MS = 500;
 
 /**
  * Waits while the file is locked or its disk is full.

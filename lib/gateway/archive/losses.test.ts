@@ -10,9 +10,9 @@ import { createFollower } from "@/lib/gateway/follower";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
 import {
   newDatabase,
+  PATIENT,
   POSTGRES_FOLDER,
   type Postgres,
-  QUICK,
   startPostgres,
   urlAt,
 } from "@/lib/network/server/testing/postgres";
@@ -45,7 +45,7 @@ afterAll(async () => {
 });
 
 const blockAt = (height: number) => present(chain.blocks[height - 1], "a block of the chain");
-const options = { log: () => undefined, timing: { ...QUICK, answerMs: 10_000, statementMs: 10_000 } };
+const options = { log: () => undefined, timing: PATIENT };
 let files = 0;
 
 async function open(kind: "SQLite" | "Postgres", path = join(folder, `${++files}.db`)): Promise<Storage> {

@@ -116,9 +116,12 @@ async function probe(state: State, current: Current): Promise<void> {
     if (!(await isWritable(dialed, state.answerMs)) && dialed.isWritable) drop(state, current, readOnlyFault(dialed));
     pool.widen();
   } catch (error) {
-    drop(state, current, new DatabaseFault("unreachable", `${dialed.label}: ${messageIn(error)}`));
+    drop(state, current, goneFault(dialed, error));
   }
 }
+
+const goneFault = ({ label }: Dialed, error: unknown): DatabaseFault =>
+  new DatabaseFault("unreachable", `${label}: ${messageIn(error)}`);
 
 async function adopt(state: State, dialed: Dialed): Promise<void> {
   const pool = await openHostPool({
@@ -131,6 +134,7 @@ async function adopt(state: State, dialed: Dialed): Promise<void> {
   if (state.phase === "closed") return dialed.destroy();
   state.current?.pool.destroy();
   state.current?.dialed.destroy();
+  dialed.client.on("error", (error) => drop(state, next, goneFault(dialed, error)));
   state.current = next;
   state.hasSchema = false;
   if (state.phase === "watching") state.onReconnect();
@@ -145,7 +149,8 @@ function explain(state: State, current: Current, error: unknown): DatabaseFault 
   if (code === NO_SUCH_TABLE) state.hasSchema = false;
   // A connection that is silent or read-only stays so, and the other connections to that host are suspect.
   if (isSilent || (code === READ_ONLY && current.dialed.isWritable)) drop(state, current, fault);
-  else if (code !== READ_ONLY && state.phase === "watching") state.health.note(fault);
+  // Also a silent statement is noted: a commit that waits for a missing standby hangs although the host answers.
+  if (code !== READ_ONLY && state.phase === "watching") state.health.note(fault);
   return fault;
 }
 

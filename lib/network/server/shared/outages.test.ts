@@ -5,6 +5,7 @@ import { createRoutes } from "@/lib/network/server/routes";
 import { startRelay } from "@/lib/network/server/testing/databaseRelay";
 import {
   newDatabase,
+  PATIENT,
   POSTGRES_FOLDER,
   type Postgres,
   QUICK,
@@ -20,12 +21,12 @@ import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { connectDatabase } from "./connect";
 
 const SOON = { timeout: 20_000, interval: 50 };
-/** A request that fails by a timeout would have to be repeated, so these tests keep only the beat short. */
-const TIMING = { ...QUICK, answerMs: 10_000, statementMs: 10_000 };
+/** A server that does not check its rooms by itself while a test runs. */
+const UNAWARE = { ...PATIENT, beatMs: 600_000 };
 
 let postgres: Postgres;
 
-async function start(url: string, timing = TIMING) {
+async function start(url: string, timing = PATIENT) {
   const log: string[] = [];
   const database = await connectDatabase(url, "00000000", (line) => log.push(line), timing);
   onTestFinished(database.close);
@@ -74,10 +75,14 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
     const { code } = await one.room({ seats: 8 });
     await join(one, code, "Ada");
     await join(two, code, "Ben");
+    // Each server also holds a table that the other does not know.
+    for (const server of [one, two]) await join(server, (await server.room({ seats: 8 })).code, "Di");
     const beforeMs = one.hub.rooms.now();
     // It is repeated if it loses a deadlock against a server's query.
     await vi.waitFor(() => runSql(url, damage), SOON);
-    await expect.poll(() => runSql(url, "select seq::int from room_states").catch(String), SOON).toEqual([{ seq: 2 }]);
+    await expect
+      .poll(() => runSql(url, "select max(seq)::int as seq from room_states having count(*) = 3").catch(String), SOON)
+      .toEqual([{ seq: 2 }]);
     const three = await start(url);
     expect(await membersAt(three, code)).toEqual(["Ada", "Ben"]);
     expect(Math.abs(three.hub.rooms.now() - beforeMs)).toBeLessThan(600_000);
@@ -88,7 +93,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
 
   test("an input is not written after one that the database has lost", async () => {
     const url = await emptyUrl();
-    const one = await start(url);
+    const one = await start(url, UNAWARE);
     const { code } = await one.room({ seats: 8 });
     for (const name of ["Ada", "Ben"]) await join(one, code, name);
     await runSql(url, "delete from room_inputs where seq = 2");
@@ -98,7 +103,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
 
   test("if another server has given the number of a lost input to a new one, all servers take the new one", async () => {
     const url = await emptyUrl();
-    const one = await start(url);
+    const one = await start(url, UNAWARE);
     const { code } = await one.room({ seats: 8 });
     const adas = streamId(++streams);
     await join(one, code, "Ada", adas);

@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import { startRelay } from "@/lib/network/server/testing/databaseRelay";
 import {
   newDatabase,
+  PATIENT,
   POSTGRES_FOLDER,
   QUICK,
   runSql,
@@ -26,12 +27,12 @@ const SCHEMA: Schema<unknown> = {
 let server: TestPostgres;
 const log: string[] = [];
 
-async function open(url: string): Promise<Postgres<unknown>> {
+async function open(url: string, timing = PATIENT): Promise<Postgres<unknown>> {
   const postgres = await openPostgres({
     url,
     schema: SCHEMA,
     connectionsMax: 4,
-    timing: QUICK,
+    timing,
     log: (l) => log.push(l),
   });
   onTestFinished(postgres.close);
@@ -114,7 +115,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
 
   test("that is empty gets its schema from processes that start together, and again after it was emptied", async () => {
     const url = urlAt(server.port, await newDatabase(server));
-    const all = await Promise.all([url, url, url, url].map(open));
+    const all = await Promise.all(Array.from({ length: 4 }, () => open(url)));
     await runSql(url, "drop table notes");
     for (const postgres of all) await expect.poll(() => writes(postgres), SOON).toBe("written");
     expect(log.join()).toContain("has lost data");
@@ -122,7 +123,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
 
   test("that falls silent is noticed without a query; queries fail, and work again when it answers", async () => {
     const { relay, url } = await relayed("postgres");
-    const postgres = await open(url);
+    const postgres = await open(url, QUICK);
     relay.set("silent");
     const caught = writes(postgres);
     await expect.poll(() => postgres.health.state, SOON).toBe("unreachable");
@@ -130,7 +131,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     expect(databaseMetrics(postgres.health)).toContain('roundtable_database_state{state="unreachable"} 1');
     relay.set("open");
     await expect.poll(() => postgres.health.state, SOON).toBe("ok");
-    expect(await writes(postgres)).toBe("written");
+    await expect.poll(() => writes(postgres), SOON).toBe("written");
     expect(log).toEqual(
       expect.arrayContaining([expect.stringContaining("cannot be reached"), "The database works again."]),
     );
@@ -139,10 +140,11 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
   test("that is silent at the start is waited for, and the log says so", async () => {
     const { relay, url } = await relayed("postgres");
     relay.set("silent");
-    const opening = open(url);
+    const opening = open(url, QUICK);
     await expect.poll(() => log.join(), SOON).toContain("The start waits for it");
     relay.set("open");
-    expect(await writes(await opening)).toBe("written");
+    const postgres = await opening;
+    await expect.poll(() => writes(postgres), SOON).toBe("written");
   });
 
   test("is found at the second host when the first one fails", async () => {
@@ -183,7 +185,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
   test("frees the locks of a process that has gone silent in a transaction", async () => {
     const name = await newDatabase(server);
     const { relay, url } = await relayed(name);
-    const [gone, other] = [await open(url), await open(urlAt(server.port, name))];
+    const [gone, other] = [await open(url, QUICK), await open(urlAt(server.port, name))];
     const stuck = await gone.database.startTransaction().execute();
     await sql`lock table notes`.execute(stuck);
     relay.set("silent");
@@ -191,7 +193,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
   });
 
   test("whose disk is full is reported for a while, and a wrong statement is not", async () => {
-    const postgres = await open(urlAt(server.port, await newDatabase(server)));
+    const postgres = await open(urlAt(server.port, await newDatabase(server)), { ...PATIENT, statementMs: 1_000 });
     await expect(ask(postgres, "select 1 / 0")).rejects.toThrow(DatabaseFault);
     expect(log.join()).not.toContain("division");
     await expect(ask(postgres, "do 'begin raise disk_full; end'")).rejects.toThrow(DatabaseFault);

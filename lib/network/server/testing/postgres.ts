@@ -122,6 +122,8 @@ export const urlAt = (port: number, database: string): string => `postgres://pos
 
 /** Short timeouts. A busy machine may exceed them, which makes a server connect again and does no harm. */
 export const QUICK: Timing = { beatMs: 50, answerMs: 1_000, statementMs: 1_000 };
+/** For tests in which no request may time out: only the checks come often. */
+export const PATIENT: Timing = { beatMs: 50, answerMs: 20_000, statementMs: 20_000 };
 
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
