@@ -15,7 +15,7 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
     onTestFinished(relay.close);
     const gateway = await startTestGateway(
       { DATABASE_URL: `${urlAt(relay.port, "postgres")}?sslmode=disable` },
-      { idleMs: 1_000 },
+      { idleMs: 700 },
     );
     onTestFinished(gateway.close);
     const path = `/tables/${gateway.table.room}`;
