@@ -62,6 +62,16 @@ describe.each([LIST, STREAM])("a stalled reader of %s", (path) => {
   });
 });
 
+test("reads that queue up let the event loop run between them", async () => {
+  const { ask } = open(LIMITS);
+  let answered = 0;
+  const reads = Array.from({ length: 40 }, () => ask("192.0.2.1", "/head").finally(() => answered++));
+  await Promise.race(reads);
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(answered).toBeLessThan(20);
+  expect(new Set((await Promise.all(reads)).map(({ status }) => status))).toEqual(new Set([200]));
+});
+
 test("a stalled reader of live events holds memory only until it is too far behind", async () => {
   const { ask, used, limits } = open(LIMITS);
   const event = gateway.network.hosts[0]?.tracer.events.find(({ type }) => type === "final");

@@ -2,6 +2,7 @@
  * Bounds the memory that requests hold: bodies that are arriving or waiting for the table, and responses that their
  * clients have not read yet. The limits are in bytes, for each client and for all of them (lib/network/server/budget.ts).
  */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { HttpBindings } from "@hono/node-server";
 import type { Context } from "hono";
 import { type Budget, type BudgetSize, createBudget, FREE, type Lease } from "@/lib/network/server/budget";
@@ -92,11 +93,18 @@ export async function buildHeld<T extends Pick<Held, "bytes">>(
   }
 }
 
-/** Runs one of the computations that may take much memory. Null if its turn did not come in time. */
+/** Runs one of the computations that may take much memory. Null if its turn did not come, or the client disconnected. */
 export async function inTurn<T>({ client, memory, signal }: Reader, build: () => Promise<T>): Promise<T | null> {
   const turn = await memory.builds.take(client, 1, memory.waitMs, signal);
   if (turn === null) return null;
-  return build().finally(turn.release);
+  try {
+    // SQLite answers synchronously. Without this, queued computations would run back to back, and no socket, timer or
+    // observer of the process would be served until the last one had ended.
+    await nextTurn();
+    return signal.aborted ? null : await build();
+  } finally {
+    turn.release();
+  }
 }
 
 export interface Parts {
