@@ -38,6 +38,10 @@ export interface AppDeps {
 
 export function createApp({ tables, settings, limits, metrics, report }: AppDeps): OpenAPIHono {
   const api = new OpenAPIHono();
+  // Otherwise a GET would take `batch` for the ID of a transaction.
+  api.use("/tables/:table/transactions/batch", async (context, next) =>
+    context.req.method === "POST" ? next() : otherMethod(context, ["POST"]),
+  );
   api.use("/tables/:table/*", reachTable(tables));
   addFinalRoutes(api, tables, limits);
   addSubmitRoutes(api, tables, limits);

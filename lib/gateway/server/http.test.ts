@@ -130,6 +130,12 @@ describe.each(WAYS)("the %s", (way) => {
     };
     expect(await allowed("OPTIONS", `${at}/transactions`)).toEqual([204, "POST, OPTIONS", null]);
     expect(await allowed("PUT", `${at}/head`)).toEqual([405, "GET, HEAD, OPTIONS", "application/problem+json"]);
+    for (const method of ["GET", "PUT"])
+      expect(await allowed(method, `${at}/transactions/batch`)).toEqual([
+        405,
+        "POST, OPTIONS",
+        "application/problem+json",
+      ]);
     const refused = await ask(`${at}/head`, { method: "DELETE", headers: { origin: SITE } });
     expect([refused.headers.get("access-control-allow-origin"), (await refused.json()).status]).toEqual([SITE, 405]);
   });
