@@ -64,7 +64,7 @@ interface State extends CatalogDeps {
 
 export function createCatalog(deps: CatalogDeps): Catalog {
   const state: State = { ...deps, served: new Map(), due: [], isClosed: false };
-  /** Requests wait for `add` and `resume`, because the gateway listens before it has its tables. */
+  /** Requests wait until `add` and `resume` have listed their tables, because the gateway listens before that. */
   let starting: Promise<unknown> = Promise.resolve();
   function start<T>(work: Promise<T>): Promise<T> {
     starting = Promise.allSettled([starting, work]);
@@ -76,11 +76,16 @@ export function createCatalog(deps: CatalogDeps): Catalog {
     all: () => allOf(state).map(({ table }) => table),
     isDeserted: ({ room }) => state.served.get(room)?.isDeserted() ?? false,
     reach: (name, need) => starting.then(() => reach(state, name, need)),
-    add: async (room, link) => present(await start(reopen(state, room, link)), "the table of a room code").observe(),
+    async add(room, link) {
+      const added = present(await start(reopen(state, room, link)), "the table of a room code");
+      await added.table.opened();
+      return added.observe();
+    },
     async resume() {
       const tables = await start(Promise.all(tablesIn(deps.folder).map((name) => reopen(state, name, null))));
       // The latest ones at once: their observers may have to bring the room back. The others wait for a validator.
       for (const table of tables.slice(0, OBSERVERS_MAX)) void table?.observe();
+      await Promise.all(allOf(state).map(({ table }) => table.opened()));
       return state.served.size;
     },
     update: async (room) => void (await update(state, room)),
@@ -222,7 +227,8 @@ async function reopen(state: State, name: string, link: LinkIdentity | null): Pr
   const sealed = await recall(state, name, link?.networkId ?? null);
   if (sealed === undefined && isNetworkId(name)) return undefined;
   const table = state.served.get(name) ?? create(state, { name, roomCode: sealed?.genesis.roomCode ?? name, link });
-  if (sealed !== undefined) await table.adopt(sealed);
+  // Opening a long archive takes time, and only the requests for that table should wait for it.
+  if (sealed !== undefined) void table.adopt(sealed);
   return table;
 }
 

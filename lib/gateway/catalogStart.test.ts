@@ -1,0 +1,57 @@
+/** A gateway that starts with several tables answers for each one as soon as that table's archive is open. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { err } from "@/lib/base/result";
+import { createPerson, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { openArchive } from "./archive/archive";
+import { createAttendance } from "./attendance";
+import { createCatalog } from "./catalog";
+import { tableFolder } from "./tableFolder";
+
+const [SLOW, QUICK] = ["7QK4MZ2X", "8QK4MZ2X"];
+
+test("a table whose archive opens slowly holds up no request for another table", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-catalog-"));
+  const founder = await createPerson("Ada");
+  for (const code of [SLOW, QUICK]) {
+    const { record } = await sealTable(code, { params: PRESETS.live, genesisTimeMs: Date.now() }, [founder]);
+    tableFolder(folder, code, expect.unreachable).keepSealed(record);
+  }
+  const archive = await openArchive(folder, undefined);
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  const catalog = createCatalog({
+    origin: "http://127.0.0.1",
+    folder,
+    archive: {
+      ...archive,
+      async open(sealed) {
+        if (sealed.genesis.roomCode === SLOW) await released;
+        return archive.open(sealed);
+      },
+    },
+    attendance: createAttendance(() => 0),
+    isShared: false,
+    isStandalone: false,
+    directory: async () => [],
+    openSession: async () => err("this test has no observers"),
+    tell: () => undefined,
+    onTable: () => undefined,
+  });
+  onTestFinished(async () => {
+    await catalog.close();
+    await archive.close();
+    rmSync(folder, { recursive: true });
+  });
+  const opened = () => catalog.all().flatMap((table) => (table.archive === null ? [] : [table.room]));
+  const resumed = catalog.resume();
+  expect(await catalog.reach(QUICK, { archive: true, observer: false })).toBeUndefined();
+  expect(opened()).toEqual([QUICK]);
+  release();
+  expect([await resumed, opened().toSorted()]).toEqual([2, [SLOW, QUICK]]);
+});
