@@ -118,8 +118,10 @@ const SQLITE_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
   [/^SQLITE_(IOERR|CORRUPT|NOTADB|CANTOPEN)/, "failing"],
 ];
 
+const WRITES = /^(insert|update|delete) /;
+
 /** The same file, whose statements throw a DatabaseFault if the file or its disk is at fault. */
-function withFaults(file: SqliteDatabase, onFault: (fault: DatabaseFault) => void): SqliteDatabase {
+function withFaults(file: Sqlite.Database, onFault: (fault: DatabaseFault) => void): SqliteDatabase {
   function watch<T>(work: () => T): T {
     try {
       return work();
@@ -131,17 +133,37 @@ function withFaults(file: SqliteDatabase, onFault: (fault: DatabaseFault) => voi
       throw fault;
     }
   }
+  /**
+   * libsql does not reset a prepared statement that has found the file locked, and until that statement is garbage collected
+   * every commit fails. So `exec` takes the write lock before a prepared statement writes.
+   */
+  function locked<T>(write: () => T): T {
+    if (file.inTransaction) return write();
+    file.exec("begin immediate");
+    try {
+      const result = write();
+      file.exec("commit");
+      return result;
+    } finally {
+      if (file.inTransaction) file.exec("rollback");
+    }
+  }
   return {
     close: () => file.close(),
     get inTransaction() {
       return file.inTransaction === true;
     },
     prepare(text) {
-      const statement = watch(() => file.prepare(text));
+      const statement: ReturnType<SqliteDatabase["prepare"]> = watch(() => file.prepare(text));
+      const step = <T>(work: () => T): T => watch(() => (WRITES.test(text) ? locked(work) : work()));
       return {
         reader: statement.reader,
-        all: (parameters) => watch(() => statement.all(parameters)),
-        run: (parameters) => watch(() => statement.run(parameters)),
+        all: (parameters) => step(() => statement.all(parameters)),
+        run(parameters) {
+          if (text !== "begin" && !text.startsWith("create ")) return step(() => statement.run(parameters));
+          watch(() => file.exec(text === "begin" ? "begin immediate" : text));
+          return { changes: 0, lastInsertRowid: 0 };
+        },
         iterate: (parameters) => statement.iterate(parameters),
       };
     },

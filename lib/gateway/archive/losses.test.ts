@@ -175,6 +175,25 @@ test("a SQLite file that is locked is read meanwhile, and written afterwards", a
   await expect.poll(() => archive.tip.height, SOON).toBe(LAST);
 });
 
+test("a write that finds a SQLite file locked does not make later commits fail", async () => {
+  const path = join(folder, "locked-once.db");
+  const { database } = await open("SQLite", path);
+  const insert = (into: typeof database, idx: number) =>
+    into
+      .insertInto("tiles")
+      .values({ network_id: Uint8Array.of(1), level: 0, idx, bytes: Uint8Array.of(2) })
+      .execute();
+  const other = new Sqlite(path);
+  other.exec("begin immediate");
+  await expect(insert(database, 0)).rejects.toThrow("locked");
+  await expect(database.transaction().execute((write) => insert(write, 1))).rejects.toThrow("locked");
+  other.exec("rollback");
+  other.close();
+  await database.transaction().execute((write) => insert(write, 2));
+  await insert(database, 3);
+  expect(await database.selectFrom("tiles").select("idx").orderBy("idx").execute()).toEqual([{ idx: 2 }, { idx: 3 }]);
+});
+
 test("a SQLite file that is full keeps whole blocks, and grows when there is space", async () => {
   const storage = await open("SQLite");
   const archive = await filled(storage, 2);

@@ -49,7 +49,6 @@ export async function writeBlock(
     tx: transactionCodec.encode(tx),
   }));
   const written = database.transaction().execute(async (write) => {
-    // The insert comes first: SQLite waits for a lock only in a transaction that has not read yet.
     const { numInsertedOrUpdatedRows } = await write
       .insertInto("blocks")
       .values({
