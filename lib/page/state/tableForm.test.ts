@@ -33,7 +33,7 @@ describe("starting a table", () => {
 
   test.each<[Partial<TableForm>, RegExp]>([
     [{ name: "я".repeat(41) }, /41 characters/],
-    [{ name: "‮evil" }, /direction/],
+    [{ name: "a\u0007b" }, /control/],
     [{ seats: 0 }, /1 to 64/],
     [{ seats: 65 }, /1 to 64/],
     [{ seats: 2.5 }, /1 to 64/],
