@@ -68,6 +68,7 @@ function partTwo(): void {
   const number = Number(localStorage.getItem("tabs") ?? 0);
   localStorage.setItem("tabs", `${number + 1}`);
   const mark = (tab: number) => `a=x-tab-${tab}\r\n`;
+  const hidden = new WeakSet<RTCPeerConnection>();
   window.RTCPeerConnection = class extends RTCPeerConnection {
     constructor(configuration?: RTCConfiguration) {
       super(configuration);
@@ -82,7 +83,12 @@ function partTwo(): void {
     override async setRemoteDescription(theirs: RTCSessionDescriptionInit): Promise<void> {
       const isHidden = number < 2 && theirs.sdp?.includes(mark(1 - number));
       const sdp = isHidden ? theirs.sdp?.replace(/a=candidate:.*\r\n/g, "") : theirs.sdp;
+      if (isHidden) hidden.add(this);
       await super.setRemoteDescription({ type: theirs.type, sdp: sdp ?? "" });
+    }
+    // On a busy machine candidates miss the description and are sent after it.
+    override async addIceCandidate(candidate?: RTCIceCandidateInit | null): Promise<void> {
+      if (!hidden.has(this)) await super.addIceCandidate(candidate);
     }
   };
 }

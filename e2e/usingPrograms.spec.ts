@@ -51,7 +51,9 @@ test("the programs of docs/using.md do what the page says", async ({ network }) 
   expect(await run("submit", "[id.length, duplicate]")).toEqual([64, false]);
   await expect.poll(() => printed).toContainEqual(expect.stringMatching(/^\d+ 1$/));
   await ada.page.evaluate("stopPrinting()");
-  expect(await run("faults", "[fault.fault.type, roundtable.faults.list()]")).toEqual(["withhold", []]);
+  expect(await run("faults", "fault.fault.type")).toBe("withhold");
+  // The list comes from the view, which the worker updates in batches.
+  await expect.poll(() => ada.page.evaluate(() => window.roundtable?.faults.list())).toEqual([]);
 
   const eve = await network.tab(room, "?watch");
   await expectGuest(eve);
