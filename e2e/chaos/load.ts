@@ -4,17 +4,30 @@ import { type Actor, JOIN_MS } from "@/e2e/actors";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
 /** Submits ten transactions a second from this tab. */
-export const beginLoad = ({ page, name }: Actor): Promise<void> =>
-  page.evaluate((who) => {
-    const sent: Promise<{ readonly id: string }>[] = [];
-    const life = crypto.randomUUID();
-    const submit = () => sent.push((window.roundtable as RoundtableApi).submit(`${who} ${life} ${sent.length}`));
-    const timer = setInterval(submit, 100);
-    window.endLoad = async () => {
-      clearInterval(timer);
-      return (await Promise.all(sent)).map(({ id }) => id);
-    };
-  }, name);
+export const beginLoad = (actor: Actor): Promise<void> => submitEvery(actor, 100, 1);
+
+/** The same rate in one burst a second, which all tabs send together. That needs far fewer blocks, and so less CPU. */
+export const beginBursts = (actor: Actor): Promise<void> => submitEvery(actor, 1_000, 10);
+
+const submitEvery = ({ page, name }: Actor, everyMs: number, count: number): Promise<void> =>
+  page.evaluate(
+    ([who, periodMs, burst]) => {
+      const sent: Promise<{ readonly id: string }>[] = [];
+      const life = crypto.randomUUID();
+      const schedule = () => setTimeout(submit, periodMs - (Date.now() % periodMs));
+      let timer = schedule();
+      function submit(): void {
+        for (let i = 0; i < burst; i++)
+          sent.push((window.roundtable as RoundtableApi).submit(`${who} ${life} ${sent.length}`));
+        timer = schedule();
+      }
+      window.endLoad = async () => {
+        clearTimeout(timer);
+        return (await Promise.all(sent)).map(({ id }) => id);
+      };
+    },
+    [name, everyMs, count] as const,
+  );
 
 /** Resolves to the ids of all that this tab has submitted. */
 export const endLoad = ({ page }: Actor): Promise<readonly string[]> => page.evaluate(() => window.endLoad());

@@ -3,7 +3,7 @@ import { expect } from "@playwright/test";
 import { type Actor, expectRole, expectSameTip, JOIN_MS, openView, test } from "@/e2e/actors";
 import { keepBehind, lookAway } from "@/e2e/behind";
 import { runInPage } from "@/e2e/pageProgram";
-import { beginLoad, endLoad, expectAllFinal } from "./load";
+import { beginBursts, endLoad, expectAllFinal } from "./load";
 
 /** Opens the table's link when all seats are taken, and presses "Stand in". */
 async function standIn(newcomer: Actor): Promise<void> {
@@ -62,7 +62,7 @@ test("four newcomers replace the four founders under load, and every transaction
   const code = (await (founders[0] as Actor).status()).room;
   const sent: string[] = [];
   let seated = [...founders];
-  await Promise.all(founders.map(beginLoad));
+  await Promise.all(founders.map(beginBursts));
   for (const [seat, leaver] of founders.entries()) {
     // Another browser: in their own the founders' seats are still free to return to.
     const page = await browser.newPage({ reducedMotion: "reduce" });
@@ -78,7 +78,7 @@ test("four newcomers replace the four founders under load, and every transaction
     await give(seat, seated);
     await expectRole(newcomer, "validating");
     expect((await newcomer.status()).seat).toBe(seat);
-    await beginLoad(newcomer);
+    await beginBursts(newcomer);
     seated.push(newcomer);
   }
   for (const actor of seated) sent.push(...(await endLoad(actor)));
