@@ -30,6 +30,19 @@ async function give(seat: number, by: readonly Actor[]): Promise<void> {
   }
 }
 
+/** A failure lists the status and the known seat requests of every tab. */
+async function expectSeated(newcomer: Actor, others: readonly Actor[]): Promise<void> {
+  try {
+    await expectRole(newcomer, "validating");
+  } catch (cause) {
+    const states = [newcomer, ...others].map(async ({ page, name }) => {
+      const state = await page.evaluate(() => [window.roundtable?.status(), window.roundtable?.seats.list()?.standIns]);
+      return `${name} ${JSON.stringify(state)}`;
+    });
+    throw new Error(`${newcomer.name} has no seat:\n${(await Promise.all(states)).join("\n")}`, { cause });
+  }
+}
+
 /** The state of each of these transactions at each of these tabs, one line per transaction. */
 async function statesAt(actors: readonly Actor[], ids: readonly string[]): Promise<string[]> {
   const states = await Promise.all(
@@ -76,7 +89,7 @@ test("four newcomers replace the four founders under load, and every transaction
     sent.push(...ids);
     await leaver.page.close();
     await give(seat, seated);
-    await expectRole(newcomer, "validating");
+    await expectSeated(newcomer, seated);
     expect((await newcomer.status()).seat).toBe(seat);
     await beginBursts(newcomer);
     seated.push(newcomer);
