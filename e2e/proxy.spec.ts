@@ -24,13 +24,14 @@ test("tabs finalize transactions through nginx, and programs submit, follow and 
     throw fault;
   });
   try {
-    const data = { seats: 2, preset: "fast", params: { roundMs: 3_000, idleMs: 2_000 }, api: true };
+    const data = { seats: 4, preset: "fast", params: { roundMs: 3_000, idleMs: 2_000 }, api: true };
     // By the plain address: the redirect must keep the method and the body.
     const created = await context.request.post(`${nginx.plainOrigin}/api/rooms`, { data });
     expect(created.status()).toBe(201);
     const { code } = await created.json();
     const network = createNetwork(context, nginx.origin);
-    const tabs: Actor[] = [await network.tab(code, "?new"), await network.tab(code, "?new")];
+    const tabs: Actor[] = [];
+    while (tabs.length < data.seats) tabs.push(await network.tab(code, "?new"));
     for (const tab of tabs) await expectRole(tab, "validating");
     const [ada, ben] = tabs as [Actor, Actor];
     const { id } = await ada.submit("from a tab");
