@@ -93,3 +93,17 @@ test("P19: a submission that the own lane has no room for waits, and no smaller 
   await network.until(() => tables.ids.length === answers.length);
   expect(tables.ids).toEqual(answers.map(({ id }) => id));
 }, 120_000);
+
+test("P19: if the own lane stays full, all waiting submissions are refused, and later ones are accepted again", async () => {
+  const maxTxBytes = 256 * 1024;
+  network = await createTestNetwork(2, { maxTxBytes, maxBlockBytes: 16 * maxTxBytes });
+  const { runner, tables } = network.hosts[0] as TestHost;
+  network.cut(0, 1);
+  const large = (i: number) => runner.submit(txOf(`${i}`, maxTxBytes - 100));
+  const first = await Promise.all(Array.from({ length: LANE_LIMITS.own.bytes / maxTxBytes }, (_, i) => large(i)));
+  const refused = { ok: false, rejection: { code: "pool-full" } };
+  expect(await Promise.all([large(99), runner.submit(txOf("small"))])).toMatchObject([refused, refused]);
+  network.link(0, 1);
+  await network.until(() => tables.ids.length === first.length);
+  expect(await large(99)).toMatchObject({ ok: true, duplicate: false });
+}, 120_000);

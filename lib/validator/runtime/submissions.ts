@@ -19,12 +19,18 @@ import { type Outside, STOPPED, type ValidatorRuntime } from "./validatorRuntime
  */
 const BLOCKS_AHEAD = 6;
 const LOOK_EVERY_MS = 20;
+/** How long submissions wait at a full own lane. If no block makes room in this time, the table is not ordering. */
+const FULL_WAIT_MS = 15_000;
 
 /** Submissions without an answer (P23): as many, and as large, as the pool has room for own ones. */
 const { txs: REQUESTS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
 const BUSY = reject(
   "pool-full",
   `got a transaction while others wait for an answer, want fewer than ${REQUESTS_MAX} and ${BYTES_MAX} bytes of them`,
+);
+const FULL = reject(
+  "pool-full",
+  `got a transaction while the mempool is full, want fewer than ${REQUESTS_MAX} and ${BYTES_MAX} bytes pending`,
 );
 const PAUSED = reject("paused", "got a transaction for a validator that is paused, want it running");
 
@@ -54,32 +60,57 @@ function refusal({ alive, pause, requests, outside }: ValidatorRuntime, tx: Tran
 }
 
 /** Includes the limits of the own lane and of the log: a later submission would overtake one that is refused for now. */
-function hasRoom({ deps: { node }, requests, outside }: ValidatorRuntime, tx: Transaction): boolean {
+function hasRoom(runtime: ValidatorRuntime, tx: Transaction): boolean {
+  const {
+    deps: { node },
+    requests,
+    outside,
+  } = runtime;
   const beingStored = requests.size - outside.queue.size;
   const share = shareOf(node);
   // A full log refuses the submission for good, so there is nothing to wait for.
   if (share === 0) return true;
-  if (ownSize(node.pool) + beingStored >= Math.min(REQUESTS_MAX, share)) return false;
-  if (ownBytes(node.pool) + outside.admittedBytes + encodedTxBytes(tx) > BYTES_MAX) return false;
+  if (ownSize(node.pool) + beingStored >= share || isLaneFull(runtime, tx)) return false;
   const { params, validators } = node.table;
   const most = BLOCKS_AHEAD * Math.max(1, params.roundMs / 1_000) * node.blockTxsMax;
   return poolSize(node.pool) + beingStored < most || ownSize(node.pool) + beingStored < most / validators.length;
 }
 
-function lookLater(runtime: ValidatorRuntime): void {
-  runtime.deps.clock.schedule(LOOK_EVERY_MS, () => letIn(runtime));
+const isLaneFull = ({ deps: { node }, requests, outside }: ValidatorRuntime, tx: Transaction): boolean =>
+  ownSize(node.pool) + requests.size - outside.queue.size >= REQUESTS_MAX ||
+  ownBytes(node.pool) + outside.admittedBytes + encodedTxBytes(tx) > BYTES_MAX;
+
+/** @param fullMs how long the first waiting submission has found the own lane full */
+function lookLater(runtime: ValidatorRuntime, fullMs = 0): void {
+  runtime.deps.clock.schedule(LOOK_EVERY_MS, () => letIn(runtime, fullMs));
 }
 
 /** Those for whom there is room again. */
-function letIn(runtime: ValidatorRuntime): void {
+function letIn(runtime: ValidatorRuntime, fullMs: number): void {
   const { outside, alive, pause } = runtime;
   if (!alive) return;
+  let waitedMs = fullMs + LOOK_EVERY_MS;
   for (const [request, tx] of outside.queue) {
-    if (pause !== null || !hasRoom(runtime, tx)) return lookLater(runtime);
+    if (pause !== null) return lookLater(runtime);
+    if (!hasRoom(runtime, tx)) {
+      if (!isLaneFull(runtime, tx)) return lookLater(runtime);
+      return waitedMs < FULL_WAIT_MS ? lookLater(runtime, waitedMs) : refuseWaiting(runtime);
+    }
+    waitedMs = 0;
     outside.queue.delete(request);
     outside.bytes -= encodedTxBytes(tx);
     admit(runtime, request, tx);
   }
+}
+
+/** Refuses all waiting submissions together, so that none overtakes an earlier one that was refused. */
+function refuseWaiting({ outside, requests }: ValidatorRuntime): void {
+  for (const request of outside.queue.keys()) {
+    requests.get(request)?.({ ok: false, id: null, rejection: FULL });
+    requests.delete(request);
+  }
+  outside.queue.clear();
+  outside.bytes = 0;
 }
 
 function admit(runtime: ValidatorRuntime, request: RequestId, tx: Transaction): void {
