@@ -104,8 +104,17 @@ function useLesson(id: string): boolean {
       },
       () => undefined,
     );
-    const tell = () => remote.say({ ...screenOf(lab), taps });
-    const end = () => remote.sayAtOnce(ENDED);
+    // The lab may still change while the page is being left, and that must not replace the last word.
+    let hasEnded = false;
+    const tell = () => remote.say(hasEnded ? ENDED : { ...screenOf(lab), taps });
+    const end = () => {
+      hasEnded = true;
+      remote.sayAtOnce(ENDED);
+    };
+    const resume = () => {
+      hasEnded = false;
+      tell();
+    };
     tell();
     const stop = lab.store.subscribe(tell);
     const onKey = (event: KeyboardEvent) => {
@@ -116,11 +125,11 @@ function useLesson(id: string): boolean {
     window.addEventListener("keydown", onKey);
     window.addEventListener("pagehide", end);
     // The browser may keep a page that was left, and show it again.
-    window.addEventListener("pageshow", tell);
+    window.addEventListener("pageshow", resume);
     return () => {
       window.removeEventListener("keydown", onKey);
       window.removeEventListener("pagehide", end);
-      window.removeEventListener("pageshow", tell);
+      window.removeEventListener("pageshow", resume);
       stop();
       end();
       remote.close();
