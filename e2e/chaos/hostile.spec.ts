@@ -87,14 +87,17 @@ test("a seat that floods the others is read as fast as it may be and no faster, 
 }) => {
   const { honest, mallory, liar } = table;
   const [ada] = honest;
-  for (const actor of honest) await mallory.does("flood", await seatOf(actor));
+  const sent = new Map<Actor, number>();
+  // One tab at a time. Three flooded tabs on two CPUs each process about as many messages as the rate limit allows, so
+  // the limit on their CPU time would apply first, and that limit reports nothing.
   for (const actor of honest) {
+    await mallory.does("flood", await seatOf(actor));
     const limited = async () => (await actor.trace("limited")).map(({ seat }) => seat);
-    await expect
-      .poll(limited, { message: `${actor.name} reads it no faster`, timeout: FINAL_MS })
-      .toEqual(expect.arrayContaining([liar]));
+    await expect.poll(limited, { message: `${actor.name} limits the flooder`, timeout: FINAL_MS }).toContain(liar);
     expect(new Set(await limited())).toEqual(new Set([liar]));
+    sent.set(actor, await mallory.does("end the flood", await seatOf(actor)));
   }
+  for (const actor of honest) await mallory.does("flood", await seatOf(actor));
   const accepted = await submitted(honest, "during the flood");
   for (const id of accepted) await expectFinal(ada, id, FINAL_MS);
   await expectBlocks(ada, 3, FINAL_MS);
@@ -104,7 +107,8 @@ test("a seat that floods the others is read as fast as it may be and no faster, 
     const seconds = ((came.at(-1)?.at ?? 0) - (came[0]?.at ?? 0)) / 1_000;
     expect(came.length).toBeGreaterThan(BURST_MAX);
     expect(came.length).toBeLessThanOrEqual(BURST_MAX + MESSAGES_PER_SECOND * (seconds + 1));
-    expect(await mallory.does("end the flood", await seatOf(actor))).toBeGreaterThan(came.length);
+    const sentLater = await mallory.does("end the flood", await seatOf(actor));
+    expect((sent.get(actor) ?? 0) + sentLater).toBeGreaterThan(came.length);
   }
   await expectAllWell(table, accepted);
 });
