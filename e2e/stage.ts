@@ -60,6 +60,7 @@ async function seated(network: Network, { needs }: Scenario): Promise<Actor[]> {
     if (needs.newcomer === true) {
       const newcomer = await network.tab((await (actors[0] as Actor).status()).room, "?new");
       await expectRole(newcomer, "observing");
+      await expectBlocks(newcomer, 1);
       await newcomer.page.evaluate(() => window.roundtable?.seats.standIn());
     }
     return actors;

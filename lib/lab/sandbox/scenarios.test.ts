@@ -94,7 +94,7 @@ describe("a play whose events do not occur does not pass", () => {
     expect({ state: play.state, verdicts: play.verdicts }).toEqual({ state: "running", verdicts: ["open", "open"] });
   });
 
-  test("reload: no step passes until the seat has restarted, however long that takes", () => {
+  test("reload: no later step passes until the seat has restarted, however long that takes", () => {
     const sandbox = begun();
     let play = beginPlay(scenarioOf("reload") as Scenario, sightOf(sandbox));
     const goOn = (looks: number, isDone: () => boolean): void => {
@@ -102,17 +102,17 @@ describe("a play whose events do not occur does not pass", () => {
         const { play: next, acts } = advancePlay(play, sightOf(sandbox));
         play = next;
         for (const act of acts) {
-          if (act.type !== "submit") continue;
-          perform(sandbox, act);
-          play = withSent(play, { seat: act.seat, id: idOfText(sandbox, act.text), duplicate: false });
+          if (act.type !== "restart") perform(sandbox, act);
+          if (act.type === "submit")
+            play = withSent(play, { seat: act.seat, id: idOfText(sandbox, act.text), duplicate: false });
         }
         advance(sandbox, sandbox.world.nowMs + 100);
       }
     };
     goOn(40, () => false);
-    expect(play).toMatchObject({ begun: true, verdicts: ["open", "open", "open"] });
+    expect(play).toMatchObject({ begun: true, verdicts: ["pass", "open", "open", "open"] });
     perform(sandbox, { type: "restart", seat: 0 });
     goOn(200, () => play.state !== "running");
-    expect({ why: play.why, verdicts: play.verdicts }).toEqual({ why: null, verdicts: ["pass", "pass", "pass"] });
+    expect({ why: play.why, verdicts: play.verdicts }).toEqual({ why: null, verdicts: Array(4).fill("pass") });
   });
 });

@@ -1,7 +1,7 @@
 /** A validator restarts in the middle of a round: its votes were durable before anybody heard them (P16, P17). */
 import type { View } from "@/lib/trace/view";
 import type { Scenario, Scene } from "./scenario";
-import { agree, allFinal, always, finalSince, fresh, isSafe, name, some } from "./sight";
+import { agree, allFinal, always, atWork, finalSince, fresh, isSafe, name, some } from "./sight";
 
 const restarted = ({ cast, told }: Scene): number | null =>
   told.find((act) => act.type === "restart")?.seat ?? cast[0] ?? null;
@@ -17,12 +17,22 @@ function hasVoted(scene: Scene): boolean {
   return (view.seats[restarted(scene) ?? -1]?.votedAt ?? 0) > before.height + 1;
 }
 
+/** Otherwise a proposal is final within milliseconds, and no look at the table would fall into its round. */
+const HOLD_OPEN = { type: "withhold", what: "finality", rounds: null } as const;
+
 export const reload: Scenario = {
   id: "reload",
   title: "Reload mid-round, no double vote",
   sees: "A validator restarts in the middle of a round. It reloads its stored votes and resends them, and never casts a conflicting vote.",
   needs: { seats: [4, 64], cast: 2 },
   steps: [
+    {
+      when: always,
+      say: () => "These seats withhold their finality votes, so that the next block stays undecided.",
+      act: ({ cast }) => cast.map((seat) => ({ type: "inject", seat, fault: HOLD_OPEN })),
+      expect: { text: "The seats withhold their finality votes", holds: (scene) => atWork(scene) !== null },
+      within: 20,
+    },
     {
       when: ({ view }) => view.rounds.some(({ proposal }) => proposal !== null),
       say: (scene) => `A block is proposed, and now ${name(scene, restarted(scene))} restarts from its stored state.`,
@@ -40,6 +50,7 @@ export const reload: Scenario = {
       when: always,
       say: (scene) => `${name(scene, restarted(scene))} is back, and waits for its peers' status before it votes.`,
       focus: restarted,
+      act: () => [{ type: "heal" }],
       expect: {
         text: "It votes again, and no validator holds conflicting votes from it",
         holds: (scene) => viewAfter(scene)?.mode.type === "validating" && hasVoted(scene) && isSafe(scene),
