@@ -9,6 +9,7 @@ import { chance, integer, pick, type Random, randomStream, shuffled } from "@/li
 import { AWAY_RANGE_MS, CHANGE_BYTES_MIN } from "@/lib/protocol/chain/params";
 import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
 import { historyDials } from "./historySwarm";
+import { lateRoundsOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
 import { dialsOf } from "./swarm";
 
@@ -17,6 +18,8 @@ const SHARE = 0.4;
 const SEATS_MAX = 7;
 /** One seed in this many is a run about old blocks, which takes several times as long as the others. */
 const HISTORY_EVERY = 12;
+/** One seed in this many is a run about illegal proposals in later rounds. */
+const LATE_ROUNDS_EVERY = 24;
 /** Table sizes in campaigns about changes. They are small, because a block costs n² messages. */
 const SIZES = [1, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 4, 4, 4, 5, 5, 5, 6, 7] as const;
 /** Sizes at which the table keeps deciding without one validator, so the others can detect its silence. */
@@ -30,6 +33,7 @@ const QUICK = { roundMs: 1_000, clearingMs: 0, idleMs: 400 };
 /** The dials for a seed of the swarm. In a share of the seeds the validator set changes. */
 export function swarmOf(seed: number, seats?: number): Dials {
   if (seed % HISTORY_EVERY === HISTORY_EVERY - 1 && (seats ?? 0) <= SEATS_MAX) return historyOf(seed, seats);
+  if (seed % LATE_ROUNDS_EVERY === LATE_ROUNDS_EVERY - 2 && seats === undefined) return lateRoundsOf(seed);
   const random = randomStream(seed, "seating");
   const isChanging = chance(random, SHARE);
   const awayMs = awayOf(random, 0.3);
