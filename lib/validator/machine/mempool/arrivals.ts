@@ -142,8 +142,8 @@ function mayLookUp({ peers }: NodeState, from: PeerId, load: number): boolean {
 }
 
 /**
- * Returns the weight of one store lookup against a peer's limit (`LOOK_UPS_PER_PEER_MAX`): 1, plus 1 for every 128 KiB
- * of IDs and transactions held in memory until the lookup finishes.
+ * Each peer may have at most `LOOK_UPS_PER_PEER_MAX` store lookups pending. Returns how many lookups this one counts
+ * as: 1, plus 1 for every 128 KiB of IDs and transactions that stay in memory until the lookup finishes.
  */
 export const loadOf = (ids: readonly TxId[], txs: readonly Transaction[] = []): number =>
   1 + Math.floor(txs.reduce((sum, tx) => sum + encodedTxBytes(tx), 64 * ids.length) / LOOK_UP_BYTES);
