@@ -7,7 +7,7 @@ import { digestOf } from "@/lib/lab/simulator/world/digest";
 import { SETTINGS } from "@/lib/port/sandbox";
 import type { View } from "@/lib/trace/view";
 import { advance, createSandbox, idOfText, perform, type Sandbox, wallMs } from "./table";
-import { playScenario } from "./testing/playScenario";
+import { carryOut, playScenario } from "./testing/playScenario";
 
 const SEEDS = [1, 2];
 
@@ -101,11 +101,7 @@ describe("a play whose events do not occur does not pass", () => {
       for (let look = 0; look < looks && !isDone(); look++) {
         const { play: next, acts } = advancePlay(play, sightOf(sandbox));
         play = next;
-        for (const act of acts) {
-          if (act.type !== "restart") perform(sandbox, act);
-          if (act.type === "submit")
-            play = withSent(play, { seat: act.seat, id: idOfText(sandbox, act.text), duplicate: false });
-        }
+        for (const act of acts) if (act.type !== "restart") play = carryOut(sandbox, play, act);
         advance(sandbox, sandbox.world.nowMs + 100);
       }
     };

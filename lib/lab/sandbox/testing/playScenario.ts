@@ -66,7 +66,7 @@ function sightOf(sandbox: Sandbox): Sight {
   };
 }
 
-function carryOut(sandbox: Sandbox, play: Play, act: Act): Play {
+export function carryOut(sandbox: Sandbox, play: Play, act: Act): Play {
   if (act.type === "heal") perform(sandbox, { type: "heal", seat: null, fault: null });
   else perform(sandbox, act);
   if (act.type !== "submit") return play;
