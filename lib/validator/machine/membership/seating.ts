@@ -122,7 +122,7 @@ export function lookAtAsks(context: Context): void {
   }
   pursue(context);
   // If the table replaces absent validators (`awayMs` is set), keep the timer running even with no pending request.
-  // Without the timer, the validator could get no input for a long time, and would then assume that it was suspended.
+  // The absence check treats a long gap between inputs as a paused process, and the timer prevents such gaps.
   const isIdle = node.seating.asks.size === 0 && !node.table.params.awayMs;
   if (node.seating.timerScheduled || isIdle) return;
   node.seating.timerScheduled = true;

@@ -59,8 +59,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
 
 /**
  * True if this peer's response lets the node stop requesting the transaction. A faulty peer can keep a transaction out
- * of the mempool by claiming that it must follow another one. The node therefore keeps asking until the transaction is
- * in the mempool, or until every peer that has it has responded.
+ * of the mempool by naming a false predecessor. The node therefore keeps asking until the transaction is in the
+ * mempool, or until all peers that hold the transaction have responded.
  * If the node needs the transaction for a proposed block, any response that contains the transaction is enough.
  */
 function endsRequest({ txWants, pool, early }: NodeState, from: PeerId, id: TxId): boolean {
@@ -142,8 +142,8 @@ function mayLookUp({ peers }: NodeState, from: PeerId, load: number): boolean {
 }
 
 /**
- * Each peer may have at most `LOOK_UPS_PER_PEER_MAX` store lookups pending. Returns how many lookups this one counts
- * as: 1, plus 1 for every 128 KiB of IDs and transactions that stay in memory until the lookup finishes.
+ * Returns the weight of a store lookup: 1, plus 1 for every 128 KiB of IDs and transactions held in memory until the
+ * lookup finishes. `LOOK_UPS_PER_PEER_MAX` limits the total weight of a peer's pending lookups.
  */
 export const loadOf = (ids: readonly TxId[], txs: readonly Transaction[] = []): number =>
   1 + Math.floor(txs.reduce((sum, tx) => sum + encodedTxBytes(tx), 64 * ids.length) / LOOK_UP_BYTES);
