@@ -6,7 +6,7 @@ import type { Act, Scenario } from "@/lib/lab/scenarios/scenario";
 import { digestOf } from "@/lib/lab/simulator/world/digest";
 import { SETTINGS } from "@/lib/port/sandbox";
 import type { View } from "@/lib/trace/view";
-import { advance, createSandbox, idOfText, perform, type Sandbox, wallMs } from "./table";
+import { advance, createSandbox, perform, type Sandbox, wallMs } from "./table";
 import { carryOut, playScenario } from "./testing/playScenario";
 
 const SEEDS = [1, 2];
