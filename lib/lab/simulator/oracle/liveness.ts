@@ -101,9 +101,15 @@ function isGood(world: World, height: Height, round: Round): boolean {
   const all = [...entries.values()];
   const first = Math.min(...all.map(({ atMs }) => atMs));
   // P5: the commitment of round 0 is sent during the previous height, so it may have been lost before the network healed.
-  // A validator then asks for it with its Status at half its deadline (P13).
+  // A validator then asks for it with its Status at half its deadline (P13). That wait overlaps the proposer's own wait
+  // for transactions. Idle mode must not extend it, because a validator that is not idle wakes the others.
+  const { clearingMs, idleMs } = world.table.params;
   const mayBeLost = round === 0 && height <= (world.oracle.healedAt?.height ?? 0) + 2;
-  const last = Math.max(...all.map(({ atMs, endsAtMs }) => (mayBeLost ? (atMs + endsAtMs) / 2 : atMs)));
+  const recoveredAtMs = Math.max(...all.map(({ atMs, endsAtMs, idleExtraMs }) => (atMs + endsAtMs - idleExtraMs) / 2));
+  const last = Math.max(
+    ...all.map(({ atMs }) => atMs),
+    mayBeLost ? recoveredAtMs + 2 * delayMs(world) - clearingMs - idleMs : 0,
+  );
   const end = Math.min(...all.map(({ endsAtMs }) => endsAtMs));
   const settledAtMs = (world.oracle.healedAt?.atMs ?? Number.POSITIVE_INFINITY) + 3 * delayMs(world) + 50;
   // A validator that is not idle needs one message to wake the others. If all are idle, the proposer waits too.
