@@ -23,6 +23,7 @@ const hash = hex(32);
 
 export const headerSchema = z
   .object({
+    version: z.literal(3).optional().describe("3 with genesis version 3. Absent with earlier versions."),
     height: height.describe("The position of the block in the chain. The first block has height 1."),
     round: count.describe("The consensus round in which the block was first proposed."),
     parentId: hash.describe("The ID of the previous block."),
@@ -144,6 +145,8 @@ export const tableSchema = z
       maxLogSize: count,
       delegation: z.enum(["fair", "whitepaper"]),
       awayMs: count.optional(),
+      dedupWindow: count.optional(),
+      submitters: z.array(hash).optional(),
     }),
     genesisTimeMs: count.describe("The time of the genesis, in milliseconds since the Unix epoch."),
     n: count.describe("The number of validators in the genesis."),

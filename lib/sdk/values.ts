@@ -57,6 +57,8 @@ export interface Table {
 
 /** A block header. */
 export interface Header {
+  /** 3 in tables with genesis version 3. Absent in other tables. */
+  readonly version?: 3 | undefined;
   /** The position of the block in the chain. The first block has height 1. */
   readonly height: number;
   /** The consensus round in which the block was first proposed, starting at 0 for each height. */

@@ -55,6 +55,8 @@ const params: Shape<Params> = record<Params>({
   maxLogSize: whole,
   delegation: among<Params["delegation"]>({ fair: true, whitepaper: true }),
   awayMs: maybe(whole),
+  dedupWindow: maybe(whole),
+  submitters: maybe(list(hash)),
 });
 
 export const genesis: Shape<Genesis> = record<Genesis>({

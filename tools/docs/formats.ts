@@ -7,7 +7,12 @@ import { code, table } from "./markdown";
 
 /** The format, its file below lib/ and the constant there, and what a reader does with another version. */
 const FORMATS = [
-  ["Genesis of a new table", "protocol/chain/genesis.ts GENESIS_VERSION", "An unknown version is rejected."],
+  [
+    "Genesis with an unbounded log",
+    "protocol/chain/genesis.ts UNBOUNDED_LOG_VERSION",
+    "An unknown version is rejected.",
+  ],
+  ["Genesis with a bounded log", "protocol/chain/genesis.ts CHANGING_SET_VERSION", "Still supported."],
   [
     "Genesis with a fixed validator set",
     "protocol/chain/genesis.ts FIXED_SET_VERSION",

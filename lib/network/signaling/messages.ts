@@ -4,7 +4,14 @@
  * writes.
  */
 import * as z from "zod/mini";
-import { AWAY_RANGE_MS, PARAM_RANGES, type Params } from "@/lib/protocol/chain/params";
+import {
+  AWAY_RANGE_MS,
+  DEDUP_WINDOW_RANGE,
+  PARAM_RANGES,
+  type Params,
+  SUBMITTERS_MAX,
+  UNBOUNDED_LOG_SIZE,
+} from "@/lib/protocol/chain/params";
 import { envelopeSchema } from "./envelope";
 import {
   attemptField,
@@ -50,10 +57,13 @@ const paramsShape = {
   maxTxBytes: numberIn(PARAM_RANGES.maxTxBytes),
   maxBlockBytes: numberIn(PARAM_RANGES.maxBlockBytes),
   maxBlockTxs: numberIn(PARAM_RANGES.maxBlockTxs),
-  maxLogSize: numberIn(PARAM_RANGES.maxLogSize),
+  maxLogSize: numberIn([PARAM_RANGES.maxLogSize[0], UNBOUNDED_LOG_SIZE]),
   delegation: z.enum(["fair", "whitepaper"]),
   /** Absent where the set of validators is fixed. */
   awayMs: z.optional(z.union([z.literal(0), numberIn(AWAY_RANGE_MS)])),
+  /** Only in genesis version 3. */
+  dedupWindow: z.optional(numberIn(DEDUP_WINDOW_RANGE)),
+  submitters: z.optional(z.readonly(z.array(keyField).check(z.maxLength(SUBMITTERS_MAX)))),
 } as const satisfies Record<keyof Params, z.core.$ZodType>;
 
 /** `POST /api/rooms`. `params` and `delegation` replace values of the preset. */
@@ -63,6 +73,8 @@ export const createRoomSchema = z.strictObject({
   preset: z._default(z.enum(["live", "fast", "lecture", "whitepaper"]), "live"),
   params: z.optional(z.partial(z.strictObject(paramsShape))),
   delegation: z.optional(paramsShape.delegation),
+  /** The genesis version. Default: 3 if the request uses a feature of version 3, otherwise 2. */
+  version: z.optional(z.literal([2, 3])),
   /** Whether programs may reach the table over HTTP, through a gateway of this server. */
   api: z._default(z.boolean(), false),
 });

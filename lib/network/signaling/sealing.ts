@@ -4,7 +4,7 @@
  * acknowledgements make the sealed record. A seat that leaves or does not answer is freed, and the next attempt has the
  * next number. Seats keep the promise of an acknowledgement in lib/validator.
  */
-import { FIXED_SET_VERSION, GENESIS_VERSION, type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
+import { type Genesis, genesisVersionOf, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
@@ -125,7 +125,7 @@ function seal(step: RoomStep, { draft, networkId, signatures }: Sealing): RoomSt
 function draft(step: RoomStep, nowMs: number, dateMs: number): RoomStep {
   const { room } = step;
   const genesis: Genesis = {
-    version: room.params.awayMs === undefined ? FIXED_SET_VERSION : GENESIS_VERSION,
+    version: genesisVersionOf(room.params),
     roomCode: room.code,
     name: room.name,
     params: room.params,

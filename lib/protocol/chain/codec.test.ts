@@ -22,7 +22,7 @@ import {
 import { evidencePart } from "./evidence";
 import { genesisCodec } from "./genesis";
 import { headerCodec } from "./header";
-import { paramsCodec } from "./params";
+import { paramsCodec } from "./paramsCodec";
 import { sealedRecordCodec } from "./sealing";
 import { statusPart } from "./status";
 import {

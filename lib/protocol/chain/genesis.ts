@@ -1,21 +1,31 @@
 /**
  * The genesis (P1): the first validators and the parameters of a chain. Its hash is the network id, which is part of
  * every signed byte string, VRF input and transaction id, so that no signature is valid on another chain. In version 1
- * the set of validators is fixed; in version 2 it can change (P28), and headers commit to namespaces (P27).
+ * the set of validators is fixed; in version 2 it can change (P28), and headers commit to namespaces (P27). Version 3
+ * has an unbounded log (P20) and named parameters.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { codec, listUpTo, type Part, struct, u8, u64 } from "./codec";
 import { type Height, idOf, type NetworkId, type PublicKey, type Seat, type SetHash } from "./ids";
 import { namePart, ROOM_CODE, recordedNameFault, roomCodePart } from "./names";
-import { fixedSetParamsPart, type Params, paramsFault, paramsPart } from "./params";
+import { type Params, paramsFault } from "./params";
+import { fixedSetParamsPart, paramsPart, unboundedParamsPart } from "./paramsCodec";
 import { faultsMax, quorum } from "./quorum";
 import { type Rejection, reject } from "./rejection";
 import { SEATS_MAX, seatsFault, setHashOf, type Validator, type ValidatorSet, validatorPart } from "./validatorSet";
 
-/** Of new tables. */
-export const GENESIS_VERSION = 2;
-/** Its set of validators is fixed. */
+/** The validator set is fixed. */
 export const FIXED_SET_VERSION = 1;
+/** The validator set can change, and the log ends at `maxLogSize`. */
+export const CHANGING_SET_VERSION = 2;
+/** The validator set can change, and the log has no end. */
+export const UNBOUNDED_LOG_VERSION = 3;
+
+/** The genesis version that has exactly these parameters. */
+export function genesisVersionOf({ awayMs, dedupWindow }: Pick<Params, "awayMs" | "dedupWindow">): number {
+  if (dedupWindow !== undefined) return UNBOUNDED_LOG_VERSION;
+  return awayMs === undefined ? FIXED_SET_VERSION : CHANGING_SET_VERSION;
+}
 
 export interface Genesis {
   readonly version: number;
@@ -56,10 +66,20 @@ const genesisOf = (params: Part<Params>): Part<Genesis> =>
     validators: listUpTo(SEATS_MAX, validatorPart),
   });
 
-const fixedSetPart = genesisOf(fixedSetParamsPart);
-const changingSetPart = genesisOf(paramsPart);
-const partOf = (version: number | undefined): Part<Genesis> =>
-  version === GENESIS_VERSION ? changingSetPart : fixedSetPart;
+const PARTS: ReadonlyMap<number | undefined, Part<Genesis>> = new Map([
+  [FIXED_SET_VERSION, genesisOf(fixedSetParamsPart)],
+  [CHANGING_SET_VERSION, genesisOf(paramsPart)],
+  [UNBOUNDED_LOG_VERSION, genesisOf(unboundedParamsPart)],
+]);
+
+const unknownVersion = (version: number | undefined): string =>
+  `got genesis version ${version}, want ${FIXED_SET_VERSION} to ${UNBOUNDED_LOG_VERSION}`;
+
+function partOf(version: number | undefined): Part<Genesis> {
+  const part = PARTS.get(version);
+  if (part === undefined) throw new RangeError(unknownVersion(version));
+  return part;
+}
 
 /** The first byte is the version, which says what follows. */
 export const genesisPart: Part<Genesis> = {
@@ -104,14 +124,13 @@ export function withSet(
   };
 }
 
-/** Whether the set of validators can change, and headers are of version 2. */
+/** Whether the set of validators can change, and headers are of version 2 or later. */
 export const isChanging = ({ genesis }: Pick<ChainConfig, "genesis">): boolean => genesis.version !== FIXED_SET_VERSION;
 
 /** What is wrong with a genesis, or undefined. */
 export function genesisFault(genesis: Genesis): string | undefined {
   const { version, params, validators } = genesis;
-  if (version !== FIXED_SET_VERSION && version !== GENESIS_VERSION)
-    return `got genesis version ${version}, want ${FIXED_SET_VERSION} or ${GENESIS_VERSION}`;
+  if (!PARTS.has(version)) return unknownVersion(version);
   if (!ROOM_CODE.test(genesis.roomCode))
     return `got room code ${genesis.roomCode}, want 8 characters of Crockford base32`;
   if (!Number.isSafeInteger(genesis.genesisTimeMs) || genesis.genesisTimeMs < 0)
@@ -124,8 +143,10 @@ export function genesisFault(genesis: Genesis): string | undefined {
   );
 }
 
-/** Exactly the tables whose set can change have `awayMs`. */
-function versionFault(version: number, { awayMs }: Params): string | undefined {
+/** Exactly the tables whose set can change have `awayMs`, and exactly those of version 3 have `dedupWindow`. */
+function versionFault(version: number, { awayMs, dedupWindow }: Params): string | undefined {
+  if ((version === UNBOUNDED_LOG_VERSION) !== (dedupWindow !== undefined))
+    return `got ${dedupWindow === undefined ? "no" : "a"} dedupWindow in genesis version ${version}, want it only in version 3`;
   if (version === FIXED_SET_VERSION)
     return awayMs === undefined ? undefined : `got awayMs ${awayMs} in genesis version ${version}, want none`;
   return awayMs === undefined ? `got no awayMs in genesis version ${version}, want one` : undefined;

@@ -1,8 +1,8 @@
 /**
  * The block header. Votes sign its hash, which covers the parent, the commitment and, through the log root, all
  * transactions so far in their order. Headers of version 2 also commit to the namespaces of the block (P27) and to the
- * validators of the next height (P28). The first byte tells the versions apart: a header of version 1 begins with its
- * height, whose first byte is 0.
+ * validators of the next height (P28). Version 3 widens the log size to 64 bits. The first byte tells the versions
+ * apart: a header of version 1 begins with its height, whose first byte is 0.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { codec, fixedBytes, type Part, struct, u8, u32, u64 } from "./codec";
@@ -25,6 +25,8 @@ import {
 import { VRF_PROOF_BYTES } from "./seed";
 
 export interface Header {
+  /** Present only in version 3, so that the JSON of earlier headers stays the same. */
+  readonly version?: 3 | undefined;
   readonly height: Height;
   /** The round in which the block was first proposed; it stays when the block is carried to a later round. */
   readonly round: Round;
@@ -52,18 +54,22 @@ type Extension = { readonly [K in "namespaceCount" | "namespaceRoot" | "seatsAft
 /** What the headers of version 1 have in place of them. */
 export const NO_EXTENSION = { namespaceCount: null, namespaceRoot: null, seatsAfter: null } as const;
 
-const basePart = struct<Omit<Header, keyof Extension>>({
-  height: u64,
-  round: u32,
-  parentId: blockIdPart,
-  timestampMs: u64,
-  proposer: u8,
-  commitmentProof: fixedBytes(VRF_PROOF_BYTES),
-  seedAfter: seedPart,
-  txCount: u32,
-  logSize: u32,
-  logRoot: logRootPart,
-});
+const baseOf = (logSize: Part<number>) =>
+  struct<Omit<Header, keyof Extension | "version">>({
+    height: u64,
+    round: u32,
+    parentId: blockIdPart,
+    timestampMs: u64,
+    proposer: u8,
+    commitmentProof: fixedBytes(VRF_PROOF_BYTES),
+    seedAfter: seedPart,
+    txCount: u32,
+    logSize,
+    logRoot: logRootPart,
+  });
+
+const basePart = baseOf(u32);
+const wideBasePart = baseOf(u64);
 
 const extensionPart = struct<Extension>({
   namespaceCount: u32,
@@ -71,20 +77,27 @@ const extensionPart = struct<Extension>({
   seatsAfter: setHashPart,
 });
 
-/** The first byte of a header of version 2. */
+/** The first byte of a header of version 2, and of version 3. */
 const SECOND = 2;
+const THIRD = 3;
+
+/** The version of a header, which must be the version of its genesis (P20). */
+export const headerVersionOf = ({ version, seatsAfter }: Pick<Header, "version" | "seatsAfter">): number =>
+  seatsAfter === null ? 1 : (version ?? SECOND);
 
 export const headerPart: Part<Header> = {
   write(writer, header) {
     const { namespaceCount, namespaceRoot, seatsAfter } = header;
     if (namespaceCount === null || namespaceRoot === null || seatsAfter === null) return basePart.write(writer, header);
-    u8.write(writer, SECOND);
-    basePart.write(writer, header);
+    u8.write(writer, header.version ?? SECOND);
+    (header.version === THIRD ? wideBasePart : basePart).write(writer, header);
     extensionPart.write(writer, { namespaceCount, namespaceRoot, seatsAfter });
   },
   read(reader) {
-    if (reader.bytes[reader.at] !== SECOND) return { ...basePart.read(reader), ...NO_EXTENSION };
+    const first = reader.bytes[reader.at];
+    if (first !== SECOND && first !== THIRD) return { ...basePart.read(reader), ...NO_EXTENSION };
     u8.read(reader);
+    if (first === THIRD) return { version: THIRD, ...wideBasePart.read(reader), ...extensionPart.read(reader) };
     return { ...basePart.read(reader), ...extensionPart.read(reader) };
   },
 };

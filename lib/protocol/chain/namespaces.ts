@@ -66,12 +66,15 @@ export function namespacesOf(
 
 /** What the headers of a chain say beyond those of version 1. @param seatsAfter the next set, if it changes */
 export const extensionOf = (
-  { setHash }: Pick<ChainConfig, "setHash">,
+  { setHash, params }: Pick<ChainConfig, "setHash" | "params">,
   txIds: readonly TxId[],
   body: readonly Transaction[],
   seatsAfter: SetHash | null = setHash,
-): Pick<Header, "namespaceCount" | "namespaceRoot" | "seatsAfter"> =>
-  setHash === null ? NO_EXTENSION : { ...namespacesOf(txIds, body), seatsAfter };
+): Pick<Header, "version" | "namespaceCount" | "namespaceRoot" | "seatsAfter"> => {
+  if (setHash === null) return NO_EXTENSION;
+  const extension = { ...namespacesOf(txIds, body), seatsAfter };
+  return params.dedupWindow === undefined ? extension : { version: 3, ...extension };
+};
 
 /** Checks what a header says of the namespaces in its block; nothing in version 1. */
 export function namespacesFault(

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { AWAY_MS, AWAY_RANGE_MS, PARAM_RANGES, type Params, PRESETS, paramsCodec, paramsFault } from "./params";
+import { AWAY_MS, AWAY_RANGE_MS, PARAM_RANGES, type Params, PRESETS, paramsFault } from "./params";
+import { paramsCodec } from "./paramsCodec";
 
 /** Parameters in range everywhere, for tests of one bound at a time. */
 const WIDE: Params = { ...PRESETS.live, roundMs: 600_000, clearingMs: 0, idleMs: 0, maxTxBytes: 1024 };

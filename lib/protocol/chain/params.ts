@@ -1,5 +1,5 @@
 /** The parameters of a chain (P1): part of the genesis, and so of the network id. */
-import { codec, mapped, type Part, struct, u8, u32 } from "./codec";
+import type { PublicKey } from "./ids";
 
 export interface Params {
   readonly roundMs: number;
@@ -13,7 +13,7 @@ export interface Params {
   /** Sum of the encoded transactions of one block. */
   readonly maxBlockBytes: number;
   readonly maxBlockTxs: number;
-  /** Transactions the log may ever hold. */
+  /** Transactions the log may ever hold. Always {@link UNBOUNDED_LOG_SIZE} in genesis version 3. */
   readonly maxLogSize: number;
   /** `whitepaper` is the rule as printed, `% (n − 1)`, which never selects the last seat (P4, P6). */
   readonly delegation: Delegation;
@@ -22,6 +22,16 @@ export interface Params {
    * never by themselves. Absent in genesis version 1, whose set of validators is fixed.
    */
   readonly awayMs?: number | undefined;
+  /**
+   * A block must not repeat any of this many log entries before it (P20). Present exactly in genesis version 3. In
+   * earlier versions a block must not repeat any entry of the log.
+   */
+  readonly dedupWindow?: number | undefined;
+  /**
+   * The keys that may submit transactions besides the validators, in ascending order. If absent, every peer may submit.
+   * Needs genesis version 3.
+   */
+  readonly submitters?: readonly PublicKey[] | undefined;
 }
 
 export type Delegation = "fair" | "whitepaper";
@@ -56,6 +66,27 @@ export const CHANGE_BYTES_MIN = 4_096;
 /** Smallest and largest accepted `awayMs` besides 0, both inclusive. */
 export const AWAY_RANGE_MS = [120_000, 86_400_000] as const;
 
+/** The default of `dedupWindow`. It is part of the encoding (paramsCodec.ts), so it can never change. */
+export const DEDUP_WINDOW = 2 ** 22;
+/** Smallest and largest accepted `dedupWindow`, both inclusive. */
+export const DEDUP_WINDOW_RANGE = [1_024, 2 ** 26] as const;
+export const SUBMITTERS_MAX = 256;
+/** The largest log position that a JavaScript number holds exactly. */
+export const UNBOUNDED_LOG_SIZE = Number.MAX_SAFE_INTEGER;
+
+/** The same parameters for genesis version 3, with the defaults of that version and the submitters in order. */
+export const unboundedParams = ({ submitters, ...params }: Params): Params => ({
+  ...params,
+  maxLogSize: UNBOUNDED_LOG_SIZE,
+  awayMs: params.awayMs ?? AWAY_MS,
+  dedupWindow: params.dedupWindow ?? DEDUP_WINDOW,
+  ...(submitters === undefined ? {} : { submitters: [...new Set(submitters)].toSorted() }),
+});
+
+/** P20: the first log position that a block must not repeat, if the log before the block has `logSize` entries. */
+export const windowStart = ({ dedupWindow }: Pick<Params, "dedupWindow">, logSize: number): number =>
+  dedupWindow === undefined ? 0 : Math.max(0, logSize - dedupWindow);
+
 /** Smallest and largest accepted value of each other numeric parameter, both inclusive. */
 export const PARAM_RANGES = {
   roundMs: [250, 600_000],
@@ -66,11 +97,15 @@ export const PARAM_RANGES = {
   maxBlockBytes: [KIB, 4 * LIMITS.maxBlockBytes],
   maxBlockTxs: [1, 4 * LIMITS.maxBlockTxs],
   maxLogSize: [1, 4 * LIMITS.maxLogSize],
-} as const satisfies Record<Exclude<keyof Params, "delegation" | "awayMs">, readonly [number, number]>;
+} as const satisfies Record<
+  Exclude<keyof Params, "delegation" | "awayMs" | "dedupWindow" | "submitters">,
+  readonly [number, number]
+>;
 
 /** What is wrong with these parameters for `seats` validators, or undefined. */
 export function paramsFault(params: Params, seats: number): string | undefined {
   for (const [name, [min, max]] of Object.entries(PARAM_RANGES)) {
+    if (name === "maxLogSize" && params.dedupWindow !== undefined) continue;
     const value = params[name as keyof typeof PARAM_RANGES];
     if (!Number.isSafeInteger(value) || value < min || value > max)
       return `got ${name} ${value}, want an integer from ${min} to ${max}`;
@@ -88,33 +123,20 @@ export function paramsFault(params: Params, seats: number): string | undefined {
     return `got maxTxBytes ${params.maxTxBytes}, want at most maxBlockBytes ${params.maxBlockBytes}`;
   if (params.delegation === "whitepaper" && seats < 2)
     return "got whitepaper delegation for 1 seat, want at least 2 seats";
-  return undefined;
+  return unboundedFault(params);
 }
 
-const DELEGATIONS: readonly Delegation[] = ["fair", "whitepaper"];
-
-const baseFields = {
-  roundMs: u32,
-  clearingMs: u32,
-  idleMs: u32,
-  maxDriftMs: u32,
-  maxTxBytes: u32,
-  maxBlockBytes: u32,
-  maxBlockTxs: u32,
-  maxLogSize: u32,
-  delegation: mapped(
-    u8,
-    (tag) => {
-      const rule = DELEGATIONS[tag];
-      if (rule === undefined) throw new RangeError(`got delegation ${tag}, want 0 or 1`);
-      return rule;
-    },
-    (rule: Delegation) => DELEGATIONS.indexOf(rule),
-  ),
-};
-
-/** The parameters in a genesis of version 1, and in one of version 2. */
-export const fixedSetParamsPart: Part<Params> = struct<Params>(baseFields);
-export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: number }>({ ...baseFields, awayMs: u32 });
-
-export const paramsCodec = codec("parameters", paramsPart);
+/** Checks the parameters of genesis version 3. */
+function unboundedFault({ dedupWindow, submitters, maxLogSize, awayMs }: Params): string | undefined {
+  if (dedupWindow === undefined)
+    return submitters === undefined ? undefined : "got submitters without dedupWindow, want genesis version 3";
+  const [min, max] = DEDUP_WINDOW_RANGE;
+  if (!Number.isSafeInteger(dedupWindow) || dedupWindow < min || dedupWindow > max)
+    return `got dedupWindow ${dedupWindow}, want an integer from ${min} to ${max}`;
+  if (maxLogSize !== UNBOUNDED_LOG_SIZE) return `got maxLogSize ${maxLogSize}, want none in genesis version 3`;
+  if (awayMs === undefined) return "got no awayMs in genesis version 3, want one";
+  if (submitters === undefined) return undefined;
+  if (submitters.length > SUBMITTERS_MAX) return `got ${submitters.length} submitters, want at most ${SUBMITTERS_MAX}`;
+  const isAscending = submitters.every((key, i) => key > (submitters[i - 1] ?? ""));
+  return isAscending ? undefined : "got submitters that are repeated or out of order, want ascending keys";
+}

@@ -6,8 +6,8 @@
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { EMPTY_ROOT } from "@/lib/protocol/merkle/hasher";
 import { proposerOf } from "./delegation";
-import { type ChainConfig, isChanging } from "./genesis";
-import type { Header } from "./header";
+import type { ChainConfig } from "./genesis";
+import { type Header, headerVersionOf } from "./header";
 import { type BlockId, genesisBlockId, type Height, type LogRoot, type Seed, type TxId } from "./ids";
 import { namespacesFault } from "./namespaces";
 import { type Rejection, reject } from "./rejection";
@@ -54,8 +54,8 @@ export function headerFault(header: Header, parent: Tip, table: ChainConfig): Re
   if (header.parentId !== parent.id) return reject("wrong-parent", `got parent ${header.parentId}, want ${parent.id}`);
   if (header.timestampMs <= parent.timestampMs)
     return reject("bad-timestamp", `got ${header.timestampMs} ms, want more than the parent's ${parent.timestampMs}`);
-  if ((header.seatsAfter !== null) !== isChanging(table))
-    return reject("malformed", `got a header of version ${header.seatsAfter === null ? 1 : 2}, want the other one`);
+  if (headerVersionOf(header) !== table.genesis.version)
+    return reject("malformed", `got a header of version ${headerVersionOf(header)}, want ${table.genesis.version}`);
   if (header.proposer >= n) return reject("wrong-proposer", `got proposer ${header.proposer}, want a seat below ${n}`);
   if (header.txCount > params.maxBlockTxs)
     return reject("block-too-large", `got ${header.txCount} transactions, want at most ${params.maxBlockTxs}`);

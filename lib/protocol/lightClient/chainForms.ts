@@ -11,7 +11,8 @@ const U32_MAX = 2 ** 32 - 1;
 export const height = integer(1, Number.MAX_SAFE_INTEGER);
 const seat = integer(0, SEATS_MAX - 1);
 
-const anyHeader = fields<Header>({
+const anyHeader = fields<Omit<Header, "version"> & { readonly version: number | null }>({
+  version: orNull(integer(3, 3)),
   height,
   round: integer(0, U32_MAX),
   parentId: id(),
@@ -20,7 +21,7 @@ const anyHeader = fields<Header>({
   commitmentProof: bytes(VRF_PROOF_BYTES),
   seedAfter: id(),
   txCount: integer(0, U32_MAX),
-  logSize: integer(0, U32_MAX),
+  logSize: integer(0, Number.MAX_SAFE_INTEGER),
   logRoot: id(),
   namespaceCount: orNull(integer(0, U32_MAX)),
   namespaceRoot: orNull(id()),
@@ -29,12 +30,14 @@ const anyHeader = fields<Header>({
 
 /** A block's id covers the last three fields only together. */
 export const headerForm: Form<Header> = (value, at, unknownFields) => {
-  const header = anyHeader(value, at, unknownFields);
+  const { version, ...header } = anyHeader(value, at, unknownFields);
   const { namespaceCount, namespaceRoot, seatsAfter } = header;
   const absent = [namespaceCount, namespaceRoot, seatsAfter].filter((field) => field === null).length;
   if (absent !== 0 && absent !== 3)
     return refuseForm(at, value, "namespaceCount, namespaceRoot and seatsAfter, or null for all of them");
-  return header;
+  if (version === null)
+    return header.logSize <= U32_MAX ? header : refuseForm(`${at}.logSize`, header.logSize, `at most ${U32_MAX}`);
+  return absent === 0 ? { version: 3, ...header } : refuseForm(at, value, "a namespaceRoot in version 3");
 };
 
 export const transactionForm: Form<Transaction> = fields<Transaction>({

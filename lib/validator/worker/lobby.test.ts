@@ -1,7 +1,7 @@
 /** Which sealed table a tab follows, and which it refuses, whatever the source (P25). */
 import { beforeAll, describe, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
-import { GENESIS_VERSION, type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
+import { CHANGING_SET_VERSION, type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, PRESETS } from "@/lib/protocol/chain/params";
 import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
@@ -148,7 +148,7 @@ async function sitter(): Promise<Sitter> {
 }
 
 const genesisOf = (sitters: readonly Sitter[], roomCode: string, genesisTimeMs: number): Genesis => ({
-  version: GENESIS_VERSION,
+  version: CHANGING_SET_VERSION,
   roomCode,
   name: "a table",
   params: { ...PRESETS.live, awayMs: AWAY_MS },

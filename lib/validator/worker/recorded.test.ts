@@ -1,7 +1,7 @@
 /** A whole worker alone at its table: deciding its exported recording again gives the same, whatever happened to it. */
 import { afterEach, expect, test } from "vitest";
 import type { Answer, FromNode, Question, ToNode } from "@/lib/port/port";
-import { GENESIS_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
+import { CHANGING_SET_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, PRESETS } from "@/lib/protocol/chain/params";
 import { checkTrace } from "@/lib/validator/recording/checkTrace";
@@ -130,7 +130,7 @@ async function openSeat(): Promise<Seated> {
 }
 
 const genesisOf = (signingKey: PublicKey, vrfKey: PublicKey): Genesis => ({
-  version: GENESIS_VERSION,
+  version: CHANGING_SET_VERSION,
   roomCode: ROOM,
   name: "a table of one",
   params: { ...PRESETS.fast, awayMs: AWAY_MS, idleMs: 20, roundMs: 250 },

@@ -3,7 +3,7 @@
  * code, and measures how long the store takes to open.
  */
 
-import { GENESIS_VERSION } from "@/lib/protocol/chain/genesis";
+import { CHANGING_SET_VERSION } from "@/lib/protocol/chain/genesis";
 import { historyOf } from "@/lib/validator/recording/describe";
 import { readLog } from "@/lib/validator/runtime/readLog";
 import { createSeat, listSeats, openSeat } from "@/lib/validator/storage/seats";
@@ -29,7 +29,7 @@ window.longStore = {
   async fill(roomCode, blocks) {
     const nowMs = Date.now();
     const world = await sealWorld({
-      version: GENESIS_VERSION,
+      version: CHANGING_SET_VERSION,
       seats: 1,
       roomCode,
       genesisTimeMs: nowMs - (blocks + 1) * EVERY_MS,

@@ -3,7 +3,7 @@ import "fake-indexeddb/auto";
 import { beforeAll, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import { GENESIS_VERSION } from "@/lib/protocol/chain/genesis";
+import { CHANGING_SET_VERSION } from "@/lib/protocol/chain/genesis";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
@@ -47,7 +47,7 @@ async function readBy(work: () => Promise<unknown>): Promise<number> {
 
 /** The number of records that each operation reads from a chain of this length. */
 async function costsAt(blocks: number) {
-  const world = await sealWorld({ version: GENESIS_VERSION, seats: 1, roomCode: "BENCH000", genesisTimeMs: 0 });
+  const world = await sealWorld({ version: CHANGING_SET_VERSION, seats: 1, roomCode: "BENCH000", genesisTimeMs: 0 });
   const [key, vrfSecret] = [world.keys[0] as SigningKey, world.vrfSecrets[0] as Bytes];
   const identity = {
     roomCode: "BENCH000",

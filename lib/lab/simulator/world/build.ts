@@ -11,13 +11,7 @@ import { connect } from "@/lib/lab/simulator/network/links";
 import { firstSet } from "@/lib/lab/simulator/oracle/sets";
 import { createOracle } from "@/lib/lab/simulator/oracle/state";
 import { createRecording } from "@/lib/lab/simulator/traces/traceLines";
-import {
-  type ChainConfig,
-  configOf,
-  FIXED_SET_VERSION,
-  GENESIS_VERSION,
-  type Genesis,
-} from "@/lib/protocol/chain/genesis";
+import { type ChainConfig, configOf, type Genesis, genesisVersionOf } from "@/lib/protocol/chain/genesis";
 import { freshMemory } from "@/lib/validator/faults/behaviour";
 import { EPOCH_MS } from "./clock";
 import type { Dials } from "./dials";
@@ -188,7 +182,7 @@ function comeLate(world: World, host: Host, atMs: number): void {
 function tableOf({ seats, variant, params }: Dials): ChainConfig {
   const validators = Array.from({ length: seats }, (_, seat) => identityOf(seat, `seat ${seat}`));
   const genesis: Genesis = {
-    version: params.awayMs === undefined ? FIXED_SET_VERSION : GENESIS_VERSION,
+    version: genesisVersionOf(params),
     roomCode: "S1MN0DES",
     name: `simulation ${variant}`,
     params,

@@ -5,7 +5,14 @@ import type { RoomCode } from "@/lib/network/signaling/fields";
 import type { Created, CreateRoom, RoomSnapshot } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { newRoom, snapshotOf } from "@/lib/network/signaling/state";
-import { AWAY_MS, CHANGE_BYTES_MIN, type Params, PRESETS, paramsFault } from "@/lib/protocol/chain/params";
+import {
+  AWAY_MS,
+  CHANGE_BYTES_MIN,
+  type Params,
+  PRESETS,
+  paramsFault,
+  unboundedParams,
+} from "@/lib/protocol/chain/params";
 import { newEntry } from "./entry";
 import { OPEN_ATTEMPT_FIRST } from "./listing";
 import { unknownRoom } from "./rooms";
@@ -16,23 +23,37 @@ import { unknownRoom } from "./rooms";
  * @param origin the server's origin as the client sees it, for the room's URL in the answer
  */
 export async function createRoom(hub: Hub, asked: CreateRoom, origin: string): Promise<Result<Created, Refusal>> {
-  const given = Object.entries(asked.params ?? {}).filter(([, value]) => value !== undefined);
-  const params: Params = { ...PRESETS[asked.preset], ...Object.fromEntries(given) };
-  const delegated: Params = asked.delegation === undefined ? params : { ...params, delegation: asked.delegation };
-  // If the maximum transaction size is too small for a validator set change, the set is fixed (P29).
-  const isFixed = delegated.awayMs === undefined && delegated.maxTxBytes < CHANGE_BYTES_MIN;
-  const chosen: Params = isFixed ? delegated : { awayMs: AWAY_MS, ...delegated };
-  const fault = paramsFault(chosen, asked.seats);
-  if (fault !== undefined) return err(refuse("bad-parameter", fault));
+  const params = paramsOf(asked);
+  if (!params.ok) return err(refuse("bad-parameter", params.error));
   const starter = Buffer.from(hub.random(16)).toString("hex");
   for (;;) {
     const code = randomCode(hub);
-    const about = { code, name: asked.name ?? `Table ${code}`, params: chosen, seatsMax: asked.seats };
+    const about = { code, name: asked.name ?? `Table ${code}`, params: params.value, seatsMax: asked.seats };
     const room = { ...newRoom(about, hub.rooms.now()), attempt: asked.api ? OPEN_ATTEMPT_FIRST : 0 };
     const added = await hub.rooms.add(newEntry(room, starter, asked.api));
     if (!added.ok) return added;
     if (added.value) return ok({ code, url: `${origin}/r/${code}`, starter });
   }
+}
+
+/** A request that uses nothing of genesis version 3 gets an earlier version, which deployed programs can verify (P1). */
+function paramsOf({ preset, params: asked = {}, delegation, version, seats }: CreateRoom): Result<Params, string> {
+  const given = Object.entries({ ...asked, delegation: delegation ?? asked.delegation });
+  const params: Params = {
+    ...PRESETS[preset],
+    ...Object.fromEntries(given.filter(([, value]) => value !== undefined)),
+  };
+  const needsThird = asked.dedupWindow !== undefined || asked.submitters !== undefined;
+  if (needsThird && version === 2) return err("got dedupWindow or submitters with version 2, want version 3");
+  const isUnbounded = needsThird || version === 3;
+  if (isUnbounded && asked.maxLogSize !== undefined)
+    return err(`got maxLogSize ${asked.maxLogSize}, want none: the log of genesis version 3 has no end`);
+  // If the maximum transaction size is too small for a validator set change, the set is fixed (P29).
+  const isFixed = version === undefined && params.awayMs === undefined && params.maxTxBytes < CHANGE_BYTES_MIN;
+  const bounded = isFixed ? params : { awayMs: AWAY_MS, ...params };
+  const chosen = isUnbounded ? unboundedParams(params) : bounded;
+  const fault = paramsFault(chosen, seats);
+  return fault === undefined ? ok(chosen) : err(fault);
 }
 
 /** Refuses with `unknown-room`, and with `room-closed` if the room was empty for a day. */

@@ -9,11 +9,17 @@ import type {
   FinalityCertificate,
   NullificationCertificate,
 } from "@/lib/protocol/chain/certificate";
-import { type ChainConfig, configOf, GENESIS_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
+import {
+  CHANGING_SET_VERSION,
+  type ChainConfig,
+  configOf,
+  type Genesis,
+  UNBOUNDED_LOG_VERSION,
+} from "@/lib/protocol/chain/genesis";
 import { type Header, NO_EXTENSION } from "@/lib/protocol/chain/header";
 import type { BlockId, LogRoot, NamespaceRoot, PublicKey, Seat, Seed, SetHash, TxId } from "@/lib/protocol/chain/ids";
 import type { ProposalBundle } from "@/lib/protocol/chain/messages";
-import { AWAY_MS, type Params, PRESETS } from "@/lib/protocol/chain/params";
+import { AWAY_MS, type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SeatChange } from "@/lib/protocol/chain/seatChange";
 import { VRF_PROOF_BYTES } from "@/lib/protocol/chain/seed";
@@ -38,11 +44,13 @@ export function seededDraw(seed: number): Draw {
 
 /** A configuration whose public keys are hashes of names, so that nothing can be signed for it. */
 export function sampleTable(n: number, params: Partial<Params> = {}): ChainConfig {
+  const bounded = { ...PRESETS.live, awayMs: AWAY_MS, ...params };
+  const isUnbounded = params.dedupWindow !== undefined;
   const genesis: Genesis = {
-    version: GENESIS_VERSION,
+    version: isUnbounded ? UNBOUNDED_LOG_VERSION : CHANGING_SET_VERSION,
     roomCode: "SAMP1E00",
     name: "a table",
-    params: { ...PRESETS.live, awayMs: AWAY_MS, ...params },
+    params: isUnbounded ? unboundedParams(bounded) : bounded,
     genesisTimeMs: 1_700_000_000_000,
     validators: Array.from({ length: n }, (_, seat) => ({
       signingKey: hashOf<PublicKey>(`signing ${seat}`),

@@ -7,9 +7,8 @@ import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import {
   type ChainConfig,
-  FIXED_SET_VERSION,
-  GENESIS_VERSION,
   type Genesis,
+  genesisVersionOf,
   openChainConfig,
   seatOf,
 } from "@/lib/protocol/chain/genesis";
@@ -155,7 +154,7 @@ async function keysOf(seat: number): Promise<SeatKeys> {
 
 async function sealTable(keys: readonly SeatKeys[], params: Partial<Params>) {
   const genesis: Genesis = {
-    version: params.awayMs === undefined ? FIXED_SET_VERSION : GENESIS_VERSION,
+    version: genesisVersionOf(params),
     roomCode: identity.roomCode,
     name: "a network",
     params: { ...PRESETS.fast, idleMs: 50, ...params },
