@@ -11,8 +11,8 @@ USER 1000
 # Server and validators keep their files in the folder where they are started.
 WORKDIR /data
 VOLUME /data
-ENV PORT=3000
+# Only a validator listens on METRICS_PORT, which its health check needs.
+ENV PORT=3000 METRICS_PORT=9464
 EXPOSE 3000/tcp 3478/udp
-HEALTHCHECK --start-period=20s --timeout=5s \
-    CMD ["node", "-e", "fetch(`http://localhost:${process.env.PORT}/api/health`).then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))"]
+HEALTHCHECK --start-period=20s --timeout=10s CMD ["roundtable", "health"]
 CMD ["roundtable", "start"]

@@ -130,10 +130,10 @@ export const LAYERS = {
     packages: ["zustand", "react"],
   },
   "lib/cli": {
-    what: "the product's commands: start, validator, gateway, submit, follow, verify",
+    what: "the product's commands, which `roundtable --help` lists",
     program: "page",
     folders: ["lib"],
-    packages: ["node:*", "next", "esbuild", "tar", "tsx"],
+    packages: ["node:*", "next", "esbuild", "tar", "tsx", "pino", "prom-client"],
     tests: ["tools"],
   },
   tools: {

@@ -11,6 +11,7 @@ export const SUMMARIES = {
   submit: "Submits each line of standard input to a table as a transaction.",
   follow: "Prints a table's transactions as they become final.",
   verify: "Verifies a transaction's receipt or proof file, normally without a server.",
+  health: "Checks the web server, gateway or validator that runs on this machine.",
 } as const;
 
 /** The name of a product command, or the name and summary of any other command (see tools/help.ts). */

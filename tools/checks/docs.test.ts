@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, posix, resolve } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
+import { SUMMARIES } from "@/lib/cli/help";
 import { ROOT } from "@/lib/cli/tools";
 import type { CommandName } from "@/tools/help";
 import { flagsIn, readHelp, SCRIPTS } from "@/tools/testing/help";
@@ -17,7 +18,7 @@ const environment = environmentIn(sources);
 /** Names that other programs read, which the pages may mention. */
 const FOREIGN = /^(NODE_|npm_|DEBIAN_)/;
 /** Commands of the package (lib/cli/commands/roundtable.ts). */
-const PACKAGED = ["start", "validator", "gateway", "submit", "follow", "verify"];
+const PACKAGED = Object.keys(SUMMARIES);
 
 let help: Awaited<ReturnType<typeof readHelp>>;
 beforeAll(async () => {

@@ -97,7 +97,7 @@ export const limitTable = ({ limits, schemas }: GatewayFacts): string =>
   );
 
 /** Without the standard metrics of the Node process, which differ between operating systems. */
-export const metricTable = ({ metrics }: GatewayFacts): string =>
+export const metricTable = (metrics: string): string =>
   table(
     ["Metric", "Type", "Description"],
     Array.from(

@@ -2,13 +2,16 @@
  * Fills the generated blocks of docs/reference from the code. A block starts with `<!-- generated: KIND ARGUMENTS -->`
  * and ends with `<!-- end -->`; `kindsOf` lists the kinds. Text outside the blocks is written by hand.
  */
+
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
+import { createValidatorMetrics } from "@/lib/cli/validator/metrics";
 import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/lib/gateway/problems";
 import { problemSchema, problemOf as serverProblem } from "@/lib/network/signaling/problem";
 import { PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
+import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { readHelp } from "@/tools/testing/help";
 import { callEntry, typeEntry } from "./calls";
 import { commandEntry, variableTable } from "./commands";
@@ -50,6 +53,7 @@ export async function readPages(): Promise<readonly Page[]> {
 async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly string[]) => string>>> {
   const helps: ReadonlyMap<string, string> = await readHelp();
   const gateway = await readGateway();
+  const validatorMetrics = await createValidatorMetrics(() => BEFORE_ALL, 0).read();
   const declared = readDeclared(TYPED_FILES);
   const helpOf = (name: string) => present(helps.get(name), `the command ${name}`);
   const named = (name: string) => present(declared.get(name), `the export ${name}`);
@@ -68,7 +72,7 @@ async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly str
     endpoint: (id) => endpointEntry(gateway, id),
     fields: (name) => fieldTable(gateway, name),
     limits: () => limitTable(gateway),
-    metrics: () => metricTable(gateway),
+    metrics: (of) => metricTable(of === "validator" ? validatorMetrics : gateway.metrics),
     formats: formatTable,
     "sdk-errors": () =>
       table(

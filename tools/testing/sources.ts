@@ -22,6 +22,6 @@ export const environmentIn = (sources: readonly SourceFile[]): ReadonlySet<strin
     sources
       .filter(({ path }) => !/\.test\.tsx?$/.test(path))
       .flatMap(({ text }) =>
-        Array.from(text.matchAll(/\bprocess\.env\.([A-Za-z_]\w*)/g), ([, name]) => name as string),
+        Array.from(text.matchAll(/\b(?:process\.env\.|env\.(?=[A-Z]))([A-Za-z_]\w*)/g), ([, name]) => name as string),
       ),
   );

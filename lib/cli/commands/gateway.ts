@@ -4,6 +4,7 @@
  * The web server starts one gateway for all tables that are open to programs (lib/cli/gateway/keepGateway.ts). A
  * standalone gateway supervises a child process that does the work (lib/cli/gateway/superviseGateway.ts).
  */
+
 import { setTimeout } from "node:timers/promises";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -13,9 +14,11 @@ import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
 import { createRequests, type FromGateway, type ToGateway } from "@/lib/cli/gateway/messages";
 import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGateway";
 import { helpText } from "@/lib/cli/help";
+import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
 import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { passwordIn, readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { typed } from "@/lib/cli/tools";
+import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
 import type { Directory } from "@/lib/gateway/directory";
 import type { Gateway, GatewayOptions } from "@/lib/gateway/gateway";
@@ -46,6 +49,7 @@ const ENVIRONMENT = [
   ["API_WRITE", 'set to "keys" to require an API key for submitting (default: no key is required)'],
   ["API_ORIGINS", "origins allowed by CORS, as https://app.example.org,… or *"],
   ["DATABASE_URL", "postgres://… URL; stores the archive in Postgres instead of SQLite"],
+  ...LOG_VARIABLES,
   SUPERVISE_VARIABLE,
 ] as const;
 
@@ -56,7 +60,7 @@ const USAGE = helpText(
   `Upper-case names are environment variables. Example: GATEWAY_PORT=8081 ${typed("gateway", "--room 7QK4MZ2X")}`,
 );
 
-/** The events that are logged. Block and link events are omitted because they can occur many times a second. */
+/** All other events are logged at the level `debug`, because some of them occur many times a second. */
 const TOLD: readonly HeadlessEvent["event"][] = ["joined", "sealed", "online", "offline", "warning", "failed"];
 
 /**
@@ -87,7 +91,11 @@ const IS_OF_SERVER = process.send !== undefined && EARLIER_RUNS === null;
 
 // Exit explicitly, because WebRTC's threads would keep the process alive.
 process.exit(
-  await runCommand({ usage: USAGE, read: readWanted, run: IS_SUPERVISOR && !IS_OF_SERVER ? superviseGateway : serve }),
+  await runCommand({
+    usage: USAGE,
+    read: readWanted,
+    run: withLog("gateway", IS_SUPERVISOR && !IS_OF_SERVER ? superviseGateway : serve),
+  }),
 );
 
 function readWanted(args: readonly string[]): Result<Wanted, string> {
@@ -106,7 +114,7 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
 }
 
 /** Resolves to the exit code. */
-async function serve({ table, authorization, ...options }: Wanted): Promise<number> {
+async function serve({ table, authorization, ...options }: Wanted, log: Log): Promise<number> {
   const { ended, end } = untilEnd();
   const supervisor =
     EARLIER_RUNS === null
@@ -117,7 +125,8 @@ async function serve({ table, authorization, ...options }: Wanted): Promise<numb
         );
   const tell = (room: string, event: HeadlessEvent): void => {
     if (event.event === "block") supervisor?.progressed();
-    if (TOLD.includes(event.event)) console.log(`${table === null ? `${room}: ` : ""}${lineOf(event)}`);
+    const level = TOLD.includes(event.event) ? levelOf(event) : "debug";
+    log(level, `${table === null ? `${room}: ` : ""}${lineOf(event)}`, { table: room, ...event });
     if (table !== null && event.event === "failed" && REFUSED.includes(event.code)) end(1);
   };
   const directory = IS_OF_SERVER ? parentDirectory() : null;

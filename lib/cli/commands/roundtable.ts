@@ -15,6 +15,7 @@ const COMMANDS = {
   submit: () => import("./submit"),
   follow: () => import("./follow"),
   verify: () => import("./verify"),
+  health: () => import("./health"),
 } as const;
 type Name = keyof typeof COMMANDS;
 const NAMES = Object.keys(COMMANDS) as Name[];

@@ -2,6 +2,7 @@
  * `npm start`: builds the app if the build is missing or older than the sources, then serves it on PORT (3000) and
  * HOSTNAME (all interfaces) until it is stopped. Event streams stay open for hours, so stopping closes them forcibly.
  */
+
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { hostname as machineName, networkInterfaces } from "node:os";
@@ -14,6 +15,7 @@ import { readOffers } from "@/lib/cli/build/offers";
 import { runCommand } from "@/lib/cli/command";
 import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
 import { helpText } from "@/lib/cli/help";
+import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
 import { QUIET_ENV, ROOT, typed } from "@/lib/cli/tools";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { answerApi, isForApi } from "@/lib/network/server/front/api";
@@ -45,15 +47,16 @@ const USAGE = helpText(
     ["ICE_SERVERS", 'STUN and TURN servers as JSON: [{"urls":"turn:…","username":"…","credential":"…"}]'],
     ["DATABASE_URL", "postgres://… URL; servers that use the same database share their tables"],
     ["STUN_PORT", "UDP port of the built-in STUN server, which runs unless ICE_SERVERS is set (default 3478)"],
+    ...LOG_VARIABLES,
   ],
   `These are environment variables. Example: PORT=8080 ${TYPED}\nThe variables listed by \`${typed("gateway", "--help")}\` also apply.`,
 );
 
-process.exitCode = await runCommand({ usage: USAGE, read: ok, run: start });
+process.exitCode = await runCommand({ usage: USAGE, read: ok, run: withLog("server", start) });
 
 /** Resolves to the exit code. */
-async function start(args: readonly string[]): Promise<number> {
-  if (args.length > 0) console.error(`${USAGE}\n\nThis command takes no arguments. Ignoring: ${args.join(" ")}`);
+async function start(args: readonly string[], log: Log): Promise<number> {
+  if (args.length > 0) console.warn(`${USAGE}\n\nThis command takes no arguments. Ignoring: ${args.join(" ")}`);
   const port = parsePort(process.env.PORT);
   if (!port.ok) return giveUp(port.error);
   const iceServers = readIceServers(process.env.ICE_SERVERS);
@@ -92,7 +95,14 @@ async function start(args: readonly string[]): Promise<number> {
       return giveUp("The build failed.");
     }
   }
-  await serve(server, { hostname, hsts: hsts.value, stunPort: stunPort.value, settings: settings.value, database });
+  await serve(server, {
+    hostname,
+    hsts: hsts.value,
+    stunPort: stunPort.value,
+    settings: settings.value,
+    database,
+    log,
+  });
   await database?.close();
   return 0;
 }
@@ -107,7 +117,7 @@ async function openDatabase(url: string | undefined): Promise<SharedDatabase | n
     () => process.exit(1),
     () => undefined,
   );
-  return connectDatabase(url, boot, (what) => console.error(what)).finally(() => waiting.abort());
+  return connectDatabase(url, boot, (what) => console.warn(what)).finally(() => waiting.abort());
 }
 
 interface Served {
@@ -116,9 +126,10 @@ interface Served {
   readonly stunPort: number | null;
   readonly settings: Settings;
   readonly database: SharedDatabase | null;
+  readonly log: Log;
 }
 
-async function serve(server: Server, { hostname, hsts, stunPort, settings, database }: Served): Promise<void> {
+async function serve(server: Server, { hostname, hsts, stunPort, settings, database, log }: Served): Promise<void> {
   Object.assign(process.env, QUIET_ENV, { NODE_ENV: "production" });
   // Imported after NODE_ENV is set: Next and React choose their production code when they are loaded.
   const { default: next } = await import("next");
@@ -156,9 +167,9 @@ async function serve(server: Server, { hostname, hsts, stunPort, settings, datab
     void receive(request, response);
   });
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
-  if (stun?.ok === false) console.log(stun.error);
+  if (stun?.ok === false) log("warn", stun.error);
   if (gateway === null)
-    console.log("The HTTP API for programs is disabled because the package @roamhq/wrtc is not installed.");
+    log("warn", "The HTTP API for programs is disabled because the package @roamhq/wrtc is not installed.");
 
   await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM"), shellEnded()]);
   gateway?.end();

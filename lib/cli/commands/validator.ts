@@ -8,7 +8,9 @@ import { setTimeout } from "node:timers/promises";
 import { countOf } from "@/lib/base/words";
 import { onUnread, runCommand } from "@/lib/cli/command";
 import { type Line, linesOf } from "@/lib/cli/lines";
+import { type Log, withLog } from "@/lib/cli/log";
 import { EARLIER_RUNS, IS_SUPERVISOR } from "@/lib/cli/supervise";
+import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/validator/options";
 import type { Seat } from "@/lib/cli/validator/seat";
@@ -23,13 +25,20 @@ const RETRY_MS = 100;
 const loadSeat = () => import("@/lib/cli/validator/seat");
 
 // Exit explicitly, because WebRTC's threads would keep the process alive.
-process.exit(await runCommand({ usage: USAGE, read: readWanted, run: EARLIER_RUNS === null ? validate : serve }));
+process.exit(
+  await runCommand({
+    usage: USAGE,
+    read: readWanted,
+    run: withLog("validator", EARLIER_RUNS === null ? validate : serve),
+  }),
+);
 
 /** Resolves to the exit code. */
-async function validate(wanted: Wanted): Promise<number> {
+async function validate(wanted: Wanted, log: Log): Promise<number> {
+  // With --json, the events are output for a program, so LOG_LEVEL must not drop any.
   const write = (event: HeadlessEvent): void => {
-    const line = wanted.json ? JSON.stringify({ at: new Date().toISOString(), ...event }) : lineOf(event);
-    process.stdout.write(`${line}\n`);
+    if (wanted.json) process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
+    else log(levelOf(event), lineOf(event), event);
   };
   const seat = IS_SUPERVISOR ? superviseSeat(write) : (await loadSeat()).runSeat(wanted, null, write);
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, seat.stop);

@@ -26,7 +26,8 @@ export function superviseGateway(): Promise<number> {
     },
     onCrash(detail, willRestart) {
       restarts++;
-      console.error(`${willRestart ? "warning" : "failed"}: ${detail}`);
+      if (willRestart) console.warn(`warning: ${detail}`);
+      else console.error(`failed: ${detail}`);
     },
   });
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, supervisor.stop);

@@ -1,11 +1,14 @@
 /** The options of `npm run validator`: table, server, data folder and name. */
+
 import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
+import { LOG_VARIABLES } from "@/lib/cli/log";
 import { SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
+import { MONITOR_VARIABLES } from "./monitorAddress";
 
 const OPTIONS = {
   ...TABLE_OPTIONS,
@@ -16,7 +19,7 @@ const OPTIONS = {
   json: { type: "flag", what: "print each event as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
 
-export const USAGE = usage("validator", OPTIONS, [SUPERVISE_VARIABLE]);
+export const USAGE = usage("validator", OPTIONS, [...MONITOR_VARIABLES, ...LOG_VARIABLES, SUPERVISE_VARIABLE]);
 
 export type Wanted = HeadlessOptions &
   Pick<TableWanted, "authorization"> &

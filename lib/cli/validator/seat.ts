@@ -1,12 +1,18 @@
 /** Runs the validator of `npm run validator`, in the process that owns its store and its links. */
 
+import { ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
+import { EARLIER_RUNS } from "@/lib/cli/supervise";
 import type { Height } from "@/lib/protocol/chain/ids";
+import { BEFORE_ALL } from "@/lib/trace/reduce";
+import type { View } from "@/lib/trace/view";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { reportWaits } from "@/lib/validator/headless/waiting";
 import { fillingGap } from "./continuity";
+import type { Monitor } from "./monitor";
+import { readMonitorAddress } from "./monitorAddress";
 import type { Wanted } from "./options";
 import { type LineDeps, notStarted } from "./submitLines";
 
@@ -25,6 +31,7 @@ export interface Restart {
 /** @param restart null for the first run */
 export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: HeadlessEvent) => void): Seat {
   let headless: Headless | null = null;
+  let monitor: Monitor | null = null;
   let end = (_code: number): void => undefined;
   const ending = new Promise<number>((resolve) => {
     end = resolve;
@@ -32,8 +39,20 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
   const gap = fillingGap(restart?.height ?? null, () => headless?.api, tell);
 
   function take(event: HeadlessEvent): void {
+    monitor?.count(event);
     void gap(event);
     if (event.event === "failed") end(1);
+  }
+
+  /** Listens first, so that a port that is in use ends the command before it takes a seat. */
+  async function runMonitored(): Promise<number> {
+    const opened = await monitorIfWanted(() => headless?.session.store.getState().view ?? BEFORE_ALL);
+    if (!opened.ok) {
+      console.error(opened.error);
+      return 1;
+    }
+    monitor = opened.value;
+    return run().finally(() => monitor?.close());
   }
 
   async function run(): Promise<number> {
@@ -63,10 +82,18 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
   }
 
   return {
-    ended: run(),
+    ended: runMonitored(),
     submit: (payload) => headless?.api.submit(payload) ?? Promise.reject(notStarted()),
     stop: () => end(0),
   };
+}
+
+async function monitorIfWanted(view: () => View): Promise<Result<Monitor | null, string>> {
+  const address = readMonitorAddress(process.env);
+  if (!address.ok) return address;
+  if (address.value === null) return ok(null);
+  const { openMonitor } = await import("./monitor");
+  return openMonitor(address.value, view, EARLIER_RUNS ?? 0);
 }
 
 const pendingWarning = (count: number, folder: string): HeadlessEvent => ({

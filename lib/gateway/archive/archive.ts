@@ -38,7 +38,8 @@ export interface Archive {
 export async function openArchive(
   folder: string,
   url: string | undefined,
-  { log = (line) => void process.stderr.write(`${line}\n`), timing = TIMING }: Partial<StorageOptions> = {},
+  // biome-ignore lint/suspicious/noConsole: the command directs the console to its log (lib/cli/log.ts).
+  { log = (line) => console.warn(line), timing = TIMING }: Partial<StorageOptions> = {},
 ): Promise<Archive> {
   const storage = await (url === undefined
     ? openSqlite(resolve(folder, "archive.db"), { log, timing })

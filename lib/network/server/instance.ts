@@ -51,7 +51,8 @@ function startHub(shared: SharedDatabase | null): Hub {
     moments,
     checks: createSignalChecks(crypto.subtle),
     iceServers: readIceServers(process.env.ICE_SERVERS),
-    roomFiles: createRoomFiles(LOBBIES, Number(process.env.PORT || 3000), (what) => process.stderr.write(`${what}\n`)),
+    // biome-ignore lint/suspicious/noConsole: the command directs the console to its log (lib/cli/log.ts).
+    roomFiles: createRoomFiles(LOBBIES, Number(process.env.PORT || 3000), (what) => console.warn(what)),
   });
   // The timers must not keep a stopping process alive.
   setInterval(() => sweep(hub), SWEEP_MS).unref();

@@ -1,0 +1,47 @@
+/** Finds the web server, gateway or validator that these environment variables describe, and asks for its health. */
+import { hostname } from "node:os";
+import { err, ok, type Result } from "@/lib/base/result";
+import { readSettings } from "@/lib/gateway/settings";
+import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/server/http/reach";
+import { parsePort } from "./address";
+import { readMonitorAddress } from "./validator/monitorAddress";
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Shorter than the timeout of the container's health check. */
+const ANSWER_MS = 4_000;
+const ANSWER_CHARS_MAX = 300;
+
+/** The first process that accepts a connection decides. Both outcomes are a sentence. */
+export async function checkHealth(env: Environment): Promise<Result<string, string>> {
+  const urls = healthUrls(env);
+  if (!urls.ok) return urls;
+  for (const url of urls.value) {
+    try {
+      const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_MS), redirect: "manual" });
+      const said = `${url} answers ${response.status}: ${(await response.text()).slice(0, ANSWER_CHARS_MAX)}`;
+      return response.ok ? ok(said) : err(said);
+    } catch (fault) {
+      const { message, cause } = fault as Error & { readonly cause?: NodeJS.ErrnoException };
+      if (cause?.code !== "ECONNREFUSED") return err(`${url} does not answer: ${cause?.message ?? message}`);
+    }
+  }
+  return err(`Nothing listens at ${urls.value.join(" or ")}. A validator listens only if METRICS_PORT is set.`);
+}
+
+function healthUrls(env: Environment): Result<readonly string[], string> {
+  const port = parsePort(env.PORT);
+  if (!port.ok) return port;
+  const gateway = readSettings(env, port.value + 1);
+  if (!gateway.ok) return gateway;
+  const validator = readMonitorAddress(env);
+  if (!validator.ok) return validator;
+  return ok([
+    `${originOf({ host: listenAddress(env.HOSTNAME, hostname()), port: port.value })}/api/health`,
+    `${originOf(gateway.value)}/api/v1/health`,
+    ...(validator.value === null ? [] : [`${originOf(validator.value)}/health`]),
+  ]);
+}
+
+const originOf = ({ host, port }: { readonly host: string; readonly port: number }): string =>
+  originOfAddress(isEveryInterface(host) ? "127.0.0.1" : host, port);

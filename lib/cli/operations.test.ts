@@ -1,0 +1,108 @@
+/** What an operator sees of real validator and gateway processes: logs, metrics and health checks. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { isWebRtcInstalled } from "./gateway/keepGateway";
+import { checkHealth } from "./health";
+import { commandArgs, type RestartedCommand } from "./restarts";
+import { serveSignaling } from "./testing/signalingServer";
+
+const PATIENCE = { timeout: 60_000 };
+
+const home = mkdtempSync(join(tmpdir(), "roundtable-operations-"));
+const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
+const running: ChildProcess[] = [];
+afterEach(() => {
+  for (const child of running.splice(0)) child.kill("SIGKILL");
+});
+afterAll(() => {
+  server.stop();
+  rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+});
+
+function run(command: RestartedCommand, code: string, env: Readonly<Record<string, string>>) {
+  const folder = join(home, `${command}-${code}-${running.length}`);
+  const link = `${server.url.replace("//", "//ada:lemons@")}/r/${code}`;
+  const child = spawn(process.execPath, [...commandArgs(command), "--room", link, "--data", folder], {
+    env: { ...process.env, DATABASE_URL: "", ROUNDTABLE_SUPERVISE: "0", ...env },
+  });
+  running.push(child);
+  const [out, err]: [string[], string[]] = [[], []];
+  createInterface({ input: child.stdout }).on("line", (line) => out.push(line));
+  createInterface({ input: child.stderr }).on("line", (line) => err.push(line));
+  const closed = once(child, "close");
+  return { child, folder, out, err, exitCode: async (): Promise<unknown> => (await closed)[0] };
+}
+
+async function occupyPort() {
+  const socket = createServer();
+  await once(socket.listen(0, "127.0.0.1"), "listening");
+  return { port: String((socket.address() as AddressInfo).port), release: () => once(socket.close(), "close") };
+}
+
+/** The environment of a container in which nothing listens yet. */
+async function freePorts() {
+  const [web, gateway, metrics] = await Promise.all([occupyPort(), occupyPort(), occupyPort()]);
+  await Promise.all([web.release(), gateway.release(), metrics.release()]);
+  return { HOSTNAME: "127.0.0.1", PORT: web.port, GATEWAY_PORT: gateway.port, METRICS_PORT: metrics.port };
+}
+
+describe.skipIf(!isWebRtcInstalled())("operating processes", { timeout: 3 * PATIENCE.timeout }, () => {
+  test("a validator is ready only with a quorum, stays healthy without one, and counts its blocks", async () => {
+    const { code } = await server.room({ seats: 2, preset: "fast" });
+    const env = await freePorts();
+    const ask = (path: string) => fetch(`http://127.0.0.1:${env.METRICS_PORT}${path}`);
+    const ready = async () => (await ask("/ready")).json();
+    expect(await checkHealth(env)).toMatchObject({ ok: false, error: expect.stringContaining("Nothing listens") });
+
+    const ada = run("validator", code, { ...env, LOG_FORMAT: "json" });
+    await vi.waitFor(
+      async () => expect(await ready()).toMatchObject({ detail: "the table has not started" }),
+      PATIENCE,
+    );
+    const ben = run("validator", code, { LOG_LEVEL: "error" });
+    await vi.waitFor(async () => expect(await ready()).toMatchObject({ status: "ok", mode: "validating" }), PATIENCE);
+    const metrics = async () => (await ask("/metrics")).text();
+    await vi.waitFor(async () => expect(await metrics()).toMatch(/^\w+_blocks_signed_total [1-9]/m), PATIENCE);
+    const text = await metrics();
+    expect(text).toMatch(/^roundtable_validator_connected_seats 2$/m);
+    const alerts = readFileSync(new URL("../../docs/monitoring/validator-alerts.yml", import.meta.url), "utf8");
+    for (const [name] of alerts.matchAll(/\broundtable_\w+/g)) expect(text).toContain(`# TYPE ${name} `);
+
+    ben.child.kill("SIGTERM");
+    expect([await ben.exitCode(), ben.out, ben.err]).toEqual([0, [], []]);
+    const alone = { status: "unavailable", detail: "1 of 2 validators are connected, 2 needed" };
+    await vi.waitFor(async () => expect(await ready()).toMatchObject(alone), PATIENCE);
+    expect([(await ask("/ready")).status, (await ask("/constructor")).status]).toEqual([503, 404]);
+    expect(await checkHealth(env)).toMatchObject({ ok: true, value: expect.stringContaining("/health answers 200") });
+    const logged = { level: "info", name: "validator", event: "block", height: 1, msg: expect.any(String) };
+    expect(ada.out.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining(logged));
+  });
+
+  test("the health check finds a gateway, whose JSON log includes its console output", async () => {
+    const { code } = await server.room({ seats: 1 });
+    const env = await freePorts();
+    const gateway = run("gateway", code, { ...env, LOG_FORMAT: "json" });
+    const announced = expect.objectContaining({ level: "info", msg: expect.stringContaining("The gateway is ready") });
+    await vi.waitFor(() => expect(gateway.out.map((line) => JSON.parse(line))).toContainEqual(announced), PATIENCE);
+    expect(await checkHealth(env)).toMatchObject({ ok: true, value: expect.stringContaining("/api/v1/health") });
+  });
+
+  test("a validator with bad settings names the cause, and creates no folder", async () => {
+    const { code } = await server.room({ seats: 1 });
+    const { port, release } = await occupyPort();
+    for (const [env, cause] of [
+      [{ METRICS_PORT: port }, `Port ${port} is already in use. Choose another with METRICS_PORT.`],
+      [{ LOG_LEVEL: "loud" }, "got LOG_LEVEL loud, want one of debug, info, warn, error"],
+    ] as const) {
+      const { exitCode, err, folder } = run("validator", code, env);
+      expect([await exitCode(), err, existsSync(folder)]).toEqual([1, [cause], false]);
+    }
+    await release();
+  });
+});

@@ -1,0 +1,15 @@
+/** The log level of each event of a headless validator or of a gateway's observer. */
+import type { LogLevel } from "@/lib/cli/log";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+
+const LEVELS: Partial<Record<HeadlessEvent["event"], LogLevel>> = {
+  failed: "error",
+  warning: "warn",
+  offline: "warn",
+  waiting: "warn",
+  refused: "warn",
+  "round-failed": "warn",
+  "disk-full": "warn",
+};
+
+export const levelOf = ({ event }: HeadlessEvent): LogLevel => LEVELS[event] ?? "info";

@@ -1,0 +1,67 @@
+/** A headless validator's metrics for Prometheus. Gauges are read from the validator's view at each request. */
+import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
+import type { View } from "@/lib/trace/view";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { connectedSeats, whyNotReady } from "./readiness";
+
+export interface ValidatorMetrics {
+  readonly contentType: string;
+  /** In the text format of Prometheus. */
+  read(): Promise<string>;
+  count(event: HeadlessEvent): void;
+}
+
+const PREFIX = "roundtable_validator_";
+
+/** Each gauge's name, help text and value. A value that is not known yet is NaN. */
+const GAUGES: readonly (readonly [string, string, (view: View) => number | boolean | null | undefined])[] = [
+  ["ready", "1 while /ready answers 200", (view) => whyNotReady(view) === null],
+  ["voting", "1 while the validator has a seat and votes", ({ mode }) => mode.type === "validating"],
+  ["seat", "The validator's seat; NaN for an observer", ({ seat }) => seat],
+  ["height", "Height of the last final block", ({ tip }) => tip.height],
+  ["log_size", "Transactions in the log", ({ final }) => final],
+  ["behind_blocks", "Final blocks that the validator has yet to sync", ({ behindBy }) => behindBy],
+  ["missing_blocks", "Older blocks that the validator has yet to backfill", ({ missing }) => missing],
+  ["seats", "Size of the validator set", ({ table }) => table?.n],
+  ["quorum", "Validators that form a quorum", ({ table }) => table?.q],
+  ["connected_seats", "Connected validators, including this one", connectedSeats],
+  ["mempool_transactions", "Pending transactions in the mempool", ({ pool }) => pool.waiting],
+  ["own_pending_transactions", "Transactions that were accepted here and are not final", ({ pool }) => pool.own],
+  ["disk_full", "1 while the validator refuses transactions for lack of disk space", ({ storageFull }) => storageFull],
+];
+
+/** @param restarts how often the supervisor has restarted the validator after a crash */
+export function createValidatorMetrics(view: () => View, restarts: number): ValidatorMetrics {
+  const registry = new Registry();
+  const registers = [registry];
+  collectDefaultMetrics({ register: registry, prefix: "roundtable_" });
+  for (const [name, help, read] of GAUGES)
+    new Gauge({
+      name: PREFIX + name,
+      help,
+      registers,
+      collect() {
+        this.set(Number(read(view()) ?? Number.NaN));
+      },
+    });
+  const counter = (name: string, help: string, ...labelNames: string[]) =>
+    new Counter({ name: PREFIX + name, help, labelNames, registers });
+  counter("restarts_total", "Restarts of the validator process after a crash").inc(restarts);
+  const signed = counter("blocks_signed_total", "Final blocks whose certificate has this validator's vote");
+  const proposed = counter("blocks_proposed_total", "Final blocks that this validator proposed");
+  const failed = counter("rounds_failed_total", "Rounds that produced no block");
+  const warnings = counter("warnings_total", "Warnings, by the code that the log shows", "code");
+  return {
+    contentType: registry.contentType,
+    read: () => registry.metrics(),
+    count(event) {
+      if (event.event === "round-failed") failed.inc();
+      else if (event.event === "warning") warnings.inc({ code: event.code });
+      else if (event.event === "block" && event.signers !== null) {
+        const { seat } = view();
+        if (seat !== null && event.signers.includes(seat)) signed.inc();
+        if (event.proposer === seat) proposed.inc();
+      }
+    },
+  };
+}
