@@ -121,10 +121,12 @@ export function paramsFault(params: Params, seats: number): string | undefined {
     return `got clearingMs + idleMs = ${params.clearingMs + params.idleMs}, want at most ${(3 * params.roundMs) / 4} (3/4 of roundMs)`;
   if (params.maxTxBytes > params.maxBlockBytes)
     return `got maxTxBytes ${params.maxTxBytes}, want at most maxBlockBytes ${params.maxBlockBytes}`;
-  if (params.delegation === "whitepaper" && seats < 2)
-    return "got whitepaper delegation for 1 seat, want at least 2 seats";
-  return unboundedFault(params);
+  return delegationFault(params, seats) ?? unboundedFault(params);
 }
+
+/** The only rule of {@link paramsFault} that depends on the number of seats, and that a set change can break. */
+export const delegationFault = ({ delegation }: Params, seats: number): string | undefined =>
+  delegation === "whitepaper" && seats < 2 ? "got whitepaper delegation for 1 seat, want at least 2 seats" : undefined;
 
 /** Checks the parameters of genesis version 3. */
 function unboundedFault({ dedupWindow, submitters, maxLogSize, awayMs }: Params): string | undefined {
