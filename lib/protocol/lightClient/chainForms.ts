@@ -56,4 +56,5 @@ export const certificateForm: Form<FinalityCertificate> = fields<FinalityCertifi
   blockId: id(),
 });
 
-export const pathForm = list(32, bytes(32));
+/** An inclusion path in the largest log has 53 hashes, and a consistency proof one more. */
+export const pathForm = list(54, bytes(32));

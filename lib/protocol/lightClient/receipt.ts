@@ -171,15 +171,13 @@ const stepForm: Form<SeatStep> = (value, at, unknownFields) => {
 };
 export const stepsForm = list(STEPS_MAX, stepForm);
 
-const count = integer(0, 2 ** 32 - 1);
-
 const receiptForm: Form<Receipt & { readonly format: string }> = fields<Receipt & { readonly format: string }>({
   format: word(RECEIPT_FORMAT),
   networkId: id<NetworkId>(),
   txId: id<TxId>(),
   height,
-  index: count,
-  position: count,
+  index: integer(0, Number.MAX_SAFE_INTEGER),
+  position: integer(0, 2 ** 32 - 1),
   sealed: sealedForm,
   steps: stepsForm,
   tx: transactionForm,

@@ -1,11 +1,8 @@
 /** The maximal size of the log, and how the functions of this folder report a bad index, hash or proof. */
 import { err, type Result } from "@/lib/base/result";
 
-/**
- * The most leaves a log can have: four times the default `maxLogSize` (P1). It fits in 32-bit integers, so sizes and
- * indices may be shifted and masked as plain numbers.
- */
-export const LOG_SIZE_MAX = 2 ** 26;
+/** The most leaves a log can have (P1). Sizes and indices exceed 32 bits, so they are shifted only with bits.ts. */
+export const LOG_SIZE_MAX = Number.MAX_SAFE_INTEGER;
 
 /** Why an argument or proof is wrong; `detail` has the form "got X, want Y". */
 export interface MerkleFault {

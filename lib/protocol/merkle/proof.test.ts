@@ -63,25 +63,25 @@ test("an empty log is consistent with every log by an empty proof", () => {
   expect(planConsistency(0, 0)).toEqual({ ok: true, value: [] });
 });
 
-test("the largest log needs at most 26 hashes, out of at most 2 tiles a tier", () => {
+test("the largest log needs at most 53 hashes, out of at most 2 tiles a tier", () => {
   fc.assert(
-    fc.property(fc.integer({ min: 1, max: LOG_SIZE_MAX }), fc.nat({ max: LOG_SIZE_MAX }), (size, at) => {
+    fc.property(fc.integer({ min: 1, max: LOG_SIZE_MAX }), fc.maxSafeNat(), (size, at) => {
       const plan = planInclusion(at % size, size);
       if (!plan.ok) throw new Error(plan.error.detail);
-      expect(plan.value.length).toBeLessThanOrEqual(26);
+      expect(plan.value.length).toBeLessThanOrEqual(53);
       expect(plan.value.filter((nodes) => nodes.length > 1).length).toBeLessThanOrEqual(1);
-      expect(tilesOf(plan.value.flat()).length).toBeLessThanOrEqual(8);
+      expect(tilesOf(plan.value.flat()).length).toBeLessThanOrEqual(14);
     }),
   );
 });
 
 test.each([
-  [0, 0, "got size 0, want an integer from 1 to 67108864"],
+  [0, 0, "got size 0, want an integer from 1 to 9007199254740991"],
   [5, 5, "got index 5, want an integer from 0 to 4"],
   [-1, 5, "got index -1, want an integer from 0 to 4"],
   [0.5, 5, "got index 0.5, want an integer from 0 to 4"],
-  [0, LOG_SIZE_MAX + 1, "got size 67108865, want an integer from 1 to 67108864"],
-  [0, Number.NaN, "got size NaN, want an integer from 1 to 67108864"],
+  [0, LOG_SIZE_MAX + 1, "got size 9007199254740992, want an integer from 1 to 9007199254740991"],
+  [0, Number.NaN, "got size NaN, want an integer from 1 to 9007199254740991"],
 ])("no inclusion of leaf %d in a log of %d", (index, size, detail) => {
   expect(planInclusion(index, size)).toEqual(err({ code: "out-of-range", detail }));
 });
@@ -89,7 +89,7 @@ test.each([
 test.each([
   [6, 5, "got first size 6, want an integer from 0 to 5"],
   [-1, 5, "got first size -1, want an integer from 0 to 5"],
-  [1, LOG_SIZE_MAX + 1, "got second size 67108865, want an integer from 0 to 67108864"],
+  [1, LOG_SIZE_MAX + 1, "got second size 9007199254740992, want an integer from 0 to 9007199254740991"],
 ])("no consistency of a log of %d with one of %d", (first, second, detail) => {
   expect(planConsistency(first, second)).toEqual(err({ code: "out-of-range", detail }));
 });

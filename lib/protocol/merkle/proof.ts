@@ -5,6 +5,7 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
+import { highestBit } from "./bits";
 import { fault, LOG_SIZE_MAX, type MerkleFault, outOfRange } from "./bounds";
 import { coverage, foldRight, type NodeId } from "./range";
 
@@ -78,4 +79,4 @@ export function assembleProof(
 }
 
 /** RFC 9162 §2.1.1: the k with k < n ≤ 2k, for n > 1. */
-const largestPowerBelow = (n: number): number => 2 ** (31 - Math.clz32(n - 1));
+const largestPowerBelow = (n: number): number => 2 ** highestBit(n - 1);

@@ -100,6 +100,6 @@ test("a range whose hashes do not fit its size is our own mistake", () => {
 });
 
 test("a log that outgrows its bound is our own mistake", () => {
-  const full = { size: LOG_SIZE_MAX, hashes: leavesOf(1) };
+  const full = { size: LOG_SIZE_MAX, hashes: leavesOf(53) };
   expect(() => append(full, leavesOf(1))).toThrow(AssertionError);
 });

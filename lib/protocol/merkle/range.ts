@@ -5,6 +5,7 @@
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { HASH_BYTES } from "@/lib/protocol/crypto/hash";
+import { countOnes, highestBit, shiftRight } from "./bits";
 import { LOG_SIZE_MAX } from "./bounds";
 import { EMPTY_ROOT, nodeHash } from "./hasher";
 
@@ -24,7 +25,10 @@ export const EMPTY_RANGE: CompactRange = { size: 0, hashes: [] };
 
 /** Whether untrusted data has the form of a range; the functions below require it. */
 export const isRange = ({ size, hashes }: CompactRange): boolean =>
-  size <= LOG_SIZE_MAX && hashes.length === countOnes(size) && hashes.every(({ length }) => length === HASH_BYTES);
+  Number.isSafeInteger(size) &&
+  size >= 0 &&
+  hashes.length === countOnes(size) &&
+  hashes.every(({ length }) => length === HASH_BYTES);
 
 /** Called for each completed node: for every new leaf, then for the subtrees it completes, lowest level first. */
 export type Visit = (level: number, index: number, hash: Bytes) => void;
@@ -39,9 +43,9 @@ export function append(range: CompactRange, leafHashes: readonly Bytes[], visit?
     let hash = leaf;
     visit?.(0, size, hash);
     // Each trailing 1 of the size is a perfect subtree as large as the one on its right that has just been completed.
-    for (let level = 0; (size >>> level) & 1; level++) {
+    for (let level = 0; shiftRight(size, level) & 1; level++) {
       hash = nodeHash(present(hashes.pop(), "the subtree on the left"), hash);
-      visit?.(level + 1, size >>> (level + 1), hash);
+      visit?.(level + 1, shiftRight(size, level + 1), hash);
     }
     hashes.push(hash);
     size++;
@@ -67,15 +71,9 @@ export function foldRight(hashes: readonly Bytes[]): Bytes {
 export function coverage(begin: number, end: number): readonly NodeId[] {
   const nodes: NodeId[] = [];
   for (let at = begin; at < end; ) {
-    const level = 31 - Math.clz32(end - at);
-    nodes.push({ level, index: at >>> level });
+    const level = highestBit(end - at);
+    nodes.push({ level, index: shiftRight(at, level) });
     at += 2 ** level;
   }
   return nodes;
-}
-
-function countOnes(n: number): number {
-  let ones = 0;
-  for (let rest = n; rest > 0; rest &= rest - 1) ones++;
-  return ones;
 }

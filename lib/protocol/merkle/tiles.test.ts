@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { AssertionError } from "@/lib/base/assert";
 import { type Bytes, concatBytes, equalBytes, toHex } from "@/lib/base/bytes";
-import { LOG_SIZE_MAX } from "./bounds";
 import { nodeHash } from "./hasher";
 import { append, EMPTY_RANGE } from "./range";
 import { referenceRoot } from "./testing/reference";
@@ -87,7 +86,7 @@ test("a small append dirties one tile, and one a tier where nodes complete furth
   expect(keysOf(1000, 1001)).toEqual(["0/3"]);
   expect(keysOf(255, 256)).toEqual(["0/0", "1/0"]);
   expect(keysOf(65_535, 65_537)).toEqual(["0/255", "0/256", "1/0", "2/0"]);
-  expect(keysOf(LOG_SIZE_MAX - 1, LOG_SIZE_MAX)).toEqual(["0/262143", "1/1023", "2/3", "3/0"]);
+  expect(keysOf(2 ** 26 - 1, 2 ** 26)).toEqual(["0/262143", "1/1023", "2/3", "3/0"]);
 });
 
 test("a node's tile is named by its level and its place", () => {

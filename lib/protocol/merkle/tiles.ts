@@ -12,6 +12,7 @@
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { HASH_BYTES } from "@/lib/protocol/crypto/hash";
+import { highestBit, shiftRight } from "./bits";
 import { LOG_SIZE_MAX } from "./bounds";
 import { nodeHash } from "./hasher";
 import { append, type CompactRange, type NodeId } from "./range";
@@ -25,8 +26,8 @@ const TILE_LEVELS = 8;
 const TILE_ENTRIES_MAX = 2 ** TILE_LEVELS;
 const STORED_ROWS: readonly number[] = [0, 2, 4, 6];
 
-/** The tiers of the largest log: its leaves' levels, 0 … 26, eight at a time. */
-const TIERS = Math.floor(Math.log2(LOG_SIZE_MAX) / TILE_LEVELS) + 1;
+/** How many tiers have a node in a log of this size: at most 7. */
+const tiersOf = (size: number): number => Math.floor(highestBit(size) / TILE_LEVELS) + 1;
 
 export const TILE_BYTES_MAX = bytesOf(TILE_ENTRIES_MAX);
 
@@ -36,7 +37,7 @@ export const tileKey = ({ tier, column }: TileId): string => `${tier}/${column}`
 /** The tile in which {@link readNode} finds the node. */
 export function tileOf({ level, index }: NodeId): TileId {
   const row = level % TILE_LEVELS;
-  return { tier: (level - row) / TILE_LEVELS, column: index >>> (TILE_LEVELS - row) };
+  return { tier: (level - row) / TILE_LEVELS, column: shiftRight(index, TILE_LEVELS - row) };
 }
 
 /** The tiles that hold all of these nodes, each once. */
@@ -66,14 +67,14 @@ export interface DirtyTile {
 /** The tiles that differ between a log of `before` and one of `after` leaves, by tier and column. */
 export function dirtyTiles(before: number, after: number): readonly DirtyTile[] {
   assert(before <= after && after <= LOG_SIZE_MAX, "a log grows, up to its bound");
-  return Array.from({ length: TIERS }, (_, tier) => dirtyTilesOf(tier, before, after)).flat();
+  return Array.from({ length: tiersOf(after) }, (_, tier) => dirtyTilesOf(tier, before, after)).flat();
 }
 
 /** The tiles that the next leaves of a log of this size change, with their present length: at most one a tier. */
 export function openTiles(size: number): readonly { readonly tile: TileId; readonly bytes: number }[] {
-  const open = Array.from({ length: TIERS }, (_, tier) => {
-    const entries = size >>> (TILE_LEVELS * tier);
-    return { tile: { tier, column: entries >>> TILE_LEVELS }, bytes: bytesOf(entries % TILE_ENTRIES_MAX) };
+  const open = Array.from({ length: tiersOf(size) }, (_, tier) => {
+    const entries = shiftRight(size, TILE_LEVELS * tier);
+    return { tile: { tier, column: shiftRight(entries, TILE_LEVELS) }, bytes: bytesOf(entries % TILE_ENTRIES_MAX) };
   });
   return open.filter(({ bytes }) => bytes > 0);
 }
@@ -94,7 +95,7 @@ export function appendToTiles(
   partial: ReadonlyMap<string, Bytes>,
 ): Appended {
   const tiles = new Map<string, Bytes>();
-  const writers = Array.from({ length: TIERS }, (_, tier) =>
+  const writers = Array.from({ length: tiersOf(range.size + leafHashes.length) }, (_, tier) =>
     createWriter(
       dirtyTilesOf(tier, range.size, range.size + leafHashes.length).map(({ tile, bytesBefore, bytesAfter }) => {
         const bytes = grown(partial.get(tileKey(tile)), bytesBefore, bytesAfter);
@@ -129,11 +130,11 @@ function grown(partial: Bytes | undefined, bytesBefore: number, bytesAfter: numb
 }
 
 function dirtyTilesOf(tier: number, before: number, after: number): readonly DirtyTile[] {
-  const entriesBefore = before >>> (TILE_LEVELS * tier);
-  const entriesAfter = after >>> (TILE_LEVELS * tier);
+  const entriesBefore = shiftRight(before, TILE_LEVELS * tier);
+  const entriesAfter = shiftRight(after, TILE_LEVELS * tier);
   const dirty: DirtyTile[] = [];
   for (let at = entriesBefore; at < entriesAfter; ) {
-    const column = at >>> TILE_LEVELS;
+    const column = shiftRight(at, TILE_LEVELS);
     const first = column * TILE_ENTRIES_MAX;
     const end = Math.min(entriesAfter, first + TILE_ENTRIES_MAX);
     dirty.push({ tile: { tier, column }, bytesBefore: bytesOf(at - first), bytesAfter: bytesOf(end - first) });

@@ -5,6 +5,7 @@
 import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
 import { HASH_BYTES } from "@/lib/protocol/crypto/hash";
+import { countOnes, shiftRight, trailingZeros } from "./bits";
 import { fault, LOG_SIZE_MAX, type MerkleFault, outOfRange } from "./bounds";
 import { EMPTY_ROOT, nodeHash } from "./hasher";
 
@@ -90,9 +91,9 @@ function climb(
 ): Result<void, MerkleFault> {
   // 1. An empty consistency_path fails. 2. If first is an exact power of two, first_hash is put before it.
   if (proof.length === 0) return fault("proof-too-short", "got 0 hashes, want more");
-  const [head = firstRoot, ...path] = (first & (first - 1)) === 0 ? [firstRoot, ...proof] : proof;
+  const [head = firstRoot, ...path] = countOnes(first) === 1 ? [firstRoot, ...proof] : proof;
   let [fn, sn] = [first - 1, second - 1]; // 3.
-  for (; fn & 1; fn >>>= 1) sn >>>= 1; // 4.
+  while (fn & 1) [fn, sn] = [shiftRight(fn, 1), shiftRight(sn, 1)]; // 4.
   let [fr, sr] = [head, head]; // 5.
   for (const c of path) {
     if (sn === 0) return fault("proof-too-long", `got ${proof.length} hashes, want fewer`); // 6.1
@@ -112,10 +113,8 @@ function climb(
 /** Steps 4.2.2 and 4.3, and likewise 6.2.3 and 6.3: one level up, past those where the right border has no sibling. */
 function stepUp(fn: number, sn: number): [fn: number, sn: number] {
   const lone = fn === sn && fn > 0 ? trailingZeros(fn) : 0;
-  return [fn >>> (lone + 1), sn >>> (lone + 1)];
+  return [shiftRight(fn, lone + 1), shiftRight(sn, lone + 1)];
 }
-
-const trailingZeros = (n: number): number => 31 - Math.clz32(n & -n);
 
 function malformed(first: Bytes, rest: readonly Bytes[]): Result<never, MerkleFault> | undefined {
   const wrong = [first, ...rest].find((hash) => hash.length !== HASH_BYTES);

@@ -1,0 +1,25 @@
+/**
+ * Bit operations on log sizes and positions, exact for integers from 0 to 2^53 − 1. JavaScript's own shift operators
+ * truncate their operand to 32 bits. Division by a power of two is exact, and so are the lowest bits that `&` keeps.
+ */
+
+const WORD = 2 ** 32;
+
+/** ⌊n / 2^bits⌋ */
+export const shiftRight = (n: number, bits: number): number =>
+  n < WORD && bits < 32 ? n >>> bits : Math.floor(n / 2 ** bits);
+
+/** ⌊log₂ n⌋ for n > 0, and −1 for 0. `Math.log2` would round up just below a large power of two. */
+export const highestBit = (n: number): number => (n < WORD ? 31 - Math.clz32(n) : 63 - Math.clz32(n / WORD));
+
+/** The number of zeros below the lowest 1 of n > 0. */
+export function trailingZeros(n: number): number {
+  const low = n | 0;
+  return low === 0 ? 32 + trailingZeros(n / WORD) : 31 - Math.clz32(low & -low);
+}
+
+export function countOnes(n: number): number {
+  let ones = n < WORD ? 0 : countOnes(Math.floor(n / WORD));
+  for (let rest = n | 0; rest !== 0; rest &= rest - 1) ones++;
+  return ones;
+}
