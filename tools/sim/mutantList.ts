@@ -195,7 +195,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "proof index ≠ leaf index",
-    edits: [edit("validator/storage/tables", "index: ids.length }", "index: ids.length + 1 }")],
+    edits: [edit("validator/storage/tables", "+ ids.length }", "+ ids.length + 1 }")],
   },
   {
     name: "evidence with one signature",

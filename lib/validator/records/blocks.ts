@@ -34,3 +34,15 @@ export interface TxPlace {
   readonly height: Height;
   readonly index: number;
 }
+
+/**
+ * P22: where the stored history begins. Every ID from `logIndex` to the tip can be found. The block at `height` is
+ * stored, and later blocks are stored or missing. Of earlier blocks only those that change the validator set remain.
+ */
+export interface Kept {
+  readonly height: Height;
+  readonly logIndex: number;
+}
+
+/** The start of a store that has dropped nothing. */
+export const ALL_KEPT: Kept = { height: 1, logIndex: 0 };

@@ -4,7 +4,7 @@ import type { Height, NetworkId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
-import type { Candidate, FinalBlock } from "./blocks";
+import type { Candidate, FinalBlock, Kept } from "./blocks";
 import type { PoolEntry } from "./writes";
 
 export interface ChainImage {
@@ -18,6 +18,7 @@ export interface ChainImage {
   readonly voteFloor: Height;
   /** The last final block without its body; null at height 0. */
   readonly tip: FinalBlock | null;
+  readonly kept: Kept;
   readonly slots: readonly SlotMessage[];
   readonly certificates: readonly Certificate[];
   readonly candidates: readonly Candidate[];

@@ -32,6 +32,13 @@ export interface WriteBatch {
   readonly candidates?: readonly Candidate[];
   /** Final blocks, consecutive from tip + 1, with the tiles their transactions completed or changed. */
   readonly final?: {
+    /**
+     * Version 3 only: the stored history restarts at the first of `blocks`, which may lie anywhere above the tip. The
+     * store drops all older blocks except those that change the validator set, their IDs and tiles, and the whole pool.
+     * `tiles` must include the tiles that are open where the new history begins, grown by the IDs of this write. With
+     * `skipped`, the history begins with those IDs; their blocks count as pruned, not as missing.
+     */
+    readonly anchor?: true;
     /** The log of the blocks between the tip and the first of `blocks`, which are missing from then on (P22). */
     readonly skipped?: LogPart;
     readonly blocks: readonly FinalBlock[];
@@ -47,6 +54,14 @@ export interface WriteBatch {
   readonly forgot?: boolean;
   /** Own submissions: kept until final. */
   readonly pool?: readonly PoolEntry[];
+  /** Own submissions that must not come back after a restart, although they are not final. Applied after `pool`. */
+  readonly dropFromPool?: readonly TxId[];
+  /**
+   * Version 3 only: drops the blocks before the last stored block that begins at or below this log position, with their
+   * IDs and tiles. Blocks that change the validator set stay. This is not part of the transaction: a durable store
+   * prunes afterwards in small steps, so `kept` follows later, and after a crash only at the next request.
+   */
+  readonly pruneBelow?: number;
   /** The first proof for a seat and height is kept, at most 16 for each seat (P18). */
   readonly evidence?: readonly Evidence[];
   /** Raised, never lowered: the highest attempt acknowledged; a genesis of a lower one is refused (P25). */

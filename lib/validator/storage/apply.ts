@@ -8,13 +8,14 @@ import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import { genesisCodec } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
-import type { BlockId, Height, NetworkId, Seat } from "@/lib/protocol/chain/ids";
+import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
-import type { Candidate, FinalBlock } from "@/lib/validator/records/blocks";
+import type { Candidate, FinalBlock, Kept } from "@/lib/validator/records/blocks";
 import type { PoolEntry, TileWrite, WriteBatch, WriteResult } from "@/lib/validator/records/writes";
+import { isPrunable, keptFrom } from "./kept";
 import { StorageError } from "./store";
 
 /** P18: proofs of double-signing kept for each seat; more of them prove nothing new. */
@@ -52,11 +53,16 @@ export interface Tables {
   append(block: FinalBlock): void;
   /** Appends the log of blocks that are not here: all heights between the tip and `until` are missing from then on. */
   skip(part: LogPart, until: Height): void;
+  /** Drops the pool, and the history except the blocks that change the set. The log continues with `part` at `kept`. */
+  restart(kept: Kept, part: LogPart): void;
+  /** See `WriteBatch.pruneBelow`. */
+  pruneBelow(logIndex: number): void;
   /** Drops candidates and certificates up to this height, and the bodies of candidates that lost. */
   forgetThrough(height: Height): void;
   keepSet(set: ValidatorSet): void;
   putTile(tile: TileWrite): void;
   keepInPool(entries: readonly PoolEntry[]): void;
+  dropFromPool(ids: readonly TxId[]): void;
   accuse(evidence: Evidence): void;
 }
 
@@ -75,17 +81,27 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
   for (const candidate of batch.candidates ?? [])
     if (candidate.header.height > tipHeight(tables)) tables.keepCandidate(candidate);
   if (batch.pool !== undefined && batch.pool.length > 0) tables.keepInPool(batch.pool);
+  if (batch.dropFromPool !== undefined) tables.dropFromPool(batch.dropFromPool);
   for (const evidence of batch.evidence ?? []) keepEvidence(tables, evidence);
   if (final !== undefined) {
     const [first] = final.blocks;
-    if (final.skipped !== undefined && first !== undefined) tables.skip(final.skipped, first.header.height);
+    if (final.anchor && first !== undefined) tables.restart(anchorOf(first, final.skipped), final.skipped ?? NO_IDS);
+    else if (final.skipped !== undefined && first !== undefined) tables.skip(final.skipped, first.header.height);
     for (const block of final.blocks) tables.append(block);
     for (const tile of final.tiles) tables.putTile(tile);
     if (final.set !== undefined) tables.keepSet(final.set);
     tables.forgetThrough(tipHeight(tables));
   }
+  if (batch.pruneBelow !== undefined && isPrunable(tables.tip?.header)) tables.pruneBelow(batch.pruneBelow);
   return { slots };
 }
+
+const NO_IDS: LogPart = { filled: [], ids: [] };
+
+const anchorOf = ({ header }: FinalBlock, skipped: LogPart = NO_IDS): Kept => ({
+  height: header.height,
+  logIndex: keptFrom(header).logIndex - skipped.ids.length,
+});
 
 /** P16: fills the slot if it is empty, and returns what it holds; null below the floor, where no vote may be sent. */
 function getOrPut(tables: Tables, message: SlotMessage): SlotMessage | null {
@@ -116,15 +132,24 @@ function refuse(tables: Tables, batch: WriteBatch): void {
   }
 }
 
-/** P12: final blocks form one chain, so each must follow the one before; after skipped ones the parent is not known. */
-function refuseBlocks(tip: TipMark | null, { skipped, blocks }: NonNullable<WriteBatch["final"]>): void {
+/** P12: final blocks form one chain. The parent is unknown only for an anchor and after skipped blocks. */
+function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNullable<WriteBatch["final"]>): void {
   let parent: Partial<TipMark> & { readonly height: Height; readonly logSize: number } = {
     ...tip,
     height: tip?.header.height ?? 0,
     logSize: tip?.header.logSize ?? 0,
   };
   const [first] = blocks;
-  if (skipped !== undefined && first !== undefined) {
+  if (anchor && first !== undefined) {
+    const { height, logIndex } = anchorOf(first, skipped);
+    if (!isPrunable(first.header)) throw new StorageError("conflict", "got an anchor before version 3");
+    if (height <= parent.height || logIndex < parent.logSize)
+      throw new StorageError(
+        "conflict",
+        `got an anchor at height ${height} and log position ${logIndex}, want one after ${parent.height} and ${parent.logSize}`,
+      );
+    parent = { height: height - 1, logSize: keptFrom(first.header).logIndex };
+  } else if (skipped !== undefined && first !== undefined) {
     if (first.header.height <= parent.height + 1)
       throw new StorageError("conflict", `got height ${first.header.height}, want one above ${parent.height + 1}`);
     parent = { height: first.header.height - 1, logSize: parent.logSize + skipped.ids.length };

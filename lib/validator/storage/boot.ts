@@ -18,7 +18,7 @@ import {
   readSets,
   usablePromise,
 } from "./readSet";
-import { readTip } from "./reads";
+import { readKept, readTip } from "./reads";
 import {
   type CandidateRecord,
   candidateRecord,
@@ -66,7 +66,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
       ]);
     const decided = tip?.header.height ?? 0;
     const candidates = await readCandidates(reader, decided);
-    const records = { voteFloor, forgot, promise, promised, sealed, sets, tip };
+    const records = { voteFloor, forgot, promise, promised, sealed, sets, tip, kept: await readKept(reader) };
     return { ...records, slots, certificates, candidates, evidence, submitted, decided };
   });
   const { voteFloor, promise, promised, slots, certificates, candidates, evidence, decided } = image;
@@ -83,6 +83,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     promisedNetwork: promised?.attempt === promise ? promised.network : null,
     voteFloor: voteFloor === "damaged" ? 0 : voteFloor,
     tip: image.tip,
+    kept: image.kept,
     slots: slots.values,
     certificates: certificates.values.filter(({ height }) => height > decided),
     candidates: candidates.values,

@@ -14,7 +14,7 @@ import { below, EVERYTHING, only } from "./keys";
 import { type Placed, readLogPart } from "./logReads";
 import { createPoolIndex, type PoolIndex } from "./poolIndex";
 import { loadReadSet, readFloor, scopeOf } from "./readSet";
-import { readBlocks, readLastBlock, readMissing, readTile, readTip } from "./reads";
+import { readBlocks, readKept, readLastBlock, readMissing, readTile, readTip } from "./reads";
 import { rebuilding } from "./rebuild";
 import { DamagedRecord, open, openWhole, poolRecord } from "./records";
 import { createReserve, isQuota, type Reserve } from "./reserve";
@@ -72,6 +72,7 @@ export async function openDurableStore(
     lastBlock: (span, logSizeMax) => rebuilt(() => readLastBlock(engine, span, logSizeMax)),
     log: (from, until) => rebuilt(() => readLogPart(engine, from, until)),
     tile: (tier, column) => rebuilt(() => readTile(engine, tier, column)),
+    kept: () => rebuilt(() => engine.read(["marks"], readKept)),
     prune(height) {
       // Bodies above the tip are those of candidates, and votes rest on them.
       const until = Math.min(height, (memory.tip?.header.height ?? 0) + 1);

@@ -14,6 +14,7 @@ import {
   logIn,
   type MemoryTables,
   pruneIn,
+  restoreIn,
   tileIn,
   writeTo,
 } from "./tables";
@@ -34,10 +35,8 @@ export function createMemoryStore(tables: MemoryTables): Store {
     log: (from, until) => whileOpen(() => logIn(tables, from, until)),
     tile: (tier, column) => whileOpen(() => tileIn(tables, tier, column)),
     prune: (height) => whileOpen(() => pruneIn(tables, height)),
-    restore: (block) =>
-      whileOpen(() => {
-        tables.blocks[block.header.height - 1] = block;
-      }),
+    kept: () => whileOpen(() => tables.kept),
+    restore: (block) => whileOpen(() => restoreIn(tables, block)),
     missing: () => whileOpen(() => tables.missing),
     fill: (blocks, whole) => whileOpen(() => fillIn(tables, blocks, whole)),
     usage: () => whileOpen(() => ({ usedBytes: usedBytes(tables), quotaBytes: null })),

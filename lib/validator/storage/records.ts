@@ -20,7 +20,7 @@ import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { type Transaction, transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX, validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import { slotMessagePart } from "@/lib/protocol/chain/votes";
-import type { Span } from "@/lib/validator/records/blocks";
+import type { Kept, Span } from "@/lib/validator/records/blocks";
 import type { PoolEntry } from "@/lib/validator/records/writes";
 import { guard, unguard } from "./checksum";
 import type { Change, Entry, Put, TableName } from "./engine";
@@ -61,6 +61,7 @@ export const promisedNetworkRecord = codec(
   struct<PromisedNetwork>({ attempt: u64, network: networkIdPart }),
 );
 export const missingRecord = codec("missing blocks", struct<Span>({ from: u64, until: u64 }));
+export const keptRecord = codec("kept history", struct<Kept>({ height: u64, logIndex: u64 }));
 export const flagRecord: Codec<boolean> = codec("flag", flag);
 export const sealedRecord = sealedRecordCodec;
 export const slotRecord = codec("slot", slotMessagePart);

@@ -11,7 +11,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { StoredSigningKey } from "@/lib/protocol/crypto/signer";
-import type { FinalBlock, Span, TxPlace } from "@/lib/validator/records/blocks";
+import type { FinalBlock, Kept, Span, TxPlace } from "@/lib/validator/records/blocks";
 import type { ChainImage } from "@/lib/validator/records/image";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 
@@ -45,20 +45,27 @@ export interface Store {
    * least one if it is here.
    */
   blocks(from: Height, countMax: number, bytesMax: number): Promise<readonly FinalBlock[]>;
-  /** The places of those ids that are in the log; the answer has the order of the question. */
+  /**
+   * The newest place of each ID in the kept log, in the order of `ids`. A place may lie below the deduplication window,
+   * so the caller compares it with `windowStart`.
+   */
   find(ids: readonly TxId[]): Promise<readonly (TxPlace | null)[]>;
   /** The last block of this span that is here and whose log has at most `logSizeMax` entries. */
   lastBlock(span: Span, logSizeMax: number): Promise<FinalBlock | null>;
   /** Ids at log positions [from, until), up to the first that is not there, and their blocks. */
   log(from: number, until: number): Promise<LogPart>;
   tile(tier: number, column: number): Promise<Bytes | null>;
+  kept(): Promise<Kept>;
   /** Deletes the bodies of all final blocks below `height`, and nothing else (P22). */
   prune(height: Height): Promise<void>;
   /** Writes the records of a final block again, after one of them was damaged. */
   restore(block: FinalBlock): Promise<void>;
   /** The heights among which blocks were skipped and are missing; null if all blocks are here. */
   missing(): Promise<Span | null>;
-  /** Writes consecutive blocks that were skipped. Unless `whole` is null, none of its heights is missing then. */
+  /**
+   * Writes consecutive blocks that were skipped, except those that were pruned meanwhile. Unless `whole` is null, none of
+   * its heights is missing then.
+   */
   fill(blocks: readonly FinalBlock[], whole: Span | null): Promise<void>;
   /** Bytes used where the store lies, by others too, and how many there may be, where that is known. */
   usage(): Promise<{ readonly usedBytes: number; readonly quotaBytes: number | null }>;

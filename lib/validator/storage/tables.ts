@@ -13,10 +13,18 @@ import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
-import type { Candidate, FinalBlock, Span, TxPlace } from "@/lib/validator/records/blocks";
+import {
+  ALL_KEPT,
+  type Candidate,
+  type FinalBlock,
+  type Kept,
+  type Span,
+  type TxPlace,
+} from "@/lib/validator/records/blocks";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 import { applyBatch, type Tables, type TipMark } from "./apply";
-import { blockKey, certificateRecordKey, evidenceKey, numberKey, slotKey, tileRecordKey } from "./keys";
+import { firstKeptColumn, isInWindow, keptFrom, missingFrom } from "./kept";
+import { blockKey, certificateRecordKey, evidenceKey, numberKey, numberOf, slotKey, tileRecordKey } from "./keys";
 import { withoutWhole, withSkipped } from "./missing";
 import type { BootImage, Identity } from "./store";
 
@@ -32,13 +40,15 @@ export interface MemoryTables {
   readonly damaged: Set<string>;
   readonly certificates: Map<string, Certificate>;
   readonly candidates: Map<string, Candidate>;
-  /** blocks[i] is the block of height i + 1; one that was skipped leaves a hole. */
+  /** blocks[i] is the block of height i + 1; one that was skipped or pruned leaves a hole. */
   readonly blocks: FinalBlock[];
   missing: Span | null;
-  /** The ids of all final transactions, in the order of the log. */
+  kept: Kept;
+  /** ids[i] is the ID at log position `kept.logIndex` + i. */
   readonly ids: TxId[];
   /** The blocks of these transactions. */
   readonly heights: Height[];
+  /** The newest place of each of these IDs. */
   readonly places: Map<TxId, TxPlace>;
   readonly tiles: Map<string, Bytes>;
   readonly sets: ValidatorSet[];
@@ -59,6 +69,7 @@ export const emptyTables = (identity: Identity): MemoryTables => ({
   candidates: new Map(),
   blocks: [],
   missing: null,
+  kept: ALL_KEPT,
   ids: [],
   heights: [],
   places: new Map(),
@@ -75,7 +86,7 @@ export const copyTables = (tables: MemoryTables): MemoryTables => ({
   damaged: new Set(tables.damaged),
   certificates: new Map(tables.certificates),
   candidates: new Map(tables.candidates),
-  blocks: [...tables.blocks],
+  blocks: tables.blocks.slice(),
   ids: [...tables.ids],
   heights: [...tables.heights],
   places: new Map(tables.places),
@@ -104,6 +115,7 @@ export const bootImageOf = (tables: MemoryTables): BootImage => ({
   promisedNetwork: tables.promisedNetwork,
   voteFloor: tables.voteFloor,
   tip: withoutBody(tables.blocks.at(-1)),
+  kept: tables.kept,
   slots: byKey(tables.slots),
   certificates: byKey(tables.certificates),
   candidates: byKey(tables.candidates),
@@ -142,10 +154,12 @@ const bodyBytes = (body: readonly Transaction[]): number => body.reduce((sum, tx
 export const findIn = (tables: MemoryTables, ids: readonly TxId[]): (TxPlace | null)[] =>
   ids.map((id) => tables.places.get(id) ?? null);
 
-export function logIn({ ids, heights }: MemoryTables, from: number, until: number): LogPart {
+export function logIn({ ids, heights, kept }: MemoryTables, from: number, until: number): LogPart {
+  if (from < kept.logIndex || until <= from) return { filled: [], ids: [] };
+  const [begin, end] = [from - kept.logIndex, until - kept.logIndex];
   const counts = new Map<Height, number>();
-  for (const height of heights.slice(from, until)) counts.set(height, (counts.get(height) ?? 0) + 1);
-  return { filled: [...counts].map(([height, count]) => ({ height, count })), ids: ids.slice(from, until) };
+  for (const height of heights.slice(begin, end)) counts.set(height, (counts.get(height) ?? 0) + 1);
+  return { filled: [...counts].map(([height, count]) => ({ height, count })), ids: ids.slice(begin, end) };
 }
 
 export const lastBlockIn = ({ blocks }: MemoryTables, { from, until }: Span, logSizeMax: number): FinalBlock | null =>
@@ -154,15 +168,47 @@ export const lastBlockIn = ({ blocks }: MemoryTables, { from, until }: Span, log
 export function fillIn(tables: MemoryTables, blocks: readonly FinalBlock[], whole: Span | null): void {
   for (const block of blocks) {
     const { height, logSize } = block.header;
+    if (height < tables.kept.height) continue;
     tables.blocks[height - 1] = block;
     // Of a skipped block only the word of a neighbour said which transactions are its own.
     for (const [i, id] of block.txIds.entries()) {
       const index = logSize - block.txIds.length + i;
-      tables.places.set(id, { height, index });
-      tables.heights[index] = height;
+      if (tables.places.get(id)?.index === index) tables.places.set(id, { height, index });
+      tables.heights[index - tables.kept.logIndex] = height;
     }
   }
   tables.missing = withoutWhole(tables.missing, whole);
+}
+
+export function restoreIn(tables: MemoryTables, block: FinalBlock): void {
+  const { height } = block.header;
+  if (height >= tables.kept.height || changesSet(tables, height)) tables.blocks[height - 1] = block;
+}
+
+const changesSet = ({ sets }: MemoryTables, height: Height): boolean => sets.some(({ from }) => from === height + 1);
+
+/** Drops the history before `kept`, which may lie beyond the tip. */
+function keepFrom(tables: MemoryTables, kept: Kept): void {
+  const { blocks, ids, heights, places, tiles } = tables;
+  for (let height = tables.kept.height; height < kept.height && height <= blocks.length; height++)
+    if (!changesSet(tables, height)) delete blocks[height - 1];
+  const count = kept.logIndex - tables.kept.logIndex;
+  heights.splice(0, count);
+  for (const id of ids.splice(0, count)) if ((places.get(id)?.index ?? 0) < kept.logIndex) places.delete(id);
+  for (const key of tiles.keys()) {
+    const [tier = 0, column = 0] = key.split("/").map(numberOf);
+    if (column < firstKeptColumn(tier, kept)) tiles.delete(key);
+  }
+  tables.missing = missingFrom(tables.missing, kept);
+  tables.kept = kept;
+}
+
+function pruneBelow(tables: MemoryTables, logIndex: number): void {
+  if (logIndex <= tables.kept.logIndex) return;
+  const first = held(tables.blocks.slice(tables.kept.height)).findLast(
+    ({ header }) => keptFrom(header).logIndex <= logIndex,
+  );
+  if (first !== undefined) keepFrom(tables, keptFrom(first.header));
 }
 
 export const tileIn = (tables: MemoryTables, tier: number, column: number): Bytes | null =>
@@ -216,11 +262,14 @@ function actOn(tables: MemoryTables): Tables {
     },
     skip(part, until) {
       tables.missing = withSkipped(tables.missing, blocks.length, until);
-      let at = 0;
-      for (const { height, count } of part.filled)
-        for (const end = at + count; at < end; at++) enter(tables, part.ids[at] as TxId, height);
-      blocks.length = until - 1;
+      enterSkipped(tables, part, until);
     },
+    restart(kept, part) {
+      keepFrom(tables, kept);
+      pool.clear();
+      enterSkipped(tables, part, kept.height);
+    },
+    pruneBelow: (logIndex) => pruneBelow(tables, logIndex),
     forgetThrough(height) {
       for (const [key, certificate] of certificates) if (certificate.height <= height) certificates.delete(key);
       for (const [key, { header }] of candidates) if (header.height <= height) candidates.delete(key);
@@ -228,15 +277,27 @@ function actOn(tables: MemoryTables): Tables {
     putTile: ({ tier, column, bytes }) => tiles.set(tileRecordKey(tier, column), bytes),
     keepSet: (set) => sets.push(set),
     keepInPool(entries) {
-      for (const { id, tx } of entries) if (!places.has(id)) putFirst(pool, id, tx);
+      for (const { id, tx } of entries)
+        if (!isInWindow(places.get(id) ?? null, tables.sealed, blocks.at(-1)?.header)) putFirst(pool, id, tx);
+    },
+    dropFromPool(ids) {
+      for (const id of ids) pool.delete(id);
     },
     accuse: (pair) => evidence.set(evidenceKey(pair.first.seat, pair.first.height), pair),
   };
 }
 
+/** The IDs of the blocks before `until`, which leave holes. */
+function enterSkipped(tables: MemoryTables, part: LogPart, until: Height): void {
+  let at = 0;
+  for (const { height, count } of part.filled)
+    for (const end = at + count; at < end; at++) enter(tables, part.ids[at] as TxId, height);
+  tables.blocks.length = until - 1;
+}
+
 /** The next entry of the log. */
-function enter({ ids, heights, places, pool }: MemoryTables, id: TxId, height: Height): void {
-  places.set(id, { height, index: ids.length });
+function enter({ ids, heights, places, pool, kept }: MemoryTables, id: TxId, height: Height): void {
+  places.set(id, { height, index: kept.logIndex + ids.length });
   ids.push(id);
   heights.push(height);
   pool.delete(id);

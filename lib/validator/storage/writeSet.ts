@@ -152,6 +152,9 @@ function tablesOf(writes: OpenWriteSet): Tables {
     keepCandidate: (candidate) => keepCandidate(writes, candidate),
     append: (block) => append(writes, block),
     skip: (part, until) => skip(writes, part, until),
+    restart: refuse,
+    pruneBelow: refuse,
+    dropFromPool: refuse,
     forgetThrough(height) {
       forget(changes, "certificates", certificates, height);
       forget(changes, "candidates", candidates, height);
@@ -221,6 +224,10 @@ function keepInPool({ changes, pooled, pool }: OpenWriteSet, entries: readonly P
     changes.push(put("pool", key, poolRecord, chunk));
     pooled.push({ key, ids });
   }
+}
+
+function refuse(): never {
+  throw new Error("the durable store cannot drop history yet");
 }
 
 const remove = (table: TableName, range: KeyRange): Change => ({ type: "remove", table, range });

@@ -72,6 +72,7 @@ export const imageOfNaive = (naive: Naive): Omit<BootImage, "identity" | "tip"> 
   promisedAttempt: naive.promisedAttempt,
   promisedNetwork: naive.promisedNetwork,
   voteFloor: naive.voteFloor,
+  kept: { height: 1, logIndex: 0 },
   slots: inOrder(naive.slots, (message) => [message.height, message.round, kindOf(message)]),
   certificates: inOrder(naive.certificates, (certificate) => [certificate.height, nameOf(certificate)]),
   candidates: inOrder(naive.candidates, ({ header, blockId }) => [header.height, blockId]),

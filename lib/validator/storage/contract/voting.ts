@@ -29,6 +29,7 @@ export const votingChecks = [
         promisedNetwork: null,
         voteFloor: 0,
         tip: null,
+        kept: { height: 1, logIndex: 0 },
         slots: [],
         certificates: [],
         candidates: [],
