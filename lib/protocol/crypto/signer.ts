@@ -95,6 +95,9 @@ async function importedKey(
   }
 }
 
+/** The public key of 32 raw bytes (RFC 8032 §5.1.5). */
+export const publicKeyOf = (secretKey: Bytes): Bytes => ed25519.getPublicKey(secretKey);
+
 /** Signs synchronously with 32 raw bytes (RFC 8032 §5.1.6), as the simulator needs it. */
 export const signWith = (secretKey: Bytes, message: Bytes): Bytes => ed25519.sign(message, secretKey);
 

@@ -6,10 +6,12 @@ import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { createApi, type RoundtableApi } from "@/lib/validator/session/api";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { StorageError } from "@/lib/validator/storage/store";
 import { openFolder, type SeatFolder } from "./folder";
+import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
 import { loadWebRtc } from "./webrtc";
 import { listenForWires } from "./wires";
@@ -31,6 +33,10 @@ export interface HeadlessOptions {
   readonly watch: boolean;
   /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
   readonly inOrder?: boolean;
+  /** The keys of a key file (keys/keyFile.ts). They are used instead of new keys, and never written to the folder. */
+  readonly identity?: KeyPair | undefined;
+  /** P36: the only genesis to sign. `roomCode` and `networkId` must be those of this genesis. */
+  readonly genesis?: PinnedGenesis | undefined;
 }
 
 export interface Headless {

@@ -1,0 +1,53 @@
+/**
+ * The passphrase of a key file comes from a file, an environment variable or a terminal prompt. It is never an argument,
+ * because other users of the machine can read the arguments of a process.
+ */
+import { readFile } from "node:fs/promises";
+import { createInterface } from "node:readline";
+import { Writable } from "node:stream";
+import { fileFault } from "@/lib/base/fileFault";
+import { err, ok, type Result } from "@/lib/base/result";
+import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
+
+export const PASSPHRASE_VARIABLES = [
+  ["ROUNDTABLE_PASSPHRASE_FILE", "environment variable: file whose first line is the passphrase of the key file"],
+  ["ROUNDTABLE_PASSPHRASE", "environment variable: the passphrase itself (default: ask at the terminal)"],
+] as const;
+
+/** @param isNew if true, a typed passphrase must be typed twice */
+export async function readPassphrase(path: string, isNew = false): Promise<Result<string, string>> {
+  const { ROUNDTABLE_PASSPHRASE_FILE: file = "", ROUNDTABLE_PASSPHRASE: given = "" } = process.env;
+  if (file !== "") return firstLineOf(file);
+  if (given !== "") return ok(given);
+  if (!process.stdin.isTTY)
+    return err("a passphrase is needed. Set ROUNDTABLE_PASSPHRASE_FILE or ROUNDTABLE_PASSPHRASE, or use a terminal");
+  const [typed = "", again] = await ask([`Passphrase of ${path}: `, ...(isNew ? ["Repeat the passphrase: "] : [])]);
+  if (typed === "") return err("no passphrase was entered");
+  return isNew && again !== typed ? err("the two passphrases differ") : ok(typed);
+}
+
+async function firstLineOf(file: string): Promise<Result<string, string>> {
+  try {
+    const [line = ""] = textOfFile(await readFile(file)).split(/\r?\n/);
+    return line === "" ? err(`the first line of the passphrase file ${file} is empty`) : ok(line);
+  } catch (fault) {
+    return err(`the passphrase file ${file} cannot be read: ${fileFault(fault)}`);
+  }
+}
+
+/** Reads one line for each prompt without echoing it. Ctrl+C and Ctrl+D end the input early. */
+async function ask(prompts: readonly string[]): Promise<readonly string[]> {
+  const output = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const terminal = createInterface({ input: process.stdin, output, terminal: true, historySize: 0 });
+  const lines = terminal[Symbol.asyncIterator]();
+  const answers: string[] = [];
+  for (const prompt of prompts) {
+    process.stderr.write(prompt);
+    const line = await lines.next();
+    process.stderr.write("\n");
+    if (line.done) break;
+    answers.push(line.value);
+  }
+  terminal.close();
+  return answers;
+}
