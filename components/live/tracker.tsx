@@ -1,10 +1,11 @@
 "use client";
-/** The progress of the newest own transaction, with the time of each step since it was submitted. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
 import { useSelection } from "@/components/shell/address";
 import { cn } from "@/components/ui/cn";
 import { shortHash } from "@/lib/page/selectors/hashes";
+/** The progress of the newest own transaction, with the time of each step since it was submitted. */
+import { isExpired } from "@/lib/page/selectors/txWords";
 import { type Submission, stepReached, TX_STEPS, type TxStep } from "@/lib/page/state/transactions/submissions";
 import { useOwnTransactions, useView } from "@/lib/page/state/useTab";
 
@@ -26,8 +27,7 @@ export function Tracker() {
         Submit a transaction and follow it: stored, sent to peers, proposed, attested, final.
       </p>
     );
-  const more =
-    submissions.filter(({ status }) => status.type !== "final").length - (newest.status.type === "final" ? 0 : 1);
+  const more = submissions.slice(1).filter(({ status }) => status.type !== "final" && status.type !== "refused").length;
   return (
     <div className="@container flex min-h-18 min-w-0 flex-col gap-1 md:justify-center md:pointer-fine:h-12 md:pointer-fine:min-h-0">
       <div className="flex items-baseline gap-2 text-sm">
@@ -53,6 +53,12 @@ export interface StepsProps {
 export function Steps({ submission, className }: StepsProps) {
   const reached = stepReached(submission);
   const others = useView(({ table, seat }) => (table === null ? 0 : table.n - (seat === null ? 0 : 1)));
+  if (isExpired(submission.status))
+    return (
+      <p className={cn("text-muted text-sm", className)}>
+        Expired: this tab was away for too long to tell whether the transaction is final. Look it up in an archive.
+      </p>
+    );
   return (
     <ol
       aria-label="Progress"

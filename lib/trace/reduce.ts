@@ -128,6 +128,7 @@ function apply(view: View, event: TraceEvent): View {
       return countFault(view, event);
     case "message":
       return hearPeer(view, event);
+    case "expired":
     case "limited":
       return view;
   }

@@ -143,6 +143,8 @@ const CHAIN_EVENTS = {
 };
 
 const POOL_EVENTS = {
+  /** Own transactions that left the mempool, because the node cannot tell whether they are final (P19). */
+  expired: { ids: list(txId) },
   /** Transactions that entered the pool, submitted here or received. At most SUMMARY_TX_IDS_MAX ids are listed. */
   pooled: {
     count: whole,

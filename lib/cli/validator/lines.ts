@@ -46,6 +46,8 @@ export function lineOf(event: HeadlessEvent): string {
       return `accepted ${short(event.id)}${event.duplicate ? " (duplicate)" : ""}`;
     case "refused":
       return `refused ${JSON.stringify(event.payload)}: ${event.code}: ${event.detail}`;
+    case "expired":
+      return `${countOf(event.ids.length, "accepted transaction")} expired; look up in an archive: ${event.ids.join(" ")}`;
     case "waiting":
       return `waiting for ${event.detail}`;
     case "stopped":

@@ -5,6 +5,7 @@ import type { View } from "@/lib/trace/view";
 import { faultWords, HEALED_WORDS } from "./faultWords";
 import { shortHash } from "./hashes";
 import { calledIn } from "./names";
+import { isExpired } from "./txWords";
 
 export type EventSign =
   | "commit"
@@ -176,8 +177,10 @@ function otherWords(event: Other, name: (seat: number | null) => string): string
       return `${txs(event.count)} ${event.own ? "submitted here" : "received from peers"}, added to the mempool`;
     case "pool":
       return `${countOf(event.waiting, "transaction")} in the mempool`;
+    case "expired":
+      return `${txs(event.ids.length)} expired while this tab was away`;
     case "tx":
-      return `Transaction ${shortHash(event.id)}: ${STATUS_WORDS[event.status.type]}`;
+      return `Transaction ${shortHash(event.id)}: ${isExpired(event.status) ? "expired" : STATUS_WORDS[event.status.type]}`;
     case "links":
       return `${countOf(event.links.length, "link")} measured`;
     case "peerUp":

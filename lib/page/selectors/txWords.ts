@@ -11,6 +11,9 @@ export function finalIn({ blocks }: View, id: TxId): TxStatus | null {
   return { type: "final", height, index: logSize - txCount + txIds.indexOf(id) };
 }
 
+/** An expired transaction has the type `refused`, but unlike other refused transactions it may be final (P19). */
+export const isExpired = (status: TxStatus): boolean => status.type === "refused" && status.code === "expired";
+
 export function statusWords(status: TxStatus): string {
   switch (status.type) {
     case "unknown":
@@ -24,6 +27,6 @@ export function statusWords(status: TxStatus): string {
     case "final":
       return `final, position ${status.index} in the log`;
     case "refused":
-      return `refused: ${status.detail}`;
+      return `${isExpired(status) ? "expired" : "refused"}: ${status.detail}`;
   }
 }

@@ -112,6 +112,12 @@ export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => Lane
 
 export const isHeld = (early: Early, from: PeerId, id: TxId): boolean => early.get(from)?.arrivals.has(id) ?? false;
 
+/** The predecessor that a held transaction still waits for; null if the transaction waits only for room. */
+export function awaitedBy(early: Early, from: PeerId, id: TxId): TxId | null {
+  const held = early.get(from);
+  return held === undefined || held.ready.has(id) ? null : (held.arrivals.get(id)?.after ?? null);
+}
+
 /** A proposed block may need the bytes of a held transaction. */
 export function heldTx(early: Early, id: TxId): Transaction | undefined {
   for (const { arrivals } of early.values()) {

@@ -215,10 +215,11 @@ export function takeFromPool(
 }
 
 /**
- * A failed write can leave a predecessor behind its successor, where waiting would block the lane. So a transaction waits
- * only for an earlier arrival, or for the own lane, which waits for no other lane.
+ * True if `next` must be ordered after this pending transaction. A predecessor can be behind its successor in the mempool:
+ * after a failed write, or if the predecessor was final and is submitted again after the window (P20). Waiting would then
+ * block the lane. So a transaction waits only for an earlier arrival, or for the own lane, which waits for no other lane.
  */
-function waitsFor(pool: Pool, next: Pooled, predecessor: TxId): boolean {
+export function waitsFor(pool: Pool, next: Pooled, predecessor: TxId): boolean {
   const entry = entryOf(pool, predecessor);
   return entry !== undefined && (entry.arrival < next.arrival || (isOwn(pool, predecessor) && !isOwn(pool, next.id)));
 }

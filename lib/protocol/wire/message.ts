@@ -30,6 +30,11 @@ export interface TransactionsMessage {
   readonly txs: readonly Transaction[];
   /** One for each transaction. Sent only to a peer whose greeting has arrived: version 1.0.0 cannot decode it. */
   readonly after?: readonly Predecessor[];
+  /**
+   * The size of the sender's log, at which the transactions were still pending (P19). Sent only on tables of genesis
+   * version 3, and only together with `after`.
+   */
+  readonly pendingAt?: number;
 }
 
 /**

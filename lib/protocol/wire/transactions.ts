@@ -1,5 +1,8 @@
-/** The encoding of a `transactions` message: the transactions and then, optionally, their predecessors (P19). */
-import { listUpTo, type Part, refine, u8 } from "@/lib/protocol/chain/codec";
+/**
+ * The encoding of a `transactions` message: the transactions, then optionally their predecessors, then optionally the
+ * sender's log size (P19).
+ */
+import { listUpTo, type Part, refine, u8, u64 } from "@/lib/protocol/chain/codec";
 import { txIdPart } from "@/lib/protocol/chain/ids";
 import { transactionPart } from "@/lib/protocol/chain/transaction";
 import { TXS_PER_MESSAGE_MAX } from "./limits";
@@ -27,21 +30,24 @@ const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
 /** A message of version 1.0.0 ends after the transactions. */
 export const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
   {
-    write(writer, { txs, after }) {
+    write(writer, { txs, after, pendingAt }) {
       txsPart.write(writer, txs);
       if (after !== undefined) afterPart.write(writer, after);
+      if (pendingAt !== undefined) u64.write(writer, pendingAt);
     },
     read(reader) {
       const txs = txsPart.read(reader);
       if (reader.at === reader.bytes.length) return { type: "transactions", txs };
-      return { type: "transactions", txs, after: afterPart.read(reader) };
+      const after = afterPart.read(reader);
+      if (reader.at === reader.bytes.length) return { type: "transactions", txs, after };
+      return { type: "transactions", txs, after, pendingAt: u64.read(reader) };
     },
   },
   faultOf,
 );
 
-function faultOf({ txs, after }: TransactionsMessage): string | undefined {
-  if (after === undefined) return undefined;
+function faultOf({ txs, after, pendingAt }: TransactionsMessage): string | undefined {
+  if (after === undefined) return pendingAt === undefined ? undefined : "got a log size without predecessors";
   if (after.length !== txs.length) return `got ${after.length} predecessors, want ${txs.length}`;
   return after[0] === "previous" ? "got a first transaction that follows the previous one" : undefined;
 }

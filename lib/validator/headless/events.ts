@@ -56,6 +56,8 @@ export type HeadlessEvent =
   /** A line of --stdin is durable here, or was refused. */
   | { readonly event: "accepted"; readonly id: TxId; readonly duplicate: boolean }
   | { readonly event: "refused"; readonly code: string; readonly detail: string; readonly payload: string }
+  /** Accepted transactions that this validator no longer tracks. They may be final: look them up in an archive. */
+  | { readonly event: "expired"; readonly ids: readonly TxId[] }
   /** The validator has made no progress for some seconds. `detail` completes the words "waiting for". */
   | { readonly event: "waiting"; readonly what: "server" | "seats" | "table" | "validators"; readonly detail: string }
   | { readonly event: "stopped" };
@@ -83,6 +85,7 @@ const REPORTED = [
   "accused",
   "storage",
   "missing",
+  "expired",
   "halted",
 ] as const;
 
@@ -148,6 +151,8 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
       return { event: event.full ? "disk-full" : "disk-room" };
     case "missing":
       return { event: "blocks-missing", blocks: event.blocks };
+    case "expired":
+      return { event: "expired", ids: event.ids };
     case "halted":
       return { event: "failed", code: "halted", detail: `two final blocks at height ${event.height}` };
     default:

@@ -40,6 +40,7 @@ import {
 } from "@/lib/validator/machine/mempool/arrivals";
 import {
   announceOwn,
+  discloseIfLevel,
   greet,
   onFlush,
   onGreeting,
@@ -53,6 +54,7 @@ import {
   onSubmitted,
   onWant,
 } from "@/lib/validator/machine/mempool/transactions";
+import { withinWindow } from "@/lib/validator/machine/mempool/window";
 import { type Context, feed, neighbours, sendTo } from "@/lib/validator/machine/state/context";
 import type {
   LookUpPurpose,
@@ -83,6 +85,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   }
   pumpSync(context);
   pumpHistory(context);
+  discloseIfLevel(context, node.core.tip.height > height);
   if (node.wantsChanged) askAgain(context);
   scheduleRetry(context);
   scheduleRemind(context);
@@ -315,11 +318,11 @@ function onLookedUp(
   }
   switch (purpose.type) {
     case "submit":
-      return onSubmitLookedUp(context, purpose.request, places[0] ?? null);
+      return onSubmitLookedUp(context, purpose.request, withinWindow(context.node, places)[0] ?? null);
     case "deliver":
-      return onDelivered(context, purpose, ids, places);
+      return onDelivered(context, purpose, ids, withinWindow(context.node, places));
     case "announce":
-      return onAnnouncedLookedUp(context, purpose.from, ids, places);
+      return onAnnouncedLookedUp(context, purpose.from, ids, withinWindow(context.node, places));
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);
     case "range":

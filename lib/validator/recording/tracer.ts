@@ -10,6 +10,7 @@ import { ownSize, type Pool, pooledTx, poolSize } from "@/lib/protocol/mempool/p
 import { reduce } from "@/lib/trace/reduce";
 import { SUMMARY_TX_IDS_MAX, type TraceEvent, type TraceFact, type TxStatus } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX, type View } from "@/lib/trace/view";
+import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -118,9 +119,9 @@ function createGathered() {
   return {
     /** Returns true if the note was batched and must be recorded later. */
     add(note: NodeNote): boolean {
-      if (note.type !== "pooled" && note.type !== "final") return false;
+      if (note.type !== "pooled" && note.type !== "final" && note.type !== "expired") return false;
       isPoolStale = true;
-      if (note.type === "final") return true;
+      if (note.type !== "pooled") return true;
       counts[note.own ? "own" : "others"] += note.ids.length;
       const named = note.own ? own : others;
       if (named.length < SUMMARY_TX_IDS_MAX) named.push(...note.ids.slice(0, SUMMARY_TX_IDS_MAX - named.length));
@@ -163,6 +164,11 @@ function createFollowed(): (node: NodeState, note: NodeNote) => TraceFact[] {
 
   return (node, note) => {
     if (note.type === "pooled" && note.own) follow(node, note.ids);
+    if (note.type === "expired") {
+      // After a restart no transaction is tracked yet, so the newest IDs are reported as well.
+      const ids = note.ids.filter((id, at) => followed.delete(id) || at >= note.ids.length - SAMPLE_MAX);
+      return ids.map((id) => ({ type: "tx", id, status: EXPIRED }));
+    }
     const facts = progress(node, note, followed);
     if (note.type !== "final") return facts;
     for (const id of followed) if (isStranded(node, id)) facts.push({ type: "tx", id, status: STRANDED });

@@ -117,4 +117,5 @@ const EVENT_TYPES: Readonly<Record<TraceEvent["type"], true>> = {
   tx: true,
   unserved: true,
   missing: true,
+  expired: true,
 };

@@ -3,12 +3,14 @@
 import { unreachable } from "@/lib/base/assert";
 import { type Answer, EVENTS_PER_ANSWER_MAX, type Question } from "@/lib/port/port";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
+import { windowStart } from "@/lib/protocol/chain/params";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { isOwn, poolBytes, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
+import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
@@ -121,8 +123,13 @@ async function statusOf(node: NodeState, store: Store, txId: TxId): Promise<TxSt
   const stored = await placeOf(store, txId);
   // A final transaction leaves the mempool before its block is stored (P12).
   const [place = null] = withUnstored(node.unstored, [txId], [stored]);
-  if (place !== null) return { type: "final", ...place };
-  if (pooledTx(node.pool, txId) === undefined) return { type: "unknown" };
+  // A transaction that is final only below the window can be pending again (P20).
+  if (pooledTx(node.pool, txId) === undefined) {
+    if (place !== null) return { type: "final", ...place };
+    return node.expired.has(txId) ? EXPIRED : { type: "unknown" };
+  }
+  if (place !== null && place.index >= windowStart(node.table.params, node.log.range.size))
+    return { type: "final", ...place };
   if (isStranded(node, txId)) return STRANDED;
   const { height, rounds } = node.core.current;
   const inBlock = (blockId: BlockId) => node.assembly.blocks.get(blockId)?.position.has(txId) ?? false;

@@ -9,6 +9,7 @@ import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import { proposalLimit } from "@/lib/protocol/chain/logCapacity";
 import { extensionOf } from "@/lib/protocol/chain/namespaces";
+import { windowStart } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
 import { nextSeed, vrfAlpha } from "@/lib/protocol/chain/seed";
@@ -44,6 +45,7 @@ export function buildBlock(context: Context, build: Build): void {
     return;
   }
   const { txIds, seatsAfter } = withChange(context, taken, height);
+  for (const id of txIds) node.undisclosed?.delete(id);
   const grown = growLog(node.log, txIds);
   const header: Header = {
     height,
@@ -259,7 +261,7 @@ export function onDrawVerified(context: Context, blockId: BlockId, beta: Bytes |
   proceed(context, blockId);
 }
 
-/** P20: rejects a block that contains a transaction which is already in the log. */
+/** P20: rejects a block that contains a transaction which is among the last `dedupWindow` log entries before it. */
 export function onRepeatsFound(
   context: Context,
   blockId: BlockId,
@@ -272,7 +274,8 @@ export function onRepeatsFound(
   // Count a transaction as a duplicate only if it was finalized at an earlier height. Catch-up sync may have stored
   // this same block during the lookup, in which case the lookup finds the block's own transactions at the block's own
   // height.
-  const at = places.findIndex((place) => place !== null && place.height < header.height);
+  const start = windowStart(context.node.table.params, header.logSize - header.txCount);
+  const at = places.findIndex((place) => place !== null && place.height < header.height && place.index >= start);
   examination.repeats =
     at < 0
       ? null

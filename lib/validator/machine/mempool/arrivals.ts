@@ -9,7 +9,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { forgetAnnounced, got, want } from "@/lib/protocol/gossip/fetcher";
-import { isHeld, offer, release } from "@/lib/protocol/mempool/early";
+import { awaitedBy, isHeld, offer, release } from "@/lib/protocol/mempool/early";
 import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
@@ -19,10 +19,11 @@ import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/s
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { FORWARD_DELAY_MS, scheduleFlush } from "./spreading";
 import { poolChanged } from "./transactions";
+import { isStale } from "./window";
 
 /**
  * Handles transactions from a peer. Each transaction is added to any incomplete block that lists it, and then enters
- * the mempool unless it is already final.
+ * the mempool unless it is already final, or the message is too old to tell (window.ts).
  */
 export function onTransactions(context: Context, from: PeerId, message: TransactionsMessage): void {
   const { node, out } = context;
@@ -30,6 +31,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   // peer's version. A Roundtable 1.0.0 peer never names predecessors, so accept its transactions in any order. A newer
   // peer will resend the transactions with their predecessors, so keep these copies out of the mempool.
   const unnamed = node.peers.get(from)?.keepsOrder ? "unknown" : "none";
+  const { pendingAt = 0 } = message;
   const txs: Transaction[] = [];
   const ids: TxId[] = [];
   const after: (TxId | null)[] = [];
@@ -53,8 +55,9 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   }
   const others = after.filter((id, i): id is TxId => id !== null && id !== ids[i - 1]);
   const asked = [...ids, ...others];
-  if (txs.length > 0 && mayLookUp(node, from, loadOf(asked, txs)))
-    out.push({ type: "lookUp", ids: asked, purpose: { type: "deliver", from, txs, after, tip: node.core.tip.height } });
+  if (txs.length === 0 || isStale(node, pendingAt) || !mayLookUp(node, from, loadOf(asked, txs))) return;
+  const tip = node.core.tip.height;
+  out.push({ type: "lookUp", ids: asked, purpose: { type: "deliver", from, txs, after, pendingAt, tip } });
 }
 
 /**
@@ -76,7 +79,7 @@ function endsRequest({ txWants, pool, early }: NodeState, from: PeerId, id: TxId
  */
 export function onDelivered(
   context: Context,
-  { from, txs, after }: Extract<LookUpPurpose, { type: "deliver" }>,
+  { from, txs, after, pendingAt }: Extract<LookUpPurpose, { type: "deliver" }>,
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): void {
@@ -85,11 +88,14 @@ export function onDelivered(
   const final = new Set(ids.filter((_, i) => places[i] !== null));
   const added: TxId[] = [];
   let isFull = false;
+  // The window may have moved during the lookup.
+  const isTooOld = isStale(node, pendingAt);
   for (const [i, tx] of txs.entries()) {
     const id = ids[i] as TxId;
     if (final.has(id)) continue;
     // While the store was being queried, a proposal that contains this transaction may have arrived.
     if (node.txWants.wants.get(id)?.needed && got(node.txWants, id)) supplyBody(context, id, tx);
+    if (isTooOld) continue;
     const predecessor = after[i] ?? null;
     const isPending = predecessor !== null && !final.has(predecessor);
     const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: isPending ? predecessor : null });
@@ -125,7 +131,16 @@ function onPooled(context: Context, from: PeerId, ids: readonly TxId[]): void {
 }
 
 export function onAnnounce({ node, out }: Context, from: PeerId, ids: readonly TxId[]): void {
-  const unknown = ids.filter((id) => pooledTx(node.pool, id) === undefined && !isHeld(node.early, from, id));
+  const announced = new Set(ids);
+  // The predecessor of a held transaction may have expired at the peer, and will then never arrive. If the peer no
+  // longer announces the predecessor, request the transaction again to learn its current predecessor.
+  const isOrphan = (id: TxId): boolean => {
+    const awaited = node.table.params.dedupWindow === undefined ? null : awaitedBy(node.early, from, id);
+    return awaited !== null && !announced.has(awaited) && !isHeld(node.early, from, awaited);
+  };
+  const unknown = ids.filter(
+    (id) => pooledTx(node.pool, id) === undefined && (!isHeld(node.early, from, id) || isOrphan(id)),
+  );
   if (unknown.length > 0 && mayLookUp(node, from, loadOf(unknown)))
     out.push({ type: "lookUp", ids: unknown, purpose: { type: "announce", from } });
 }

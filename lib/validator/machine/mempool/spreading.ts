@@ -6,7 +6,17 @@ import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
-import { entryOf, guestIds, ownIds, ownSize, type Pool, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
+import {
+  entryOf,
+  guestIds,
+  ownIds,
+  ownSize,
+  type Pool,
+  pooledTx,
+  poolSize,
+  waitsFor,
+} from "@/lib/protocol/mempool/pool";
+import { isSyncing } from "@/lib/protocol/sync/sync";
 import {
   BODIES_PER_MESSAGE_BYTES,
   IDS_PER_MESSAGE_MAX,
@@ -35,7 +45,7 @@ export function scheduleFlush({ node, out }: Context, delayMs: number): void {
 export function onFlush(context: Context): void {
   const { node } = context;
   node.flushScheduled = false;
-  if (waitsForNextRound(node)) return;
+  if (waitsForNextRound(node) || node.undisclosed !== null) return;
   const small = new Map<TxId, Transaction>();
   const large: TxId[] = [];
   for (const id of new Set(node.outbox)) {
@@ -68,6 +78,27 @@ export function onRoundBegan(context: Context): void {
   if (context.node.outbox.length > 0) scheduleFlush(context, FORWARD_DELAY_MS);
 }
 
+/** A lag of this many blocks is normal for a node that follows the table. */
+const LEVEL_BLOCKS = 2;
+
+/**
+ * P19: starts the gossip of a node that has just started, once the node is level with a peer or has finished catching
+ * up. Until then the node may still jump to an anchor, which would expire every transaction that it has disclosed.
+ */
+export function discloseIfLevel(context: Context, hasAdvanced: boolean): void {
+  const { node } = context;
+  if (node.undisclosed === null) return;
+  const to = towardsSeats(context);
+  const heights = to.map((peer) => node.peers.get(peer)?.height ?? 0);
+  const isLevel = heights.some((height) => height > 0 && height <= node.core.current.height + LEVEL_BLOCKS);
+  if (!isLevel && !(hasAdvanced && !isSyncing(node.sync))) return;
+  const fresh = node.undisclosed;
+  node.undisclosed = null;
+  const stored = keptHere(node).filter((id) => !fresh.has(id));
+  announce(context, to, stored);
+  if (node.outbox.length > 0) scheduleFlush(context, 0);
+}
+
 /** Announces to these peers the IDs of the pending transactions that {@link keptHere} returns. */
 export const announceOwn = (context: Context, to: readonly PeerId[]): void =>
   announce(context, to, keptHere(context.node));
@@ -97,22 +128,25 @@ export function onRemind(context: Context): void {
 }
 
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {
+  if (context.node.undisclosed !== null) return;
   for (let at = 0; at < ids.length; at += IDS_PER_MESSAGE_MAX)
     sendTo(context, to, { type: "announce", ids: ids.slice(at, at + IDS_PER_MESSAGE_MAX) });
 }
 
 /**
  * Sends each transaction with the ID of its predecessor (the transaction that must be ordered before it). Omits the
- * predecessor IDs for Roundtable 1.0.0 peers, which cannot decode them.
+ * predecessor IDs for Roundtable 1.0.0 peers, which cannot decode them. On a table with a deduplication window, the
+ * message also names this node's log size (window.ts).
  */
 export function sendBodies(context: Context, to: readonly PeerId[], bodies: ReadonlyMap<TxId, Transaction>): void {
-  const { pool, peers } = context.node;
-  const ordering = to.filter((peer) => peers.get(peer)?.keepsOrder);
-  const others = to.filter((peer) => !peers.get(peer)?.keepsOrder);
+  const { pool, peers, table, log } = context.node;
+  const hasWindow = table.params.dedupWindow !== undefined;
+  const ordering = to.filter((peer) => hasWindow || peers.get(peer)?.keepsOrder);
+  const others = to.filter((peer) => !ordering.includes(peer));
   for (const batch of batchesOf(bodies)) {
     const txs = batch.map(([, tx]) => tx);
     const after = batch.map(([id], i) => predecessorOf(pool, id, batch[i - 1]?.[0]));
-    sendTo(context, ordering, { type: "transactions", txs, after });
+    sendTo(context, ordering, { type: "transactions", txs, after, ...(hasWindow && { pendingAt: log.range.size }) });
     sendTo(context, others, { type: "transactions", txs });
   }
 }
@@ -120,7 +154,7 @@ export function sendBodies(context: Context, to: readonly PeerId[], bodies: Read
 function predecessorOf(pool: Pool, id: TxId, previous: TxId | undefined): Predecessor {
   const pooled = entryOf(pool, id);
   if (pooled === undefined) return "unknown";
-  if (pooled.after === null || !pool.laneOf.has(pooled.after)) return "none";
+  if (pooled.after === null || !waitsFor(pool, pooled, pooled.after)) return "none";
   return pooled.after === previous ? "previous" : pooled.after;
 }
 

@@ -41,7 +41,7 @@ export function onSubmit(context: Context, request: RequestId, tx: Transaction):
       : undefined);
   if (fault !== undefined) return answer(context, request, null, fault);
   const id = txIdOf(node.table.networkId, tx);
-  node.submitting.set(request, { id, tx, state: "asked" });
+  node.submitting.set(request, { id, tx, isLookedUp: false, isFinal: false });
   out.push({ type: "lookUp", ids: [id], purpose: { type: "submit", request, tip: tip.height } });
 }
 
@@ -51,21 +51,25 @@ export function onSubmit(context: Context, request: RequestId, tx: Transaction):
  */
 export function onSubmitLookedUp(context: Context, request: RequestId, place: TxPlace | null): void {
   const { submitting } = context.node;
-  present(submitting.get(request), "a submission that was looked up").state = place === null ? "new" : "final";
-  for (const [next, { id, tx, state }] of submitting) {
-    if (state === "asked") return;
+  const submission = present(submitting.get(request), "a submission that was looked up");
+  submission.isLookedUp = true;
+  submission.isFinal ||= place !== null;
+  for (const [next, { id, tx, isLookedUp, isFinal }] of submitting) {
+    if (!isLookedUp) return;
     submitting.delete(next);
-    if (state === "final") onSubmitted(context, next, id, true);
+    if (isFinal) context.out.push({ type: "answer", request: next, answer: { ok: true, id, duplicate: true } });
     else storeSubmission(context, next, id, tx);
   }
 }
 
-/** Marks queued submissions as already final if their transaction IDs are among the newly finalized `ids`. */
+/**
+ * Marks queued submissions as already final if their transaction IDs are among the newly finalized `ids`. A lookup in
+ * progress is not enough, because the IDs may have left the window by the time that it finishes.
+ */
 export function settleSubmissions({ submitting }: NodeState, ids: readonly TxId[]): void {
-  const waiting = [...submitting.values()].filter(({ state }) => state === "new");
-  if (waiting.length === 0) return;
+  if (submitting.size === 0) return;
   const final = new Set(ids);
-  for (const submission of waiting) if (final.has(submission.id)) submission.state = "final";
+  for (const submission of submitting.values()) submission.isFinal ||= final.has(submission.id);
 }
 
 /**
@@ -110,6 +114,8 @@ export function onSubmitted(context: Context, request: RequestId, id: TxId, dupl
   const { node, out } = context;
   out.push({ type: "answer", request, answer: { ok: true, id, duplicate } });
   if (!confirm(node.pool, id)) return;
+  node.expired.delete(id);
+  node.undisclosed?.add(id);
   node.outbox.push(id);
   scheduleFlush(context, 0);
   trace(context, { type: "pooled", ids: [id], own: true });
@@ -155,6 +161,7 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     bytes += encodedTxBytes(tx);
     if (bytes > ANSWER_BYTES_MAX) break;
     bodies.set(id, tx);
+    node.undisclosed?.delete(id);
   }
   sendBodies(context, [from], bodies);
 }

@@ -126,6 +126,8 @@ export type LookUpPurpose =
       readonly txs: readonly Transaction[];
       /** For each transaction, the ID of the transaction that must be ordered before it, if any (P19). */
       readonly after: readonly (TxId | null)[];
+      /** The log size at which the sender knew the transactions to be pending; 0 if the sender named none (P19). */
+      readonly pendingAt: number;
       readonly tip: Height;
     }
   | { readonly type: "announce"; readonly from: PeerId }
@@ -201,6 +203,8 @@ export type NodeNote =
       readonly skipped: LogPart | null;
     }
   | { readonly type: "pooled"; readonly ids: readonly TxId[]; readonly own: boolean }
+  /** These own transactions left the mempool, because the node cannot tell whether they are final (P19). */
+  | { readonly type: "expired"; readonly ids: readonly TxId[] }
   /** A new validator set takes effect at height `from` (P28). */
   | { readonly type: "seated"; readonly from: Height }
   /** Tells the UI to refresh its lists of seat requests, approvals and absent validators (P31). */

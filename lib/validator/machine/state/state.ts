@@ -52,6 +52,14 @@ export interface NodeState {
    * submissions queued behind them. Keyed by request ID, oldest first.
    */
   readonly submitting: Map<number, Submission>;
+  /**
+   * The own transactions that were accepted since the start, while the node is not yet level with a peer. The node
+   * gossips nothing during that time, so these transactions cannot expire (P19). Null afterwards, and on tables without
+   * a deduplication window.
+   */
+  undisclosed: Set<TxId> | null;
+  /** The newest own transactions that expired, oldest first (P19). */
+  readonly expired: Set<TxId>;
   readonly assembly: Assembly;
   /** The validation progress of each block at the current height. */
   readonly examined: Map<BlockId, Examination>;
@@ -130,7 +138,8 @@ export type Build = Extract<Effect, { type: "build" }>;
 interface Submission {
   readonly id: TxId;
   readonly tx: Transaction;
-  state: "asked" | "new" | "final";
+  isLookedUp: boolean;
+  isFinal: boolean;
 }
 
 export interface Neighbour {
@@ -244,6 +253,8 @@ export function createNodeState(
     pool: createPool(),
     early: new Map(),
     submitting: new Map(),
+    undisclosed: about.table.params.dedupWindow === undefined ? null : new Set(),
+    expired: new Set(),
     assembly: createAssembly(),
     examined: new Map(),
     durableBlocks: new Set(),

@@ -38,20 +38,24 @@ export function noteUnstored({ latest }: Unstored, { header, position }: Assembl
   if (latest.length > UNSTORED_MAX) latest.shift();
 }
 
-/** Corrects the result of a store lookup by adding the transactions of final blocks that had not been written yet. */
+/**
+ * Corrects the result of a store lookup by adding the transactions of final blocks that had not been written yet. If an
+ * ID is in the log more than once, the newest place wins (P20).
+ */
 export function withUnstored(
   { latest }: Unstored,
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): readonly (TxPlace | null)[] {
   if (latest.every(({ position }) => position.size === 0)) return places;
-  return places.map((place, i) => place ?? placeIn(latest, ids[i] as TxId));
+  return places.map((place, i) => newestPlace(latest, ids[i] as TxId, place));
 }
 
-function placeIn(latest: readonly LatestBlock[], id: TxId): TxPlace | null {
+function newestPlace(latest: readonly LatestBlock[], id: TxId, stored: TxPlace | null): TxPlace | null {
+  let place = stored;
   for (const { height, first, position } of latest) {
     const at = position.get(id);
-    if (at !== undefined) return { height, index: first + at };
+    if (at !== undefined && first + at > (place?.index ?? -1)) place = { height, index: first + at };
   }
-  return null;
+  return place;
 }

@@ -1,0 +1,67 @@
+/**
+ * P19: keeps an accepted transaction from becoming final twice on a table with a deduplication window (P20).
+ *
+ * A node removes a transaction from its mempool when it applies the block that contains the transaction. Every
+ * transaction in the mempool is therefore known to be pending at the node's current log size. This file handles the two
+ * cases in which that knowledge does not cover the whole log: a message from a peer whose log was much shorter, and a
+ * jump to an anchor, which skips log entries (P22).
+ */
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { windowStart } from "@/lib/protocol/chain/params";
+import { got } from "@/lib/protocol/gossip/fetcher";
+import { isOwn, removeFromPool } from "@/lib/protocol/mempool/pool";
+import { type Context, trace } from "@/lib/validator/machine/state/context";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import type { TxPlace } from "@/lib/validator/records/blocks";
+import { EXPIRED_MAX } from "@/lib/validator/records/expired";
+
+/** Discards the places below the window. A store may still know such places, but no decision may depend on them. */
+export function withinWindow(
+  { table, log }: NodeState,
+  places: readonly (TxPlace | null)[],
+): readonly (TxPlace | null)[] {
+  const start = windowStart(table.params, log.range.size);
+  return start === 0 ? places : places.map((place) => (place !== null && place.index >= start ? place : null));
+}
+
+/**
+ * True if transactions that were pending at log size `pendingAt` may since have become final below this node's window,
+ * where a lookup cannot find them. Blocks that are being written count, because the store may already have moved its
+ * window past them.
+ */
+export function isStale({ table, log, writing }: NodeState, pendingAt: number): boolean {
+  return pendingAt < windowStart(table.params, (writing?.grown.log ?? log).range.size);
+}
+
+/**
+ * Empties the mempool after the node has adopted an anchor, because any pending transaction may be among the skipped
+ * log entries. Call this function after the anchor is stored and the IDs of its window have left the mempool.
+ *
+ * Transactions from peers are dropped: their origins announce them again. Own transactions become `expired`, except
+ * those that this node has never disclosed to a peer. The store has already marked all stored transactions as expired,
+ * in the database transaction that stored the anchor, so this function stores the exceptions again.
+ */
+export function expirePending(context: Context): void {
+  const { node, out } = context;
+  const { pool, undisclosed, expired } = node;
+  const isKept = (id: TxId): boolean => pool.unwritten.has(id) || undisclosed?.has(id) === true;
+  const dropped = [...pool.laneOf.keys()].filter((id) => !isKept(id));
+  const ids = dropped.filter((id) => isOwn(pool, id) && id !== node.seating.own?.txId);
+  removeFromPool(pool, dropped);
+  // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.
+  for (const [id, unwritten] of pool.unwritten) pool.unwritten.set(id, { ...unwritten, before: null });
+  node.early.clear();
+  for (const id of [...node.txWants.wants.keys()]) got(node.txWants, id);
+  for (const id of ids) expired.add(id);
+  for (const id of expired) if (expired.size > EXPIRED_MAX) expired.delete(id);
+  const kept = [...(pool.lanes.get("own")?.queue.values() ?? [])].map(({ id, tx }) => ({ id, tx }));
+  if (kept.length > 0) out.push({ type: "write", batch: { pool: kept }, vote: null, purpose: { type: "nothing" } });
+  if (ids.length > 0) trace(context, { type: "expired", ids });
+}
+
+/** The status of an own transaction that {@link expirePending} removed. The transaction may be final. */
+export const EXPIRED = {
+  type: "refused",
+  code: "expired",
+  detail: "this node was away for longer than the deduplication window: look the transaction up in an archive",
+} as const;
