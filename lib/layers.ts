@@ -133,7 +133,7 @@ export const LAYERS = {
     what: "the product's commands, which `roundtable --help` lists",
     program: "page",
     folders: ["lib"],
-    packages: ["node:*", "next", "esbuild", "tar", "tsx", "pino", "prom-client"],
+    packages: ["node:*", "next", "esbuild", "tar", "tsx", "pino", "prom-client", "zod"],
     tests: ["tools"],
   },
   tools: {

@@ -110,13 +110,23 @@ export const addressIn = (text: string): string =>
 /** The part of a link after `#`, without the `#`: see {@link TableLink.identity}. */
 export function identityIn(fragment: string): string {
   // A browser's "link to highlighted text" appends its own part.
-  const [written = ""] = decoded(fragment).split(":~:");
+  const [written = ""] = decoded(fragment).replace(CONTROL, "").split(":~:");
   const whole = hashIn(written);
   if (whole !== null) return whole;
   // More of the sentence may follow.
   const [first = ""] = written.trim().split(/\s/);
   return hashIn(first) ?? withBlockIn(first) ?? withBlockIn(written) ?? bare(first);
 }
+
+/** The end of a devnet's link. It has no character that a shell would interpret. */
+const CONTROL = /\/control=([0-9a-f]*)/i;
+
+/** The part of a devnet's link after `#`. */
+export const withControl = (identity: string, secret: string): string => `${identity}/control=${secret}`;
+
+/** The secret in the part of a devnet's link after `#`; null if there is none. */
+export const controlIn = (fragment: string): string | null =>
+  CONTROL.exec(decoded(fragment))?.[1]?.toLowerCase() ?? null;
 
 /** `<network ID>.<height>.<block ID>`, which is long enough for mail programs to break it across lines. */
 function withBlockIn(text: string): string | null {

@@ -1,5 +1,5 @@
 /**
- * Reads the server's port, and formats the URLs at which users reach the server. commands/start.ts does the listening.
+ * Reads the server's port, and formats the URLs at which users reach the server. server/listen.ts does the listening.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { type Interfaces, isEveryInterface, lanAddresses, originOfAddress } from "@/lib/network/server/http/reach";

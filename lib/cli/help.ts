@@ -6,6 +6,7 @@ import { typed } from "./tools";
 
 export const SUMMARIES = {
   start: "Starts the web server, building the app first if necessary.",
+  devnet: "Starts a local network for development: the web server, validators and a gateway.",
   validator: "Runs a validator or an observer without a browser.",
   gateway: "Runs the HTTP API of a table: transaction submission, blocks and proofs.",
   submit: "Submits each line of standard input to a table as a transaction.",

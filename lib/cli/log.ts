@@ -19,7 +19,7 @@ interface LogSettings {
   readonly isJson: boolean;
 }
 
-function readLogSettings(env: Readonly<Record<string, string | undefined>>): Result<LogSettings, string> {
+export function readLogSettings(env: Readonly<Record<string, string | undefined>>): Result<LogSettings, string> {
   const level = LEVELS.find((known) => known === (env.LOG_LEVEL?.trim().toLowerCase() || "info"));
   if (level === undefined) return err(`got LOG_LEVEL ${env.LOG_LEVEL}, want one of ${LEVELS.join(", ")}`);
   const form = env.LOG_FORMAT?.trim().toLowerCase() || "text";
@@ -27,7 +27,7 @@ function readLogSettings(env: Readonly<Record<string, string | undefined>>): Res
   return ok({ level, isJson: form === "json" });
 }
 
-/** Writes one line to standard output. `fields` appear only in the JSON format. */
+/** Writes one line to the log. `fields` appear only in the JSON format. */
 export type Log = (level: LogLevel, message: string, fields?: object) => void;
 
 const CONSOLE_LEVELS = [
@@ -38,25 +38,30 @@ const CONSOLE_LEVELS = [
   ["error", "error"],
 ] as const;
 
-/** Wraps the work of a command, so that it starts with the log open. Invalid settings end the command with code 1. */
+/**
+ * Wraps the work of a command, so that it starts with the log open. Invalid settings end the command with code 1.
+ * @param outputOf chooses the stream of the log, for a command that reserves standard output for its result
+ */
 export const withLog =
-  <T>(name: string, run: (wanted: T, log: Log) => Promise<number>) =>
+  <T>(name: string, run: (wanted: T, log: Log) => Promise<number>, outputOf?: (wanted: T) => NodeJS.WriteStream) =>
   async (wanted: T): Promise<number> => {
     const settings = readLogSettings(process.env);
-    if (settings.ok) return run(wanted, openLog(name, settings.value));
+    if (settings.ok) return run(wanted, openLog(name, settings.value, outputOf?.(wanted) ?? process.stdout));
     console.error(settings.error);
     return 1;
   };
 
-function openLog(name: string, { level, isJson }: LogSettings): Log {
+function openLog(name: string, { level, isJson }: LogSettings, output: NodeJS.WriteStream): Log {
   const formatters = { level: (label: string) => ({ level: label }) };
-  const logger = pino({ name, level, formatters, timestamp: pino.stdTimeFunctions.isoTime }, process.stdout);
+  const logger = pino({ name, level, formatters, timestamp: pino.stdTimeFunctions.isoTime }, output);
   for (const [method, severity] of CONSOLE_LEVELS) {
     if (!logger.isLevelEnabled(severity)) console[method] = () => undefined;
     else if (isJson) console[method] = (...parts: unknown[]) => logger[severity]({}, format(...parts));
+    else if (output === process.stderr)
+      console[method] = (...parts: unknown[]) => output.write(`${format(...parts)}\n`);
   }
   return (severity, message, fields = {}) => {
     if (isJson) logger[severity](fields, message);
-    else if (logger.isLevelEnabled(severity)) process.stdout.write(`${message}\n`);
+    else if (logger.isLevelEnabled(severity)) output.write(`${message}\n`);
   };
 }

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { IS_PACKAGE, programArgs, ROOT } from "./tools";
 
-export type RestartedCommand = "validator" | "gateway";
+export type RestartedCommand = "validator" | "gateway" | "devnet";
 
 /** The arguments that make Node run the command. */
 export const commandArgs = (command: RestartedCommand): readonly string[] =>

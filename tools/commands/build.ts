@@ -2,4 +2,4 @@
 import { buildBundle } from "@/lib/cli/build/bundle";
 import { runWith } from "@/tools/help";
 
-process.exitCode = await runWith("build", {}, buildBundle);
+process.exitCode = await runWith("build", {}, () => buildBundle());

@@ -27,15 +27,21 @@ const SOURCES = [
   "package-lock.json",
 ];
 
-/** Builds the page, and the packages that the server offers. Resolves to the exit code. */
-export async function buildBundle(): Promise<number> {
+/**
+ * Builds the page, and the packages that the server offers. Resolves to the exit code.
+ * @param output receives the standard output of the page's build
+ */
+export async function buildBundle(output: NodeJS.WriteStream = process.stdout): Promise<number> {
   // Take the fingerprint first and write the stamp last, so that a file changed during the build makes it stale.
   const fingerprint = sourcesFingerprint(ROOT);
   rmSync(STAMP, { force: true });
   keepParts(NEXT);
   // Next needs this NODE_ENV for a build, and a developer's shell often sets another value.
   const env = { ...QUIET_ENV, NODE_ENV: "production" } as const;
-  const code = await run(process.execPath, [toolEntry("next"), "build"], { env });
+  const code = await run(process.execPath, [toolEntry("next"), "build"], {
+    env,
+    stdio: ["inherit", output, "inherit"],
+  });
   if (code !== 0) return code;
   addEarlierParts(NEXT);
   // Runs in a separate process, so that the server does not import the bundler. The page works without the packages.

@@ -133,6 +133,8 @@ async function serve({ table, authorization, ...options }: Wanted, log: Log): Pr
   // A proxy's refusal is not fatal after a restart, because the URL is then known to be correct.
   const onRefused = IS_OF_SERVER || EARLIER_RUNS ? undefined : (detail: string) => end(giveUp(`failed: ${detail}`));
   const fetch = createServerFetch({ origin: options.origin, authorization, onRefused });
+  // The web server may have been killed while this process was loading.
+  if (IS_OF_SERVER && !process.connected) return 0;
   if (IS_OF_SERVER) process.once("disconnect", () => end(0));
   // Opening waits for as long as the database is down.
   const opening = open({ ...options, fetch, directory, tell, report: (fault) => console.error(fault) });

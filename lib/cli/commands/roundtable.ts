@@ -10,6 +10,7 @@ import { typed } from "@/lib/cli/tools";
 
 const COMMANDS = {
   start: () => import("./start"),
+  devnet: () => import("./devnet"),
   validator: () => import("./validator"),
   gateway: () => import("./gateway"),
   submit: () => import("./submit"),

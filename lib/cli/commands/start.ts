@@ -1,39 +1,29 @@
 /**
  * `npm start`: builds the app if the build is missing or older than the sources, then serves it on PORT (3000) and
- * HOSTNAME (all interfaces) until it is stopped. Event streams stay open for hours, so stopping closes them forcibly.
+ * HOSTNAME (all interfaces) until it is stopped.
  */
 
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { hostname as machineName, networkInterfaces } from "node:os";
 import { resolve } from "node:path";
-import { setInterval } from "node:timers/promises";
 import { ok } from "@/lib/base/result";
 import { addressLines, parsePort } from "@/lib/cli/address";
-import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
-import { readOffers } from "@/lib/cli/build/offers";
 import { runCommand } from "@/lib/cli/command";
 import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
 import { helpText } from "@/lib/cli/help";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
-import { QUIET_ENV, ROOT, typed } from "@/lib/cli/tools";
+import { type Listening, listen } from "@/lib/cli/server/listen";
+import { buildIfStale, openPages, serve } from "@/lib/cli/server/serve";
+import { shellEnded } from "@/lib/cli/server/shell";
+import { typed } from "@/lib/cli/tools";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
-import { answerApi, isForApi } from "@/lib/network/server/front/api";
-import { createFiles } from "@/lib/network/server/front/files";
-import { createFront, FRONT_OPTIONS } from "@/lib/network/server/front/front";
-import { offerPackages } from "@/lib/network/server/front/packages";
 import { readHsts } from "@/lib/network/server/http/hsts";
-import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/server/http/reach";
-import { routes, theHub } from "@/lib/network/server/instance";
+import { listenAddress } from "@/lib/network/server/http/reach";
+import { theHub } from "@/lib/network/server/instance";
 import { listTables } from "@/lib/network/server/rooms/listing";
 import { connectDatabase, type SharedDatabase } from "@/lib/network/server/shared/connect";
 import { listenStun, readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
-
-/** The shell in which npm runs this process; undefined if npm did not start it. */
-const SHELL_PID = process.env.npm_lifecycle_event === undefined ? undefined : process.ppid;
-/** Short enough that the port is free by the time a user restarts the server by hand. */
-const SHELL_CHECK_MS = 500;
 
 const TYPED = typed("start");
 const USAGE = helpText(
@@ -69,14 +59,10 @@ async function start(args: readonly string[], log: Log): Promise<number> {
   if (!settings.ok) return giveUp(settings.error);
   const hostname = listenAddress(process.env.HOSTNAME, machineName());
 
-  const server = createServer(FRONT_OPTIONS, answerNotYet);
-  try {
-    // Listens before building, so that a port that is in use is reported at once.
-    server.listen(port.value, hostname);
-    await once(server, "listening");
-  } catch (failure) {
-    return giveUp(listenFailure(failure as NodeJS.ErrnoException, hostname, port.value));
-  }
+  // Listens before building, so that a port that is in use is reported at once.
+  const listening = await listen(hostname, port.value, "start");
+  if (!listening.ok) return giveUp(listening.error);
+  const { server } = listening.value;
 
   let database: SharedDatabase | null = null;
   try {
@@ -86,17 +72,12 @@ async function start(args: readonly string[], log: Log): Promise<number> {
     return giveUp(`DATABASE_URL: ${(failure as Error).message}`);
   }
 
-  if (!isBundleFresh()) {
-    console.log("The build is missing or older than the sources. Building now, which takes about a minute.");
-    const code = await buildBundle();
-    if (code !== 0) {
-      server.close();
-      await database?.close();
-      return giveUp("The build failed.");
-    }
+  if (!(await buildIfStale())) {
+    server.close();
+    await database?.close();
+    return giveUp("The build failed.");
   }
-  await serve(server, {
-    hostname,
+  await serveUntilStopped(listening.value, {
     hsts: hsts.value,
     stunPort: stunPort.value,
     settings: settings.value,
@@ -121,7 +102,6 @@ async function openDatabase(url: string | undefined): Promise<SharedDatabase | n
 }
 
 interface Served {
-  readonly hostname: string;
   readonly hsts: string | null;
   readonly stunPort: number | null;
   readonly settings: Settings;
@@ -129,81 +109,31 @@ interface Served {
   readonly log: Log;
 }
 
-async function serve(server: Server, { hostname, hsts, stunPort, settings, database, log }: Served): Promise<void> {
-  Object.assign(process.env, QUIET_ENV, { NODE_ENV: "production" });
-  // Imported after NODE_ENV is set: Next and React choose their production code when they are loaded.
-  const { default: next } = await import("next");
-  const address = server.address();
-  const port = typeof address === "object" && address !== null ? address.port : 0;
-  const app = next({ dev: false, dir: ROOT, hostname, port });
-  await app.prepare();
+async function serveUntilStopped(listening: Listening, served: Served): Promise<void> {
+  const { hsts, stunPort, settings, database, log } = served;
+  const { hostname, port, origin } = listening;
+  const pages = await openPages(listening);
   // The same hub as in Next's routes, which find it in this process's globals.
   const [hub, trustsProxy] = [theHub(database), process.env.TRUST_PROXY === "1"];
   const stun = stunPort === null ? null : await listenStun(stunPort, hostname, trustsProxy);
   if (stun?.ok) hub.stun = stun.value;
   // The folder includes the port, because servers started in the same folder on other ports have other tables.
   const gateway = isWebRtcInstalled()
-    ? keepGateway(originHere(hostname, port), resolve(".data", "gateway", String(port)), settings, async (room) =>
+    ? keepGateway(origin, resolve(".data", "gateway", String(port)), settings, async (room) =>
         listTables(await hub.rooms.find(room)),
       )
     : null;
   hub.gateway = gateway;
-  const files = createFiles(resolve(ROOT, ".next", "static"));
-  const packages = offerPackages(readOffers(), (line) => console.error(line));
-  const front = createFront(server, {
-    hub,
-    trustsProxy,
-    hsts,
-    answerFile: (request, response) => files(request, response) || packages(request, response),
-  });
-  const pages = app.getRequestHandler();
-  const receive = front((request, response) =>
-    isForApi(request.url ?? "") ? answerApi(routes, request, response) : pages(request, response),
-  );
-  server.off("request", answerNotYet);
-  server.on("request", (request, response) => {
-    // Next skips proxy.ts if this header contains the build's key, and the key of a published package is not secret.
-    delete request.headers["x-prerender-revalidate"];
-    void receive(request, response);
-  });
+  const stop = serve(listening, { hub, trustsProxy, hsts, pages: pages.handle });
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
   if (stun?.ok === false) log("warn", stun.error);
   if (gateway === null)
     log("warn", "The HTTP API for programs is disabled because the package @roamhq/wrtc is not installed.");
 
   await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM"), shellEnded()]);
-  gateway?.end();
-  server.close();
-  server.closeAllConnections();
-  await app.close();
-}
-
-/** The origin at which a process on the same machine reaches this server. */
-function originHere(hostname: string, port: number): string {
-  return originOfAddress(isEveryInterface(hostname) ? "127.0.0.1" : hostname, port);
-}
-
-/**
- * Resolves when npm's shell has exited. A killed shell does not kill its children, so the server would keep the port.
- */
-async function shellEnded(signal?: AbortSignal): Promise<void> {
-  if (SHELL_PID === undefined) return new Promise(() => {});
-  for await (const _ of setInterval(SHELL_CHECK_MS, undefined, { ref: false, signal })) {
-    if (process.ppid !== SHELL_PID) return;
-  }
-}
-
-/** Until the build is ready, tells browsers to retry. */
-function answerNotYet(_request: IncomingMessage, response: ServerResponse): void {
-  response.writeHead(503, { "content-type": "text/plain; charset=utf-8", refresh: "2", "retry-after": "2" });
-  response.end("Roundtable is starting. This page reloads automatically.");
-}
-
-function listenFailure(failure: NodeJS.ErrnoException, hostname: string, port: number): string {
-  if (failure.code === "EADDRINUSE")
-    return `Port ${port} is already in use. Choose another: PORT=${port < 65_535 ? port + 1 : 3_000} ${TYPED}`;
-  if (failure.code === "EACCES") return `This user is not permitted to listen on port ${port}. Try PORT=3000 ${TYPED}`;
-  return `Cannot listen on ${originOfAddress(hostname, port)}: ${failure.message}`;
+  void gateway?.end();
+  stop();
+  await pages.close();
 }
 
 function giveUp(reason: string): number {

@@ -5,6 +5,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
+import { stopChild } from "@/lib/cli/children";
 import { commandArgs, createRestarts } from "@/lib/cli/restarts";
 import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
@@ -15,7 +16,14 @@ import { createRequests, type FromGateway, type ToGateway } from "./messages";
 export interface GatewayKeeper extends GatewayDoor {
   /** The gateway's process ID; null while it is not running. */
   readonly pid: number | null;
-  end(): void;
+  /** Stops the gateway. Resolves when its process has exited. */
+  end(): Promise<void>;
+}
+
+/** The environment and the standard output of the gateway's process. */
+export interface Launch {
+  readonly env: NodeJS.ProcessEnv;
+  readonly output: NodeJS.WriteStream;
 }
 
 /** Starting takes some seconds on a busy machine. */
@@ -33,6 +41,7 @@ export function keepGateway(
   folder: string,
   settings: Pick<Settings, "keys">,
   directory: Directory,
+  launch: Launch = { env: process.env, output: process.stdout },
 ): GatewayKeeper {
   const pass = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("hex");
   const serving = createRequests<Refusal | null>(ANSWER_MS, NO_ANSWER);
@@ -46,7 +55,7 @@ export function keepGateway(
   function start(): void {
     if (child !== null || hasEnded) return;
     restarts.started();
-    const started = spawnGateway(origin, folder, pass, restarts.count);
+    const started = spawnGateway(origin, folder, pass, restarts.count, launch);
     child = started;
     started.on("message", (message) => take(message as FromGateway));
     started.once("error", () => undefined);
@@ -96,20 +105,26 @@ export function keepGateway(
       (await listening()) ?? (await serving.ask((id) => tell({ type: "serve", id, room }))) ?? undefined,
     end() {
       hasEnded = true;
-      child?.kill("SIGTERM");
+      return stopChild(child);
     },
   };
 }
 
-const spawnGateway = (origin: string, folder: string, pass: string, restarts: number): ChildProcess =>
+const spawnGateway = (
+  origin: string,
+  folder: string,
+  pass: string,
+  restarts: number,
+  { env, output }: Launch,
+): ChildProcess =>
   spawn(process.execPath, [...commandArgs("gateway"), "--server", origin, "--data", folder], {
     env: {
-      ...process.env,
+      ...env,
       PORT: new URL(origin).port,
       ROUNDTABLE_FRONT_PASS: pass,
       ROUNDTABLE_GATEWAY_RESTARTS: String(restarts),
     },
-    stdio: ["ignore", "inherit", "inherit", "ipc"],
+    stdio: ["ignore", output, "inherit", "ipc"],
   });
 
 /** Whether WebRTC for Node is installed, including the native module for this platform. Does not load it. */

@@ -23,36 +23,45 @@ declare global {
 }
 
 /**
- * Also used by the front of the server, which runs in this process but outside Next's bundles.
- * @param shared the database that several servers share; only the first call's value is used
+ * Also used by the front of the server, which runs in this process but outside Next's bundles. Only the
+ * arguments of the first call are used.
+ * @param shared the database that several servers share
  */
-export function theHub(shared: SharedDatabase | null = null): Hub {
-  globalThis.roundtableHub ??= startHub(shared);
+export function theHub(shared: SharedDatabase | null = null, folders = FOLDERS): Hub {
+  globalThis.roundtableHub ??= startHub(shared, folders);
   return globalThis.roundtableHub;
 }
 
-/** Next to the folders of headless validators. */
-const LOBBIES = resolve(".data", "lobbies");
-const MOMENTS = resolve(".data", "moments");
+/** Where a server keeps its data. */
+export interface ServerFolders {
+  /** Null to keep rooms in memory only. */
+  readonly lobbies: string | null;
+  readonly moments: string;
+}
 
-function startHub(shared: SharedDatabase | null): Hub {
+/** Next to the folders of headless validators. */
+const FOLDERS: ServerFolders = { lobbies: resolve(".data", "lobbies"), moments: resolve(".data", "moments") };
+
+function startHub(shared: SharedDatabase | null, folders: ServerFolders): Hub {
   const clock = {
     now: () => performance.now(),
     dateMs: Date.now,
     random: (bytes: number) => crypto.getRandomValues(new Uint8Array(bytes)),
   };
-  const moments = createMoments(shared?.moments ?? momentFiles(MOMENTS), clock);
+  const moments = createMoments(shared?.moments ?? momentFiles(folders.moments), clock);
   // If the store fails, the next sweep makes up for this one.
   const sweepMoments = (): void => void moments.sweep().catch(() => undefined);
   sweepMoments();
+  const port = Number(process.env.PORT || 3000);
+  // biome-ignore lint/suspicious/noConsole: the command directs the console to its log (lib/cli/log.ts).
+  const warn = (what: string): void => console.warn(what);
   const hub = createHub({
     ...clock,
     ...(shared === null ? {} : { openRooms: shared.openRooms, remotes: shared.remotes, database: shared.status }),
     moments,
     checks: createSignalChecks(crypto.subtle),
     iceServers: readIceServers(process.env.ICE_SERVERS),
-    // biome-ignore lint/suspicious/noConsole: the command directs the console to its log (lib/cli/log.ts).
-    roomFiles: createRoomFiles(LOBBIES, Number(process.env.PORT || 3000), (what) => console.warn(what)),
+    ...(folders.lobbies === null ? {} : { roomFiles: createRoomFiles(folders.lobbies, port, warn) }),
   });
   // The timers must not keep a stopping process alive.
   setInterval(() => sweep(hub), SWEEP_MS).unref();

@@ -20,8 +20,8 @@ export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[]
  * The address to listen on, from the environment variable HOSTNAME. Containers and shells set it to the machine's own
  * name, so that value counts as absent.
  */
-export const listenAddress = (text: string | undefined, machineName: string): string =>
-  text === undefined || text === "" || text === machineName ? EVERY_INTERFACE : text;
+export const listenAddress = (text: string | undefined, machineName: string, absent = EVERY_INTERFACE): string =>
+  text === undefined || text === "" || text === machineName ? absent : text;
 
 /** Virtual interfaces, whose networks other devices cannot reach. */
 const INNER = /^(docker|br-|veth|virbr|vmnet|vboxnet|cni|flannel)/;

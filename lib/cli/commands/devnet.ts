@@ -1,0 +1,24 @@
+/**
+ * `npm run devnet`: starts a local network for development, with a web server, validators and a gateway
+ * (lib/cli/devnet/devnet.ts). The devnet runs this file a second time, as the child process for its validators.
+ */
+import { runCommand } from "@/lib/cli/command";
+import { PLAN_VARIABLE } from "@/lib/cli/devnet/messages";
+import { readWanted, USAGE, type Wanted } from "@/lib/cli/devnet/options";
+import { withLog } from "@/lib/cli/log";
+
+const plan = process.env[PLAN_VARIABLE];
+
+// Exit explicitly, because WebRTC's threads and Next.js would keep the process alive.
+process.exit(await (plan === undefined ? runCommand({ usage: USAGE, read: readWanted, run: lead }) : validate(plan)));
+
+/** Each process loads only its own code. */
+async function lead(wanted: Wanted): Promise<number> {
+  const { runDevnet, logOutputOf } = await import("@/lib/cli/devnet/devnet");
+  return withLog("devnet", runDevnet, logOutputOf)(wanted);
+}
+
+async function validate(json: string): Promise<number> {
+  const { runValidators } = await import("@/lib/cli/devnet/validators");
+  return withLog("validator", runValidators)(JSON.parse(json));
+}

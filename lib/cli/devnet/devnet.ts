@@ -1,0 +1,162 @@
+/**
+ * Runs a devnet in three processes: this one is the web server, one child is the gateway, and one child runs the
+ * validators. The children start at the same time. Next.js is loaded when the first page is requested, because a
+ * program needs no page.
+ */
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { err, ok, type Result } from "@/lib/base/result";
+import { onUnread, print } from "@/lib/cli/command";
+import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
+import { type Log, readLogSettings } from "@/lib/cli/log";
+import { type Listening, listen } from "@/lib/cli/server/listen";
+import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
+import { shellEnded } from "@/lib/cli/server/shell";
+import type { Handle } from "@/lib/network/server/front/front";
+import type { Hub } from "@/lib/network/server/hub";
+import { theHub } from "@/lib/network/server/instance";
+import { createRoom } from "@/lib/network/server/rooms/create";
+import { listTables } from "@/lib/network/server/rooms/listing";
+import { listenStun } from "@/lib/network/server/stun/stunSocket";
+import { CONTROL_PATH } from "@/lib/network/signaling/devnet";
+import { parse } from "@/lib/network/signaling/fields";
+import { createRoomSchema } from "@/lib/network/signaling/messages";
+import { announcementOf, announcementText } from "./announcement";
+import { createControl } from "./control";
+import { type DevnetFolder, openDevnetFolder } from "./folder";
+import { keepValidators, type Validators } from "./keepValidators";
+import type { KeptTable } from "./keptTable";
+import { type Environment, readEnvironment, type Wanted } from "./options";
+
+/** With `--json`, standard output has the announcement and nothing else. */
+export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? process.stderr : process.stdout);
+
+/** Resolves to the exit code. */
+export async function runDevnet(wanted: Wanted, log: Log): Promise<number> {
+  const environment = readEnvironment(process.env);
+  if (!environment.ok) return giveUp(environment.error);
+  if (!isWebRtcInstalled()) return giveUp("A devnet needs the package @roamhq/wrtc, which is not installed.");
+  const { hostname, port } = environment.value;
+  // Pages read this variable to decide whether other devices can open a link (app/origins.ts).
+  process.env.HOSTNAME = hostname;
+  const listening = await listen(hostname, port, "devnet");
+  if (!listening.ok) return giveUp(listening.error);
+  if (!(await buildIfStale(logOutputOf(wanted)))) return giveUp("The build failed.");
+  const stopped = untilStopped();
+  const folder = await openDevnetFolder(wanted);
+  if (!folder.ok) return giveUp(folder.error);
+  const devnet = { ...environment.value, wanted, listening: listening.value, folder: folder.value, stopped, log };
+  return run(devnet).finally(folder.value.close);
+}
+
+interface Devnet extends Environment {
+  readonly wanted: Wanted;
+  readonly listening: Listening;
+  readonly folder: DevnetFolder;
+  /** Resolves to the exit code when the devnet is told to stop. */
+  readonly stopped: Promise<number>;
+  readonly log: Log;
+}
+
+type PlannedTable = Omit<KeptTable, "networkId">;
+
+async function run(devnet: Devnet): Promise<number> {
+  const { wanted, listening, folder, stunPort, stopped } = devnet;
+  const { origin, hostname } = listening;
+  // No room files are needed: the validators restore their room from its sealed record (P25).
+  const hub = theHub(null, { lobbies: null, moments: join(folder.path, "moments") });
+  const table = folder.kept === null ? await createTable(hub, wanted, origin) : ok(folder.kept);
+  if (!table.ok) return giveUp(table.error);
+  const stun = stunPort === null ? null : await listenStun(stunPort, hostname, false);
+  if (stun?.ok) hub.stun = stun.value;
+  if (stun?.ok === false) devnet.log("warn", stun.error);
+
+  const { code, seats, secret } = table.value;
+  const output = logOutputOf(wanted);
+  const directory = async (room: string) => listTables(await hub.rooms.find(room));
+  const launch = { env: devnet.gatewayEnv, output };
+  const gateway = keepGateway(origin, join(folder.path, "gateway"), devnet.settings, directory, launch);
+  hub.gateway = gateway;
+  const served = gateway.serve(code);
+  const place = { origin, folder: folder.path, isTemporary: folder.isTemporary, gatewayPid: gateway.pid };
+  const validators = keepValidators({ ...place, code, seats, networkId: folder.kept?.networkId ?? null }, output);
+  const stop = serve(listening, {
+    hub,
+    trustsProxy: process.env.TRUST_PROXY === "1",
+    pages: pagesOnDemand(listening),
+    endpoints: new Map([[CONTROL_PATH, createControl(secret, validators)]]),
+  });
+  try {
+    const refused = served.then(async (refusal) =>
+      refusal === undefined ? stopped : err(`The devnet cannot start: ${refusal.detail}.`),
+    );
+    const ready = await Promise.race([stopped, refused, untilReady(devnet, table.value, validators)]);
+    if (typeof ready === "number") return ready;
+    if (!ready.ok) return giveUp(ready.error);
+    await announce(devnet, ready.value);
+    return await stopped;
+  } finally {
+    // The children leave their room first, which needs the server.
+    await Promise.all([validators.end(), gateway.end()]);
+    stop();
+  }
+}
+
+async function createTable(hub: Hub, { seats, preset }: Wanted, origin: string): Promise<Result<PlannedTable, string>> {
+  const asked = parse(createRoomSchema, { name: "Devnet", seats, preset, version: 3, api: true });
+  const created = asked.ok ? await createRoom(hub, asked.value, origin) : asked;
+  if (!created.ok) return err(`The table cannot be created: ${created.error.detail}.`);
+  return ok({ code: created.value.code, seats, preset, secret: created.value.starter });
+}
+
+function pagesOnDemand(listening: Listening): Handle {
+  let pages: Promise<Pages> | undefined;
+  return async (request, response) => {
+    pages ??= openPages(listening);
+    return (await pages).handle(request, response);
+  };
+}
+
+const GATEWAY_WAIT = { mostMs: 60_000, pauseMs: 50 };
+
+/** Resolves when a block is final and the gateway serves the chain. */
+async function untilReady(
+  { folder, listening }: Devnet,
+  planned: PlannedTable,
+  validators: Validators,
+): Promise<Result<KeptTable, string>> {
+  const networkId = await validators.final;
+  if (networkId === null) return err("The devnet cannot start, because its validators have ended.");
+  const table = { ...planned, networkId };
+  if (folder.kept === null) folder.keep(table);
+  const { api } = announcementOf(listening.origin, table);
+  const signal = AbortSignal.timeout(GATEWAY_WAIT.mostMs);
+  while (!signal.aborted) {
+    const response = await fetch(`${api}/blocks/1`, { signal }).catch(() => null);
+    await response?.body?.cancel();
+    if (response?.ok) return ok(table);
+    await setTimeout(GATEWAY_WAIT.pauseMs);
+  }
+  return err(`The devnet cannot start: its gateway has served no block within ${GATEWAY_WAIT.mostMs / 1_000} s.`);
+}
+
+/** The announcement is the command's result and not part of its log, so LOG_LEVEL does not drop it. */
+function announce({ wanted, listening }: Devnet, table: KeptTable): Promise<boolean> {
+  const announcement = announcementOf(listening.origin, table);
+  const settings = readLogSettings(process.env);
+  const isJson = wanted.json || (settings.ok && settings.value.isJson);
+  return print(`${isJson ? JSON.stringify(announcement) : announcementText(announcement, table, wanted.folder)}\n`);
+}
+
+/** The handlers stay installed, so that a second Ctrl+C does not interrupt the cleanup. */
+const untilStopped = (): Promise<number> =>
+  new Promise((stop) => {
+    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => stop(0));
+    onUnread(stop);
+    void shellEnded().then(() => stop(0));
+  });
+
+function giveUp(reason: string): number {
+  console.error(reason);
+  return 1;
+}

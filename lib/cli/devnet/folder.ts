@@ -1,0 +1,82 @@
+/**
+ * The folder of a devnet: a lock, `devnet.json`, and subfolders for the validators, the gateway and shared moments.
+ * `devnet.json` is written once the table is sealed. A folder without that file gets a new table.
+ */
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { fileFault } from "@/lib/base/fileFault";
+import { err, ok, type Result } from "@/lib/base/result";
+import { acquireLock } from "@/lib/validator/headless/fileLock";
+import { FILE_MODE, makeFolder } from "@/lib/validator/headless/privateFiles";
+import { StorageError } from "@/lib/validator/storage/store";
+import { type KeptTable, keptText, readKept } from "./keptTable";
+import type { Wanted } from "./options";
+
+export interface DevnetFolder {
+  readonly path: string;
+  readonly isTemporary: boolean;
+  /** The table to resume; null if there is none. */
+  readonly kept: KeptTable | null;
+  keep(table: KeptTable): void;
+  /** Unlocks the folder, and deletes it if it is temporary. */
+  close(): Promise<void>;
+}
+
+const FILE = "devnet.json";
+const ELSEWHERE = "Choose another folder with --data.";
+
+export const validatorFolder = (root: string, index: number): string => join(root, "validators", String(index));
+
+/** Resolves to an error message if the folder cannot be used, or if its table contradicts the command line. */
+export async function openDevnetFolder(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
+  try {
+    return await open(wanted);
+  } catch (fault) {
+    const shown = wanted.folder ?? tmpdir();
+    if (fault instanceof StorageError && fault.code === "blocked")
+      return err(`${shown} is in use by another devnet: ${fault.message.replace(/^blocked: /, "")}. ${ELSEWHERE}`);
+    return err(`The folder ${shown} cannot be used: ${fileFault(fault)}. ${ELSEWHERE}`);
+  }
+}
+
+async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
+  const isTemporary = wanted.folder === null;
+  const path = resolve(wanted.folder ?? mkdtempSync(join(tmpdir(), "roundtable-devnet-")));
+  makeFolder(path);
+  const lock = await acquireLock(join(path, "devnet.lock"));
+  const file = join(path, FILE);
+  const kept = existsSync(file) ? readResumed(path, wanted) : ok(null);
+  if (!kept.ok) {
+    await lock.release();
+    return kept;
+  }
+  return ok({
+    path,
+    isTemporary,
+    kept: kept.value,
+    keep(table) {
+      writeFileSync(`${file}.new`, keptText(table), { mode: FILE_MODE, flush: true });
+      renameSync(`${file}.new`, file);
+    },
+    async close() {
+      await lock.release();
+      if (isTemporary) removeFolder(path);
+    },
+  });
+}
+
+export const removeFolder = (path: string): void => rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+
+function readResumed(path: string, wanted: Wanted): Result<KeptTable, string> {
+  const kept = readKept(readFileSync(join(path, FILE), "utf8"));
+  if (!kept.ok) return err(`${join(path, FILE)} cannot be read: ${kept.error}. ${ELSEWHERE}`);
+  const table = kept.value;
+  const other = wanted.given.find((name) => wanted[name] !== table[name]);
+  if (other !== undefined)
+    return err(
+      `Got --${other} ${wanted[other]}, but the table in ${path} was made with --${other} ${table[other]}. Omit the option to resume that table, or choose another folder with --data.`,
+    );
+  const lost = Array.from({ length: table.seats }, (_, at) => validatorFolder(path, at)).find((it) => !existsSync(it));
+  return lost === undefined ? kept : err(`The table cannot be resumed, because ${lost} is missing. ${ELSEWHERE}`);
+}

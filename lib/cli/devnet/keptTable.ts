@@ -1,0 +1,38 @@
+/** The format of `devnet.json`: the table that a devnet resumes. */
+import * as z from "zod/mini";
+import { err, ok, type Result } from "@/lib/base/result";
+import { networkField, parse, roomField, starterField } from "@/lib/network/signaling/fields";
+import { SEATS_MAX } from "./options";
+
+const DEVNET_VERSION = 1;
+
+const keptSchema = z.object({
+  code: roomField,
+  networkId: networkField,
+  seats: z.int().check(z.minimum(1), z.maximum(SEATS_MAX)),
+  preset: z.string(),
+  /** The secret in the link, so that the link stays valid. */
+  secret: starterField,
+});
+export type KeptTable = z.output<typeof keptSchema>;
+
+export const keptText = (table: KeptTable): string =>
+  `${JSON.stringify({ version: DEVNET_VERSION, ...table }, null, 2)}\n`;
+
+export function readKept(text: string): Result<KeptTable, string> {
+  const json = jsonIn(text);
+  if (typeof json !== "object" || json === null) return err("got text that is not a JSON object");
+  const version = "version" in json ? json.version : undefined;
+  if (version !== DEVNET_VERSION) return err(`got version ${JSON.stringify(version)}, want ${DEVNET_VERSION}`);
+  const kept = parse(keptSchema, json);
+  return kept.ok ? ok(kept.value) : err(kept.error.detail);
+}
+
+/** Undefined if the text is not JSON. A byte order mark, which some editors add, is ignored. */
+export function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text.replace(/^\uFEFF/, ""));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,27 @@
+/** What a devnet and the child process with its validators tell each other. A response has its request's `id`. */
+import type { Order, Outcome } from "@/lib/network/signaling/devnet";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+
+/** The environment variable that holds the {@link Plan} as JSON, and marks the child process. */
+export const PLAN_VARIABLE = "ROUNDTABLE_DEVNET_PLAN";
+
+export interface Plan {
+  readonly origin: string;
+  readonly code: string;
+  /** Null until the table is sealed. */
+  readonly networkId: NetworkId | null;
+  readonly seats: number;
+  readonly folder: string;
+  readonly isTemporary: boolean;
+  readonly gatewayPid: number | null;
+}
+
+export interface ToValidators {
+  readonly id: number;
+  readonly order: Order;
+}
+
+export type FromValidators =
+  /** Every validator has finalized a block in this run. */
+  | { readonly type: "final"; readonly networkId: NetworkId }
+  | { readonly type: "outcome"; readonly id: number; readonly outcome: Outcome };

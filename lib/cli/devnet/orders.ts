@@ -1,0 +1,49 @@
+/** Carries out a page's orders in the validators of a devnet, and keeps the list of their active faults. */
+import type { Order, Outcome } from "@/lib/network/signaling/devnet";
+import type { ActiveFault } from "@/lib/trace/fault";
+import { createFaults } from "@/lib/validator/session/faults";
+import { NodeError } from "@/lib/validator/session/node";
+import { createOwnSeats } from "@/lib/validator/session/ownSeats";
+import type { Session } from "@/lib/validator/session/session";
+
+type Listed = Outcome["faults"][number];
+
+export function createOrders([first, ...others]: readonly Session[]): (order: Order) => Promise<Outcome> {
+  if (first === undefined) return async () => ({ seats: [], faults: [] });
+  const own = createOwnSeats(first, () => others);
+  const faults = createFaults(first, own);
+  /** A session's view is updated in batches, too late for the response to an order. */
+  let active: readonly Listed[] = [];
+  function forget({ seat, id }: Pick<ActiveFault, "seat" | "id">): void {
+    active = active.filter((fault) => fault.seat !== seat || fault.id !== id);
+  }
+  for (const session of [first, ...others])
+    session.onEvent("healed", (event) => event.type === "healed" && forget(event));
+
+  async function perform(order: Order): Promise<Partial<Outcome>> {
+    switch (order.type) {
+      case "list":
+        return {};
+      case "inject": {
+        const injected = { ...(await faults.inject(order.fault, order.seat, order.forMs)), fault: order.fault };
+        active = [...active, injected];
+        return { injected };
+      }
+      case "heal":
+        await faults.heal(order);
+        forget(order);
+        return {};
+      case "healAll":
+        active = [];
+        return { healed: await faults.healAll() };
+    }
+  }
+
+  return async (order) => {
+    const result = await perform(order).catch((fault: unknown) => ({ refused: refusalOf(fault) }));
+    return { ...result, seats: [...faults.seats()], faults: [...active] };
+  };
+}
+
+const refusalOf = (fault: unknown) =>
+  fault instanceof NodeError ? { code: fault.code, detail: fault.message } : { code: "crash", detail: String(fault) };

@@ -1,0 +1,85 @@
+/**
+ * The child process of a devnet. It runs all validators, each with its own keys, store and TCP links. One process starts
+ * faster than one for each validator. It ends when its parent does, even if the parent was killed.
+ */
+import { setTimeout } from "node:timers/promises";
+import { onUnread } from "@/lib/cli/command";
+import type { Log } from "@/lib/cli/log";
+import { levelOf } from "@/lib/cli/validator/levels";
+import { lineOf } from "@/lib/cli/validator/lines";
+import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
+import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
+import { PROCESSES } from "@/lib/validator/headless/processes";
+import { reportWaits } from "@/lib/validator/headless/waiting";
+import { removeFolder, validatorFolder } from "./folder";
+import type { FromValidators, Plan, ToValidators } from "./messages";
+import { createOrders } from "./orders";
+
+const NAMES = "Alfa Bravo Charlie Delta Echo Foxtrot Golf Hotel India Juliett Kilo Lima Mike November Oscar Papa".split(
+  " ",
+);
+
+/** Resolves to the exit code. */
+export async function runValidators(plan: Plan, log: Log): Promise<number> {
+  const stopping = new AbortController();
+  const end = (code: number): void => stopping.abort(code);
+  const ended = new Promise((resolve) => stopping.signal.addEventListener("abort", resolve));
+  for (const event of ["SIGINT", "SIGTERM", "SIGHUP", "disconnect"]) process.on(event, () => end(0));
+  if (!process.connected) end(0);
+  onUnread(() => end(0));
+
+  const validators: Headless[] = [];
+  const unfinalized = new Set(NAMES.slice(0, plan.seats));
+  function take(name: string, { session }: Headless, event: HeadlessEvent): void {
+    if (stopping.signal.aborted) return;
+    const level = levelOf(event);
+    // Every validator reports every block and every failed round.
+    const isRoutine = level === "info" || event.event === "round-failed";
+    log(isRoutine ? "debug" : level, `${name}: ${lineOf(event)}`, { validator: name, ...event });
+    if (event.event === "failed") end(1);
+    const { networkId } = session.store.getState();
+    if (event.event === "block" && networkId !== null && unfinalized.delete(name) && unfinalized.size === 0)
+      say({ type: "final", networkId });
+  }
+
+  // One after another, so that the seats have the order of the names.
+  for (const [index, name] of [...unfinalized].entries()) {
+    if (stopping.signal.aborted) break;
+    const { origin, code: roomCode, networkId } = plan;
+    const folder = validatorFolder(plan.folder, index);
+    const opened = await openHeadless({ origin, roomCode, networkId, folder, name, watch: false });
+    if (!opened.ok) {
+      console.error(opened.error);
+      end(1);
+      break;
+    }
+    const { session } = opened.value;
+    validators.push(opened.value);
+    report(session, (event) => take(name, opened.value, event));
+    reportWaits(session.store, (event) => take(name, opened.value, event));
+    await Promise.race([session.start(), ended]);
+  }
+  const obey = createOrders(validators.map(({ session }) => session));
+  process.on("message", async ({ id, order }: ToValidators) =>
+    say({ type: "outcome", id, outcome: await obey(order) }),
+  );
+
+  await ended;
+  await Promise.all(validators.map(({ close }) => close()));
+  if (!process.connected && plan.isTemporary) await removeLeftovers(plan);
+  return Number(stopping.signal.reason);
+}
+
+/** Passing a callback keeps `send` from raising an error if the channel has just closed. */
+function say(message: FromValidators): void {
+  process.send?.(message, () => undefined);
+}
+
+const GATEWAY_END = { tries: 100, pauseMs: 50 };
+
+/** Deletes the temporary folder of a devnet that was killed, once its gateway has stopped writing there. */
+async function removeLeftovers({ folder, gatewayPid }: Plan): Promise<void> {
+  for (let tries = 0; tries < GATEWAY_END.tries && gatewayPid !== null && PROCESSES.isRunning(gatewayPid); tries++)
+    await setTimeout(GATEWAY_END.pauseMs);
+  removeFolder(folder);
+}

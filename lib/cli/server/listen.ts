@@ -1,0 +1,44 @@
+/** Opens the web server's port for `start` and `devnet`. Until serve.ts takes over, browsers are told to retry. */
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { err, ok, type Result } from "@/lib/base/result";
+import { typed } from "@/lib/cli/tools";
+import { FRONT_OPTIONS } from "@/lib/network/server/front/front";
+import { isEveryInterface, originOfAddress } from "@/lib/network/server/http/reach";
+
+export interface Listening {
+  readonly server: Server;
+  readonly hostname: string;
+  /** The port in use, which the system has chosen if 0 was requested. */
+  readonly port: number;
+  /** The origin at which a process on the same machine reaches this server. */
+  readonly origin: string;
+}
+
+/** @param command is named in the error message */
+export async function listen(hostname: string, wanted: number, command: string): Promise<Result<Listening, string>> {
+  const server = createServer(FRONT_OPTIONS, answerNotYet);
+  try {
+    server.listen(wanted, hostname);
+    await once(server, "listening");
+  } catch (failure) {
+    return err(listenFailure(failure as NodeJS.ErrnoException, hostname, wanted, typed(command)));
+  }
+  const address = server.address();
+  const port = typeof address === "object" && address !== null ? address.port : 0;
+  const origin = originOfAddress(isEveryInterface(hostname) ? "127.0.0.1" : hostname, port);
+  return ok({ server, hostname, port, origin });
+}
+
+export function answerNotYet(_request: IncomingMessage, response: ServerResponse): void {
+  response.writeHead(503, { "content-type": "text/plain; charset=utf-8", refresh: "2", "retry-after": "2" });
+  response.end("Roundtable is starting. This page reloads automatically.");
+}
+
+function listenFailure(failure: NodeJS.ErrnoException, hostname: string, port: number, command: string): string {
+  if (failure.code === "EADDRINUSE")
+    return `Port ${port} is already in use. Choose another: PORT=${port < 65_535 ? port + 1 : 3_000} ${command}`;
+  if (failure.code === "EACCES")
+    return `This user is not permitted to listen on port ${port}. Try PORT=3000 ${command}`;
+  return `Cannot listen on ${originOfAddress(hostname, port)}: ${failure.message}`;
+}

@@ -1,0 +1,65 @@
+/** Answers the web server's requests for `start` and `devnet`: static files, packages, the API and the pages. */
+import { resolve } from "node:path";
+import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
+import { readOffers } from "@/lib/cli/build/offers";
+import { ROOT } from "@/lib/cli/tools";
+import { answerApi, isForApi } from "@/lib/network/server/front/api";
+import { createFiles } from "@/lib/network/server/front/files";
+import { createFront, type FrontDeps, type Handle } from "@/lib/network/server/front/front";
+import { offerPackages } from "@/lib/network/server/front/packages";
+import { routes } from "@/lib/network/server/instance";
+import { answerNotYet, type Listening } from "./listen";
+
+export interface Served extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts"> {
+  readonly pages: Handle;
+  /** Handlers for further paths under /api, which only this command offers. */
+  readonly endpoints?: ReadonlyMap<string, Handle>;
+}
+
+/** Returns a function that stops the server. Event streams stay open for hours, so it closes them forcibly. */
+export function serve({ server }: Listening, { pages, endpoints, ...deps }: Served): () => void {
+  const files = createFiles(resolve(ROOT, ".next", "static"));
+  const packages = offerPackages(readOffers(), (line) => console.error(line));
+  const front = createFront(server, {
+    ...deps,
+    answerFile: (request, response) => files(request, response) || packages(request, response),
+  });
+  const api: Handle = (request, response) => answerApi(routes, request, response);
+  const handlerOf = (url = ""): Handle => (isForApi(url) ? (endpoints?.get(url) ?? api) : pages);
+  const receive = front((request, response) => handlerOf(request.url)(request, response));
+  server.off("request", answerNotYet);
+  server.on("request", (request, response) => {
+    // Next skips proxy.ts if this header contains the build's key, and the key of a published package is not secret.
+    delete request.headers["x-prerender-revalidate"];
+    void receive(request, response);
+  });
+  return () => {
+    server.close();
+    server.closeAllConnections();
+  };
+}
+
+export interface Pages {
+  readonly handle: Handle;
+  close(): Promise<void>;
+}
+
+/** Loads Next.js, which renders the pages. */
+export async function openPages({ hostname, port }: Listening): Promise<Pages> {
+  Object.assign(process.env, { NEXT_TELEMETRY_DISABLED: "1", NODE_ENV: "production" });
+  // Imported after NODE_ENV is set: Next and React choose their production code when they are loaded.
+  const { default: next } = await import("next");
+  const app = next({ dev: false, dir: ROOT, hostname, port });
+  await app.prepare();
+  return { handle: app.getRequestHandler(), close: () => app.close() };
+}
+
+/**
+ * Builds the app if the build is missing or older than the sources. Resolves to false if the build failed.
+ * @param output receives the output of the build
+ */
+export async function buildIfStale(output: NodeJS.WriteStream = process.stdout): Promise<boolean> {
+  if (isBundleFresh()) return true;
+  console.log("The build is missing or older than the sources. Building now, which takes about a minute.");
+  return (await buildBundle(output)) === 0;
+}

@@ -1,0 +1,56 @@
+/**
+ * The messages with which a page injects faults into the validators of a devnet. Only `roundtable devnet` serves this
+ * endpoint (lib/cli/devnet/control.ts).
+ */
+import * as z from "zod/mini";
+import { WITHHELD } from "@/lib/trace/fault";
+import { countField, seatField } from "./fields";
+
+export const CONTROL_PATH = "/api/devnet";
+
+/** The validator checks the ranges. There are no lies, because a devnet's keys never sign two values. */
+const faultSchema = z.discriminatedUnion("type", [
+  z.object({ type: z.literal("pause") }),
+  z.object({
+    type: z.literal("withhold"),
+    what: z.enum(WITHHELD),
+    rounds: z.nullable(z.number()),
+    from: z.exactOptional(countField),
+  }),
+  z.object({ type: z.literal("delay"), delayMs: z.number() }),
+  z.object({ type: z.literal("loss"), percent: z.number() }),
+  z.object({ type: z.literal("cut"), seats: z.readonly(z.array(z.number())) }),
+]);
+
+const orderSchema = z.discriminatedUnion("type", [
+  z.strictObject({ type: z.literal("list") }),
+  z.strictObject({ type: z.literal("inject"), seat: seatField, fault: faultSchema, forMs: z.number() }),
+  z.strictObject({ type: z.literal("heal"), seat: seatField, id: countField }),
+  z.strictObject({ type: z.literal("healAll") }),
+]);
+export type Order = z.output<typeof orderSchema>;
+
+/** `POST /api/devnet`. The secret is in the body, so that it appears in no access log. */
+export const controlSchema = z.strictObject({ secret: z.string(), order: orderSchema });
+
+const activeSchema = z.object({
+  id: countField,
+  seat: seatField,
+  fault: faultSchema,
+  sinceMs: z.number(),
+  untilMs: z.number(),
+});
+
+/** The response: the state of the validators after the order. */
+export const outcomeSchema = z.object({
+  seats: z.array(seatField),
+  /** Oldest first. */
+  faults: z.array(activeSchema),
+  /** The fault that the order has injected. */
+  injected: z.optional(activeSchema),
+  /** The number of faults that the order has ended. */
+  healed: z.optional(countField),
+  /** Why a validator has refused the order. */
+  refused: z.optional(z.object({ code: z.string(), detail: z.string() })),
+});
+export type Outcome = z.output<typeof outcomeSchema>;
