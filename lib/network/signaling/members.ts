@@ -1,11 +1,13 @@
 /**
  * How sessions enter and leave a room. A presence adds a session or renews it. Before sealing, the first presence with
  * a new seat key takes the next seat, and a seat is freed when no member has its key any more; after sealing, the seats
- * are the keys in the genesis. At most one session represents a seat: the newest.
+ * are the keys in the genesis. At most one session represents a seat: the newest. At a table by invitation, only an
+ * admitted key takes a seat (admission.ts).
  */
 import { dropOldest } from "@/lib/base/recent";
 import { FIXED_SET_VERSION } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { isUnadmitted } from "./admission";
 import { ROOM_OBSERVERS_MAX, type SessionId } from "./fields";
 import { isNewer, type Presence } from "./presence";
 import { type ProblemCode, type Refusal, refuse } from "./problem";
@@ -42,7 +44,7 @@ export function enter(step: RoomStep, presence: Presence, reports: boolean, nowM
   });
   const departed = new Map(cleared.room.departed);
   departed.delete(presence.session);
-  const claimed = room.phase.type === "open" ? presence.seatKey : null;
+  const claimed = room.phase.type === "open" && !isUnadmitted(room, presence) ? presence.seatKey : null;
   const seats = seatsAfter(cleared.room, members, claimed, cleared.room.seats);
   const next = changed(cleared, { members, departed, seats, aliveMs: nowMs });
   return say(next, { type: "presence", presence, seats: [...seatKeys(next.room)] });
@@ -124,11 +126,13 @@ function entryFault(room: Room, presence: Presence, known: Member | undefined): 
   const fault = networkFault(room, presence) ?? roleFault(room, presence);
   if (fault !== undefined) return refuse(...fault);
   if (known !== undefined || other !== undefined) return undefined;
-  const observers = Array.from(room.members.values()).filter((member) => member.presence.role !== "seat").length;
+  // Joiners that wait to be admitted count as observers, so that they cannot keep an admitted key out.
+  const isSeatless = (member: Presence): boolean => member.role !== "seat" || isUnadmitted(room, member);
+  const observers = Array.from(room.members.values()).filter((member) => isSeatless(member.presence)).length;
   const limit = ROOM_OBSERVERS_MAX + Math.max(room.seatsMax, SEAT_PLACES_MIN);
   // A newcomer, or a validator that came after the genesis, may also take a place that no seat of the genesis needs.
   const othersMax = presence.role === "standin" ? limit - room.seatsMax : ROOM_OBSERVERS_MAX;
-  const full = room.members.size >= limit || (presence.role !== "seat" && observers >= othersMax);
+  const full = room.members.size >= limit || (isSeatless(presence) && observers >= othersMax);
   return full
     ? refuse("members-full", `the room has ${room.members.size} sessions and admits no more with this role`, { limit })
     : undefined;

@@ -77,10 +77,12 @@ export const createRoomSchema = z.strictObject({
   version: z.optional(z.literal([2, 3])),
   /** Whether programs may reach the table over HTTP, through a gateway of this server. */
   api: z._default(z.boolean(), false),
+  /** Whether only joiners that the creator admits get a seat (admission.ts). It needs version 3. */
+  byInvitation: z.optional(z.boolean()),
 });
 export type CreateRoom = z.output<typeof createRoomSchema>;
 
-/** Its answer. The secret `starter` allows to start before all seats are taken. */
+/** Its answer. The secret `starter` allows its holder to start before all seats are taken, and to admit joiners. */
 export const createdSchema = z.strictObject({ code: roomField, url: z.string(), starter: starterField });
 export type Created = z.output<typeof createdSchema>;
 
@@ -104,6 +106,8 @@ export const snapshotSchema = z.strictObject({
   name: nameField,
   params: z.strictObject(paramsShape),
   seatsMax: z.int().check(z.minimum(1), z.maximum(ROOM_SEATS_MAX)),
+  /** Absent unless true, because clients of version 1.0 refuse unknown fields. */
+  byInvitation: z.optional(z.literal(true)),
   phase: z.enum(["open", "sealing", "sealed"]),
   /** Signing keys in seat order; of the first record once sealed. */
   seats: z.array(keyField).check(z.maxLength(ROOM_SEATS_MAX)),
@@ -147,6 +151,7 @@ export const signalMessageSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("sealed"), record: recordField }),
   /** Without the secret, the sender must have the seat that may start (starter.ts). */
   z.strictObject({ type: z.literal("start"), starter: z.optional(starterField) }),
+  z.strictObject({ type: z.literal("admit"), starter: starterField, seatKey: keyField }),
   linksSchema,
 ]);
 export type SignalMessage = z.output<typeof signalMessageSchema>;

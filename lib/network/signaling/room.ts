@@ -6,6 +6,7 @@
 import { unreachable } from "@/lib/base/assert";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
+import { admit } from "./admission";
 import type { ProvenRecord } from "./checks";
 import type { SessionId } from "./fields";
 import { depart, enter, expire, link, ROOM_IDLE_MS, see, silentIn } from "./members";
@@ -22,6 +23,8 @@ export type RoomInput =
   | { readonly type: "leave"; readonly session: SessionId }
   /** The caller has checked that the sender may start. */
   | { readonly type: "start" }
+  /** The caller has checked the starter's secret. */
+  | { readonly type: "admit"; readonly seatKey: PublicKey }
   | { readonly type: "acknowledge"; readonly acknowledgement: Verified<SignedAcknowledgement> }
   | { readonly type: "record"; readonly proven: Verified<ProvenRecord> }
   /** Time passes. Whoever was not heard for PRESENCE_MS is removed. */
@@ -57,6 +60,8 @@ function handle(step: RoomStep, input: RoomInput, nowMs: number): RoomStep {
       return depart(step, input.session, "left");
     case "start":
       return start(step);
+    case "admit":
+      return admit(step, input.seatKey);
     case "acknowledge":
       return acknowledge(step, input.acknowledgement);
     case "record":

@@ -53,6 +53,8 @@ export interface SignalingClient {
    * @param starter the secret from `POST /api/rooms`, if known
    */
   start(starter: string | null): Promise<Result<void, Problem>>;
+  /** Admits a joiner to a table by invitation, after `join`. */
+  admit(starter: string, seatKey: PublicKey): Promise<Result<void, Problem>>;
   /** Returns how to unsubscribe. */
   on(handler: (event: SignalingEvent) => void): () => void;
   /** Leaves the room and removes all handlers. */
@@ -87,6 +89,7 @@ export function createSignalingClient(deps: VisitDeps): SignalingClient {
       visit?.reportLinks(seats);
     },
     start: (starter) => present(visit, "a room to start").start(starter),
+    admit: (starter, seatKey) => present(visit, "a room to admit to").admit(starter, seatKey),
     on: listeners.add,
     close() {
       listeners.clear();

@@ -31,6 +31,7 @@ export interface Visit {
   announceSealed(record: NonNullable<Join["record"]>): void;
   reportLinks(seats: readonly PublicKey[]): void;
   start(starter: string | null): Promise<Result<void, Problem>>;
+  admit(starter: string, seatKey: PublicKey): Promise<Result<void, Problem>>;
 }
 
 /** What was set before the first join. */
@@ -64,7 +65,8 @@ export function createVisit(deps: VisitDeps, presence: Presence, options: VisitO
     acknowledge: (acknowledgement) => state.outbox.push({ type: "acknowledge", acknowledgement }),
     announceSealed: (record) => announceRecord(state, record),
     reportLinks: state.reporter.report,
-    start: (starter) => start(state, starter),
+    start: (starter) => request(state, { type: "start", ...(starter === null ? {} : { starter }) }),
+    admit: (starter, seatKey) => request(state, { type: "admit", starter, seatKey }),
   };
 }
 
@@ -162,10 +164,10 @@ function announceRecord(state: State, record: NonNullable<Join["record"]>): void
   state.outbox.push({ type: "sealed", record });
 }
 
-async function start(state: State, starter: string | null): Promise<Result<void, Problem>> {
+/** Sends one message at once, and resolves to the server's decision. */
+async function request(state: State, message: SignalMessage): Promise<Result<void, Problem>> {
   const stream = await streamOf(state);
   if (stream === null) return err(NO_STREAM);
-  const message = { type: "start", ...(starter === null ? {} : { starter }) } as const;
   const answer = await state.calls.signal(state.presence.room, { stream, messages: [message] });
   if (!answer.ok) return answer;
   const [refused] = answer.value.refused;

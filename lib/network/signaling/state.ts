@@ -29,6 +29,8 @@ export interface Room {
   readonly departed: ReadonlyMap<SessionId, number>;
   /** Signing keys in the order of joining; each belongs to a member. Empty once sealed: the genesis has them. */
   readonly seats: readonly PublicKey[];
+  /** At a table by invitation, the signing keys that may take a seat, oldest first (admission.ts); otherwise absent. */
+  readonly admitted?: readonly PublicKey[] | undefined;
   /** The starter has asked to start with the seats taken so far. */
   readonly starting: boolean;
   /** The number of the next draft. */
@@ -118,6 +120,7 @@ export function snapshotOf(room: Room, dateMs: number): RoomSnapshot | undefined
     name: room.name,
     params: room.params,
     seatsMax: room.seatsMax,
+    ...(room.admitted !== undefined && { byInvitation: true }),
     phase: phase.type,
     seats: [...seatKeys(room)],
     members: Array.from(room.members.values(), ({ presence }) => presence),

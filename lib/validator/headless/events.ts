@@ -59,7 +59,11 @@ export type HeadlessEvent =
   /** Accepted transactions that this validator no longer tracks. They may be final: look them up in an archive. */
   | { readonly event: "expired"; readonly ids: readonly TxId[] }
   /** The validator has made no progress for some seconds. `detail` completes the words "waiting for". */
-  | { readonly event: "waiting"; readonly what: "server" | "seats" | "table" | "validators"; readonly detail: string }
+  | {
+      readonly event: "waiting";
+      readonly what: "server" | "admission" | "seats" | "table" | "validators";
+      readonly detail: string;
+    }
   | { readonly event: "stopped" };
 
 /** Reports the events of a session from now on. */

@@ -1,4 +1,5 @@
 /** Says what a headless validator waits for, once the wait has lasted a few seconds. */
+import { applicantsOf } from "@/lib/network/signaling/admission";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
 import type { HeadlessEvent } from "./events";
@@ -25,12 +26,17 @@ export function reportWaits(store: Pick<TabStore, "getState">, tell: (event: Wai
 }
 
 /** Null while it opens its store or waits for its disk: a warning says that. */
-function waitOf({ self, room, record, lobbySeats, view }: TabState): Waiting | null {
+function waitOf({ self, room, members, record, lobbySeats, view }: TabState): Waiting | null {
   const waiting = (what: Waiting["what"], detail: string): Waiting => ({ event: "waiting", what, detail });
   if (self === null || view.mode.type === "stopped" || view.mode.type === "halted") return null;
   if (record === null) {
     if (room === null) return waiting("server", "the server to admit this validator to the room");
     if (room.networks.length > 0) return waiting("table", "the table that the link refers to");
+    const applicant = applicantsOf(room, members, lobbySeats).find(({ seatKey }) => seatKey === self.signingKey);
+    if (applicant !== undefined) {
+      const { name, fingerprint } = applicant;
+      return waiting("admission", `the table's creator to admit ${name}, fingerprint ${fingerprint}`);
+    }
     return waiting("seats", `the table to start: ${lobbySeats.length} of ${room.seatsMax} seats are taken`);
   }
   if (view.table === null) return null;

@@ -3,10 +3,13 @@
  * store. Blocks and votes are handled in the worker alone.
  */
 import { createListeners } from "@/lib/base/listeners";
+import type { Result } from "@/lib/base/result";
 import type { PageMessages } from "@/lib/network/links/pageMessages";
 import type { Sights } from "@/lib/network/links/sights";
 import { sayMistake } from "@/lib/network/signaling/isolate";
+import type { Problem } from "@/lib/network/signaling/problem";
 import type { Wish } from "@/lib/port/port";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { type ActiveSession, openActiveSession, type SessionOptions } from "./activeSession";
 import type { TabLinks } from "./links";
@@ -45,6 +48,8 @@ export interface Session {
    * @param starter the secret of whoever created the room, if this tab has it
    */
   begin(starter: string | null): Promise<void>;
+  /** Admits a joiner to a table by invitation. Resolves to undefined before the tab has joined. Absent without a server. */
+  readonly admit?: (starter: string, seatKey: PublicKey) => Promise<Result<void, Problem> | undefined>;
   readonly seats: SeatCommands;
   /** Changes the name; a sealed genesis keeps the old one. @param name a valid one */
   rename(name: string): Promise<void>;
@@ -105,6 +110,7 @@ export function createSession(options: SessionOptions): Session {
     start: () => open(wishOf(options)),
     ...commandsTo(() => active?.node),
     begin: (starter) => begin(active, starter),
+    admit: async (starter, seatKey) => active?.signaling.admit(starter, seatKey),
     seats: createSeatCommands(
       () => active?.node,
       () => reopen({ type: "standIn" }),

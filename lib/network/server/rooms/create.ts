@@ -30,14 +30,23 @@ export async function createRoom(hub: Hub, asked: CreateRoom, origin: string): P
     const code = randomCode(hub);
     const about = { code, name: asked.name ?? `Table ${code}`, params: params.value, seatsMax: asked.seats };
     const room = { ...newRoom(about, hub.rooms.now()), attempt: asked.api ? OPEN_ATTEMPT_FIRST : 0 };
-    const added = await hub.rooms.add(newEntry(room, starter, asked.api));
+    const added = await hub.rooms.add(
+      newEntry(asked.byInvitation ? { ...room, admitted: [] } : room, starter, asked.api),
+    );
     if (!added.ok) return added;
     if (added.value) return ok({ code, url: `${origin}/r/${code}`, starter });
   }
 }
 
 /** A request that uses nothing of genesis version 3 gets an earlier version, which deployed programs can verify (P1). */
-function paramsOf({ preset, params: asked = {}, delegation, version, seats }: CreateRoom): Result<Params, string> {
+function paramsOf({
+  preset,
+  params: asked = {},
+  delegation,
+  version,
+  seats,
+  byInvitation,
+}: CreateRoom): Result<Params, string> {
   const given = Object.entries({ ...asked, delegation: delegation ?? asked.delegation });
   const params: Params = {
     ...PRESETS[preset],
@@ -45,7 +54,8 @@ function paramsOf({ preset, params: asked = {}, delegation, version, seats }: Cr
   };
   const needsThird = asked.dedupWindow !== undefined || asked.submitters !== undefined;
   if (needsThird && version === 2) return err("got dedupWindow or submitters with version 2, want version 3");
-  const isUnbounded = needsThird || version === 3;
+  if (byInvitation && version === 2) return err("got byInvitation with version 2, want version 3");
+  const isUnbounded = needsThird || byInvitation || version === 3;
   if (isUnbounded && asked.maxLogSize !== undefined)
     return err(`got maxLogSize ${asked.maxLogSize}, want none: the log of genesis version 3 has no end`);
   // If the maximum transaction size is too small for a validator set change, the set is fixed (P29).

@@ -36,13 +36,14 @@ interface Sender {
 /**
  * Refuses the request with `unknown-room` only. Each message is accepted or refused by itself; the answer lists the
  * refusals:
- * - all but `alive` and `start`: `unknown-session` if the sender has not joined the room, `rate-limited` per session;
+ * - all but `alive`, `start` and `admit`: `unknown-session` if the sender has not joined the room, `rate-limited` per session;
  * - `presence`, `leave`, `links`, `envelope`: `foreign-session` if another stream has joined with the session;
  * - `presence`: also the refusals of `join` that concern a presence or a seat;
  * - `envelope`: `clock-off`, `malformed` (another room), `wrong-version`, `bad-signature`, `unknown-recipient`;
  * - `acknowledge`: `bad-signature`, `wrong-attempt`;
  * - `sealed`: `bad-record`, `wrong-network`, `records-full`;
- * - `start`: `not-starter`, `too-few-seats`, `room-sealed`, `room-closed`.
+ * - `start`: `not-starter`, `too-few-seats`, `room-sealed`, `room-closed`;
+ * - `admit`: `not-starter`, `room-full`, `room-sealing`, `room-sealed`, `room-closed`, `malformed` (not by invitation).
  * @param address pays for invalid signatures
  */
 export async function signal(
@@ -88,6 +89,7 @@ function isKnown(entry: RoomEntry, { stream }: Sender, message: SignalMessage): 
     case "acknowledge":
     case "sealed":
     case "start":
+    case "admit":
       return false;
     default:
       return unreachable(message);
@@ -134,6 +136,10 @@ async function take(sender: Sender, message: SignalMessage): Promise<Refusal | u
       return mayStart(sender, message.starter)
         ? apply(sender, { type: "start" })
         : refuse("not-starter", "starting the table requires the starter's secret or the first seat");
+    case "admit":
+      return mayStart(sender, message.starter)
+        ? apply(sender, { type: "admit", seatKey: message.seatKey })
+        : refuse("not-starter", "admitting a joiner requires the starter's secret");
     default:
       return unreachable(message);
   }

@@ -1,0 +1,41 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
+import type { RoomSnapshot } from "@/lib/network/signaling/messages";
+import { presenceOf, seatKeyOf } from "@/lib/network/signaling/testing/roomFixtures";
+import { keyOf } from "./entry";
+import { createRoomFiles } from "./roomFiles";
+import { inputFromJson, inputToJson } from "./storedRoom";
+
+const folder = mkdtempSync(join(tmpdir(), "roundtable-invitation-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) });
+
+test("only the starter's secret admits a key, and a restarted server remembers the admission", async () => {
+  const server = restarted();
+  const { code, starter } = await server.room({ byInvitation: true });
+  const answer = await server.signal(
+    code,
+    streamId(1),
+    { type: "admit", starter: "0".repeat(32), seatKey: seatKeyOf(1) },
+    { type: "admit", starter, seatKey: seatKeyOf(2) },
+  );
+  expect(await answer.json()).toMatchObject({ refused: [{ index: 0, problem: { code: "not-starter" } }] });
+
+  const later = restarted();
+  for (const who of [1, 2])
+    await later.hub.rooms.apply(code, { type: "presence", presence: presenceOf(who), stream: keyOf(streamId(who)) });
+  const snapshot = await later.tell<RoomSnapshot>("room", undefined, { code });
+  expect(snapshot).toMatchObject({ byInvitation: true, seats: [seatKeyOf(2)], params: { dedupWindow: 2 ** 22 } });
+});
+
+test("servers that share a database can replay an admission", () => {
+  const input = { type: "admit", seatKey: seatKeyOf(1) } as const;
+  expect(inputFromJson(inputToJson(input))).toEqual(input);
+});
+
+test("a table by invitation cannot have genesis version 2", async () => {
+  await expect(startServer().room({ byInvitation: true, version: 2 })).rejects.toThrow("want version 3");
+});
