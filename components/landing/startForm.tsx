@@ -3,6 +3,7 @@
 import { useRouter } from "next/navigation";
 import { type FormEvent, type ReactNode, useEffect, useState } from "react";
 import { Button } from "@/components/ui/button";
+import { cn } from "@/components/ui/cn";
 import { Field, Input } from "@/components/ui/field";
 import { err } from "@/lib/base/result";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
@@ -65,8 +66,14 @@ export function StartForm() {
       <SeatsField seats={form.seats} fault={faults.seats} onChange={(seats) => change({ seats })} />
       <PresetField preset={form.preset} onChange={(preset) => change({ preset, overrides: {} })} />
       <DelegationField delegation={form.delegation} onChange={(delegation) => change({ delegation })} />
+      <Switch title="By invitation" checked={form.byInvitation} onChange={(byInvitation) => change({ byInvitation })}>
+        You admit each joiner to a seat.
+      </Switch>
       <ParamsFields form={form} faults={faults} onChange={(overrides) => change({ overrides })}>
-        <ApiField api={form.api} onChange={(api) => change({ api })} />
+        <Switch title="Open to programs" checked={form.api} onChange={(api) => change({ api })} className="mt-3">
+          Programs can read blocks and submit transactions at <span className="font-mono">/api/v1/tables/</span>{" "}
+          followed by the table's code.
+        </Switch>
       </ParamsFields>
       {faults.together !== undefined && (
         <p role="alert" className="text-fail text-sm">
@@ -145,20 +152,21 @@ const DelegationField = ({ delegation, onChange }: DelegationFieldProps) => (
   </ChoiceGroup>
 );
 
-interface ApiFieldProps {
-  readonly api: boolean;
-  readonly onChange: (api: boolean) => void;
+interface SwitchProps {
+  readonly title: string;
+  readonly checked: boolean;
+  readonly onChange: (checked: boolean) => void;
+  /** The explanation. */
+  readonly children: ReactNode;
+  readonly className?: string;
 }
 
-const ApiField = ({ api, onChange }: ApiFieldProps) => (
-  <label className="mt-3 flex items-start gap-2 text-sm">
-    <input type="checkbox" checked={api} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
+const Switch = ({ title, checked, onChange, children, className }: SwitchProps) => (
+  <label className={cn("flex items-start gap-2 text-sm", className)}>
+    <input type="checkbox" checked={checked} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
     <span>
-      <span className="font-medium">Open to programs</span>
-      <span className="block text-muted text-xs">
-        Programs can read blocks and submit transactions at <span className="font-mono">/api/v1/tables/</span> followed
-        by the table's code.
-      </span>
+      <span className="font-medium">{title}</span>
+      <span className="block text-muted text-xs">{children}</span>
     </span>
   </label>
 );

@@ -13,6 +13,7 @@ import { type Lobby as LobbyState, lobbyOf } from "@/lib/page/state/joining/lobb
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { TabState, UserError } from "@/lib/validator/session/state";
 import { keptOut } from "@/lib/validator/session/userError";
+import { Admission } from "./admission";
 import { JoinSteps } from "./joinSteps";
 import { LobbyActions } from "./lobbyActions";
 import { LobbySeatNode } from "./lobbySeat";
@@ -58,10 +59,15 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
       >
         {isOpen && (
           <>
-            {isWatching ? <Watching maySit={maySit(state, lobby)} /> : <NameField />}
+            {isWatching ? (
+              <Watching maySit={maySit(state, lobby)} isByInvitation={lobby.isByInvitation} />
+            ) : (
+              <NameField />
+            )}
+            <Admission lobby={lobby} />
             <LobbyActions lobby={lobby} isWatching={isWatching} />
             <Invitation />
-            {lobby.takenCount === 1 && !lobby.isSealing && <Alone />}
+            {lobby.takenCount === 1 && !lobby.isSealing && !lobby.isByInvitation && <Alone />}
           </>
         )}
       </aside>
@@ -73,7 +79,13 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
 const maySit = ({ self }: Pick<TabState, "self">, { seats, takenCount, isSealing }: LobbyState): boolean =>
   (self?.why === "asked" || self?.why === "no-seat") && !isSealing && takenCount < seats.length;
 
-function Watching({ maySit: isOffered }: { readonly maySit: boolean }) {
+function Watching({
+  maySit: isOffered,
+  isByInvitation,
+}: {
+  readonly maySit: boolean;
+  readonly isByInvitation: boolean;
+}) {
   const { roomCode } = useTab();
   return (
     <div className="flex flex-col gap-3">
@@ -81,7 +93,7 @@ function Watching({ maySit: isOffered }: { readonly maySit: boolean }) {
       {isOffered && (
         <Button asChild variant="primary" size="lg">
           <a href={inviteUrl("", roomCode, null, "another")}>
-            <Armchair /> Take a free seat
+            <Armchair /> {isByInvitation ? "Ask for a seat" : "Take a free seat"}
           </a>
         </Button>
       )}

@@ -25,7 +25,8 @@ export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
   const isLost = useTabState(({ online }) => online !== true);
   const practising = useTabState((state) => state.practice);
   const more = Math.min(free, PRACTICE_MAX - practising);
-  if (free <= 0 || lobby.isSealing) return null;
+  // At a table by invitation, the creator decides which validators have a seat.
+  if (free <= 0 || lobby.isSealing || (lobby.isByInvitation && starter === null)) return null;
 
   async function fill(): Promise<void> {
     setFilling(true);

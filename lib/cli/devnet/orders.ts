@@ -23,6 +23,20 @@ export function createOrders([first, ...others]: readonly Session[]): (order: Or
   async function perform(order: Order): Promise<Partial<Outcome>> {
     switch (order.type) {
       case "list":
+        return order.views
+          ? { views: own.seated().map(({ seat, session }) => [seat, session.store.getState().view]) }
+          : {};
+      case "submit": {
+        const { seat, text } = order;
+        const draft = { payload: new TextEncoder().encode(text), namespace: 0, salt: new Uint8Array(0) };
+        const { txId, duplicate } = await own
+          .sessionOf(seat)
+          .node()
+          .ask({ type: "submit", ...draft });
+        return { sent: { seat, id: txId, duplicate } };
+      }
+      case "restart":
+        own.sessionOf(order.seat).node().post({ type: "restart" });
         return {};
       case "inject": {
         const injected = { ...(await faults.inject(order.fault, order.seat, order.forMs)), fault: order.fault };

@@ -4,6 +4,7 @@
  */
 import * as z from "zod/mini";
 import { WITHHELD } from "@/lib/trace/fault";
+import type { View } from "@/lib/trace/view";
 import { countField, seatField } from "./fields";
 
 export const CONTROL_PATH = "/api/devnet";
@@ -23,10 +24,13 @@ const faultSchema = z.discriminatedUnion("type", [
 ]);
 
 const orderSchema = z.discriminatedUnion("type", [
-  z.strictObject({ type: z.literal("list") }),
+  z.strictObject({ type: z.literal("list"), views: z.optional(z.boolean()) }),
   z.strictObject({ type: z.literal("inject"), seat: seatField, fault: faultSchema, forMs: z.number() }),
   z.strictObject({ type: z.literal("heal"), seat: seatField, id: countField }),
   z.strictObject({ type: z.literal("healAll") }),
+  /** These two are for the scenarios of the lab. */
+  z.strictObject({ type: z.literal("submit"), seat: seatField, text: z.string() }),
+  z.strictObject({ type: z.literal("restart"), seat: seatField }),
 ]);
 export type Order = z.output<typeof orderSchema>;
 
@@ -50,6 +54,10 @@ export const outcomeSchema = z.object({
   injected: z.optional(activeSchema),
   /** The number of faults that the order has ended. */
   healed: z.optional(countField),
+  /** The transaction that the order has submitted. */
+  sent: z.optional(z.object({ seat: seatField, id: z.string(), duplicate: z.boolean() })),
+  /** The validators' views by seat, if the order asks for them. They come from the same program as the page. */
+  views: z.optional(z.array(z.tuple([seatField, z.custom<View>()]))),
   /** Why a validator has refused the order. */
   refused: z.optional(z.object({ code: z.string(), detail: z.string() })),
 });

@@ -10,11 +10,15 @@ import type { PoolMeter } from "@/lib/page/selectors/poolMeter";
 import { databases, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import { pageVisibility } from "@/lib/page/state/browser/visibility";
+import { faultsWithDevnet, stageWithDevnet } from "@/lib/page/state/devnet/controls";
+import { type Devnet, openDevnet } from "@/lib/page/state/devnet/devnet";
+import { takeSecret } from "@/lib/page/state/devnet/secret";
 import { watchAlone } from "@/lib/page/state/display/aloneWatch";
 import { createDisplayedView, type DisplayClock, type DisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPace, measureFrame } from "@/lib/page/state/display/pace";
 import type { Player } from "@/lib/page/state/history/player";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
+import { admitOwn } from "@/lib/page/state/joining/admitOwn";
 import { askedBy, askedFor } from "@/lib/page/state/joining/invite";
 import { openSession } from "@/lib/page/state/joining/open";
 import { rememberTable } from "@/lib/page/state/joining/recentTables";
@@ -36,7 +40,7 @@ import type { TraceLog } from "@/lib/trace/traceLog";
 import { createApi } from "@/lib/validator/session/api";
 import { createFaults, type Faults } from "@/lib/validator/session/faults";
 import { createOwnSeats } from "@/lib/validator/session/ownSeats";
-import { rememberedSeat } from "@/lib/validator/session/seatMemory";
+import { rememberedSeat, starterOf } from "@/lib/validator/session/seatMemory";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState, UserError } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
@@ -74,6 +78,7 @@ export interface Tab {
 }
 
 export function openTab(page: Window & typeof globalThis, roomCode: string): Tab {
+  const secret = takeSecret(page, sessionMemory(), roomCode);
   const { watch, another } = wishesOf(page, roomCode);
   const name = another ? friendlyName(Math.random) : ownName(localMemory(), Math.random);
   const session = openSession(page, roomCode, { name, watch, another, practice: false });
@@ -88,9 +93,9 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     openSession(page, roomCode, { name: called, watch: false, another: false, practice: true }),
   );
   const load = loadOf(page, session);
-  const own = createOwnSeats(session, practice.sessions);
-  const faults = createFaults(session, own);
-  const lab = createLab(createLiveStage(session, own, faults, Date.now), after);
+  const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
+  const { faults, lab } = controlsOf(session, practice, devnet);
+  const starter = starterOf(sessionMemory(), roomCode);
   page.roundtable = createApi(session, faults);
   const stops = [
     onRestored(page, () => {
@@ -99,6 +104,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
       practice.renew();
     }),
     ...watchBrowser(page, roomCode, session.store, clock),
+    ...(starter === null ? [] : [admitOwn(session, practice.sessions, starter)]),
     displayed.store.subscribe(pace.drawing),
     followOwn(session, displayed, submissions, visibility),
     session.store.subscribe((state, before) => {
@@ -129,6 +135,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
       ),
     close() {
       lab.clear();
+      devnet?.close();
       practice.close();
       load.stop();
       for (const stop of stops) stop();
@@ -137,6 +144,15 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
       session.leave();
     },
   };
+}
+
+/** The fault controls and the lab, which act on this page's validators and on those of a devnet. */
+function controlsOf(session: Session, practice: Practice, devnet: Devnet | null): Pick<Tab, "faults" | "lab"> {
+  const own = createOwnSeats(session, practice.sessions);
+  const ownFaults = createFaults(session, own);
+  const faults = devnet === null ? ownFaults : faultsWithDevnet(ownFaults, devnet);
+  const stage = createLiveStage(session, own, faults, Date.now);
+  return { faults, lab: createLab(devnet === null ? stage : stageWithDevnet(stage, devnet), pageTimers.after) };
 }
 
 /** Watches for browser and device conditions that affect the tab. Returns a stop function for each watcher. */

@@ -16,7 +16,8 @@ export interface Faults {
    */
   list(): readonly ActiveFault[];
   /**
-   * Lists the seats whose validators run in this page.
+   * Lists the seats that accept faults: those whose validators run in this page, and those of a devnet if the tab was
+   * opened with the devnet's link.
    *
    * @returns The seat numbers, starting with the tab's own seat.
    */

@@ -80,6 +80,11 @@ const WORDS: Readonly<Record<string, Words>> = {
     "This server could not open the table to programs. Clear “Open to programs” to start the table without it.",
     "retry",
   ],
+  "no-control": [
+    "This tab cannot control the devnet's validators",
+    "The server does not accept the secret in this link. You can still watch. To pause validators, open the link that the devnet has printed.",
+    "none",
+  ],
   misconfigured: ["The server is misconfigured", "The operator can find the reason in the server log.", "retry"],
   "no-route": [
     "Cannot connect to the other validators",

@@ -7,15 +7,18 @@ const answering = (status: number, body: unknown) =>
 
 describe("asking for a table", () => {
   test("says what differs from the preset and nothing else", () => {
-    expect(requestOf(emptyForm)).toEqual({ seats: 4, preset: "live", delegation: "fair" });
+    expect(requestOf(emptyForm)).toEqual({ version: 3, seats: 4, preset: "live", delegation: "fair" });
     expect(requestOf({ ...emptyForm, name: "Tea", overrides: { roundMs: "4000", idleMs: "1000" } })).toEqual({
       name: "Tea",
+      version: 3,
       seats: 4,
       preset: "live",
       delegation: "fair",
       params: { roundMs: 4_000 },
     });
     expect(requestOf({ ...emptyForm, api: true })).toMatchObject({ api: true });
+    expect(requestOf({ ...emptyForm, byInvitation: true })).toMatchObject({ byInvitation: true });
+    expect(requestOf({ ...emptyForm, overrides: { dedupWindow: "2048" } }).params).toEqual({ dedupWindow: 2_048 });
   });
 
   test("gives the code and the starter's secret", async () => {

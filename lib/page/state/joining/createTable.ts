@@ -4,7 +4,7 @@ import { parse } from "@/lib/network/signaling/fields";
 import { type Created, createdSchema } from "@/lib/network/signaling/messages";
 import { problemSchema } from "@/lib/network/signaling/problem";
 import { tidyName } from "@/lib/protocol/chain/names";
-import { PRESETS } from "@/lib/protocol/chain/params";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { UserError } from "@/lib/validator/session/state";
 import { userErrorOf, userErrorOfProblem } from "@/lib/validator/session/userError";
 import { paramsOf, type TableForm } from "./tableForm";
@@ -39,7 +39,7 @@ export async function createTable(
 export function requestOf(form: TableForm): Readonly<Record<string, unknown>> {
   const { seats, preset, delegation } = form;
   const name = tidyName(form.name);
-  const usual = Object.entries(PRESETS[preset]);
+  const usual = Object.entries(unboundedParams(PRESETS[preset]));
   const params = Object.fromEntries(
     Object.entries(paramsOf(form)).filter(
       ([key, value]) => key !== "delegation" && usual.some(([known, was]) => known === key && was !== value),
@@ -47,11 +47,13 @@ export function requestOf(form: TableForm): Readonly<Record<string, unknown>> {
   );
   return {
     ...(name === "" ? {} : { name }),
+    version: 3,
     seats,
     preset,
     delegation,
     ...(Object.keys(params).length === 0 ? {} : { params }),
     ...(form.api ? { api: true } : {}),
+    ...(form.byInvitation ? { byInvitation: true } : {}),
   };
 }
 

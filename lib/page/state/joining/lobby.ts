@@ -1,5 +1,6 @@
 /** The table before it is sealed: who holds which seat, according to the server, and the progress of sealing (P25). */
 import { countOf } from "@/lib/base/words";
+import { type Applicant, applicantsOf } from "@/lib/network/signaling/admission";
 import type { Linkage } from "@/lib/network/signaling/links";
 import { longestSeated } from "@/lib/network/signaling/starter";
 import { nameParts } from "@/lib/page/selectors/names";
@@ -25,6 +26,11 @@ export interface Lobby {
   readonly isSealing: boolean;
   /** True for the validator that has been seated longest. The table's creator may also start it. */
   readonly mayStart: boolean;
+  readonly isByInvitation: boolean;
+  /** The other joiners that wait for the creator to admit them. */
+  readonly applicants: readonly Applicant[];
+  /** This tab while it waits to be admitted; otherwise null. */
+  readonly ownApplication: Applicant | null;
   /** Number of observers. */
   readonly watching: number;
   /** What the table is waiting for, as a sentence. */
@@ -57,13 +63,23 @@ export function lobbyOf({ room, members, lobbySeats, acknowledged, self, freed, 
   });
   const isSealing = acknowledged !== null;
   const taken = seats.flatMap((seat) => (seat.taken === null ? [] : [seat.taken]));
+  const applicants = applicantsOf(room, members, lobbySeats);
+  const ownApplication = applicants.find(({ seatKey }) => seatKey === self?.signingKey) ?? null;
+  const isAdmissible = ownApplication !== null && !isSealing && taken.length < size;
   return {
     seats,
+    isByInvitation: room?.byInvitation === true,
+    applicants: applicants.filter((applicant) => applicant !== ownApplication),
+    ownApplication,
     takenCount: taken.length,
     isSealing,
     mayStart: self !== null && self.signingKey !== null && longestSeated(lobbySeats, members) === self.signingKey,
     watching: members.filter(({ role }) => role === "observer").length,
-    sentence: isSealed ? JOINING : sentenceOf(seats.length, taken, isSealing, { freed, linkage }),
+    sentence: isSealed
+      ? JOINING
+      : isAdmissible
+        ? WAITING
+        : sentenceOf(seats.length, taken, isSealing, { freed, linkage }),
     unreached: isSealing || isSealed || linkage === null ? null : unreachedWords(linkage, taken),
   };
 }
@@ -92,6 +108,8 @@ function presentOf({ seats, takenCount }: Lobby): readonly string[] {
 
 /** The server reports the table as sealed, but this tab has not read the signed genesis yet. */
 const JOINING = "The table is running, and this tab is joining it.";
+
+const WAITING = "This table is by invitation. Waiting for its creator to admit you to a seat.";
 
 function quorumWords(n: number): string {
   if (quorum(n) < n) return `${quorum(n)} of the ${n}`;

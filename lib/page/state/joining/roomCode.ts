@@ -1,11 +1,11 @@
 /** Parses a table's code as people type, dictate and paste it. */
-import { decoded, tableLinkIn } from "@/lib/base/pasted";
+import { controlIn, decoded, tableLinkIn, withControl } from "@/lib/base/pasted";
 import { pathOf, placeIn } from "@/lib/page/state/chain/tableAddress";
 import { askedFor } from "./invite";
 
 /**
  * The URL for typed text, which may be a code in any spelling or contain a link; null if it is neither. From a link it
- * keeps the block or transaction, `?watch` and the network id. A damaged id is kept too, because the table's page
+ * keeps the block or transaction, `?watch`, the network id and a devnet's secret. A damaged id is kept too, because the table's page
  * explains what is wrong with it.
  */
 export function destinationOf(typed: string): `/r/${string}` | null {
@@ -14,7 +14,9 @@ export function destinationOf(typed: string): `/r/${string}` | null {
   const place = placeIn(link.place?.split("/") ?? []);
   // A link to a block never takes a seat, even if its path is damaged.
   const watches = askedFor(link.query).watch || (place === null && link.place !== undefined);
-  return `/r/${link.code}${place === null ? "" : pathOf(place)}${watches ? "?watch" : ""}${link.identity === "" ? "" : `#${link.identity}`}`;
+  const secret = controlIn(typed);
+  const fragment = secret === null ? link.identity : withControl(link.identity, secret);
+  return `/r/${link.code}${place === null ? "" : pathOf(place)}${watches ? "?watch" : ""}${fragment === "" ? "" : `#${fragment}`}`;
 }
 
 /**

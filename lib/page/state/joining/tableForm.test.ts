@@ -40,6 +40,7 @@ describe("starting a table", () => {
     [{ seats: Number.NaN }, /1 to 64/],
     [{ overrides: { roundMs: "12" } }, /250 to 600000 ms/],
     [{ overrides: { roundMs: "1e3" } }, /whole number/],
+    [{ overrides: { dedupWindow: "1000" } }, /1024 to 67108864 transactions/],
     [{ overrides: { idleMs: "1900" } }, /clearingMs \+ idleMs/],
     [{ seats: 1, delegation: "whitepaper" }, /at least 2 seats/],
     [{ overrides: { maxBlockBytes: "2048" } }, /maxTxBytes/],

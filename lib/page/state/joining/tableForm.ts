@@ -4,16 +4,20 @@ import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import {
+  DEDUP_WINDOW_RANGE,
   type Delegation,
   PARAM_RANGES,
   type Params,
   PRESETS,
   type Preset,
   paramsFault,
+  unboundedParams,
 } from "@/lib/protocol/chain/params";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 
-export type ParamName = keyof typeof PARAM_RANGES;
+/** The form makes tables of genesis version 3, which have a deduplication window and no limit on the log. */
+const RANGES = { ...PARAM_RANGES, dedupWindow: DEDUP_WINDOW_RANGE };
+export type ParamName = Exclude<keyof typeof RANGES, "maxLogSize">;
 
 export interface TableForm {
   /** As it was typed. If it is empty, the server names the table after its code. */
@@ -25,6 +29,8 @@ export interface TableForm {
   readonly overrides: Readonly<Partial<Record<ParamName, string>>>;
   /** Whether programs can use the table through the HTTP API. */
   readonly api: boolean;
+  /** Whether the creator admits each joiner to a seat. */
+  readonly byInvitation: boolean;
 }
 
 /** The protocol's maximum number of seats (P1). */
@@ -51,6 +57,7 @@ export const emptyForm: TableForm = {
   delegation: "fair",
   overrides: {},
   api: false,
+  byInvitation: false,
 };
 
 export interface PresetText {
@@ -92,17 +99,17 @@ export const PARAM_TEXTS: readonly ParamText[] = [
   { name: "maxBlockBytes", title: "Block", unit: "bytes", text: "Maximum total size of a block's transactions." },
   { name: "maxBlockTxs", title: "Block", unit: "transactions", text: "Maximum number of transactions in a block." },
   {
-    name: "maxLogSize",
-    title: "Log",
+    name: "dedupWindow",
+    title: "Deduplication",
     unit: "transactions",
-    text: "Maximum number of transactions over the table's lifetime.",
+    text: "A duplicate of one of this many latest transactions is not ordered again.",
   },
 ];
 
 /** The parameters of the table. A value that is not an integer becomes NaN. */
 export function paramsOf({ preset, delegation, overrides }: TableForm): Params {
   const typed = Object.entries(overrides).map(([name, text]) => [name, readInteger(text)] as const);
-  return { ...PRESETS[preset], ...Object.fromEntries(typed), delegation };
+  return { ...unboundedParams(PRESETS[preset]), ...Object.fromEntries(typed), delegation };
 }
 
 export interface FormFaults {
@@ -116,8 +123,8 @@ export interface FormFaults {
 export function faultsOf(form: TableForm): FormFaults {
   const params = paramsOf(form);
   const outOfRange = PARAM_TEXTS.flatMap(({ name, unit }) => {
-    const [min, max] = PARAM_RANGES[name];
-    const value = params[name];
+    const [min, max] = RANGES[name];
+    const value = params[name] ?? Number.NaN;
     const isFine = Number.isSafeInteger(value) && value >= min && value <= max;
     return isFine ? [] : [[name, `A whole number from ${min} to ${max} ${unit}.`] as const];
   });

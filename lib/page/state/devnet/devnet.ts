@@ -1,0 +1,132 @@
+/**
+ * This tab's remote control of a devnet's validators (lib/cli/devnet/control.ts). It polls their active faults, and
+ * records each change in the tab's own trace, from which the page draws them like the faults of its own validators.
+ */
+import { createSerialQueue } from "@/lib/base/serialQueue";
+import { CONTROL_PATH, type Order, type Outcome, outcomeSchema } from "@/lib/network/signaling/devnet";
+import { parse } from "@/lib/network/signaling/fields";
+import { problemSchema } from "@/lib/network/signaling/problem";
+import type { ActiveFault, FaultFact, HealedWhy } from "@/lib/trace/fault";
+import type { View } from "@/lib/trace/view";
+import { NodeError } from "@/lib/validator/session/node";
+import type { Session } from "@/lib/validator/session/session";
+import { userErrorOf } from "@/lib/validator/session/userError";
+
+export interface Devnet {
+  /** The seats of the devnet's validators; none while the devnet does not respond. */
+  seats(): readonly number[];
+  /** The views of the validators by seat. They are fetched only while this is called regularly, so at first there are none. */
+  views(): ReadonlyMap<number, View>;
+  /** @throws NodeError if the server or a validator refuses the order */
+  order(order: Order): Promise<Outcome>;
+  close(): void;
+}
+
+export interface DevnetPlatform {
+  readonly fetch: typeof globalThis.fetch;
+  readonly dateMs: () => number;
+  readonly after: (delayMs: number, run: () => void) => () => void;
+}
+
+const POLL_MS = 1_000;
+/** While a scenario of the lab reads the validators' views. */
+const POLL_VIEWS_MS = 200;
+const REQUEST_MS = 10_000;
+/** Refusals after which polling is pointless: the secret is wrong, or the server is not a devnet. */
+const FINAL: readonly string[] = ["not-starter", "unknown-endpoint"];
+
+export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store" | "node">, secret: string): Devnet {
+  const { fetch, dateMs, after } = platform;
+  /** One request at a time, so that an older list of faults never replaces a newer one. */
+  const inTurn = createSerialQueue();
+  let last: Outcome | null = null;
+  let recorded: readonly ActiveFault[] = [];
+  let viewsWantedMs = 0;
+  let isClosed = false;
+  let cancel = (): void => undefined;
+
+  const order = (asked: Order): Promise<Outcome> =>
+    inTurn(async () => {
+      const outcome = await send(fetch, secret, asked);
+      last = asked.type === "list" ? outcome : { ...outcome, views: last?.views };
+      record(last.faults, asked);
+      if (last.refused !== undefined) throw new NodeError(last.refused.code, last.refused.detail);
+      return last;
+    });
+
+  function record(faults: readonly ActiveFault[], asked: Order): void {
+    const { view, left } = host.store.getState();
+    // A tab that joins again starts a new trace.
+    const isFollowing = view.table !== null && !left;
+    if (isFollowing)
+      for (const fact of changesOf(recorded, faults, asked, dateMs())) host.node().post({ type: "witness", fact });
+    recorded = isFollowing ? faults : [];
+  }
+
+  async function poll(): Promise<void> {
+    const views = dateMs() - viewsWantedMs < POLL_MS + POLL_VIEWS_MS;
+    try {
+      await order({ type: "list", views });
+    } catch (fault) {
+      last = null;
+      isClosed ||= fault instanceof NodeError && FINAL.includes(fault.code);
+      if (isClosed && fault instanceof NodeError)
+        host.store.setState({ trouble: userErrorOf("no-control", fault.message) });
+    }
+    if (!isClosed) cancel = after(views ? POLL_VIEWS_MS : POLL_MS, () => void poll());
+  }
+
+  void poll();
+  return {
+    seats: () => last?.seats ?? [],
+    views() {
+      viewsWantedMs = dateMs();
+      return new Map(last?.views);
+    },
+    order,
+    close() {
+      isClosed = true;
+      cancel();
+    },
+  };
+}
+
+/** @throws NodeError */
+async function send(fetch: DevnetPlatform["fetch"], secret: string, order: Order): Promise<Outcome> {
+  const answer: unknown = await fetch(CONTROL_PATH, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ secret, order }),
+    signal: AbortSignal.timeout(REQUEST_MS),
+  })
+    .then((response) => response.json())
+    .catch(() => null);
+  const outcome = parse(outcomeSchema, answer);
+  if (outcome.ok) return outcome.value;
+  const problem = parse(problemSchema, answer);
+  if (problem.ok) throw new NodeError(problem.value.code, problem.value.detail);
+  throw new NodeError("unreachable", "the devnet does not respond");
+}
+
+/** A restarted devnet numbers its faults from 1 again, so the time is part of a fault's identity. */
+const isAmong = (faults: readonly ActiveFault[], { seat, id, sinceMs }: ActiveFault): boolean =>
+  faults.some((other) => other.seat === seat && other.id === id && other.sinceMs === sinceMs);
+
+function changesOf(
+  before: readonly ActiveFault[],
+  now: readonly ActiveFault[],
+  asked: Order,
+  dateMs: number,
+): FaultFact[] {
+  const whyOf = ({ untilMs, fault }: ActiveFault): HealedWhy => {
+    if (asked.type === "heal" || asked.type === "healAll") return "asked";
+    if (untilMs <= dateMs) return "expired";
+    return fault.type === "withhold" && fault.rounds !== null ? "done" : "asked";
+  };
+  return [
+    ...before
+      .filter((it) => !isAmong(now, it))
+      .map((it) => ({ type: "healed", id: it.id, seat: it.seat, why: whyOf(it) }) as const),
+    ...now.filter((it) => !isAmong(before, it)).map((it) => ({ type: "fault", ...it }) as const),
+  ];
+}
