@@ -14,12 +14,22 @@ export type OptionSpec =
       readonly default: number;
     }
   | { readonly type: "choice"; readonly what: string; readonly of: readonly string[]; readonly default: string }
+  /** Any number of texts: the option may be repeated, and each value may be a comma-separated list. */
+  | { readonly type: "list"; readonly what: string }
   /** Any text. The option is required if it has no default. */
   | { readonly type: "text"; readonly what: string; readonly default?: string };
 
 export type Options<S extends Record<string, OptionSpec>> = {
-  readonly [K in keyof S]: S[K] extends { type: "flag" } ? boolean : S[K] extends { type: "integer" } ? number : string;
+  readonly [K in keyof S]: S[K] extends { type: "flag" }
+    ? boolean
+    : S[K] extends { type: "integer" }
+      ? number
+      : S[K] extends { type: "list" }
+        ? readonly string[]
+        : string;
 };
+
+type Value = boolean | number | string | readonly string[];
 
 /** Returns the parsed options, or an error message. */
 export function parseOptions<S extends Record<string, OptionSpec>>(
@@ -29,12 +39,12 @@ export function parseOptions<S extends Record<string, OptionSpec>>(
   const options = Object.fromEntries(
     Object.entries(spec).map(([name, { type }]) => [
       name,
-      { type: type === "flag" ? ("boolean" as const) : ("string" as const) },
+      { type: type === "flag" ? ("boolean" as const) : ("string" as const), multiple: type === "list" },
     ]),
   );
   try {
     const { values } = parseArgs({ args: withNumbers(spec, args), options, strict: true });
-    const parsed: Record<string, boolean | number | string> = {};
+    const parsed: Record<string, Value> = {};
     for (const [name, each] of Object.entries(spec)) {
       const value = readOption(name, each, values[name]);
       if (!value.ok) return value;
@@ -75,6 +85,8 @@ function rowOf(name: string, option: OptionSpec): HelpRow {
       return [`--${name} <n>`, `${what} (${option.min} to ${option.max}; default ${option.default})`];
     case "choice":
       return [`--${name} <name>`, `${what} (${option.of.join(", ")}; default ${option.default})`];
+    case "list":
+      return [`--${name} <text>`, what];
     case "text":
       return [`--${name} <text>`, `${what}${defaultOf(option.default)}`];
   }
@@ -89,9 +101,16 @@ function defaultOf(text: string | undefined): string {
 function readOption(
   name: string,
   option: OptionSpec,
-  given: string | boolean | undefined,
-): Result<boolean | number | string, string> {
+  given: string | boolean | readonly (string | boolean)[] | undefined,
+): Result<Value, string> {
   if (option.type === "flag") return ok(given === true);
+  if (option.type === "list")
+    return ok(
+      String(given ?? "")
+        .split(",")
+        .map((text) => text.trim())
+        .filter((text) => text !== ""),
+    );
   if (given === undefined)
     return option.default === undefined ? err(`missing required option --${name}: ${option.what}`) : ok(option.default);
   if (option.type === "text") return ok(String(given));
