@@ -5,7 +5,7 @@ import { useSelection } from "@/components/shell/address";
 import { cn } from "@/components/ui/cn";
 import { shortHash } from "@/lib/page/selectors/hashes";
 /** The progress of the newest own transaction, with the time of each step since it was submitted. */
-import { isExpired } from "@/lib/page/selectors/txWords";
+import { statusWords } from "@/lib/page/selectors/txWords";
 import { type Submission, stepReached, TX_STEPS, type TxStep } from "@/lib/page/state/transactions/submissions";
 import { useOwnTransactions, useView } from "@/lib/page/state/useTab";
 
@@ -53,11 +53,9 @@ export interface StepsProps {
 export function Steps({ submission, className }: StepsProps) {
   const reached = stepReached(submission);
   const others = useView(({ table, seat }) => (table === null ? 0 : table.n - (seat === null ? 0 : 1)));
-  if (isExpired(submission.status))
+  if (submission.status.type === "refused")
     return (
-      <p className={cn("text-muted text-sm", className)}>
-        Expired: this tab was away for too long to tell whether the transaction is final. Look it up in an archive.
-      </p>
+      <p className={cn("text-muted text-sm first-letter:uppercase", className)}>{statusWords(submission.status)}</p>
     );
   return (
     <ol

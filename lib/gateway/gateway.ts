@@ -1,8 +1,10 @@
 /** A gateway: the archive, the tables that it serves (catalog.ts), and the HTTP server that answers for them. */
+
 import { accessSync, constants, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { type Archive, openArchive } from "./archive/archive";
@@ -29,6 +31,8 @@ export interface GatewayOptions {
    */
   readonly directory: Directory | null;
   readonly settings: Settings;
+  /** The key with which the observers submit to tables that have `submitters` (P19). */
+  readonly identity?: KeyPair | undefined;
   /** What happens at a table. */
   readonly tell: (room: string, event: HeadlessEvent) => void;
   /** A fault of the server itself while it answered. */
@@ -69,7 +73,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     isShared: settings.databaseUrl !== undefined,
     isStandalone: directory === null,
     directory: directory ?? directoryAt(origin, fetch),
-    openSession: (session, handlers) => openObserverSession({ ...session, fetch }, handlers),
+    openSession: (session, handlers) =>
+      openObserverSession({ ...session, fetch, identity: options.identity }, handlers),
     onTable: (table) => metrics.watch(table),
   });
   const limits = createLimits(settings, () => performance.now());

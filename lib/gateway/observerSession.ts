@@ -25,7 +25,7 @@ export interface SessionHandlers {
 
 export type SessionOptions = Pick<
   HeadlessOptions,
-  "roomCode" | "networkId" | "checkpoint" | "origin" | "folder" | "fetch"
+  "roomCode" | "networkId" | "checkpoint" | "origin" | "folder" | "fetch" | "identity"
 >;
 
 /** Resolves to a sentence where the session can't be opened. */

@@ -5,6 +5,7 @@ const PROBLEMS = {
   malformed: [400, "The request is invalid", false],
   unauthorized: [401, "A valid API key is required", false],
   "foreign-origin": [403, "The request comes from another site", false],
+  "not-submitter": [403, "The gateway may not submit to this table", false],
   "unknown-table": [404, "No such table", false],
   "unknown-height": [404, "No block has this height", false],
   "unknown-transaction": [404, "No such transaction", false],

@@ -2,6 +2,7 @@
  * The protocol between a page and the worker that runs its validator, apart from the mesh (mesh.ts). Only the page
  * makes requests; the worker answers and reports. All values can be structured-cloned.
  */
+
 import type { Bytes } from "@/lib/base/bytes";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
@@ -9,6 +10,7 @@ import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail, InclusionBundle, Receipt, SeatStep, StoredBlock } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
 import type { ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -25,6 +27,8 @@ export type ToNode =
       readonly checkpoint?: Checkpoint | null;
       /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
       readonly inOrder?: boolean;
+      /** P19: the proof of an observer's submitter key, for this session. */
+      readonly submitter?: SubmitterProof | undefined;
       readonly wish: Wish;
       /** How this validator is called if it gets a seat at a table that has begun (P31). */
       readonly name?: string;

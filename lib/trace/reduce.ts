@@ -129,6 +129,7 @@ function apply(view: View, event: TraceEvent): View {
     case "message":
       return hearPeer(view, event);
     case "expired":
+    case "unsendable":
     case "limited":
       return view;
   }

@@ -145,6 +145,8 @@ const CHAIN_EVENTS = {
 const POOL_EVENTS = {
   /** Own transactions that left the mempool, because the node cannot tell whether they are final (P19). */
   expired: { ids: list(txId) },
+  /** Accepted transactions that the peers no longer take, because this node may not submit any more (P19). */
+  unsendable: { ids: list(txId) },
   /** Transactions that entered the pool, submitted here or received. At most SUMMARY_TX_IDS_MAX ids are listed. */
   pooled: {
     count: whole,

@@ -14,6 +14,7 @@ import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
 import { createRequests, type FromGateway, type ToGateway } from "@/lib/cli/gateway/messages";
 import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGateway";
 import { helpText } from "@/lib/cli/help";
+import { PASSPHRASE_VARIABLES, readPassphrase } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
 import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { passwordIn, readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
@@ -26,6 +27,7 @@ import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { readKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { codeOf } from "@/lib/validator/headless/processes";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 
@@ -37,6 +39,7 @@ const OPTIONS = {
   },
   server: TABLE_OPTIONS.server,
   data: { type: "text", what: "folder for the archive and the observers' data", default: ".data/gateway" },
+  key: { type: "text", what: "key file of a submitter, for tables that list their submitters", default: "" },
 } as const satisfies Record<string, OptionSpec>;
 
 const TRIES = 10;
@@ -45,6 +48,8 @@ const RETRY_MS = 500;
 const ENVIRONMENT = [
   ["GATEWAY_PORT", "TCP port to listen on (default PORT + 1, normally 3001)"],
   ["GATEWAY_HOST", "address to listen on (default 127.0.0.1, reachable only from this machine)"],
+  ["GATEWAY_KEY_FILE", "the default of --key; also read by the web server's gateway"],
+  ...PASSPHRASE_VARIABLES,
   ["API_KEYS", "API keys as name=secret,…; a request with a key has ten times the rate limit"],
   ["API_WRITE", 'set to "keys" to require an API key for submitting (default: no key is required)'],
   ["API_ORIGINS", "origins allowed by CORS, as https://app.example.org,… or *"],
@@ -85,6 +90,8 @@ interface Wanted {
   readonly authorization?: string | undefined;
   readonly folder: string;
   readonly settings: Settings;
+  /** Empty if the gateway has no submitter key. */
+  readonly keyFile: string;
 }
 
 const IS_OF_SERVER = process.send !== undefined && EARLIER_RUNS === null;
@@ -101,7 +108,7 @@ process.exit(
 function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
-  const { room, server, data: folder } = parsed.value;
+  const { room, server, data: folder, key } = parsed.value;
   const table = room === "" ? null : readTable({ room, server });
   if (table?.ok === false) return table;
   const origin = table === null ? readServer(server) : ok(table.value.origin);
@@ -110,11 +117,19 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   const settings = readSettings(process.env, port.ok ? port.value + 1 : 0);
   if (!settings.ok) return settings;
   const { authorization } = table?.value ?? passwordIn(server);
-  return ok({ table: table?.value ?? null, origin: origin.value, authorization, folder, settings: settings.value });
+  const keyFile = key || (process.env.GATEWAY_KEY_FILE ?? "");
+  return ok({
+    table: table?.value ?? null,
+    origin: origin.value,
+    authorization,
+    folder,
+    keyFile,
+    settings: settings.value,
+  });
 }
 
 /** Resolves to the exit code. */
-async function serve({ table, authorization, ...options }: Wanted, log: Log): Promise<number> {
+async function serve({ table, authorization, keyFile, ...options }: Wanted, log: Log): Promise<number> {
   const { ended, end } = untilEnd();
   const supervisor =
     EARLIER_RUNS === null
@@ -123,6 +138,8 @@ async function serve({ table, authorization, ...options }: Wanted, log: Log): Pr
           () => end(0),
           () => undefined,
         );
+  const keys = keyFile === "" ? ok(undefined) : await readKeyFile(keyFile, () => readPassphrase(keyFile));
+  if (!keys.ok) return giveUp(keys.error);
   const tell = (room: string, event: HeadlessEvent): void => {
     if (event.event === "block") supervisor?.progressed();
     const level = TOLD.includes(event.event) ? levelOf(event) : "debug";
@@ -137,7 +154,14 @@ async function serve({ table, authorization, ...options }: Wanted, log: Log): Pr
   if (IS_OF_SERVER && !process.connected) return 0;
   if (IS_OF_SERVER) process.once("disconnect", () => end(0));
   // Opening waits for as long as the database is down.
-  const opening = open({ ...options, fetch, directory, tell, report: (fault) => console.error(fault) });
+  const opening = open({
+    ...options,
+    identity: keys.value,
+    fetch,
+    directory,
+    tell,
+    report: (fault) => console.error(fault),
+  });
   const opened = await Promise.race([opening, ended]);
   if (typeof opened === "number") return opened;
   if (!opened.ok) return giveUp(opened.error);

@@ -8,6 +8,8 @@ const LEVELS: Partial<Record<HeadlessEvent["event"], LogLevel>> = {
   offline: "warn",
   waiting: "warn",
   refused: "warn",
+  expired: "warn",
+  unsendable: "warn",
   "round-failed": "warn",
   "disk-full": "warn",
 };

@@ -48,6 +48,8 @@ export function lineOf(event: HeadlessEvent): string {
       return `refused ${JSON.stringify(event.payload)}: ${event.code}: ${event.detail}`;
     case "expired":
       return `${countOf(event.ids.length, "accepted transaction")} expired; look up in an archive: ${event.ids.join(" ")}`;
+    case "unsendable":
+      return `this node may no longer submit; unless they become final, submit these transactions elsewhere: ${event.ids.join(" ")}`;
     case "waiting":
       return `waiting for ${event.detail}`;
     case "stopped":

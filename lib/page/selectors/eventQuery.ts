@@ -47,7 +47,7 @@ export const TYPE_WORDS: readonly string[] = [
   ...EVENT_TYPES,
   ...["commitment", "propose", "attest", "finality", "nullify"],
   ...["proposal", "vote", "certificate", "status", "evidence"],
-  ...["hello", "announce", "want", "transactions", "wantBlock", "block", "wantRange", "range"],
+  ...["hello", "announce", "want", "transactions", "submitter", "wantBlock", "block", "wantRange", "range"],
 ];
 
 export interface QueryFault {

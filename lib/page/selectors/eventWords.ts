@@ -177,6 +177,8 @@ function otherWords(event: Other, name: (seat: number | null) => string): string
       return `${txs(event.count)} ${event.own ? "submitted here" : "received from peers"}, added to the mempool`;
     case "pool":
       return `${countOf(event.waiting, "transaction")} in the mempool`;
+    case "unsendable":
+      return `${txs(event.ids.length)} cannot be sent: this tab may no longer submit`;
     case "expired":
       return `${txs(event.ids.length)} expired while this tab was away`;
     case "tx":

@@ -3,6 +3,7 @@
  * and lists the signatures and the VRF proof that are left to verify. The caller verifies them (lib/validator/runtime
  * with WebCrypto and noble, lib/lab/simulator symbolically) and then gets the `Verified` message from `mintVerified`.
  */
+
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type Certificate, certificateFault, votesIn } from "./certificate";
@@ -15,6 +16,7 @@ import { ignore, type Rejection, reject } from "./rejection";
 import { approvalCheck, changeIdOf, consentCheck, type SeatMessage } from "./seatChange";
 import { vrfAlpha } from "./seed";
 import type { Status } from "./status";
+import { type SubmitterProof, submitterBytes } from "./submitter";
 import { idsFault } from "./validity";
 import { type Commitment, type SignatureCheck, type SignedMessage, sameValue, signedBytes, type Vote } from "./votes";
 
@@ -48,7 +50,7 @@ export interface CheckContext {
 }
 
 export function checksOf(
-  message: ConsensusMessage | Exclude<SeatMessage, { type: "invite" }>,
+  message: ConsensusMessage | Exclude<SeatMessage, { type: "invite" }> | SubmitterProof,
   context: CheckContext,
 ): Result<Checks, Rejection> {
   switch (message.type) {
@@ -63,6 +65,13 @@ export function checksOf(
       if (approval.seat >= context.table.n)
         return err(reject("unknown-seat", `got seat ${approval.seat}, want a seat below ${context.table.n}`));
       return ok({ ...NOTHING_TO_CHECK, signatures: [approvalCheck(context.table, id, approval)] });
+    }
+    case "submitter": {
+      const { key, session, signature } = message;
+      return ok({
+        ...NOTHING_TO_CHECK,
+        signatures: [{ key: fromHex(key), bytes: submitterBytes(session), signature }],
+      });
     }
     case "commitment":
       return commitmentChecks(message.commitment, context);

@@ -61,6 +61,12 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
   announce: (draw) => ({ type: "announce", ids: sampleTxIds(draw, 6) }),
   want: (draw) => ({ type: "want", ids: sampleTxIds(draw, 6) }),
   transactions: (draw) => ({ type: "transactions", txs: Array.from({ length: draw(4) }, () => sampleTx(draw)) }),
+  submitter: (draw) => ({
+    type: "submitter",
+    key: sampleHash(draw),
+    session: sampleHash(draw),
+    signature: sampleBytes(draw, 64),
+  }),
   wantBlock: (draw) => ({ type: "wantBlock", blockId: sampleHash(draw) }),
   block: (draw) => ({ type: "block", header: sampleHeader(draw), txIds: sampleTxIds(draw, 6) }),
   wantRange: (draw) => ({ type: "wantRange", from: sampleHeight(draw), count: draw(2 ** 32 - 1) }),

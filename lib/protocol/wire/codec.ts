@@ -1,4 +1,5 @@
 /** Encodes and decodes messages: a version byte, then the message. Everything else is refused. */
+
 import type { Bytes } from "@/lib/base/bytes";
 import { err, type Result } from "@/lib/base/result";
 import { type CertificateParts, certificateParts } from "@/lib/protocol/chain/certificate";
@@ -24,6 +25,7 @@ import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { sealedRecordPart } from "@/lib/protocol/chain/sealing";
 import { seatMembers } from "@/lib/protocol/chain/seatChange";
+import { submitterProofPart } from "@/lib/protocol/chain/submitter";
 import { transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { IDS_PER_MESSAGE_MAX, MESSAGE_BYTES_MAX, OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX } from "./limits";
@@ -80,6 +82,7 @@ const transactionMembers = {
   announce: [32, struct<Member<TransactionMessage, "announce">>({ type: literal("announce"), ids: idsPart })],
   want: [33, struct<Member<TransactionMessage, "want">>({ type: literal("want"), ids: idsPart })],
   transactions: [34, transactionsPart],
+  submitter: [35, submitterProofPart],
 } as const;
 
 const blockMembers = ({ finality }: CertificateParts) => {

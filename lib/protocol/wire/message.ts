@@ -2,6 +2,7 @@
  * All messages between validators. Seats sign the consensus messages. The others need no signature: ids identify
  * transactions, and certificates prove blocks.
  */
+
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
@@ -9,6 +10,7 @@ import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SeatMessage } from "@/lib/protocol/chain/seatChange";
+import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
 export type WireMessage = ConsensusMessage | LobbyMessage | TransactionMessage | BlockMessage | SeatMessage;
@@ -23,7 +25,8 @@ export type TransactionMessage =
   /** The sender has these transactions; the receiver requests what it lacks. */
   | { readonly type: "announce"; readonly ids: readonly TxId[] }
   | { readonly type: "want"; readonly ids: readonly TxId[] }
-  | TransactionsMessage;
+  | TransactionsMessage
+  | SubmitterProof;
 
 export interface TransactionsMessage {
   readonly type: "transactions";
@@ -85,6 +88,7 @@ export type Priority = "control" | "votes" | "blocks" | "sync";
 export function priorityOf(message: WireMessage): Priority {
   switch (message.type) {
     case "hello":
+    case "submitter":
       return "control";
     case "commitment":
     case "proposal":

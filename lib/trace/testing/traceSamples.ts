@@ -85,6 +85,7 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
   missing: [{ type: "missing", blocks: 7 }],
   pooled: [{ type: "pooled", count: 2, ids: [txId(3), txId(4)], own: true, sizes: [99, 0] }],
   expired: [{ type: "expired", ids: [txId(3)] }],
+  unsendable: [{ type: "unsendable", ids: [txId(3)] }],
   pool: [{ type: "pool", waiting: 2, own: 1 }],
   tx: [
     { ...tx, status: { type: "unknown" } },

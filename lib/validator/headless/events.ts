@@ -58,6 +58,8 @@ export type HeadlessEvent =
   | { readonly event: "refused"; readonly code: string; readonly detail: string; readonly payload: string }
   /** Accepted transactions that this validator no longer tracks. They may be final: look them up in an archive. */
   | { readonly event: "expired"; readonly ids: readonly TxId[] }
+  /** Accepted transactions that this node can no longer send, because it has neither a seat nor a submitter key. */
+  | { readonly event: "unsendable"; readonly ids: readonly TxId[] }
   /** The validator has made no progress for some seconds. `detail` completes the words "waiting for". */
   | {
       readonly event: "waiting";
@@ -90,6 +92,7 @@ const REPORTED = [
   "storage",
   "missing",
   "expired",
+  "unsendable",
   "halted",
 ] as const;
 
@@ -156,7 +159,8 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
     case "missing":
       return { event: "blocks-missing", blocks: event.blocks };
     case "expired":
-      return { event: "expired", ids: event.ids };
+    case "unsendable":
+      return { event: event.type, ids: event.ids };
     case "halted":
       return { event: "failed", code: "halted", detail: `two final blocks at height ${event.height}` };
     default:

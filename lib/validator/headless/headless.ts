@@ -33,7 +33,10 @@ export interface HeadlessOptions {
   readonly watch: boolean;
   /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
   readonly inOrder?: boolean;
-  /** The keys of a key file (keys/keyFile.ts). They are used instead of new keys, and never written to the folder. */
+  /**
+   * The keys of a key file (keys/keyFile.ts). They are used instead of new keys, and never written to the folder. With
+   * `watch` they serve only as the submitter key (P19).
+   */
   readonly identity?: KeyPair | undefined;
   /** P36: the only genesis to sign. `roomCode` and `networkId` must be those of this genesis. */
   readonly genesis?: PinnedGenesis | undefined;
@@ -75,6 +78,7 @@ export async function openHeadless(
     name,
     watch,
     inOrder,
+    submitterKey: watch ? options.identity?.secretKey : undefined,
     another: false,
     practice: false,
   });

@@ -23,6 +23,7 @@ import { isAskedBy } from "@/lib/validator/machine/membership/asks";
 import { ASK_RATE } from "@/lib/validator/machine/state/seatingState";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import { AHEAD_PER_PEER_MAX, type Neighbour, type NodeState } from "@/lib/validator/machine/state/state";
+import { isListed } from "@/lib/validator/machine/state/submitters";
 import { isHistoryResponse } from "@/lib/validator/machine/sync/historyJob";
 
 /**
@@ -47,6 +48,7 @@ export const WAITS = ignore("future", "got a message of the next height");
 export const MADE_FOR_ANOTHER = ignore("stale", "got a commitment that follows another block than the final one");
 const UNWANTED_APPROVAL = ignore("unwanted", "got an approval of a change that is not known here");
 const TOO_MANY = ignore("rate-limited", "got more requests for a seat than one neighbour may pass on");
+const NOT_SUBMITTER = ignore("not-submitter", "got a proof for another session, or of a key that may not submit");
 const UNKNOWN_PEER = ignore("wrong-network", "got a message before a hello of this network");
 
 /** @param nowMs the time on the monotonic clock */
@@ -71,6 +73,9 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
       return admitAsk(node, peer, message.change, nowMs);
     case "approval":
       return admitApproval(node, message);
+    case "submitter":
+      if (peer.isSubmitter) return KNOWN;
+      return message.session === peer.session && isListed(node, message.key) ? "verify" : NOT_SUBMITTER;
     case "status":
       return "verify";
     // Blocks and ranges of blocks can be large, so the validator accepts only those that it has requested.

@@ -1,14 +1,17 @@
 /** P17: the stored data and settings from which a validator's state is built, for a new chain or after a restart. */
+
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, seatOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { genesisTip, tipOf } from "@/lib/protocol/chain/validity";
 import type { Instant } from "@/lib/protocol/consensus/input";
 import { restore } from "@/lib/protocol/consensus/restore";
 import { begin } from "@/lib/protocol/gossip/assembly";
 import { confirm, submitToPool } from "@/lib/protocol/mempool/pool";
+import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { Log } from "@/lib/validator/machine/state/log";
@@ -33,6 +36,8 @@ export interface Boot {
    * them later in the background (P22).
    */
   readonly inOrder?: boolean;
+  /** P19: this observer's proof of its submitter key. */
+  readonly submitter?: SubmitterProof | null;
   /** True if the node has run before. False only for the first start, directly after the genesis was signed. */
   readonly restarted: boolean;
 }
@@ -57,6 +62,7 @@ export function bootNode(
     newcomer = null,
     checkpoint = null,
     inOrder = false,
+    submitter = null,
     restarted,
   }: Boot,
   now: Instant,
@@ -90,6 +96,7 @@ export function bootNode(
     log,
     now.monotonicMs,
   );
+  node.submitter = submitter;
   // P19: the store returns pending transactions in the order in which they were accepted.
   for (const { id, tx } of pool) {
     submitToPool(node.pool, id, tx);
@@ -103,6 +110,7 @@ export function bootNode(
   if (tip !== null) node.recentIds.set(tip.header.height, tip.blockId);
   const context: Context = { node, now, out: [], queue: [] };
   translateAll(context, restored.effects);
+  reportUnsendable(context);
   if (!image.intact) context.queue.push({ type: "forgot" });
   context.queue.push({ type: "pool", waiting: proposable(node) });
   drive(context);

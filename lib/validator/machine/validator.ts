@@ -32,6 +32,7 @@ import {
   repeatAsks,
 } from "@/lib/validator/machine/membership/seating";
 import {
+  deliverChanges,
   loadOf,
   onAnnounce,
   onAnnouncedLookedUp,
@@ -47,6 +48,7 @@ import {
   onRemind,
   scheduleRemind,
 } from "@/lib/validator/machine/mempool/spreading";
+import { onSubmitterProved, proveSubmitter, reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import {
   onSubmissionNotWritten,
   onSubmit,
@@ -75,6 +77,7 @@ import { drive } from "./drive";
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
   const context: Context = { node, now, out: [], queue: [] };
   const { height } = node.core.tip;
+  const { table } = node;
   stayAwake(node, now.monotonicMs);
   apply(context, input);
   drive(context);
@@ -83,6 +86,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
     lookAtAsks(context);
     drive(context);
   }
+  if (node.table !== table) reportUnsendable(context);
   pumpSync(context);
   pumpHistory(context);
   discloseIfLevel(context, node.core.tip.height > height);
@@ -129,7 +133,8 @@ function apply(context: Context, input: NodeInput): void {
     case "seatingSigned":
       return onSeatingSigned(context, input.purpose, input.signature);
     case "changeVerified":
-      return onChangeVerified(context, input.id, input.valid);
+      onChangeVerified(context, input.id, input.valid);
+      return deliverChanges(context);
     case "ahead":
       return noteClaim(context.node.sync, input.peer, input.height);
     case "forked":
@@ -149,11 +154,17 @@ function apply(context: Context, input: NodeInput): void {
  * Creates the state for a newly connected peer. The peer's seat is looked up by signing key, because the validator set
  * may have changed since the link opened.
  */
-function neighbourOf({ table, peers }: NodeState, { seat, key }: Extract<NodeInput, { type: "peerUp" }>): Neighbour {
+function neighbourOf(
+  { table, peers }: NodeState,
+  { seat, key, session = null }: Extract<NodeInput, { type: "peerUp" }>,
+): Neighbour {
   const own = key ?? (seat === null ? null : (table.validators[seat]?.signingKey ?? null));
   return {
     seat: own === null ? null : seatOf(table, own),
     key: own,
+    session,
+    isSubmitter: false,
+    change: null,
     guestLane: freeGuestLane(peers.values()),
     isNear: false,
     keepsOrder: false,
@@ -201,6 +212,8 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       return onWant(context, from, message.ids);
     case "transactions":
       return onTransactions(context, from, message);
+    case "submitter":
+      return onSubmitterProved(context, from);
     case "wantBlock": {
       const block = node.assembly.blocks.get(message.blockId) ?? node.lastFinal;
       if (block?.blockId !== message.blockId || block.header === null) return;
@@ -243,6 +256,7 @@ function onHello(context: Context, from: PeerId): void {
   // Tell the peer again that this node supports ordered transactions (see `greet`). A peer also sends a `hello` when it
   // restarts while the link stays open, and a restarted peer has forgotten what this node supports.
   if (peer?.keepsOrder) greet(context, from);
+  proveSubmitter(context, from);
   if (peer === undefined || peer.network === "ours") return;
   peer.network = "ours";
   minds(context.node, context.now.monotonicMs);

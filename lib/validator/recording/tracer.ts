@@ -14,6 +14,7 @@ import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import { UNSENDABLE } from "@/lib/validator/machine/state/submitters";
 import { factOf, idsOf, messageFact } from "./describe";
 import type { Watch } from "./watch";
 
@@ -168,6 +169,12 @@ function createFollowed(): (node: NodeState, note: NodeNote) => TraceFact[] {
       // After a restart no transaction is tracked yet, so the newest IDs are reported as well.
       const ids = note.ids.filter((id, at) => followed.delete(id) || at >= note.ids.length - SAMPLE_MAX);
       return ids.map((id) => ({ type: "tx", id, status: EXPIRED }));
+    }
+    if (note.type === "unsendable") {
+      // These transactions stay tracked, because a validator that has them already can still make them final.
+      const ids = note.ids.filter((id, at) => followed.has(id) || at >= note.ids.length - SAMPLE_MAX);
+      for (const id of ids) followed.add(id);
+      return ids.map((id) => ({ type: "tx", id, status: UNSENDABLE }));
     }
     const facts = progress(node, note, followed);
     if (note.type !== "final") return facts;

@@ -36,6 +36,7 @@ export interface Runner {
    * @param sealed the peer's hello, if it arrived on this link before a restart, because a peer sends it only once
    * @param key the signing key of a peer that has no seat but may get one
    * @param hasGreeted true if the peer's greeting (P19) arrived on this link before a restart
+   * @param session the peer's session key
    */
   linkUp(
     peer: PeerId,
@@ -43,6 +44,7 @@ export interface Runner {
     sealed?: SignedGenesis | null,
     key?: PublicKey | null,
     hasGreeted?: boolean,
+    session?: string,
   ): void;
   /** Reports that the link to this peer has low latency (P35). */
   linkNear(peer: PeerId): void;
@@ -78,8 +80,8 @@ export function createRunner(deps: RunnerDeps): Runner {
       for (const effect of effects) perform(runtime, effect);
       dispatch(runtime, { type: "history", input: { type: "start" } });
     },
-    linkUp(peer, seat, sealed = null, key = null, hasGreeted = false) {
-      dispatch(runtime, { type: "peerUp", peer, seat, key });
+    linkUp(peer, seat, sealed = null, key = null, hasGreeted = false, session: string | null = null) {
+      dispatch(runtime, { type: "peerUp", peer, seat, key, session });
       if (hasGreeted) reconsider(runtime, peer, { type: "hello", sealed: null });
       if (sealed !== null) reconsider(runtime, peer, { type: "hello", sealed });
     },

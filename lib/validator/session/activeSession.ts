@@ -2,15 +2,17 @@
  * What a tab holds while it has joined a table: session key, worker, signaling client, links. Opened on joining, closed
  * on leaving; joining again opens a new one.
  */
-import { toHex } from "@/lib/base/bytes";
+
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { createSignalChecks, type SignalChecks } from "@/lib/network/signaling/checks";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { createSignalingClient, type SignalingClient } from "@/lib/network/signaling/signaling";
 import type { FromNode, Wish } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
-import type { NetworkId } from "@/lib/protocol/chain/ids";
-import { generateSigningKey } from "@/lib/protocol/crypto/signer";
+import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
+import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
+import { generateSigningKey, publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createLinks, type TabLinks } from "./links";
@@ -35,6 +37,8 @@ export interface SessionOptions {
   readonly practice: boolean;
   /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
   readonly inOrder?: boolean;
+  /** P19: the secret key with which an observer proves that it may submit. */
+  readonly submitterKey?: Bytes | undefined;
 }
 
 export interface ActiveSession {
@@ -77,6 +81,7 @@ export async function openActiveSession(
     networkId,
     checkpoint: options.checkpoint ?? null,
     inOrder: options.inOrder ?? false,
+    submitter: options.submitterKey && submitterProof(options.submitterKey, sessionKey.publicKey),
     wish,
     name: store.getState().name,
     mesh: port1,
@@ -130,6 +135,11 @@ export async function openActiveSession(
     },
   };
   return active;
+}
+
+function submitterProof(secretKey: Bytes, sessionKey: Bytes): SubmitterProof {
+  const [key, session] = [toHex(publicKeyOf(secretKey)) as PublicKey, toHex(sessionKey) as PublicKey];
+  return { type: "submitter", key, session, signature: signWith(secretKey, submitterBytes(session)) };
 }
 
 /** Its key is not in the genesis, so that the server cannot know whether it has a seat by now (P31). */

@@ -48,6 +48,7 @@ export interface RoundtableApi {
    * @throws `pool-full` if the mempool has no room. Retry after the next block.
    * @throws `storage-full` if the browser's storage is nearly full.
    * @throws `log-full` if the table's log has reached its maximum size.
+   * @throws `not-submitter` if the table has `submitters`, and this tab has no seat or is about to lose its seat.
    * @throws `paused` if the validator is paused.
    */
   submit(payload: string | Uint8Array, namespace?: number): Promise<{ readonly id: TxId; readonly duplicate: boolean }>;
@@ -58,8 +59,10 @@ export interface RoundtableApi {
    * const { type } = await roundtable.transaction(id);
    * @param id The ID of the transaction: 64 hexadecimal digits.
    * @returns An object whose `type` is `unknown`, `pooled`, `proposed` or `attested` (with `height` and `round`),
-   * `final` (with `height` and the log `index`), or `refused` (with the `code` `log-full`). The type is `unknown` until
-   * this tab has received the transaction itself, even if a proposal lists its ID.
+   * `final` (with `height` and the log `index`), or `refused` (with a `code`). The type is `unknown` until
+   * this tab has received the transaction itself, even if a proposal lists its ID. The code is `log-full` if the log
+   * has ended, `not-submitter` if this tab may no longer submit, or `expired` if this tab was away for too long to tell
+   * whether the transaction is final. Look an expired transaction up in an archive before you submit it again.
    */
   transaction(id: string): Promise<TxStatus>;
   /**

@@ -118,4 +118,5 @@ const EVENT_TYPES: Readonly<Record<TraceEvent["type"], true>> = {
   unserved: true,
   missing: true,
   expired: true,
+  unsendable: true,
 };

@@ -155,6 +155,11 @@ const WORDS: Readonly<Record<string, Words>> = {
     "It has reached the maximum number of transactions that its parameters allow.",
     "none",
   ],
+  "not-submitter": [
+    "This tab may not submit to this table",
+    "The table takes transactions only from its validators and from the submitters that its genesis lists.",
+    "none",
+  ],
   busy: ["Your validator is busy with other requests", "Try again in a moment.", "retry"],
   "too-few-seats": ["Too few seats are taken", "The whitepaper's draw needs at least two.", "none"],
   "not-starter": [

@@ -13,6 +13,7 @@ import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import { isUnsendable, UNSENDABLE } from "@/lib/validator/machine/state/submitters";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import { writeRecording } from "@/lib/validator/recording/replay";
 import type { Tracer } from "@/lib/validator/recording/tracer";
@@ -131,6 +132,7 @@ async function statusOf(node: NodeState, store: Store, txId: TxId): Promise<TxSt
   if (place !== null && place.index >= windowStart(node.table.params, node.log.range.size))
     return { type: "final", ...place };
   if (isStranded(node, txId)) return STRANDED;
+  if (isUnsendable(node, txId)) return UNSENDABLE;
   const { height, rounds } = node.core.current;
   const inBlock = (blockId: BlockId) => node.assembly.blocks.get(blockId)?.position.has(txId) ?? false;
   for (const [round, { attested }] of rounds)

@@ -81,6 +81,7 @@ export async function createHost(
       name: open.name ?? "",
       checkpoint: open.checkpoint ?? null,
       inOrder: open.inOrder ?? false,
+      submitter: open.submitter,
       messageVerifier: createMessageVerifier(verifier, curve),
       clock,
       tracer,

@@ -69,7 +69,7 @@ export function createLinks(openMesh: OpenMesh, tracer: Tracer, onSealed: (recor
     const seat = seatOf(seatKey);
     tracer.record({ type: "peerUp", peer, seat, session });
     linked.isTold = true;
-    attached.linkUp(peer, seat, sealed, seatKey, hasGreeted);
+    attached.linkUp(peer, seat, sealed, seatKey, hasGreeted, session);
     if (near.has(peer)) attached.linkNear(peer);
   }
 

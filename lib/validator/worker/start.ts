@@ -1,10 +1,12 @@
 /** Starts a validator runtime from its store (P16, P17), with its recorder, its faults and the watch on the disk. */
+
 import { assert } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { bootNode } from "@/lib/validator/machine/boot";
@@ -43,6 +45,7 @@ export interface StartDeps {
   readonly name: string;
   readonly checkpoint: Checkpoint | null;
   readonly inOrder: boolean;
+  readonly submitter: SubmitterProof | null;
   /** P32: its seat was given to somebody else. */
   readonly onReplaced: () => void;
 }
@@ -57,7 +60,15 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
   const signingKey = keys === null ? null : (toHex(keys.signing.publicKey) as PublicKey);
   const newcomer = keys && { signingKey, vrfKey: toHex(keys.vrf.publicKey) as PublicKey, name: deps.name };
   const { checkpoint, inOrder } = deps;
-  const about = { table, sealed, image, log, signingKey, newcomer: newcomer as Validator | null };
+  const about = {
+    table,
+    sealed,
+    image,
+    log,
+    signingKey,
+    submitter: deps.submitter,
+    newcomer: newcomer as Validator | null,
+  };
   const { node, effects } = bootNode({ ...about, checkpoint, inOrder, restarted }, clock.now());
   assert(node.core.seat !== null || keys === null || isChanging(table), "who has a seat's keys has the seat");
   tracer.follow(node);

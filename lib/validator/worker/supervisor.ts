@@ -9,6 +9,7 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { createFaultInjector, type FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { foundingSet, presentTable } from "@/lib/validator/machine/boot";
@@ -30,6 +31,7 @@ export interface SupervisorDeps {
   /** A block that the chain has, by the invitation (P34); null if it named none. */
   readonly checkpoint: Checkpoint | null;
   readonly inOrder: boolean;
+  readonly submitter?: SubmitterProof | undefined;
   readonly messageVerifier: MessageVerifier;
   readonly clock: Clock;
   readonly tracer: Tracer;
@@ -180,6 +182,7 @@ async function run(
     name: supervisor.deps.name,
     checkpoint: supervisor.deps.checkpoint,
     inOrder: supervisor.deps.inOrder,
+    submitter: supervisor.deps.submitter ?? null,
     onReplaced: () => void opened.retire?.(),
   });
   supervisor.running = { table, sealed, runner };

@@ -90,6 +90,7 @@ export function byteSizeOf(message: WireMessage): number {
     case "approval":
       return 3 * SIGNED_BYTES;
     case "hello":
+    case "submitter":
     case "invite":
     case "wantBlock":
     case "wantRange":

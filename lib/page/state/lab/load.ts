@@ -163,5 +163,6 @@ const FINAL_CODES: ReadonlySet<string> = new Set([
   "not-started",
   "storage-full",
   "log-full",
+  "not-submitter",
   "crash",
 ]);

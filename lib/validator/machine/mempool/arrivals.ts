@@ -4,6 +4,7 @@
  * predecessor is in the mempool or is final (lib/protocol/mempool/early.ts). To find out whether a transaction or its
  * predecessor is already final, this node first looks up the two IDs in the log.
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
@@ -16,8 +17,10 @@ import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { LookUpPurpose } from "@/lib/validator/machine/state/effect";
 import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/state/state";
+import { mayDeliver } from "@/lib/validator/machine/state/submitters";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { FORWARD_DELAY_MS, scheduleFlush } from "./spreading";
+import { isChangePooled, isNewChange } from "./submitters";
 import { poolChanged } from "./transactions";
 import { isStale } from "./window";
 
@@ -32,6 +35,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   // peer will resend the transactions with their predecessors, so keep these copies out of the mempool.
   const unnamed = node.peers.get(from)?.keepsOrder ? "unknown" : "none";
   const { pendingAt = 0 } = message;
+  const isAllowed = mayDeliver(node, node.peers.get(from));
   const txs: Transaction[] = [];
   const ids: TxId[] = [];
   const after: (TxId | null)[] = [];
@@ -43,10 +47,11 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    const predecessor = message.after?.[i] ?? unnamed;
+    const predecessor = isAllowed ? (message.after?.[i] ?? unnamed) : "none";
     if (endsRequest(node, from, id)) got(node.txWants, id);
     supplyBody(context, id, tx);
-    if (pooledTx(node.pool, id) === undefined && predecessor !== "unknown") {
+    const isNew = pooledTx(node.pool, id) === undefined && predecessor !== "unknown";
+    if (isNew && (isAllowed || isNewChange(context, from, id, tx, pendingAt))) {
       txs.push(tx);
       ids.push(id);
       after.push(predecessor === "none" ? null : predecessor === "previous" ? previous : predecessor);
@@ -58,6 +63,16 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   if (txs.length === 0 || isStale(node, pendingAt) || !mayLookUp(node, from, loadOf(asked, txs))) return;
   const tip = node.core.tip.height;
   out.push({ type: "lookUp", ids: asked, purpose: { type: "deliver", from, txs, after, pendingAt, tip } });
+}
+
+/** Handles the changes from peers that may not submit again, once the signatures of those changes are verified. */
+export function deliverChanges(context: Context): void {
+  for (const [from, peer] of context.node.peers) {
+    if (peer.change === null || context.node.changes.get(peer.change.id) === "checking") continue;
+    const { tx, pendingAt } = peer.change;
+    peer.change = null;
+    onTransactions(context, from, { type: "transactions", txs: [tx], after: ["none"], pendingAt });
+  }
 }
 
 /**
@@ -90,12 +105,14 @@ export function onDelivered(
   let isFull = false;
   // The window may have moved during the lookup.
   const isTooOld = isStale(node, pendingAt);
+  // Another copy of a change, with another salt, may have entered the mempool during the lookup.
+  const isAllowed = mayDeliver(node, node.peers.get(from));
   for (const [i, tx] of txs.entries()) {
     const id = ids[i] as TxId;
     if (final.has(id)) continue;
     // While the store was being queried, a proposal that contains this transaction may have arrived.
     if (node.txWants.wants.get(id)?.needed && got(node.txWants, id)) supplyBody(context, id, tx);
-    if (isTooOld) continue;
+    if (isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
     const predecessor = after[i] ?? null;
     const isPending = predecessor !== null && !final.has(predecessor);
     const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: isPending ? predecessor : null });
@@ -131,6 +148,7 @@ function onPooled(context: Context, from: PeerId, ids: readonly TxId[]): void {
 }
 
 export function onAnnounce({ node, out }: Context, from: PeerId, ids: readonly TxId[]): void {
+  if (!mayDeliver(node, node.peers.get(from))) return;
   const announced = new Set(ids);
   // The predecessor of a held transaction may have expired at the peer, and will then never arrive. If the peer no
   // longer announces the predecessor, request the transaction again to learn its current predecessor.

@@ -2,8 +2,10 @@
  * P19: forwards transactions to the validators. Small transactions are sent in full, in batches. Large transactions are
  * announced by ID, and peers request the ones that they lack.
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
 import {
@@ -27,6 +29,7 @@ import type { Predecessor } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, towardsSeats } from "@/lib/validator/machine/state/context";
 import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import { maySubmit } from "@/lib/validator/machine/state/submitters";
 
 /**
  * How long this node collects transactions from observers before forwarding them as one batch. Transactions from this
@@ -51,7 +54,7 @@ export function onFlush(context: Context): void {
   for (const id of new Set(node.outbox)) {
     const tx = pooledTx(node.pool, id);
     if (tx === undefined) continue;
-    if (encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX) small.set(id, tx);
+    if (maySubmit(node) && encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX) small.set(id, tx);
     else large.push(id);
   }
   node.outbox = [];
@@ -128,9 +131,21 @@ export function onRemind(context: Context): void {
 }
 
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {
-  if (context.node.undisclosed !== null) return;
+  const { node } = context;
+  if (node.undisclosed !== null) return;
+  // Peers ignore the announcements of a node that may not submit, and take only validator set changes from that node.
+  if (!maySubmit(node)) return sendBodies(context, to, changesAmong(node.pool, ids));
   for (let at = 0; at < ids.length; at += IDS_PER_MESSAGE_MAX)
     sendTo(context, to, { type: "announce", ids: ids.slice(at, at + IDS_PER_MESSAGE_MAX) });
+}
+
+function changesAmong(pool: Pool, ids: readonly TxId[]): Map<TxId, Transaction> {
+  const changes = new Map<TxId, Transaction>();
+  for (const id of ids) {
+    const tx = pooledTx(pool, id);
+    if (tx?.namespace === CHANGES_NAMESPACE) changes.set(id, tx);
+  }
+  return changes;
 }
 
 /**

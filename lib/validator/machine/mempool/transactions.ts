@@ -17,6 +17,7 @@ import { isStranded, shareOf } from "@/lib/validator/machine/state/logRoom";
 import { type NodeState, proposable } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { scheduleFlush, sendBodies } from "./spreading";
+import { submitterRefusal } from "./submitters";
 
 /**
  * The maximum size of a response to a `want` message, equal to the largest possible block. Without a limit, a small
@@ -35,6 +36,7 @@ export function onSubmit(context: Context, request: RequestId, tx: Transaction):
   const { node, out } = context;
   const { tip } = node.core;
   const fault =
+    submitterRefusal(node) ??
     transactionFault(tx, node.table.params) ??
     (node.storageFull
       ? reject("storage-full", "got a transaction while the disk is almost full, want room for votes first")
@@ -78,7 +80,9 @@ export function settleSubmissions({ submitting }: NodeState, ids: readonly TxId[
  */
 export function storeSubmission(context: Context, request: RequestId, id: TxId, tx: Transaction): void {
   const { node, out } = context;
-  const added = logRefusal(node, request, id) ?? submitToPool(node.pool, id, tx);
+  // The node may have lost its seat during the lookup.
+  const refusal = request === NO_REQUEST ? undefined : submitterRefusal(node);
+  const added = refusal ?? logRefusal(node, request, id) ?? submitToPool(node.pool, id, tx);
   if (typeof added === "object") return answer(context, request, id, added);
   // Write the transaction even if the mempool already holds it. The client's response must wait until the transaction
   // is on disk, and the write for the earlier submission may not have finished. Writing twice is harmless.

@@ -141,6 +141,8 @@ export type NodeInput =
       readonly seat: number | null;
       /** The signing key of a peer that has no seat yet but may request one (P31). */
       readonly key?: PublicKey | null;
+      /** The peer's session key, which a submitter proof must name (P19). */
+      readonly session?: string | null;
     }
   | { readonly type: "peerDown"; readonly peer: PeerId }
   /** The measured round-trip time to this peer is short (P35). */
@@ -205,6 +207,8 @@ export type NodeNote =
   | { readonly type: "pooled"; readonly ids: readonly TxId[]; readonly own: boolean }
   /** These own transactions left the mempool, because the node cannot tell whether they are final (P19). */
   | { readonly type: "expired"; readonly ids: readonly TxId[] }
+  /** The peers no longer take these accepted transactions, because this node may not submit any more (P19). */
+  | { readonly type: "unsendable"; readonly ids: readonly TxId[] }
   /** A new validator set takes effect at height `from` (P28). */
   | { readonly type: "seated"; readonly from: Height }
   /** Tells the UI to refresh its lists of seat requests, approvals and absent validators (P31). */

@@ -10,6 +10,7 @@ import { proposalLimit } from "@/lib/protocol/chain/logCapacity";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { Effect } from "@/lib/protocol/consensus/effect";
@@ -39,6 +40,8 @@ export interface NodeState {
   readonly newcomer: Validator | null;
   /** The trusted checkpoint block from the table's join URL (P34); null if the URL has none. */
   readonly checkpoint: Checkpoint | null;
+  /** This observer's proof of its submitter key (P19); null if it has no such key. */
+  submitter: SubmitterProof | null;
   core: State;
   log: Log;
   readonly pool: Pool;
@@ -146,6 +149,12 @@ export interface Neighbour {
   seat: Seat | null;
   /** The peer's signing key; null for an observer. */
   readonly key: PublicKey | null;
+  /** The session key that the link handshake has proved; null if the host has not named it. */
+  readonly session: string | null;
+  /** True if the peer has proved a key from the parameter `submitters` on this link (P19). */
+  isSubmitter: boolean;
+  /** A validator set change from a peer that may not submit, while the change's signatures are being verified. */
+  change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
   /** The mempool queue (lane) for this peer's transactions, used if the peer is not a validator. */
   readonly guestLane: GuestLane;
   /** True if the round trip to this peer is short (P35). */
@@ -248,6 +257,7 @@ export function createNodeState(
 ): NodeState {
   return {
     ...about,
+    submitter: null,
     core,
     log,
     pool: createPool(),

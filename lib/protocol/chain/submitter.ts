@@ -1,0 +1,26 @@
+/**
+ * P19: an observer's proof that it holds a key from the parameter `submitters`. The submitter key signs the observer's
+ * session key, and the link handshake proves the session key, so a copied proof is useless on any other session's link.
+ */
+import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
+import { ascii } from "@/lib/protocol/crypto/hash";
+import { fixedBytes, literal, struct } from "./codec";
+import { type PublicKey, publicKeyPart } from "./ids";
+
+export interface SubmitterProof {
+  readonly type: "submitter";
+  readonly key: PublicKey;
+  /** The sender's session key. */
+  readonly session: PublicKey;
+  readonly signature: Bytes;
+}
+
+/** The bytes that the submitter key signs. */
+export const submitterBytes = (session: PublicKey): Bytes => concatBytes(ascii("rt/submitter/v1"), fromHex(session));
+
+export const submitterProofPart = struct<SubmitterProof>({
+  type: literal("submitter"),
+  key: publicKeyPart,
+  session: publicKeyPart,
+  signature: fixedBytes(64),
+});

@@ -1,0 +1,87 @@
+/**
+ * P19: enforces the parameter `submitters` (state/submitters.ts). A peer that may not submit can still deliver one kind
+ * of transaction: a valid change of the validator set, because a newcomer has to submit the change that seats it (P31).
+ */
+import type { PeerId } from "@/lib/base/peer";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { CHANGES_NAMESPACE, changeIdOf, changeIn } from "@/lib/protocol/chain/seatChange";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { ownIds, pooledTx } from "@/lib/protocol/mempool/pool";
+import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
+import { judgeChange } from "@/lib/validator/machine/state/sets";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import { hasListedKey, isListed, isUnsendable, maySubmit } from "@/lib/validator/machine/state/submitters";
+
+const NOT_SUBMITTER = reject(
+  "not-submitter",
+  "got a transaction for a table that takes them only from its validators and submitters, want a submitter's key",
+);
+const LEAVING = reject(
+  "not-submitter",
+  "got a transaction while this validator is losing its seat, want it submitted to another validator",
+);
+const FORGED = reject("bad-signature", "got a change of the validator set whose signatures do not verify");
+
+/**
+ * Returns the reason why this node refuses all submissions, or undefined. A validator stops accepting shortly before it
+ * loses its seat, so that the other validators still take everything that it has accepted. It waits for its own
+ * decision or for more than f approvals, so that faulty validators cannot make it refuse.
+ */
+export function submitterRefusal(node: NodeState): Rejection | undefined {
+  const { table, core, seating } = node;
+  if (table.params.submitters === undefined || hasListedKey(node)) return undefined;
+  if (!maySubmit(node)) return NOT_SUBMITTER;
+  for (const { change, approvals, awaited } of seating.asks.values()) {
+    if (change.type === "add" || change.seat !== core.seat || change.until <= core.tip.height) continue;
+    if (awaited !== undefined || approvals.size > table.f) return LEAVING;
+  }
+  return undefined;
+}
+
+/** Sends this node's submitter proof. Call for every hello, because a peer that has restarted has forgotten the proof. */
+export function proveSubmitter(context: Context, to: PeerId): void {
+  const { submitter } = context.node;
+  if (submitter !== null && isListed(context.node, submitter.key)) sendTo(context, [to], submitter);
+}
+
+/** Handles a proof that admit.ts has matched to the link, and whose signature the runtime has verified. */
+export function onSubmitterProved({ node }: Context, from: PeerId): void {
+  const peer = node.peers.get(from);
+  if (peer !== undefined) peer.isSubmitter = true;
+}
+
+/** Reports the accepted transactions that this node can no longer send. Call at the start and when the set changes. */
+export function reportUnsendable(context: Context): void {
+  const { node } = context;
+  const ids = maySubmit(node) ? [] : ownIds(node.pool).filter((id) => isUnsendable(node, id));
+  if (ids.length > 0) trace(context, { type: "unsendable", ids });
+}
+
+/**
+ * True if a transaction from a peer that may not submit is a valid change that the mempool lacks. While the signatures
+ * are being verified, the transaction waits in `Neighbour.change`, and further changes from that peer are dropped (P23).
+ */
+export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transaction, pendingAt: number): boolean {
+  const { node, out } = context;
+  const peer = node.peers.get(from);
+  // No signature covers the salt, so a longer salt than a newcomer uses would carry the peer's own data into the log.
+  if (tx.namespace !== CHANGES_NAMESPACE || tx.salt.length > 1 || peer?.change !== null) return false;
+  if (isChangePooled(node, tx)) return false;
+  const verdict = judgeChange(context, id, tx, node.core.tip.height + 1)?.verdict;
+  if (verdict === "checking") peer.change = { id, tx, pendingAt };
+  if (verdict === "invalid") out.push({ type: "blame", peer: from, rejection: FORGED });
+  return verdict === "valid";
+}
+
+/** True if the mempool holds a valid transaction for the same change, with any salt or choice of approvals. */
+export function isChangePooled({ changes, pool, table }: NodeState, tx: Transaction): boolean {
+  const idOf = (each: Transaction | undefined) => {
+    const approved = changeIn(each);
+    return approved === null ? null : changeIdOf(table.networkId, approved.change);
+  };
+  const wanted = idOf(tx);
+  return (
+    wanted !== null && [...changes].some(([id, verdict]) => verdict === "valid" && idOf(pooledTx(pool, id)) === wanted)
+  );
+}

@@ -1,0 +1,35 @@
+/** P19: who may submit transactions to a table with the parameter `submitters`. */
+import { seatOf } from "@/lib/protocol/chain/genesis";
+import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
+import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
+import { isOwn, pooledTx } from "@/lib/protocol/mempool/pool";
+import type { Neighbour, NodeState } from "./state";
+
+export const isListed = ({ table }: NodeState, key: PublicKey | null | undefined): boolean =>
+  table.params.submitters?.some((listed) => listed === key) ?? false;
+
+/** True if this node takes transactions and announcements from the peer. Observers apply the same rule as validators. */
+export const mayDeliver = (node: NodeState, peer: Neighbour | undefined): boolean =>
+  node.table.params.submitters === undefined ||
+  (peer !== undefined && (peer.seat !== null || peer.isSubmitter || isListed(node, peer.key)));
+
+/** True if the peers take transactions from this node. */
+export function maySubmit(node: NodeState): boolean {
+  const { table, signingKey } = node;
+  if (table.params.submitters === undefined) return true;
+  return hasListedKey(node) || (signingKey !== null && seatOf(table, signingKey) !== null);
+}
+
+export const hasListedKey = (node: NodeState): boolean =>
+  isListed(node, node.submitter?.key) || isListed(node, node.signingKey);
+
+/** True for an accepted transaction that the peers no longer take from this node. */
+export const isUnsendable = (node: NodeState, id: TxId): boolean =>
+  !maySubmit(node) && isOwn(node.pool, id) && pooledTx(node.pool, id)?.namespace !== CHANGES_NAMESPACE;
+
+/** The status of such a transaction. It stays in the store, and becomes final if a validator has received it before. */
+export const UNSENDABLE = {
+  type: "refused",
+  code: "not-submitter",
+  detail: "this node may no longer submit: unless the transaction becomes final, submit it through another node",
+} as const;
