@@ -92,6 +92,7 @@ function apply(view: View, event: TraceEvent): View {
     case "behind":
     case "newest":
     case "unserved":
+    case "pruned":
     case "missing":
       return reduceBehind(view, event);
     case "pool":

@@ -9,7 +9,7 @@ export const NO_BLOCKS: readonly BlockSummary[] = [];
 
 export function reduceBehind(
   view: View,
-  event: Extract<TraceEvent, { type: "behind" | "newest" | "unserved" | "missing" }>,
+  event: Extract<TraceEvent, { type: "behind" | "newest" | "unserved" | "pruned" | "missing" }>,
 ): View {
   switch (event.type) {
     case "behind": {
@@ -20,6 +20,7 @@ export function reduceBehind(
     case "newest":
       return { ...view, newest: followedBy(view.newest, event.blocks) };
     case "unserved":
+    case "pruned":
       return { ...view, behindBy: event.by, unserved: true };
     case "missing":
       return { ...view, missing: event.blocks };

@@ -138,6 +138,8 @@ const CHAIN_EVENTS = {
   newest: { blocks: list(block) },
   /** Blocks are missing here and no peer serves them; peers that had nothing are asked again (P22). */
   unserved: { by: whole },
+  /** Every peer that is ahead has pruned the blocks before `firstKept`, and this node cannot skip them (P22). */
+  pruned: { by: whole, firstKept: whole },
   /** So many blocks before the newest ones are still to come, which no vote depends on (P22). */
   missing: { blocks: whole },
 };

@@ -171,6 +171,8 @@ function otherWords(event: Other, name: (seat: number | null) => string): string
       return event.blocks === 0
         ? "All blocks are downloaded"
         : `${countOf(event.blocks, "older block")} left to download`;
+    case "pruned":
+      return `Every peer has pruned the blocks before #${event.firstKept}`;
     case "unserved":
       return `No peer serves the ${countOf(event.by, "block that is", "blocks that are")} missing here`;
     case "pooled":

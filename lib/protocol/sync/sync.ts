@@ -94,8 +94,9 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
  * P34: the validator set has changed. After `changesMax` changes the certificate of the goal may be by former validators
  * and faulty ones alone, so the goal is dropped until a peer proves it again. True if it was above the tip.
  */
-export function ageGoal(sync: Sync, changesMax: number, tipHeight: Height): boolean {
-  if (++sync.goalAge < changesMax || sync.goal <= tipHeight) return false;
+export function ageGoal(sync: Sync, changesMax: number, tipHeight: Height, changes = 1): boolean {
+  sync.goalAge += changes;
+  if (sync.goalAge < changesMax || sync.goal <= tipHeight) return false;
   sync.goal = tipHeight;
   return true;
 }

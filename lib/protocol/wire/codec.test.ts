@@ -89,6 +89,20 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
       last: { header: sampleHeader(draw), body: [sampleTx(draw)], certificate: sampleFinalized(draw, n) },
     };
   },
+  wantAnchor: (draw) => ({ type: "wantAnchor", from: sampleHeight(draw), logSizeMin: sampleHeight(draw) }),
+  anchor: (draw, n) => {
+    const certified = () => ({ header: sampleHeader(draw), certificate: sampleFinalized(draw, n) });
+    const block = { ...certified(), body: [sampleTx(draw)] };
+    return {
+      type: "anchor",
+      from: sampleHeight(draw),
+      steps: Array.from({ length: draw(2) }, () => ({
+        ...certified(),
+        seats: sampleSealed(draw, n).genesis.validators,
+      })),
+      start: draw(1) === 0 ? null : { head: certified(), block, edge: [sampleBytes(draw, 64)] },
+    };
+  },
 };
 
 /** Two proposals, or a nullify and a finality vote. */

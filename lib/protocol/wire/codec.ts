@@ -4,6 +4,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import { err, type Result } from "@/lib/base/result";
 import { type CertificateParts, certificateParts } from "@/lib/protocol/chain/certificate";
 import {
+  bytesUpTo,
   codec,
   listUpTo,
   literal,
@@ -22,14 +23,31 @@ import { blockIdPart, txIdPart } from "@/lib/protocol/chain/ids";
 import { logPartOf } from "@/lib/protocol/chain/logPart";
 import { consensusMembers, txIdsPart } from "@/lib/protocol/chain/messages";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { sealedRecordPart } from "@/lib/protocol/chain/sealing";
 import { seatMembers } from "@/lib/protocol/chain/seatChange";
 import { submitterProofPart } from "@/lib/protocol/chain/submitter";
 import { transactionPart } from "@/lib/protocol/chain/transaction";
-import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
-import { IDS_PER_MESSAGE_MAX, MESSAGE_BYTES_MAX, OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX } from "./limits";
-import type { BlockMessage, LobbyMessage, RangeBlock, TransactionMessage, WireMessage } from "./message";
+import { SEATS_MAX, validatorPart } from "@/lib/protocol/chain/validatorSet";
+import {
+  ANCHOR_STEPS_MAX,
+  EDGE_TILE_BYTES_MAX,
+  EDGE_TILES_MAX,
+  IDS_PER_MESSAGE_MAX,
+  MESSAGE_BYTES_MAX,
+  OUTLINE_IDS_MAX,
+  RANGE_BLOCKS_MAX,
+} from "./limits";
+import type {
+  AnchorStart,
+  BlockMessage,
+  CertifiedHeader,
+  LobbyMessage,
+  RangeBlock,
+  TransactionMessage,
+  WireMessage,
+} from "./message";
 import { transactionsPart } from "./transactions";
 
 export const WIRE_VERSION = 1;
@@ -91,6 +109,7 @@ const blockMembers = ({ finality }: CertificateParts) => {
     body: listUpTo(PARAM_RANGES.maxBlockTxs[1], transactionPart),
     certificate: nullable(finality),
   });
+  const certified = { header: headerPart, certificate: finality };
   return {
     wantBlock: [48, struct<Member<BlockMessage, "wantBlock">>({ type: literal("wantBlock"), blockId: blockIdPart })],
     block: [
@@ -114,6 +133,28 @@ const blockMembers = ({ finality }: CertificateParts) => {
         from: u64,
         skipped: logPartOf(OUTLINE_IDS_MAX),
         last: rangeBlock,
+      }),
+    ],
+    wantAnchor: [
+      53,
+      struct<Member<BlockMessage, "wantAnchor">>({ type: literal("wantAnchor"), from: u64, logSizeMin: u64 }),
+    ],
+    anchor: [
+      54,
+      struct<Member<BlockMessage, "anchor">>({
+        type: literal("anchor"),
+        from: u64,
+        steps: listUpTo(
+          ANCHOR_STEPS_MAX,
+          struct<SeatStep>({ ...certified, seats: listUpTo(SEATS_MAX, validatorPart) }),
+        ),
+        start: nullable(
+          struct<AnchorStart>({
+            head: struct<CertifiedHeader>(certified),
+            block: rangeBlock,
+            edge: listUpTo(EDGE_TILES_MAX, bytesUpTo(EDGE_TILE_BYTES_MAX)),
+          }),
+        ),
       }),
     ],
   } as const;

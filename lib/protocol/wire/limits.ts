@@ -21,5 +21,11 @@ export const REQUEST_BLOCKS_MAX = 2 ** 32 - 1;
 export const RANGE_BYTES = 1.5 * MIB;
 /** Transaction ids in one outline: 1 MiB. With the heights of their blocks and one whole block it fits into a message. */
 export const OUTLINE_IDS_MAX = 32 * KIB;
+/** Validator set changes in one response to `wantAnchor`: about 1 MiB with 64 seats. */
+export const ANCHOR_STEPS_MAX = 64;
+/** Merkle tiles in one anchor: one for each tier of the largest log. */
+export const EDGE_TILES_MAX = 7;
+/** A full Merkle tile has 10,880 bytes. */
+export const EDGE_TILE_BYTES_MAX = 11 * KIB;
 /** Transactions up to this size are sent to the other seats unasked; larger ones are announced. */
 export const PUSHED_TX_BYTES_MAX = KIB;

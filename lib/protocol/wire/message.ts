@@ -3,11 +3,13 @@
  * transactions, and certificates prove blocks.
  */
 
+import type { Bytes } from "@/lib/base/bytes";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SeatMessage } from "@/lib/protocol/chain/seatChange";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
@@ -53,14 +55,17 @@ export type BlockMessage =
   /** Requests final blocks. More than fit into a range may be answered by an outline of them. */
   | { readonly type: "wantRange"; readonly from: Height; readonly count: number }
   | Range
-  | Outline;
+  | Outline
+  /** Genesis version 3: requests an anchor whose log has at least `logSizeMin` entries. */
+  | { readonly type: "wantAnchor"; readonly from: Height; readonly logSizeMin: number }
+  | Anchor;
 
 /** Consecutive final blocks, the first at height `from`. The certificate of the last one proves them all (P22). */
 export interface Range {
   readonly type: "range";
   readonly from: Height;
   readonly blocks: readonly RangeBlock[];
-  /** The sender has pruned the transactions of blocks below this height; 0 if of none. */
+  /** The sender has pruned the blocks, or their transactions, below this height; 0 if of none. */
   readonly prunedBelow: Height;
 }
 
@@ -75,6 +80,28 @@ export interface Outline {
   readonly skipped: LogPart;
   readonly last: RangeBlock;
 }
+
+/**
+ * The response to `wantAnchor` (P22). If the validator set has changed at height `from` or later, the response has the
+ * oldest of those changes, and the requester asks again. Otherwise it has `start`. A response with neither means that the
+ * sender has no such anchor.
+ */
+export interface Anchor {
+  readonly type: "anchor";
+  readonly from: Height;
+  readonly steps: readonly SeatStep[];
+  readonly start: AnchorStart | null;
+}
+
+export interface AnchorStart {
+  /** The sender's tip. Its log has at least `dedupWindow` more entries than the log of `block`. */
+  readonly head: CertifiedHeader;
+  readonly block: RangeBlock;
+  /** The partially filled Merkle tiles of the log before `block`, lowest tier first. */
+  readonly edge: readonly Bytes[];
+}
+
+export type CertifiedHeader = Pick<SeatStep, "header" | "certificate">;
 
 export interface RangeBlock {
   readonly header: Header;
@@ -109,6 +136,8 @@ export function priorityOf(message: WireMessage): Priority {
     case "wantRange":
     case "range":
     case "outline":
+    case "wantAnchor":
+    case "anchor":
       return "sync";
   }
 }

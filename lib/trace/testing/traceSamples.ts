@@ -81,6 +81,7 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
   ],
   behind: [{ type: "behind", by: 3 }],
   newest: [{ type: "newest", blocks: [block(8, { signers: null, finalRound: null }), block(9)] }],
+  pruned: [{ type: "pruned", by: 900, firstKept: 700 }],
   unserved: [{ type: "unserved", by: 1 }],
   missing: [{ type: "missing", blocks: 7 }],
   pooled: [{ type: "pooled", count: 2, ids: [txId(3), txId(4)], own: true, sizes: [99, 0] }],

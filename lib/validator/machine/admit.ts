@@ -25,6 +25,7 @@ import { tableAt } from "@/lib/validator/machine/state/sets";
 import { AHEAD_PER_PEER_MAX, type Neighbour, type NodeState } from "@/lib/validator/machine/state/state";
 import { isListed } from "@/lib/validator/machine/state/submitters";
 import { isHistoryResponse } from "@/lib/validator/machine/sync/historyJob";
+import { isAnchorResponse } from "@/lib/validator/machine/sync/join";
 
 /**
  * What to do with a message:
@@ -84,6 +85,10 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
     case "range":
     case "outline":
       return isAwaited(node.sync, from, message) || isHistoryResponse(node, from, message) ? "deliver" : UNWANTED;
+    case "wantAnchor":
+      return node.table.params.dedupWindow === undefined ? UNWANTED : "deliver";
+    case "anchor":
+      return isAnchorResponse(node, from, message) ? "deliver" : UNWANTED;
     default:
       return "deliver";
   }

@@ -38,6 +38,11 @@ export interface Boot {
   readonly inOrder?: boolean;
   /** P19: this observer's proof of its submitter key. */
   readonly submitter?: SubmitterProof | null;
+  /**
+   * Genesis version 3: the node prunes its history, and keeps at least this many log entries. It always keeps a little
+   * more than the deduplication window (P22). Default: null, which keeps everything.
+   */
+  readonly keep?: number | null;
   /** True if the node has run before. False only for the first start, directly after the genesis was signed. */
   readonly restarted: boolean;
 }
@@ -63,6 +68,7 @@ export function bootNode(
     checkpoint = null,
     inOrder = false,
     submitter = null,
+    keep = null,
     restarted,
   }: Boot,
   now: Instant,
@@ -90,7 +96,7 @@ export function bootNode(
     table,
   );
   const node = createNodeState(
-    { table, sets, sealed, signingKey, newcomer, checkpoint },
+    { table, sets, sealed, signingKey, newcomer, checkpoint, kept: image.kept, keep },
     inOrder,
     restored.state,
     log,

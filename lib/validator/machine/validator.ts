@@ -12,6 +12,7 @@ import type { Status } from "@/lib/protocol/chain/status";
 import type { Instant } from "@/lib/protocol/consensus/input";
 import { due, FETCH_RETRY_MS, forgetHolder } from "@/lib/protocol/gossip/fetcher";
 import { freeGuestLane } from "@/lib/protocol/mempool/pool";
+import { forgetPeer } from "@/lib/protocol/sync/anchoring";
 import { dropPeer, isSyncing, noteClaim } from "@/lib/protocol/sync/sync";
 import { IDS_PER_MESSAGE_MAX } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -68,10 +69,12 @@ import type {
 import { latenessAfter } from "@/lib/validator/machine/state/gatherTime";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
-import { onRange, onRangeLookedUp, onRangeVerified, pumpSync } from "@/lib/validator/machine/sync/catchUp";
+import { notePruned, onRange, onRangeLookedUp, onRangeVerified, pumpSync } from "@/lib/validator/machine/sync/catchUp";
 import { onFinal } from "@/lib/validator/machine/sync/finalize";
 import { onHistory, onHistoryTimer, pumpHistory } from "@/lib/validator/machine/sync/history";
 import { isHistoryResponse, onHistoryResponse } from "@/lib/validator/machine/sync/historyJob";
+import { onAnchor, pumpJoin } from "@/lib/validator/machine/sync/join";
+import { pumpPruning } from "@/lib/validator/machine/sync/prune";
 import { drive } from "./drive";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
@@ -87,7 +90,9 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
     drive(context);
   }
   if (node.table !== table) reportUnsendable(context);
+  pumpJoin(context);
   pumpSync(context);
+  pumpPruning(context);
   pumpHistory(context);
   discloseIfLevel(context, node.core.tip.height > height);
   if (node.wantsChanged) askAgain(context);
@@ -184,6 +189,7 @@ function onPeerDown(context: Context, peer: PeerId): void {
   forgetHolder(node.txWants, peer);
   forgetHolder(node.blockWants, peer);
   dropPeer(node.sync, peer);
+  forgetPeer(node.joining, peer);
   node.history.costs.delete(peer);
   node.wantsChanged = true;
   minds(node, context.now.monotonicMs);
@@ -224,7 +230,13 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
     case "wantRange":
       context.out.push({ type: "serveRange", to: from, from: message.from, count: message.count });
       return;
+    case "wantAnchor":
+      context.out.push({ ...message, type: "serveRange", to: from, tipHeight: node.core.tip.height });
+      return;
+    case "anchor":
+      return onAnchor(context, from, message);
     case "range":
+      notePruned(node, from, message);
       return (isHistoryResponse(node, from, message) ? onHistoryResponse : onRange)(context, from, message);
     case "outline":
       return onRange(context, from, message);

@@ -45,7 +45,7 @@ export type Checked =
 /** Events that follow from the validator's steps; the others come from links and clocks. */
 const DECIDED: readonly TraceEvent["type"][] = [
   ...(["entered", "drawn", "proposed", "counted", "certified"] as const),
-  ...(["refused", "final", "accused", "behind", "unserved", "halted"] as const),
+  ...(["refused", "final", "accused", "behind", "unserved", "pruned", "halted"] as const),
 ];
 
 /** Like {@link checkTrace}, and checks that accused seats have signed what they are accused of (P18, P24). */

@@ -1,9 +1,11 @@
 /** The contents of one storage transaction, and its result. */
+
 import type { Bytes } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
@@ -39,6 +41,11 @@ export interface WriteBatch {
      * `skipped`, the history begins with those IDs; their blocks count as pruned, not as missing.
      */
     readonly anchor?: true;
+    /**
+     * With `anchor`: the validator set changes between the tip and the anchor, oldest first. The store keeps them for
+     * good, and `block` returns each without its IDs and body.
+     */
+    readonly steps?: readonly SeatStep[];
     /** The log of the blocks between the tip and the first of `blocks`, which are missing from then on (P22). */
     readonly skipped?: LogPart;
     readonly blocks: readonly FinalBlock[];

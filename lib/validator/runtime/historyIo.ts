@@ -1,4 +1,5 @@
 /** Performs the store calls and signature checks that the history fetcher requests (machine/sync/history.ts). */
+
 import type { Bytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { readNode, tileKey, tileOf, tilesOf } from "@/lib/protocol/merkle/tiles";
@@ -8,6 +9,7 @@ import type { FinalBlock, Span } from "@/lib/validator/records/blocks";
 import { type BlockStore, type Procedure, wait } from "@/lib/validator/storage/procedure";
 import { isUnreadable, readableBlocks } from "@/lib/validator/storage/readable";
 import { StorageError } from "@/lib/validator/storage/store";
+import { anchorBlock } from "./anchor";
 import { hasValidCertificate, type SignatureVerifier } from "./serve";
 
 /** A storage error becomes a result, because no vote depends on this I/O. */
@@ -21,6 +23,10 @@ export function* performHistoryIo(
     switch (io.type) {
       case "readMissing":
         return { type: "missingRead", read: io.read, missing: yield* wait(store.missing()) };
+      case "findAnchor": {
+        const block = yield* anchorBlock(store, verifier, sets, io, io.logSizeMax);
+        return { type: "anchorFound", header: block?.header ?? null };
+      }
       case "survey":
         return yield* survey(store, io);
       case "findProof":
@@ -41,6 +47,7 @@ export function* performHistoryIo(
     }
   } catch (fault) {
     if (!(fault instanceof StorageError)) throw fault;
+    if (io.type === "findAnchor") return { type: "anchorFound", header: null };
     return io.type === "readMissing"
       ? { type: "missingRead", read: io.read, missing: "unreadable" }
       : { type: "failed" };

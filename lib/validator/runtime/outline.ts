@@ -1,13 +1,15 @@
 /**
  * P22: builds an outline for a peer that is far behind: the transaction IDs of many blocks, and the last block in full.
  */
+
 import type { Height } from "@/lib/protocol/chain/ids";
 import { inOrder } from "@/lib/protocol/chain/logPart";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
 import { OUTLINE_IDS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { Outline } from "@/lib/protocol/wire/message";
+import type { NodeState } from "@/lib/validator/machine/state/state";
 import { lastBefore, type Sets } from "@/lib/validator/machine/sync/proof";
-import type { FinalBlock } from "@/lib/validator/records/blocks";
+import { ALL_KEPT, type FinalBlock } from "@/lib/validator/records/blocks";
 import { type BlockStore, type Procedure, wait } from "@/lib/validator/storage/procedure";
 import { isUnreadable } from "@/lib/validator/storage/readable";
 import { hasValidCertificate, type SignatureVerifier } from "./serve";
@@ -25,12 +27,13 @@ const ENDS_MAX = 16;
 export function* outlineFor(
   store: BlockStore,
   verifier: SignatureVerifier,
-  sets: Sets,
+  sets: Sets & Partial<Pick<NodeState, "kept">>,
   from: Height,
   count: number,
 ): Procedure<Outline | null> {
+  const { kept = ALL_KEPT } = sets;
   try {
-    const before = from === 1 ? 0 : (yield* wait(store.block(from - 1)))?.header.logSize;
+    const before = from === kept.height ? kept.logIndex : (yield* wait(store.block(from - 1)))?.header.logSize;
     if (before === undefined) return null;
     let until = Math.min(from + count - 1, lastBefore(sets, from)) + 1;
     for (let tried = 0; tried < ENDS_MAX; tried++) {

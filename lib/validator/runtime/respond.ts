@@ -1,9 +1,12 @@
-/** P22: chooses between an outline and a range as the response to a peer's request for blocks. */
+/** P22: chooses between an anchor, an outline and a range as the response to a peer's request for blocks. */
+
 import type { Height } from "@/lib/protocol/chain/ids";
 import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
-import type { Outline, Range } from "@/lib/protocol/wire/message";
+import type { Anchor, Outline, Range } from "@/lib/protocol/wire/message";
+import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Sets } from "@/lib/validator/machine/sync/proof";
 import type { BlockStore, Procedure } from "@/lib/validator/storage/procedure";
+import { anchorFor } from "./anchor";
 import { outlineFor } from "./outline";
 import { rangeFor, type SignatureVerifier } from "./serve";
 
@@ -12,15 +15,28 @@ export interface BlockSource {
   /** Like `store`, but fetches a missing block. An outline needs the header of the block before its first height. */
   readonly whole: BlockStore;
   readonly verifier: SignatureVerifier;
-  readonly sets: Sets;
+  readonly sets: Sets & Pick<NodeState, "kept">;
   readonly onDamaged: (height: Height) => void;
 }
 
+type BlocksRequest = { readonly from: Height } & (
+  | { readonly count: number }
+  | { readonly logSizeMin: number; readonly tipHeight: Height }
+);
+
 /** A request for more blocks than fit into a range gets an outline, or a range if no outline can be built. */
 export function* responseTo(
-  { from, count }: { readonly from: Height; readonly count: number },
+  request: BlocksRequest,
   { store, whole, verifier, sets, onDamaged }: BlockSource,
-): Procedure<Range | Outline> {
+): Procedure<Range | Outline | Anchor> {
+  const { from } = request;
+  const { kept } = sets;
+  if ("logSizeMin" in request) {
+    const stored = { from: kept.height, until: request.tipHeight + 1 };
+    return yield* anchorFor(store, verifier, sets, { ...request, stored });
+  }
+  if (from < kept.height && kept.height > 1) return { type: "range", from, blocks: [], prunedBelow: kept.height };
+  const { count } = request;
   const outline = count > RANGE_BLOCKS_MAX ? yield* outlineFor(whole, verifier, sets, from, count) : null;
   return outline ?? (yield* rangeFor(store, verifier, sets, from, count, onDamaged));
 }

@@ -116,6 +116,7 @@ const EVENT_TYPES: Readonly<Record<TraceEvent["type"], true>> = {
   storage: true,
   tx: true,
   unserved: true,
+  pruned: true,
   missing: true,
   expired: true,
   unsendable: true,

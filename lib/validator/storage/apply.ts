@@ -2,6 +2,7 @@
  * Applies a write batch to the tables of any store. Here alone is decided which message keeps a vote slot, which block
  * may follow the tip, and what is dropped with a decided height. A store only reads and writes the tables, atomically.
  */
+
 import { assert } from "@/lib/base/assert";
 import { compareBytes } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
@@ -10,6 +11,7 @@ import { genesisCodec } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
@@ -64,6 +66,8 @@ export interface Tables {
   keepInPool(entries: readonly PoolEntry[]): void;
   dropFromPool(ids: readonly TxId[]): void;
   accuse(evidence: Evidence): void;
+  /** Keeps a change that an anchor skipped, and the set that follows it. */
+  keepStep(step: SeatStep): void;
 }
 
 /** @throws StorageError `conflict` or `failed`, before anything has changed. */
@@ -87,6 +91,7 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
     const [first] = final.blocks;
     if (final.anchor && first !== undefined) tables.restart(anchorOf(first, final.skipped), final.skipped ?? NO_IDS);
     else if (final.skipped !== undefined && first !== undefined) tables.skip(final.skipped, first.header.height);
+    for (const step of final.steps ?? []) tables.keepStep(step);
     for (const block of final.blocks) tables.append(block);
     for (const tile of final.tiles) tables.putTile(tile);
     if (final.set !== undefined) tables.keepSet(final.set);

@@ -20,6 +20,7 @@ import { DamagedRecord, open, openWhole, poolRecord } from "./records";
 import { createReserve, isQuota, type Reserve } from "./reserve";
 import { fillBlocks, restoreBlock } from "./restore";
 import type { Shape } from "./runs";
+import { readStep } from "./steps";
 import { StorageError, type Store } from "./store";
 import { type Committed, commitVotes, type Known } from "./voteCommit";
 import { createWriteSet, type WriteSet } from "./writeSet";
@@ -66,7 +67,7 @@ export async function openDurableStore(
       return { ...image, pool: image.pool.filter(({ id }) => pool.has(id)) };
     },
     write: (batch) => writes.submit(batch),
-    block: async (height) => (await rebuilt(() => readBlocks(engine, height, 1, 0)))[0] ?? null,
+    block: async (height) => (await rebuilt(() => readBlocks(engine, height, 1, 0)))[0] ?? readStep(engine, height),
     blocks: (from, countMax, bytesMax) => rebuilt(() => readBlocks(engine, from, countMax, bytesMax)),
     find: index.find,
     lastBlock: (span, logSizeMax) => rebuilt(() => readLastBlock(engine, span, logSizeMax)),

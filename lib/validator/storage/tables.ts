@@ -26,6 +26,7 @@ import { applyBatch, type Tables, type TipMark } from "./apply";
 import { firstKeptColumn, isInWindow, keptFrom, missingFrom } from "./kept";
 import { blockKey, certificateRecordKey, evidenceKey, numberKey, numberOf, slotKey, tileRecordKey } from "./keys";
 import { withoutWhole, withSkipped } from "./missing";
+import { stepBlock } from "./steps";
 import type { BootImage, Identity } from "./store";
 
 export interface MemoryTables {
@@ -284,6 +285,10 @@ function actOn(tables: MemoryTables): Tables {
       for (const id of ids) pool.delete(id);
     },
     accuse: (pair) => evidence.set(evidenceKey(pair.first.seat, pair.first.height), pair),
+    keepStep(step) {
+      blocks[step.header.height - 1] = stepBlock(step);
+      sets.push({ from: step.header.height + 1, seats: step.seats });
+    },
   };
 }
 

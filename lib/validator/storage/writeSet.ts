@@ -47,6 +47,7 @@ import {
   setRecord,
   slotRecord,
 } from "./records";
+import { putStep } from "./steps";
 
 /** What a transaction changes. */
 export interface WriteSet {
@@ -167,6 +168,7 @@ function tablesOf(writes: OpenWriteSet): Tables {
       accused.set(seat, [...(accused.get(seat) ?? []), height]);
       changes.push(put("evidence", evidenceKey(seat, height), evidenceRecord, evidence));
     },
+    keepStep: (step) => changes.push(...putStep(step)),
   };
 }
 

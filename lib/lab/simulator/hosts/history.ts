@@ -9,7 +9,7 @@ import { put } from "@/lib/lab/simulator/world/heap";
 import { cryptoOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
-import type { Outline, Range } from "@/lib/protocol/wire/message";
+import type { Anchor, Outline, Range } from "@/lib/protocol/wire/message";
 import type { HistoryInput, HistoryIo, HistoryResult } from "@/lib/validator/machine/state/historyState";
 import { proofSpan } from "@/lib/validator/machine/sync/proof";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
@@ -26,7 +26,7 @@ import { finalIn, finalsIn } from "./finals";
 const RANGE_BYTES = 100_000;
 
 /** The response to a peer's request for blocks. */
-export function serve(world: World, host: Host, request: ServeRange): Range | Outline {
+export function serve(world: World, host: Host, request: ServeRange): Range | Outline | Anchor {
   const store = storeOf(world, host);
   const whole: BlockStore = {
     ...store,

@@ -266,7 +266,8 @@ function ask(
     case "historyIo":
       return answer(1, { type: "history", input: answerHistoryIo(world, host, effect.io) });
     case "serveRange": {
-      const message = falsified(world, host, serve(world, host, effect));
+      const response = serve(world, host, effect);
+      const message = response.type === "anchor" ? response : falsified(world, host, response);
       return message === null ? undefined : act(world, host, { type: "send", to: [effect.to], message });
     }
     case "serveCertificate": {

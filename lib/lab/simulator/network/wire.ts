@@ -86,6 +86,8 @@ export function byteSizeOf(message: WireMessage): number {
       return message.blocks.reduce((sum, { body }) => sum + 2 * HEADER_BYTES + 300 * body.length, 1);
     case "outline":
       return 2 * HEADER_BYTES + 44 * message.skipped.ids.length + 300 * message.last.body.length;
+    case "anchor":
+      return 4 * HEADER_BYTES * (message.steps.length + 1) + 300 * (message.start?.block.body.length ?? 0);
     case "ask":
     case "approval":
       return 3 * SIGNED_BYTES;
@@ -94,6 +96,7 @@ export function byteSizeOf(message: WireMessage): number {
     case "invite":
     case "wantBlock":
     case "wantRange":
+    case "wantAnchor":
       return SIGNED_BYTES;
   }
 }

@@ -23,6 +23,7 @@ import { heldTx } from "@/lib/protocol/mempool/early";
 import { type Pooled, pooledTx, takeFromPool } from "@/lib/protocol/mempool/pool";
 import { txsInBlock } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, seatedPeers } from "@/lib/validator/machine/state/context";
+import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { growLog } from "@/lib/validator/machine/state/log";
 import { judgeChange } from "@/lib/validator/machine/state/sets";
 import type { Build } from "@/lib/validator/machine/state/state";
@@ -35,6 +36,7 @@ import { awaitsVerdicts } from "./changes";
  */
 export function buildBlock(context: Context, build: Build): void {
   const { node } = context;
+  if (!hasWindow(node)) return;
   const { height, round, commitment, wallMs } = build;
   const { tip } = node.core;
   const { params } = node.table;
@@ -103,6 +105,7 @@ function withChange(context: Context, taken: readonly Pooled[], height: Height) 
 /** Downloads the missing parts of a block from the peers that are expected to hold the block, and then validates it. */
 export function fetchBlock(context: Context, { blockId, header, txIds, holders }: CheckBlock): void {
   const { node } = context;
+  if (!hasWindow(node)) return;
   const from = seatedPeers(context, (seat) => holders.includes(seat));
   if (header !== null && txIds !== null && take(context, { blockId, header, txIds }, from)) return;
   begin(node.assembly, blockId, null, () => undefined);
@@ -183,6 +186,8 @@ function proceed(context: Context, blockId: BlockId): void {
   const block = node.assembly.blocks.get(blockId);
   const examination = node.examined.get(blockId);
   if (block === undefined || block.header === null || examination === undefined) return;
+  // If the node has adopted an anchor meanwhile, the duplicate check may have run on the store after the anchor.
+  if (!hasWindow(node)) return;
   const { draw, repeats, parentId } = examination;
   if (draw === undefined || (draw === null && repeats === undefined)) return;
   const fault = draw ?? repeats ?? bytesFault(block.bytes, node.table) ?? null;

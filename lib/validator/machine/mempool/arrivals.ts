@@ -16,6 +16,7 @@ import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { LookUpPurpose } from "@/lib/validator/machine/state/effect";
+import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/state/state";
 import { mayDeliver } from "@/lib/validator/machine/state/submitters";
 import type { TxPlace } from "@/lib/validator/records/blocks";
@@ -104,7 +105,7 @@ export function onDelivered(
   const added: TxId[] = [];
   let isFull = false;
   // The window may have moved during the lookup.
-  const isTooOld = isStale(node, pendingAt);
+  const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
   // Another copy of a change, with another salt, may have entered the mempool during the lookup.
   const isAllowed = mayDeliver(node, node.peers.get(from));
   for (const [i, tx] of txs.entries()) {
@@ -148,7 +149,7 @@ function onPooled(context: Context, from: PeerId, ids: readonly TxId[]): void {
 }
 
 export function onAnnounce({ node, out }: Context, from: PeerId, ids: readonly TxId[]): void {
-  if (!mayDeliver(node, node.peers.get(from))) return;
+  if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const announced = new Set(ids);
   // The predecessor of a held transaction may have expired at the peer, and will then never arrive. If the peer no
   // longer announces the predecessor, request the transaction again to learn its current predecessor.

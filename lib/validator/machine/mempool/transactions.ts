@@ -13,6 +13,7 @@ import { bodyIn } from "@/lib/protocol/gossip/assembly";
 import { confirm, isOwn, ownSize, pooledTx, submitToPool, withdraw } from "@/lib/protocol/mempool/pool";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
 import type { RequestId } from "@/lib/validator/machine/state/effect";
+import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { isStranded, shareOf } from "@/lib/validator/machine/state/logRoom";
 import { type NodeState, proposable } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
@@ -96,17 +97,20 @@ export function storeSubmission(context: Context, request: RequestId, id: TxId, 
 
 const LOG_FULL = reject("log-full", "got a transaction for a log that is full, or will be by what waits already");
 
+const JOINING = reject("pool-full", "got a transaction while this node is still downloading the deduplication window");
+
 const SHARE_USED = reject(
   "pool-full",
   "got a transaction for a log that is nearly full, want earlier ones final first",
 );
 
 /**
- * Returns a rejection if the chain could reach its maximum number of transactions before this transaction is included;
- * otherwise undefined.
+ * Returns a rejection if the chain could reach its maximum number of transactions before this transaction is included,
+ * or if this node cannot yet tell whether the transaction is final; otherwise undefined.
  */
 function logRefusal(node: NodeState, request: RequestId, id: TxId): Rejection | undefined {
   const { pool, log, table } = node;
+  if (!hasWindow(node)) return JOINING;
   if (request === NO_REQUEST) return log.range.size < table.params.maxLogSize ? undefined : LOG_FULL;
   if (pool.laneOf.has(id)) return isOwn(pool, id) || !isStranded(node, id) ? undefined : LOG_FULL;
   const share = shareOf(node);

@@ -55,8 +55,11 @@ export type NodeEffect =
   | { readonly type: "verifyChange"; readonly id: TxId; readonly checks: readonly SignatureCheck[] }
   /** Sign a seat request or an approval with this node's signing key (P31). */
   | { readonly type: "signSeating"; readonly bytes: Bytes; readonly purpose: SeatingPurpose }
-  /** Send a peer a range of stored blocks (P22), or the finality certificate of one height (P13). */
-  | { readonly type: "serveRange"; readonly to: PeerId; readonly from: Height; readonly count: number }
+  /** Send a peer stored blocks or an anchor (P22), or the finality certificate of one height (P13). */
+  | ({ readonly type: "serveRange"; readonly to: PeerId; readonly from: Height } & (
+      | { readonly count: number }
+      | { readonly logSizeMin: number; readonly tipHeight: Height }
+    ))
   | { readonly type: "serveCertificate"; readonly to: PeerId; readonly height: Height }
   /** Process a message that was buffered because it arrived before its height began. */
   | { readonly type: "reconsider"; readonly from: PeerId; readonly message: WireMessage }
@@ -222,5 +225,7 @@ export type NodeNote =
    */
   | ({ readonly type: "newest" } & Pick<NewestBlocks, "headers" | "certificate">)
   | { readonly type: "unserved"; readonly by: number }
+  /** Every peer that is ahead has pruned the next block, and this node cannot skip it. `firstKept` is unverified (P22). */
+  | { readonly type: "pruned"; readonly by: number; readonly firstKept: Height }
   /** The number of blocks that sync skipped and that still have to be downloaded (P22). */
   | { readonly type: "missing"; readonly blocks: number };

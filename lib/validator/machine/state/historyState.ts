@@ -3,8 +3,10 @@
  * (P22). The fetcher downloads blocks that sync skipped (backfill), blocks whose stored record is damaged (repair), and
  * missing certificates. A span is a range of consecutive heights.
  */
+
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
+import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
@@ -108,6 +110,8 @@ export type Stage =
 /** I/O that the fetcher requests. Each request is answered by one {@link HistoryResult}. */
 export type HistoryIo =
   | { readonly type: "readMissing"; readonly read: number }
+  /** Find the highest block in this range that can serve as an anchor and has at most `logSizeMax` log entries. */
+  | ({ readonly type: "findAnchor"; readonly logSizeMax: number } & Span)
   /** Read which blocks in this range of heights are stored. */
   | ({ readonly type: "survey" } & Span)
   /** Find the highest stored block in this range of heights that has a valid certificate. */
@@ -123,6 +127,7 @@ export type HistoryIo =
 
 export type HistoryResult =
   | { readonly type: "missingRead"; readonly read: number; readonly missing: Span | null | "unreadable" }
+  | { readonly type: "anchorFound"; readonly header: Header | null }
   /**
    * The result of `survey`. `links` describes the stored blocks from the start of the range up to the first missing or
    * damaged block. `nextParentId` has the same meaning as in `Inspected`.

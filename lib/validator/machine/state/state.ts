@@ -8,6 +8,7 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { proposalLimit } from "@/lib/protocol/chain/logCapacity";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
@@ -22,8 +23,10 @@ import { createPool, type GuestLane, type Pool, poolSize } from "@/lib/protocol/
 import { type Arrived, IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { createSync, type Sync } from "@/lib/protocol/sync/sync";
 import type { WireMessage } from "@/lib/protocol/wire/message";
+import type { Kept } from "@/lib/validator/records/blocks";
 import { firstSize, type SlowBlock } from "./blockSize";
 import { createHistory, type History } from "./historyState";
+import { createJoining, type Joining } from "./joinState";
 import type { Grown, Log } from "./log";
 import { createSeatingState, type SeatingState } from "./seatingState";
 import { createUnstored, type Unstored } from "./unstored";
@@ -71,6 +74,11 @@ export interface NodeState {
   readonly txWants: Fetcher<TxId>;
   readonly blockWants: Fetcher<BlockId>;
   readonly sync: Sync;
+  readonly joining: Joining;
+  /** Where the stored history begins. This moves before the store does, when the node prunes or adopts an anchor (P22). */
+  kept: Kept;
+  /** How many of the newest log entries the node keeps at least; null if it never prunes (P22). */
+  readonly keep: number | null;
   /**
    * The state of the history fetcher, which downloads skipped blocks, damaged blocks and missing certificates (P22).
    */
@@ -211,6 +219,8 @@ export interface Examination {
 }
 
 export interface Writing {
+  /** Present if the log restarts at the only block, an anchor: the validator set changes up to that block (P22). */
+  readonly steps?: readonly SeatStep[];
   /** The transaction IDs of the older blocks that sync skipped. Null if sync skipped no block (P22). */
   readonly skipped: LogPart | null;
   readonly blocks: readonly Assembled[];
@@ -249,7 +259,7 @@ export const proposable = ({ pool, log, table }: NodeState): number =>
   Math.min(poolSize(pool), Math.max(0, proposalLimit(table) - log.range.size));
 
 export function createNodeState(
-  about: Pick<NodeState, "table" | "sets" | "sealed" | "signingKey" | "newcomer" | "checkpoint">,
+  about: Pick<NodeState, "table" | "sets" | "sealed" | "signingKey" | "newcomer" | "checkpoint" | "kept" | "keep">,
   inOrder: boolean,
   core: State,
   log: Log,
@@ -271,6 +281,7 @@ export function createNodeState(
     txWants: createFetcher(),
     blockWants: createFetcher(),
     sync: createSync({ landmark: about.checkpoint?.height ?? 0, wholeUntil: inOrder ? IN_ORDER : 0 }),
+    joining: createJoining(),
     history: createHistory(),
     settledHeight: core.tip.height,
     applying: null,

@@ -3,6 +3,7 @@
  * validator that is far behind requests an outline instead of full blocks. An outline contains the transaction IDs of
  * many blocks, and only the last block in full.
  */
+import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import { certificateFault, type FinalityCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
@@ -11,6 +12,7 @@ import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import { logPartFault } from "@/lib/protocol/chain/logPart";
 import { namespacesFault } from "@/lib/protocol/chain/namespaces";
+import { windowStart } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, txIdsOf } from "@/lib/protocol/chain/transaction";
@@ -26,12 +28,14 @@ import { growLog } from "@/lib/validator/machine/state/log";
 import type { Applying, NodeState } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { writeFinal } from "./finalize";
+import { ANCHOR_CHECK, awaitsAnchor, onAnchorVerified } from "./join";
 import { examineNewest, onNewestVerified } from "./newest";
 
 /** Sends any block requests that are due, and starts validating the next downloaded range of blocks. */
 export function pumpSync(context: Context): void {
   const { node, now } = context;
   const { height } = node.core.tip;
+  if (awaitsAnchor(context)) return;
   const newest = newestDue(node.sync, height, now.monotonicMs);
   for (const { to, from, count } of [...newest, ...requestsDue(node.sync, height, now.monotonicMs, appliedTo(node))])
     sendTo(context, [to], { type: "wantRange", from, count });
@@ -59,6 +63,11 @@ function appliedTo({ applying, writing, core }: NodeState): Height {
   return blocks.at(-1)?.header.height ?? core.tip.height;
 }
 
+/** Records how far a peer has pruned, from any range that this node has requested from that peer. */
+export function notePruned({ table, joining }: NodeState, peer: PeerId, { prunedBelow }: Range): void {
+  if (table.params.dedupWindow !== undefined && prunedBelow > 0) joining.prunedBelow.set(peer, prunedBelow);
+}
+
 export function onRange(context: Context, peer: PeerId, range: Range | Outline): void {
   const { node, now } = context;
   if (!arrive(node.sync, peer, range, now.monotonicMs)) return;
@@ -70,7 +79,7 @@ export function onRange(context: Context, peer: PeerId, range: Range | Outline):
 /**
  * Validates a downloaded range of blocks: headers, bodies and the Merkle root of the transaction log (P22). Then asks
  * the runtime to verify the last block's certificate, and to check that none of the range's transactions was finalized
- * earlier.
+ * earlier within its window (P20).
  */
 function begin(context: Context, peer: PeerId, range: Range | Outline): void {
   const { node, out } = context;
@@ -84,7 +93,7 @@ function begin(context: Context, peer: PeerId, range: Range | Outline): void {
     return refuse(context, peer, reject("bad-certificate", "got a certificate that is not the last block's"));
   const opened = open(context, range);
   if ("code" in opened) return refuse(context, peer, opened);
-  const ids = [...(opened.skipped?.ids ?? []), ...opened.blocks.flatMap(({ txIds }) => txIds)];
+  const ids = idsIn(opened);
   node.applying = { peer, range, ...opened, verified: false, unrepeated: ids.length === 0 };
   out.push({ type: "verifyRange", peer, from: range.from, checks: signatureChecks(votesIn(certificate), node.table) });
   if (ids.length > 0) out.push({ type: "lookUp", ids, purpose: { type: "range", peer, from: range.from } });
@@ -102,9 +111,6 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
   if ("code" in start) return start;
   const { skipped } = start;
   const blocks: Assembled[] = [];
-  const seen = new Set<TxId>(skipped?.ids);
-  if (skipped !== null && seen.size < skipped.ids.length)
-    return reject("duplicate-transaction", "got a transaction twice in one outline");
   let { tip } = start;
   let set: ValidatorSet | null = null;
   for (const { header, body } of blocksOf(range)) {
@@ -118,10 +124,6 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
       );
     if (fault !== undefined) return fault;
     const txIds = txIdsOf(table.networkId, body);
-    for (const id of txIds) {
-      if (seen.has(id)) return reject("duplicate-transaction", `got transaction ${id} twice in one range`);
-      seen.add(id);
-    }
     // Only the last block of a range may change the validator set (P30). This node verifies only the last block's
     // certificate, so all blocks in the range must have been finalized by the same validator set.
     if (set !== null)
@@ -140,9 +142,13 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
     blocks.push({ blockId, header, txIds, body });
     tip = tipOf(header, blockId);
   }
+  const ids = idsIn({ skipped, blocks });
+  const repeated = repeatedIn(ids, node.log.range.size, windowStarts(node, { skipped, blocks }));
+  if (repeated !== undefined)
+    return reject("duplicate-transaction", `got transaction ${repeated} twice in one ${range.type}`);
   // Check the transaction IDs against the Merkle root in the last header only. That root covers all finalized
   // transactions and their order, so the roots in the earlier headers need no check.
-  const grown = growLog(node.log, [...seen]);
+  const grown = growLog(node.log, ids);
   if (grown.root !== tip.logRoot) return reject("bad-log", `got log root ${tip.logRoot}, want ${grown.root}`);
   for (const { header, txIds, body } of blocks) {
     const fault = namespacesFault(header, txIds, body);
@@ -168,6 +174,37 @@ function skip(
   return { skipped, tip: { ...tip, height: header.height - 1, id: header.parentId, logSize } };
 }
 
+type Content = Pick<Opened, "skipped" | "blocks">;
+
+const idsIn = ({ skipped, blocks }: Content): TxId[] => [
+  ...(skipped?.ids ?? []),
+  ...blocks.flatMap(({ txIds }) => txIds),
+];
+
+/**
+ * P20: for each ID of {@link idsIn}, the first log position that the ID must not repeat. The boundaries of skipped blocks
+ * are unverified, so each skipped ID counts as a block of its own. That rule never rejects a valid chain.
+ */
+function windowStarts({ table: { params } }: NodeState, { skipped, blocks }: Content): number[] {
+  const startOf = ({ header }: Assembled): number => header.logSize - header.txCount;
+  const ids = skipped?.ids ?? [];
+  const first = startOf(present(blocks[0], "the first block of a range")) - ids.length;
+  return [
+    ...ids.map((_, i) => windowStart(params, first + i)),
+    ...blocks.flatMap((block) => block.txIds.map(() => windowStart(params, startOf(block)))),
+  ];
+}
+
+/** Returns an ID that repeats an earlier one of `ids` within its window. `ids` begin at log position `first`. */
+function repeatedIn(ids: readonly TxId[], first: number, starts: readonly number[]): TxId | undefined {
+  const newest = new Map<TxId, number>();
+  return ids.find((id, i) => {
+    const earlier = newest.get(id) ?? -1;
+    newest.set(id, first + i);
+    return earlier >= (starts[i] ?? 0);
+  });
+}
+
 const sizeFault = (count: number, got: number, bytes: number, bytesMax: number): Rejection | undefined =>
   count !== got
     ? reject("bad-body", `got ${got} transactions, want ${count}`)
@@ -188,6 +225,7 @@ const applyingNow = ({ applying }: NodeState, { peer, from }: About): Applying |
   applying !== null && applying.peer === peer && applying.range.from === from ? applying : null;
 
 export function onRangeVerified(context: Context, about: About, valid: boolean): void {
+  if (about.from === ANCHOR_CHECK) return onAnchorVerified(context, valid);
   const { newest } = context.node;
   if (newest?.peer === about.peer && newest.from === about.from) return onNewestVerified(context, newest, valid);
   const applying = applyingNow(context.node, about);
@@ -208,7 +246,10 @@ export function onRangeLookedUp(
   if (applying === null) return;
   // Consensus may have finalized some blocks of this range while the store query ran, so the query may find their
   // transactions. Treat a transaction as a duplicate only if the query found it in a block before this range.
-  const at = places.findIndex((place) => place !== null && place.height < about.from);
+  const starts = windowStarts(context.node, applying);
+  const at = places.findIndex(
+    (place, i) => place !== null && place.height < about.from && place.index >= (starts[i] ?? 0),
+  );
   if (at >= 0)
     return refuse(context, applying.peer, reject("duplicate-transaction", `got transaction ${ids[at]} again`));
   applying.unrepeated = true;

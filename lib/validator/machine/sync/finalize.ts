@@ -21,6 +21,7 @@ import { ageGoal } from "@/lib/protocol/sync/sync";
 import { renewSeating } from "@/lib/validator/machine/membership/seating";
 import { releaseEarly } from "@/lib/validator/machine/mempool/arrivals";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/transactions";
+import { expirePending } from "@/lib/validator/machine/mempool/window";
 import { adaptSize } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
 import type { WritePurpose } from "@/lib/validator/machine/state/effect";
@@ -28,6 +29,7 @@ import { enterSet, setAfter } from "@/lib/validator/machine/state/sets";
 import { type NodeState, proposable, RECENT_IDS_MAX, type Writing } from "@/lib/validator/machine/state/state";
 import { noteUnstored, UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
+import { setOf } from "./anchorCheck";
 import { readMissing } from "./backfill";
 import { PROOF_BLOCKS_MAX } from "./proof";
 import { reviewLater } from "./review";
@@ -66,6 +68,9 @@ export function writeFinal(
   assert(node.writing === null, "one final write at a time");
   const last = present(writing.blocks.at(-1), "a block to make final");
   node.writing = writing;
+  // From here on `hasWindow` is false, until sync has downloaded the IDs that follow the anchor.
+  if (writing.steps !== undefined)
+    node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
   push(context, writing, certificate, beside, { type: "final", tip: tipOf(last.header, last.blockId), certificate });
 }
 
@@ -84,7 +89,10 @@ function push(
         ? { ...block, certificate, certified: true }
         : { ...block, certificate: beside.get(block.blockId) ?? null, certified: false },
   );
-  const { skipped, grown, set } = writing;
+  const { skipped, steps, grown, set } = writing;
+  // The store takes a change that the anchor itself makes in the same way as from any other final block.
+  const earlier = steps?.filter(({ header }) => header.height < last.header.height);
+  const isReplacedByAny = [set, ...(steps ?? [])].some((next) => isReplaced(node, next));
   out.push({
     type: "write",
     batch: {
@@ -92,9 +100,10 @@ function push(
         ...(skipped === null ? {} : { skipped }),
         blocks,
         tiles: grown.tiles,
-        ...(set === null ? {} : { set }),
+        ...(earlier === undefined ? {} : { anchor: true, steps: earlier }),
+        ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
-      voteFloor: isReplaced(node, set) ? NEVER : last.header.height + 1,
+      voteFloor: isReplacedByAny ? NEVER : last.header.height + 1,
     },
     vote: null,
     purpose,
@@ -109,7 +118,7 @@ function push(
 const NEVER: Height = Number.MAX_SAFE_INTEGER;
 
 /** True if this validator has a seat now but is not in the next validator set. */
-const isReplaced = ({ table, signingKey }: NodeState, set: ValidatorSet | null): boolean =>
+const isReplaced = ({ table, signingKey }: NodeState, set: Pick<ValidatorSet, "seats"> | null): boolean =>
   set !== null &&
   signingKey !== null &&
   seatOf(table, signingKey) !== null &&
@@ -124,15 +133,15 @@ export function onFinal(context: Context, tip: Tip, certificate: FinalityCertifi
 
 function settleFinal(
   context: Context,
-  { skipped, blocks, grown, synced, set }: Writing,
+  { skipped, steps, blocks, grown, synced, set }: Writing,
   tip: Tip,
   certificate: FinalityCertificate,
 ): void {
   const { node } = context;
   node.log = grown.log;
   node.lastFinal = present(blocks.at(-1), "the last block of a final write");
-  if (skipped !== null) {
-    settleAll(node, skipped.ids);
+  if (skipped !== null || steps !== undefined) {
+    settleAll(node, skipped?.ids ?? []);
     node.recentIds.clear();
     readMissing(context);
   }
@@ -143,6 +152,11 @@ function settleFinal(
     reviewLater(context, { from: tip.height - blocks.length + 1, until: tip.height });
   for (const [i, block] of blocks.entries())
     settle(context, block, block.blockId === tip.id ? certificate : null, synced, i === 0 ? skipped : null);
+  if (steps !== undefined) {
+    expirePending(context);
+    // `enterSet` below adds the newest set.
+    node.sets.push(...steps.slice(0, -1).map(setOf));
+  }
   releaseEarly(context);
   if (!synced) {
     adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs);
@@ -160,7 +174,7 @@ function settleFinal(
     // P22: request the chain's newest blocks again. This node now knows a newer validator set, so it may be able to
     // verify a certificate that it could not verify before.
     node.sync.newest = null;
-    if (ageGoal(node.sync, before.q - before.f, tip.height)) trace(context, { type: "behind", by: 0 });
+    if (ageGoal(node.sync, before.q - before.f, tip.height, steps?.length)) trace(context, { type: "behind", by: 0 });
     // Queue `decided` before any other input, because `decided` moves the consensus core to the next height. The node
     // switches to the new validator set here, and the core must not apply that set to the old height.
     feed(context, { type: "decided", tip, certificate, seating: enterSet(node, set) });

@@ -4,6 +4,7 @@
  * (backfill.ts), and fetching missing certificates (review.ts). This file decides which task runs next, and
  * historyJob.ts runs the task. catchUp.ts downloads the blocks above the tip.
  */
+
 import { present } from "@/lib/base/assert";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { isCatchingUp } from "@/lib/protocol/sync/sync";
@@ -14,6 +15,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { BACKGROUND_DELAY_MS, nextBackfill, onMissingRead, readMissing } from "./backfill";
 import { beginJob, expireRequest, hasJustFailed, onJobResult, RESPONSE_TIMEOUT_MS } from "./historyJob";
 import { PROOF_BLOCKS_MAX, proofSpan } from "./proof";
+import { onAnchorFound } from "./prune";
 import { retryLacking } from "./review";
 
 /** The maximum number of queued tasks (P23). If the queue is full, a client's read is answered with no blocks. */
@@ -30,6 +32,8 @@ export function onHistory(context: Context, input: HistoryInput): void {
       return readMissing(context);
     case "missingRead":
       return onMissingRead(context, input);
+    case "anchorFound":
+      return onAnchorFound(context, input);
     case "read":
       // Request at least `PROOF_BLOCKS_MAX` blocks, even if the client wants fewer. A response must end with a block
       // that has a certificate, and peers are only expected to hold one certificate in every `PROOF_BLOCKS_MAX` blocks.

@@ -4,8 +4,10 @@
  * is useless is not blamed, because an honest peer may have pruned or skipped the blocks. Later jobs ask such a peer
  * last.
  */
+
 import { assert, present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
+import { hasPruned } from "@/lib/protocol/sync/anchoring";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryIo, HistoryResult, Inspected, Job, Stage, Task } from "@/lib/validator/machine/state/historyState";
@@ -53,7 +55,10 @@ export function beginJob(context: Context, wanted: Task): void {
   request(context, { type: task.type === "certify" ? "findProof" : "survey", from, until });
 }
 
-export function onJobResult(context: Context, result: Exclude<HistoryResult, { type: "missingRead" }>): void {
+export function onJobResult(
+  context: Context,
+  result: Exclude<HistoryResult, { type: "missingRead" | "anchorFound" }>,
+): void {
   const job = present(context.node.history.job, "the job that requested I/O");
   const { stage } = job;
   switch (result.type) {
@@ -115,8 +120,11 @@ const costOf = ({ history }: NodeState, peer: PeerId): number => history.costs.g
 function askNextPeer(context: Context, job: Job): void {
   const { node, now } = context;
   const { task, candidates, asked } = job;
+  // This node may have pruned the blocks since the task was planned.
+  if (task.from < node.kept.height && lastBefore(node, task.from) !== task.from) return finish(context, job, 0);
   const [peer] = candidates
     .filter((candidate) => node.peers.has(candidate) && !asked.includes(candidate))
+    .filter((candidate) => !hasPruned(node.joining, candidate, task.from))
     .sort((a, b) => costOf(node, a) - costOf(node, b));
   if (peer === undefined) return onUnserved(context, job);
   asked.push(peer);

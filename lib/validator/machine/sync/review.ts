@@ -23,7 +23,9 @@ const RETRY_MAX_MS = 300_000;
 /** Schedules a check of the certificates in this range of heights, whose blocks were downloaded from a peer. */
 export function reviewLater({ node, now }: Context, span: Span): void {
   const { review } = node.history;
-  merge(review.waiting, span);
+  const from = Math.max(span.from, node.kept.height);
+  if (from >= span.until && from > span.from) return;
+  merge(review.waiting, { ...span, from });
   review.dueMs ??= now.monotonicMs + BACKGROUND_DELAY_MS;
 }
 

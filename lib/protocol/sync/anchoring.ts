@@ -1,0 +1,89 @@
+/**
+ * P22: schedules the requests for an anchor, with which a node skips everything before the deduplication window. One
+ * peer is asked at a time, and ordinary sync continues meanwhile, so a faulty peer can only waste its own turn. The
+ * state is plain data. lib/validator/machine decides whether the node wants an anchor, and verifies the responses.
+ */
+import type { PeerId } from "@/lib/base/peer";
+import type { Height } from "@/lib/protocol/chain/ids";
+import { OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
+
+export interface Anchoring {
+  /** The first height that a peer still has, as the peer reported it. Unverified. */
+  readonly prunedBelow: Map<PeerId, Height>;
+  readonly turns: Map<PeerId, Turn>;
+  /** The time that ordinary sync gets to make progress before the node gives up its history for an anchor. */
+  trial: Trial | null;
+}
+
+/** Begins when a verified anchor has proven that the node is more than a window behind. */
+interface Trial {
+  /** The tip when the trial began. */
+  readonly tip: Position;
+  readonly anchorHeight: Height;
+  readonly untilMs: number;
+}
+
+interface Turn {
+  /** When the peer may be asked. The peer that has waited longest goes first, so reconnecting gains a peer nothing. */
+  readonly dueMs: number;
+  readonly timeoutMs: number;
+}
+
+interface Position {
+  readonly height: Height;
+  readonly logSize: number;
+}
+
+/** Bounds of the time that a peer has for one response. The time doubles after each timeout of that peer. */
+const TIMEOUT_MIN_MS = 5_000;
+const TIMEOUT_MAX_MS = 80_000;
+/** The minimum time between two turns of one peer. */
+const PAUSE_MS = 5_000;
+
+export const createAnchoring = (): Anchoring => ({
+  prunedBelow: new Map(),
+  turns: new Map(),
+  trial: null,
+});
+
+/** Returns the peer whose turn it is among `peers`, and the time that this peer has to respond. */
+export function nextTurn(
+  { turns }: Anchoring,
+  peers: readonly PeerId[],
+  nowMs: number,
+): (Turn & { readonly peer: PeerId }) | null {
+  const waiting = peers.map((peer) => {
+    const turn = turns.get(peer) ?? { dueMs: nowMs, timeoutMs: TIMEOUT_MIN_MS };
+    turns.set(peer, turn);
+    return { ...turn, peer };
+  });
+  return waiting.filter(({ dueMs }) => dueMs <= nowMs).sort((a, b) => a.dueMs - b.dueMs)[0] ?? null;
+}
+
+/** Puts the peer at the end of the queue. */
+export function endTurn({ turns }: Anchoring, peer: PeerId, nowMs: number, wasLate: boolean): void {
+  const turn = turns.get(peer);
+  if (turn === undefined) return;
+  const timeoutMs = wasLate ? Math.min(TIMEOUT_MAX_MS, 2 * turn.timeoutMs) : turn.timeoutMs;
+  turns.set(peer, { dueMs: nowMs + PAUSE_MS, timeoutMs });
+}
+
+export function forgetPeer({ prunedBelow, turns }: Anchoring, peer: PeerId): void {
+  prunedBelow.delete(peer);
+  turns.delete(peer);
+}
+
+/** True if the peer has reported that it has pruned the block at this height. */
+export const hasPruned = ({ prunedBelow }: Anchoring, peer: PeerId, height: Height): boolean =>
+  (prunedBelow.get(peer) ?? 0) > height;
+
+/**
+ * Ends the trial if ordinary sync has reached the anchor, or has advanced by about one full response. Less progress does
+ * not count, because a faulty peer could otherwise hold the node back by serving one block at a time.
+ */
+export function noteProgress(anchoring: Anchoring, { height, logSize }: Position): void {
+  const { trial } = anchoring;
+  if (trial === null) return;
+  const isFar = height - trial.tip.height >= RANGE_BLOCKS_MAX || logSize - trial.tip.logSize >= OUTLINE_IDS_MAX / 2;
+  if (isFar || height >= trial.anchorHeight) anchoring.trial = null;
+}

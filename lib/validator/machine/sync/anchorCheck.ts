@@ -1,0 +1,118 @@
+/**
+ * P22: checks a peer's response to `wantAnchor`, except for the signatures, which it lists. A response has either
+ * validator set changes, or the anchor: a block, the right edge of the log before that block, and a certified header
+ * that proves that the block is at least a whole window old.
+ */
+import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
+import { type Checkpoint, checkpointFault } from "@/lib/protocol/chain/checkpoint";
+import { signatureChecks } from "@/lib/protocol/chain/checks";
+import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
+import { blockIdOf, headerVersionOf } from "@/lib/protocol/chain/header";
+import type { Height } from "@/lib/protocol/chain/ids";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { txIdsOf } from "@/lib/protocol/chain/transaction";
+import { seatsFault, setHashOf, type ValidatorSet } from "@/lib/protocol/chain/validatorSet";
+import { bodyFault, idsFault } from "@/lib/protocol/chain/validity";
+import type { SignatureCheck } from "@/lib/protocol/chain/votes";
+import { openTiles, tileKey } from "@/lib/protocol/merkle/tiles";
+import type { AnchorStart, CertifiedHeader } from "@/lib/protocol/wire/message";
+import type { OpenedAnchor } from "@/lib/validator/machine/state/joinState";
+import { growLog, openLog } from "@/lib/validator/machine/state/log";
+import { tableAt } from "@/lib/validator/machine/state/sets";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+
+export interface Checked {
+  readonly checks: readonly SignatureCheck[];
+  readonly opened: OpenedAnchor | null;
+}
+
+export const setOf = ({ header, seats }: SeatStep): ValidatorSet => ({ from: header.height + 1, seats });
+
+/** The configuration that decides `height`, according to the node's own sets and then to the peer's `steps`. */
+function tableWith(node: NodeState, steps: readonly SeatStep[], height: Height): ChainConfig {
+  const step = steps.findLast(({ header }) => header.height < height);
+  return step === undefined ? tableAt(node, height) : withSet(node.table, setOf(step));
+}
+
+/**
+ * P30: checks that each change is certified by the validator set before it.
+ * @param known the changes that the peer sent earlier
+ * @param from the lowest height that a change in `steps` may have
+ */
+export function checkSteps(
+  node: NodeState,
+  known: readonly SeatStep[],
+  from: Height,
+  steps: readonly SeatStep[],
+): Checked | Rejection {
+  const checks: SignatureCheck[] = [];
+  let table = tableWith(node, known, from);
+  for (const step of steps) {
+    const { height, seatsAfter } = step.header;
+    if (height < Math.max(from, table.from))
+      return reject("wrong-set", `got a change at height ${height}, want one from ${Math.max(from, table.from)}`);
+    const fault = certifiedFault(step, table, node.checkpoint);
+    if (fault !== undefined) return fault;
+    if (seatsAfter !== setHashOf(table.networkId, setOf(step)) || seatsFault(step.seats) !== undefined)
+      return reject("wrong-set", `got validators that block ${height} does not name`);
+    checks.push(...signatureChecks(votesIn(step.certificate), table));
+    table = withSet(table, setOf(step));
+  }
+  return { checks, opened: null };
+}
+
+/** Checks the anchor against the validator sets that `steps` lead through, and rebuilds the log after its block. */
+export function checkAnchor(
+  node: NodeState,
+  steps: readonly SeatStep[],
+  { head, block: { header, body, certificate }, edge }: AnchorStart,
+): Checked | Rejection {
+  if (certificate === null) return reject("bad-certificate", "got an anchor without a certificate");
+  if (header.height < 1 || head.header.height <= header.height)
+    return reject("malformed", `got block ${header.height} as an anchor for block ${head.header.height}`);
+  const [table, headTable] = [tableWith(node, steps, header.height), tableWith(node, steps, head.header.height)];
+  const txIds = txIdsOf(table.networkId, body);
+  const fault =
+    certifiedFault({ header, certificate }, table, node.checkpoint) ??
+    certifiedFault(head, headTable, node.checkpoint) ??
+    idsFault(header, txIds) ??
+    bodyFault(table, header, txIds, body);
+  if (fault !== undefined) return fault;
+  if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
+    return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
+  // The window of every height that is still undecided must lie after the anchor, or the node could not vote there.
+  const [age, window] = [head.header.logSize - header.logSize, table.params.dedupWindow ?? Number.POSITIVE_INFINITY];
+  if (age < window) return reject("bad-log", `got an anchor that is ${age} entries old, want at least ${window}`);
+  const size = header.logSize - header.txCount;
+  const open = size < 0 ? [] : openTiles(size);
+  const isEdge = size >= 0 && edge.length === open.length && open.every(({ bytes }, i) => edge[i]?.length === bytes);
+  const tiles = open.map(({ tile }, i) => ({ ...tile, bytes: edge[i] ?? new Uint8Array(0) }));
+  const before = isEdge ? openLog(size, new Map(tiles.map((tile) => [tileKey(tile), tile.bytes]))) : undefined;
+  const grown = before && growLog(before, txIds);
+  if (grown?.root !== header.logRoot)
+    return reject("bad-log", `got tiles that do not lead to the log root of block ${header.height}`);
+  const changed = new Set(grown.tiles.map(tileKey));
+  return {
+    checks: [...signatureChecks(votesIn(certificate), table), ...signatureChecks(votesIn(head.certificate), headTable)],
+    opened: {
+      block: { blockId: certificate.blockId, header, txIds, body },
+      certificate,
+      grown: { ...grown, tiles: [...tiles.filter((tile) => !changed.has(tileKey(tile))), ...grown.tiles] },
+    },
+  };
+}
+
+function certifiedFault(
+  { header, certificate }: CertifiedHeader,
+  table: ChainConfig,
+  checkpoint: Checkpoint | null,
+): Rejection | undefined {
+  if (headerVersionOf(header) !== table.genesis.version)
+    return reject("malformed", `got a header of version ${headerVersionOf(header)}, want ${table.genesis.version}`);
+  const fault = certificateFault(certificate, table);
+  if (fault !== undefined) return reject("bad-certificate", fault);
+  if (certificate.height !== header.height || certificate.blockId !== blockIdOf(header))
+    return reject("bad-certificate", `got a certificate that is not that of block ${header.height}`);
+  return checkpointFault(checkpoint, header.height, certificate.blockId);
+}

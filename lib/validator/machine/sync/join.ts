@@ -1,0 +1,166 @@
+/**
+ * P22: joining in bounded time (genesis version 3). A node asks one peer for the validator set changes that it has
+ * missed, and then for an anchor: a block just before the deduplication window of the peer's tip. The node restarts its
+ * log at that block, and catchUp.ts downloads the rest. anchorCheck.ts checks the responses, and
+ * lib/protocol/sync/anchoring.ts chooses the peer.
+ */
+import type { PeerId } from "@/lib/base/peer";
+import type { Height } from "@/lib/protocol/chain/ids";
+import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { ownIds } from "@/lib/protocol/mempool/pool";
+import { endTurn, hasPruned, nextTurn, noteProgress } from "@/lib/protocol/sync/anchoring";
+import { IN_ORDER } from "@/lib/protocol/sync/gaps";
+import { ban } from "@/lib/protocol/sync/sync";
+import { ANCHOR_STEPS_MAX } from "@/lib/protocol/wire/limits";
+import type { Anchor } from "@/lib/protocol/wire/message";
+import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
+import type { Attempt, OpenedAnchor } from "@/lib/validator/machine/state/joinState";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import { checkAnchor, checkSteps, setOf } from "./anchorCheck";
+import { writeFinal } from "./finalize";
+
+/** The `from` of the `verifyRange` effect for a response to `wantAnchor`. No range of blocks starts at height 0. */
+export const ANCHOR_CHECK: Height = 0;
+/** How long a newcomer waits for its first anchor before it also requests blocks, which the anchor would discard. */
+const HOLD_MS = 2_000;
+
+/** Runs after every input: ends a turn that has timed out, adopts a verified anchor, or asks the next peer. */
+export function pumpJoin(context: Context): void {
+  const { node, now } = context;
+  const { joining, sync, core, table } = node;
+  const { attempt } = joining;
+  if (table.params.dedupWindow === undefined) return;
+  noteProgress(joining, core.tip);
+  if (attempt?.stage.type === "verified") return adopt(context, attempt, attempt.stage.opened);
+  if (attempt?.stage.type === "asked" && (now.monotonicMs >= attempt.deadlineMs || !node.peers.has(attempt.peer)))
+    endAttempt(context, attempt, true);
+  if (joining.attempt !== null || sync.heads.size === 0 || node.writing !== null) return;
+  if (needsEveryBlock(node)) return tellIfPruned(context);
+  const logSizeMin = wantedFrom(context);
+  if (logSizeMin === null) return;
+  // A peer can have an anchor only if it is ahead by enough blocks to hold a whole window.
+  const blocksMin = Math.max(2, Math.ceil(table.params.dedupWindow / table.params.maxBlockTxs));
+  const ahead = [...sync.heads]
+    .filter(([peer, head]) => head - core.tip.height > blocksMin || hasPruned(joining, peer, core.tip.height + 1))
+    .map(([peer]) => peer);
+  const turn = nextTurn(joining, ahead, now.monotonicMs);
+  if (turn === null) return;
+  const { peer, timeoutMs } = turn;
+  const deadlineMs = now.monotonicMs + timeoutMs;
+  joining.attempt = { peer, from: core.tip.height + 1, timeoutMs, deadlineMs, steps: [], stage: { type: "asked" } };
+  joining.holdUntilMs ??= core.tip.height === 0 ? now.monotonicMs + HOLD_MS : 0;
+  sendTo(context, [peer], { type: "wantAnchor", from: joining.attempt.from, logSizeMin });
+}
+
+/** True while a newcomer should request no blocks, because an anchor is probably about to arrive. */
+export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean =>
+  joining.attempt !== null && core.tip.height === 0 && now.monotonicMs < (joining.holdUntilMs ?? 0);
+
+/**
+ * An anchor discards the node's history and expires its pending transactions. If the node has little to lose, returns the
+ * smallest log size of an anchor that the node adopts at once. Otherwise returns null.
+ */
+function eagerFrom({ sync, core, table, pool, undisclosed, keep, kept }: NodeState): number | null {
+  const { logSize } = core.tip;
+  const window = table.params.dedupWindow ?? 0;
+  if (sync.wholeUntil === IN_ORDER || ownIds(pool).some((id) => !undisclosed?.has(id))) return null;
+  if (logSize === 0) return 1;
+  // The node has only just joined, or the table was young when the node last saw it.
+  if (logSize - kept.logIndex <= 2 * window) return logSize + window;
+  // A pruning node would drop its present history anyway once it has caught up.
+  return keep === null ? null : logSize + Math.max(window, keep - window);
+}
+
+/**
+ * Returns the smallest log size of an anchor that is worth requesting, or null if none is. A peer's report that it has
+ * pruned the next block proves nothing, so an anchor that the node requests for that reason first only starts a trial.
+ */
+function wantedFrom({ node, now }: Context): number | null {
+  const { joining, core } = node;
+  if (needsEveryBlock(node)) return null;
+  const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
+  return isPruned && now.monotonicMs >= (joining.trial?.untilMs ?? 0) ? core.tip.logSize : eagerFrom(node);
+}
+
+/** An archive may begin late if no peer has the oldest blocks, but must not have a gap. */
+const needsEveryBlock = ({ sync, core }: NodeState): boolean => sync.wholeUntil === IN_ORDER && core.tip.height > 0;
+
+/** Tells a node that must fetch every block that it cannot. The event is emitted once for each tip. */
+function tellIfPruned(context: Context): void {
+  const { joining, sync, core } = context.node;
+  const next = core.tip.height + 1;
+  const peers = [...sync.heads.keys()];
+  if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
+  joining.toldPruned = next;
+  const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
+  trace(context, { type: "pruned", by: Math.max(...sync.heads.values()) - core.tip.height, firstKept });
+}
+
+/** True if the message is the response that the current attempt waits for. */
+export const isAnchorResponse = ({ joining: { attempt } }: NodeState, peer: PeerId, { from }: Anchor): boolean =>
+  attempt?.stage.type === "asked" && attempt.peer === peer && attempt.from === from;
+
+export function onAnchor(context: Context, peer: PeerId, message: Anchor): void {
+  const { node, out } = context;
+  const { attempt } = node.joining;
+  if (attempt === null || !isAnchorResponse(node, peer, message)) return;
+  const { from, steps, start } = message;
+  if (steps.length === 0 && start === null) return endAttempt(context, attempt, false);
+  const checked =
+    start === null ? checkSteps(node, attempt.steps, from, steps) : checkAnchor(node, attempt.steps, start);
+  if ("code" in checked) return refuse(context, attempt, checked);
+  if (start === null) attempt.steps.push(...steps);
+  // Only a full page extends the turn. Otherwise a faulty peer could prolong its turn by sending one change at a time.
+  if (steps.length === ANCHOR_STEPS_MAX) attempt.deadlineMs = context.now.monotonicMs + attempt.timeoutMs;
+  attempt.stage = { type: "verifying", opened: checked.opened };
+  out.push({ type: "verifyRange", peer, from: ANCHOR_CHECK, checks: checked.checks });
+}
+
+export function onAnchorVerified(context: Context, valid: boolean): void {
+  const { node } = context;
+  const { attempt } = node.joining;
+  if (attempt?.stage.type !== "verifying") return;
+  if (!valid)
+    return refuse(context, attempt, reject("bad-signature", "got an anchor whose certificates do not verify"));
+  const { opened } = attempt.stage;
+  attempt.stage = opened === null ? { type: "asked" } : { type: "verified", opened };
+  if (opened !== null) return;
+  const logSizeMin = wantedFrom(context);
+  if (logSizeMin === null) return endAttempt(context, attempt, false);
+  attempt.from = (attempt.steps.at(-1)?.header.height ?? 0) + 1;
+  sendTo(context, [attempt.peer], { type: "wantAnchor", from: attempt.from, logSizeMin });
+}
+
+/** Restarts the log at the anchor, if the node still wants that. Waits until no other final block is being written. */
+function adopt(context: Context, attempt: Attempt, { block, certificate, grown }: OpenedAnchor): void {
+  const { node, now } = context;
+  if (node.writing !== null) return;
+  endAttempt(context, attempt, false);
+  const { height, logSize } = block.header;
+  const { tip } = node.core;
+  if (needsEveryBlock(node) || height <= tip.height + 1 || logSize - block.txIds.length < tip.logSize) return;
+  // P34: the node must compare the checkpoint with its block. Of the skipped blocks, it sees only the set changes.
+  const checkpoint = node.checkpoint?.height ?? 0;
+  const isSkipped = tip.height < checkpoint && checkpoint < height;
+  if (isSkipped && !attempt.steps.some(({ header }) => header.height === checkpoint)) return;
+  if (logSize < (eagerFrom(node) ?? Number.POSITIVE_INFINITY)) {
+    node.joining.trial ??= { tip, anchorHeight: height, untilMs: now.monotonicMs + 2 * node.sync.timeoutMs };
+    if (now.monotonicMs < node.joining.trial.untilMs) return;
+  }
+  const steps = attempt.steps.filter(({ header }) => header.height > tip.height && header.height <= height);
+  const last = steps.at(-1);
+  const set = last === undefined ? null : setOf(last);
+  const writing = { skipped: null, steps, blocks: [block], grown, synced: true, set };
+  writeFinal(context, writing, certificate, new Map());
+}
+
+function endAttempt({ node, now }: Context, { peer }: Attempt, wasLate: boolean): void {
+  node.joining.attempt = null;
+  endTurn(node.joining, peer, now.monotonicMs, wasLate);
+}
+
+function refuse(context: Context, attempt: Attempt, rejection: Rejection): void {
+  endAttempt(context, attempt, false);
+  ban(context.node.sync, attempt.peer);
+  context.out.push({ type: "blame", peer: attempt.peer, rejection });
+}

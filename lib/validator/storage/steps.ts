@@ -1,0 +1,36 @@
+/**
+ * P22: the validator set changes that an anchor skipped. The node has only the header and the certificate of such a
+ * block, which is all that another newcomer or a light client needs (P30).
+ */
+import type { Height } from "@/lib/protocol/chain/ids";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
+import type { FinalBlock } from "@/lib/validator/records/blocks";
+import type { Change, Engine } from "./engine";
+import { numberKey, setKey } from "./keys";
+import { blockRecord, openWhole, put, setRecord } from "./records";
+
+/** The block of a skipped change, as `Store.block` returns it. */
+export const stepBlock = ({ header, certificate }: SeatStep): FinalBlock => ({
+  blockId: certificate.blockId,
+  header,
+  certificate,
+  certified: true,
+  txIds: [],
+  body: null,
+});
+
+const stepKey = (height: Height): string => `step/${numberKey(height)}`;
+
+export function putStep(step: SeatStep): Change[] {
+  const from = step.header.height + 1;
+  return [
+    put("marks", stepKey(from - 1), blockRecord, stepBlock(step)),
+    put("marks", setKey(from), setRecord, { from, seats: step.seats }),
+  ];
+}
+
+export const readStep = (engine: Engine, height: Height): Promise<FinalBlock | null> =>
+  engine.read(["marks"], async (reader) => {
+    const record = openWhole("marks", stepKey(height), blockRecord, await reader.get("marks", stepKey(height)));
+    return record === undefined ? null : { ...record, txIds: [], body: null };
+  });
