@@ -121,6 +121,10 @@ function logRefusal(node: NodeState, request: RequestId, id: TxId): Rejection | 
 export function onSubmitted(context: Context, request: RequestId, id: TxId, duplicate: boolean): void {
   const { node, out } = context;
   out.push({ type: "answer", request, answer: { ok: true, id, duplicate } });
+  // The transaction became final before this write finished, so the store may have missed the reason to remove it. After
+  // the window has passed, a restart could no longer find out that the transaction is final (P20).
+  if (!node.pool.laneOf.has(id) && node.table.params.dedupWindow !== undefined)
+    out.push({ type: "write", batch: { dropFromPool: [id] }, vote: null, purpose: { type: "nothing" } });
   if (!confirm(node.pool, id)) return;
   node.expired.delete(id);
   node.undisclosed?.add(id);

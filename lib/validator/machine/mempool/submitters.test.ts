@@ -1,0 +1,174 @@
+/** Tests the parameter `submitters` on a single node (P19). The peers here send what a modified node would send. */
+import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
+import { checksOf } from "@/lib/protocol/chain/checks";
+import { withSet } from "@/lib/protocol/chain/genesis";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { changeIdOf, changeTransaction, NO_CONSENT, type SeatChange } from "@/lib/protocol/chain/seatChange";
+import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
+import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
+import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
+import type { WireMessage } from "@/lib/protocol/wire/message";
+import { admit, checkContextOf } from "@/lib/validator/machine/admit";
+import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import {
+  createTestNode,
+  effectsOf,
+  firstOf,
+  notesOf,
+  sentTo,
+  type TestNode,
+  type TestNodeOptions,
+} from "@/lib/validator/machine/testing/testNode";
+import { NO_REQUEST, storeSubmission } from "./transactions";
+
+const secretOf = (mark: number) => new Uint8Array(32).fill(mark);
+const keyOf = (mark: number) => toHex(publicKeyOf(secretOf(mark))) as PublicKey;
+const [LISTED, UNLISTED] = [50, 51];
+const params = { dedupWindow: 1_024, submitters: [keyOf(LISTED)] };
+const founded = createTestNode({ params }).table;
+const OBSERVER = 9;
+const SESSION = hashOf<PublicKey>("session");
+const TX = txOf("pay ada");
+
+const proofOf = (mark: number, session = SESSION): SubmitterProof => ({
+  type: "submitter",
+  key: keyOf(mark),
+  session,
+  signature: signWith(secretOf(mark), submitterBytes(session)),
+});
+
+function linked(options: TestNodeOptions = {}): TestNode {
+  const node = createTestNode({ params, ...options });
+  node.node.undisclosed = null;
+  node.link(0);
+  node.dispatch({ type: "peerUp", peer: peerOf(OBSERVER), seat: null, session: SESSION });
+  node.hear(OBSERVER, { type: "hello", sealed: node.sealed });
+  return node;
+}
+
+const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
+const gossip = (...txs: Transaction[]): WireMessage => ({
+  type: "transactions",
+  txs,
+  after: txs.map(() => "none"),
+  pendingAt: 0,
+});
+const pooled = ({ node }: TestNode) => [...node.pool.laneOf.keys()];
+const submit = (node: TestNode) => firstOf(all(node, node.dispatch({ type: "submit", request: 0, tx: TX })), "answer");
+const flush = (node: TestNode) => node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 });
+const REFUSED = { ok: false, rejection: { code: "not-submitter" } };
+
+test.each([
+  ["a validator", 1],
+  ["an observer, which could pass them on,", null],
+])("%s takes transactions and announcements from an observer only after its proof", (_, seat) => {
+  const node = linked({ seat });
+  const announce = { type: "announce", ids: [idIn(founded, txOf("large"))] } as const;
+  expect([...node.hear(OBSERVER, gossip(TX)), ...node.hear(OBSERVER, announce)]).toEqual([]);
+  node.hear(OBSERVER, proofOf(LISTED));
+  all(node, node.hear(OBSERVER, gossip(TX)));
+  expect(pooled(node)).toEqual([idIn(founded, TX)]);
+  expect(sentTo(all(node, node.hear(OBSERVER, announce)), OBSERVER)).toEqual([{ ...announce, type: "want" }]);
+});
+
+test("a proof counts only for a listed key, on the link of its session, with that key's signature", () => {
+  const { node } = linked();
+  const admitted = (proof: SubmitterProof) => admit(node, peerOf(OBSERVER), proof, 0);
+  expect(admitted(proofOf(UNLISTED))).toMatchObject({ code: "not-submitter" });
+  expect(admitted(proofOf(LISTED, hashOf("another session")))).toMatchObject({ code: "not-submitter" });
+  expect(admitted(proofOf(LISTED))).toBe("verify");
+  const verifies = (proof: SubmitterProof) => {
+    const checks = checksOf(proof, checkContextOf(node));
+    return checks.ok && checks.value.signatures.map(({ signature, bytes, key }) => verifyZip215(signature, bytes, key));
+  };
+  expect(verifies(proofOf(LISTED))).toEqual([true]);
+  expect(verifies({ ...proofOf(UNLISTED), key: keyOf(LISTED) })).toEqual([false]);
+  expect(verifies({ ...proofOf(LISTED, hashOf("another session")), session: SESSION })).toEqual([false]);
+});
+
+test("an observer accepts submissions only with a listed key, and proves the key after every hello", () => {
+  const node = linked({ seat: null });
+  const hello = () => sentTo(node.hear(0, { type: "hello", sealed: node.sealed }), 0);
+  expect(submit(node).answer).toMatchObject(REFUSED);
+  node.node.submitter = proofOf(UNLISTED);
+  expect([submit(node).answer, hello()]).toMatchObject([REFUSED, []]);
+  node.node.submitter = proofOf(LISTED);
+  expect([submit(node).answer, hello()]).toMatchObject([{ ok: true }, [proofOf(LISTED)]]);
+});
+
+test("a table without submitters never gets a proof", () => {
+  const node = createTestNode({ seat: null });
+  node.node.submitter = proofOf(LISTED);
+  expect(sentTo(node.link(0), 0).map(({ type }) => type)).not.toContain("submitter");
+});
+
+test("a node that may no longer submit keeps and reports its accepted transactions", () => {
+  const before = linked();
+  submit(before);
+  const node = linked({ seat: null, tables: before.tables, restarted: true });
+  expect(notesOf(node.began, "unsendable")).toEqual([{ type: "unsendable", ids: [idIn(founded, TX)] }]);
+  expect(pooled(node)).toEqual([idIn(founded, TX)]);
+});
+
+describe("a change of the validator set", () => {
+  const table = withSet(founded, {
+    from: 1,
+    seats: [1, 2, 3, 4].map((i) => ({ signingKey: keyOf(i), vrfKey: keyOf(100 + i), name: `seat ${i}` })),
+  });
+  const change: SeatChange = { type: "remove", before: present(table.setHash, "the hash"), until: 100, seat: 2 };
+  const GENUINE = 1;
+  const approvalsOf = (mark: number) =>
+    [0, 1, 3].map((seat) => ({ seat, vouched: true, signature: new Uint8Array(64).fill(mark) }));
+  const txWith = (mark: number, ...salt: number[]) =>
+    changeTransaction({ change, consent: NO_CONSENT, approvals: approvalsOf(mark) }, Uint8Array.from(salt));
+
+  function deliver(node: TestNode, ...txs: Transaction[]): NodeEffect[] {
+    node.node.table = table;
+    return effectsOf(all(node, node.hear(OBSERVER, gossip(...txs))), "verifyChange").flatMap(({ id, checks }) => {
+      const valid = checks.every(({ signature }) => signature[0] === GENUINE);
+      return all(node, node.dispatch({ type: "changeVerified", id, valid }));
+    });
+  }
+
+  test("gets through from any peer if it is valid, but only once and with nothing beside it", () => {
+    const node = linked();
+    deliver(node, TX, txWith(GENUINE, 0), txWith(GENUINE, 1));
+    deliver(node, txWith(GENUINE, 2));
+    expect(pooled(node)).toEqual([idIn(table, txWith(GENUINE, 0))]);
+  });
+
+  test("is refused if it is forged, carries a long salt, or is no change at all", () => {
+    const node = linked();
+    deliver(node, txWith(GENUINE, 1, 2, 3), { ...txWith(GENUINE), payload: TX.payload });
+    expect(effectsOf(deliver(node, txWith(2, 0)), "blame")).toMatchObject([{ peer: peerOf(OBSERVER) }]);
+    expect(pooled(node)).toEqual([]);
+  });
+
+  test("is sent in full by a newcomer, whose announcements are ignored", () => {
+    const node = linked({ seat: null });
+    const tx = txWith(GENUINE, 0);
+    const out: NodeEffect[] = [];
+    const context = { node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] };
+    storeSubmission(context, NO_REQUEST, idIn(table, tx), tx);
+    node.settle(out);
+    expect(sentTo(flush(node), 0)).toEqual([gossip(tx)]);
+    expect(sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 0)).toEqual([gossip(tx)]);
+  });
+
+  test("stops submissions at the leaving validator once more than f validators have approved", () => {
+    const node = linked({ seat: 2 });
+    const ask = { ...change, before: present(founded.setHash, "the hash") };
+    node.hear(0, { type: "ask", change: ask, consent: NO_CONSENT });
+    const answers = approvalsOf(GENUINE).map((approval) => {
+      node.hear(0, { type: "approval", id: changeIdOf(founded.networkId, ask), approval });
+      return submit(node).answer.ok;
+    });
+    expect(answers).toEqual([true, false, false]);
+  });
+});

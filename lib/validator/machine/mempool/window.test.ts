@@ -1,0 +1,218 @@
+/** Tests the deduplication window on a single validator: block validity (P20) and exactly-once ordering (P19). */
+import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { carrying, peerOf, proposal } from "@/lib/protocol/consensus/testing/testMessages";
+import { ownIds } from "@/lib/protocol/mempool/pool";
+import { wireOf } from "@/lib/protocol/wire/codec";
+import type { Predecessor, WireMessage } from "@/lib/protocol/wire/message";
+import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { chainOf, idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
+import {
+  answerTo,
+  createTestNode,
+  effectsOf,
+  firstOf,
+  notesOf,
+  sentTo,
+  type TestNode,
+  type TestNodeOptions,
+} from "@/lib/validator/machine/testing/testNode";
+import { expirePending } from "./window";
+
+const WINDOW = 1_024;
+const params = { dedupWindow: WINDOW };
+const { table } = createTestNode({ params });
+const texts = (name: string, count: number) => Array.from({ length: count }, (_, i) => `${name} ${i}`);
+/** The window of the next block begins at position 1, so `BELOW` has just left it. */
+const CHAIN = chainOf(table, [texts("old", WINDOW + 1)]);
+const TIP = present(CHAIN[0], "a block");
+const SIZE = WINDOW + 1;
+const [BELOW, EDGE, A, B] = [txOf("old 0"), txOf("old 1"), txOf("a"), txOf("b")];
+const after = ({ tip, grown }: TestBlock, body: readonly Transaction[]) =>
+  nextBlock(table, { tip, log: grown.log }, body);
+/** A block that is larger than the window. Its first transaction is below the window as soon as the block is final. */
+const largeBlock = (first: Transaction) => after(TIP, [first, ...texts("new", WINDOW).map((text) => txOf(text))]);
+
+const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
+
+function linked(options: TestNodeOptions = {}, isLevel = true): TestNode {
+  const node = createTestNode({ seat: 2, params, chain: options.tables ? [] : CHAIN, ...options });
+  node.tables.sealed = node.sealed;
+  for (const other of [0, 1, 3]) node.link(other);
+  if (isLevel) hearHeight(node, 2);
+  return node;
+}
+
+function hearHeight(node: TestNode, height: number): NodeEffect[] {
+  present(node.node.peers.get(peerOf(0)), "seat 0").height = height;
+  return node.dispatch({ type: "storageFull", full: false });
+}
+
+const gossip = (txs: readonly Transaction[], pendingAt: number, first: Predecessor = "none"): WireMessage => ({
+  type: "transactions",
+  txs,
+  after: txs.map((_, i) => (i === 0 ? first : "previous")),
+  pendingAt,
+});
+const pooled = ({ node }: TestNode) => [...node.pool.laneOf.keys()];
+const submit = (node: TestNode, tx: Transaction) => all(node, node.dispatch({ type: "submit", request: 0, tx }));
+const flush = (node: TestNode) => node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 });
+
+/** Proposes the block and supplies its transactions. Writes are left undone, as on a slow disk. */
+function propose(node: TestNode, block: TestBlock): NodeEffect[] {
+  const effects: NodeEffect[] = [];
+  const run = (next: readonly NodeEffect[]): void => {
+    for (const effect of next) {
+      effects.push(effect);
+      const input = effect.type === "write" ? null : answerTo(effect, table, node.tables);
+      if (input !== null) run(node.dispatch(input));
+    }
+  };
+  run(node.hear(PROPOSER, carrying(proposal(table, PROPOSER, block, { height: block.header.height, round: 0 }))));
+  run(node.hear(PROPOSER, { type: "transactions", txs: block.body, after: block.body.map(() => "unknown") }));
+  return effects;
+}
+
+function decide(node: TestNode, block: TestBlock): NodeEffect[] {
+  const effects = [...propose(node, block), ...node.hear(0, { type: "certificate", certificate: block.certificate })];
+  expect(node.node.core.tip.id).toBe(block.blockId);
+  return effectsOf(effects, "write");
+}
+
+const verdictOf = (effects: readonly NodeEffect[]) =>
+  notesOf(effects, "refused").length > 0 ? "refused" : effectsOf(effects, "write")[0]?.vote?.type;
+
+describe("P20: a block", () => {
+  test("may repeat the entry just below the window, although the store still has that entry", () => {
+    const node = linked();
+    expect(node.tables.places.has(idIn(table, BELOW))).toBe(true);
+    expect(verdictOf(propose(node, after(TIP, [BELOW])))).toBe("attest");
+  });
+
+  test("must not repeat the oldest entry of the window, even at its own end", () => {
+    const effects = propose(linked(), after(TIP, [A, B, EDGE]));
+    expect(notesOf(effects, "refused")).toMatchObject([{ code: "duplicate-transaction" }]);
+  });
+
+  test("must not repeat a second entry that is not stored yet, although the store finds the first entry", () => {
+    const node = linked();
+    const second = after(TIP, [BELOW]);
+    decide(node, second);
+    expect(verdictOf(propose(node, after(second, [BELOW])))).toBe("refused");
+  });
+});
+
+describe("a submission", () => {
+  test("is a duplicate inside the window, and a new transaction below the window, also after a restart", () => {
+    const node = linked();
+    expect(firstOf(submit(node, EDGE), "answer").answer).toMatchObject({ ok: true, duplicate: true });
+    expect(firstOf(submit(node, BELOW), "answer").answer).toMatchObject({ ok: true, duplicate: false });
+    expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, BELOW)]);
+  });
+
+  test("that becomes final and leaves the window during its lookup is a duplicate", () => {
+    const node = linked();
+    const asked = node.dispatch({ type: "submit", request: 0, tx: A });
+    node.settle(decide(node, largeBlock(A)));
+    expect(firstOf(node.settle(asked), "answer").answer).toMatchObject({ ok: true, duplicate: true });
+    expect(pooled(node)).toEqual([]);
+  });
+
+  test("whose write is overtaken by its block does not come back after a restart", () => {
+    const node = linked();
+    const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, tx: A }), "lookUp");
+    const write = node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result"));
+    node.settle(decide(node, largeBlock(A)));
+    expect(firstOf(node.settle(write), "answer").answer.ok).toBe(true);
+    expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([]);
+  });
+});
+
+describe("gossip", () => {
+  test("names the sender's log size, also on the wire", () => {
+    const node = linked();
+    submit(node, A);
+    const [sent] = sentTo(flush(node), 0);
+    expect(sent).toEqual(gossip([A], SIZE));
+    const far = gossip([A], 2 ** 40);
+    expect(wireOf(table).decode(wireOf(table).encode(far))).toEqual({ ok: true, value: far });
+  });
+
+  test.each([
+    ["at the start of the window", gossip([A], 1), 1],
+    ["ahead of the receiver", gossip([A], 5 * WINDOW), 1],
+    ["one entry before the window", gossip([A], 0), 0],
+    ["missing", { type: "transactions", txs: [A] } as const, 0],
+  ])("with a log size that is %s", (_, message, count) => {
+    const node = linked();
+    all(node, node.hear(0, message));
+    expect(pooled(node)).toHaveLength(count);
+  });
+
+  test("is ignored if the window passes it during the lookup", () => {
+    const node = linked();
+    const asked = node.hear(0, gossip([A], SIZE));
+    node.settle(decide(node, largeBlock(A)));
+    node.settle(asked);
+    expect(pooled(node)).toEqual([]);
+  });
+
+  test("that waits for a predecessor is dropped when it becomes final, and its successor is released", () => {
+    const node = linked();
+    all(node, node.hear(0, gossip([A, B], SIZE, idIn(table, txOf("lost")))));
+    node.settle(decide(node, largeBlock(A)));
+    expect(pooled(node)).toEqual([idIn(table, B)]);
+  });
+
+  test("is requested again if its sender no longer announces the predecessor", () => {
+    const node = linked();
+    const [idA, idB] = [idIn(table, A), idIn(table, B)];
+    all(node, node.hear(0, gossip([B], SIZE, idA)));
+    expect(sentTo(all(node, node.hear(0, { type: "announce", ids: [idB] })), 0)).toEqual([{ type: "want", ids: [idB] }]);
+    all(node, node.hear(0, gossip([B], SIZE)));
+    expect(pooled(node)).toEqual([idB]);
+  });
+
+  test("does not name a predecessor that was final and has been submitted again", () => {
+    const node = linked();
+    submit(node, A);
+    submit(node, B);
+    node.settle(decide(node, largeBlock(A)));
+    submit(node, A);
+    const answer = sentTo(node.hear(0, { type: "want", ids: [idIn(table, B), idIn(table, A)] }), 0);
+    expect(answer).toEqual([gossip([B, A], 2 * SIZE)]);
+  });
+});
+
+describe("at an anchor", () => {
+  function expire(node: TestNode): NodeEffect[] {
+    const out: NodeEffect[] = [];
+    expirePending({ node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] });
+    return out;
+  }
+
+  test("own transactions expire, and those of peers are dropped", () => {
+    const node = linked();
+    submit(node, A);
+    all(node, node.hear(0, gossip([B], SIZE)));
+    all(node, node.hear(0, gossip([txOf("held")], SIZE, idIn(table, txOf("lost")))));
+    expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
+    expect([pooled(node), node.node.early.size, [...node.node.expired]]).toEqual([[], 0, [idIn(table, A)]]);
+  });
+
+  test("a transaction that was accepted before the node was level stays, unlike one from before the restart", () => {
+    const before = linked();
+    submit(before, A);
+    const node = linked({ tables: before.tables, restarted: true }, false);
+    hearHeight(node, 900);
+    submit(node, B);
+    expect(sentTo([...flush(node), ...node.link(9)], 0)).toEqual([]);
+    const effects = expire(node);
+    expect(notesOf(effects, "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
+    expect(firstOf(effects, "write").batch.pool).toEqual([{ id: idIn(table, B), tx: B }]);
+    expect(ownIds(node.node.pool)).toEqual([idIn(table, B)]);
+    expect(effectsOf(hearHeight(node, 2), "schedule")).toMatchObject([{ timer: { type: "flush" } }]);
+    expect(sentTo(flush(node), 0)).toEqual([gossip([B], SIZE)]);
+  });
+});
