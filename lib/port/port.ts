@@ -135,7 +135,14 @@ export const EVENTS_PER_ANSWER_MAX = 5_000;
 
 /** Requests of the page; each is answered by the Answer of the same type, or by `error`. */
 export type Question =
-  | { readonly type: "submit"; readonly payload: Bytes; readonly namespace: number; readonly salt: Bytes }
+  | {
+      readonly type: "submit";
+      readonly payload: Bytes;
+      readonly namespace: number;
+      readonly salt: Bytes;
+      /** For a retry of a submission that got no answer: the log size before the first attempt (P19). */
+      readonly retryFrom?: number | undefined;
+    }
   | { readonly type: "transaction"; readonly txId: TxId }
   | { readonly type: "block"; readonly height: Height }
   /** Consecutive final blocks: at most 256, or `count`, and about 1.5 MiB, none beyond the last. */

@@ -35,15 +35,17 @@ process.exit(
 
 /** Resolves to the exit code. */
 async function validate(wanted: Wanted, log: Log): Promise<number> {
+  let logSize: number | undefined;
   // With --json, the events are output for a program, so LOG_LEVEL must not drop any.
   const write = (event: HeadlessEvent): void => {
+    if (event.event === "table" || event.event === "block") logSize = event.logSize;
     if (wanted.json) process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
     else log(levelOf(event), lineOf(event), event);
   };
   const seat = IS_SUPERVISOR ? superviseSeat(write) : (await loadSeat()).runSeat(wanted, null, write);
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, seat.stop);
   onUnread(seat.stop);
-  const leftOver = wanted.stdin ? readLines(seat, write) : () => null;
+  const leftOver = wanted.stdin ? readLines(seat, write, () => logSize) : () => null;
   const code = await seat.ended;
   const unfinished = leftOver();
   if (code !== 0 || unfinished === null) return code;
@@ -60,7 +62,11 @@ async function serve(wanted: Wanted): Promise<number> {
  * Submits the lines of standard input. The validator keeps running when the input ends or fails. The returned function
  * describes the part of the input that has no result yet, or returns null if there is none.
  */
-function readLines({ submit }: Seat, write: (event: HeadlessEvent) => void): () => string | null {
+function readLines(
+  { submit }: Seat,
+  write: (event: HeadlessEvent) => void,
+  logSize: () => number | undefined,
+): () => string | null {
   let [read, answered] = [0, 0];
   let inputFault: string | null = null;
   async function* counted(): AsyncGenerator<Line> {
@@ -73,7 +79,7 @@ function readLines({ submit }: Seat, write: (event: HeadlessEvent) => void): () 
     answered++;
     write(answer);
   };
-  submitLines(counted(), { submit, tell, pause: () => setTimeout(RETRY_MS) }).catch((fault) => {
+  submitLines(counted(), { submit, tell, logSize, pause: () => setTimeout(RETRY_MS) }).catch((fault) => {
     inputFault = fault instanceof Error ? fault.message : String(fault);
     write({ event: "warning", code: "input", detail: inputFault });
   });

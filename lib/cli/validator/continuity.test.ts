@@ -15,6 +15,7 @@ const block = (height: number): HeadlessEvent => ({
   round: 0,
   proposer: 0,
   txCount: 0,
+  logSize: 0,
   txIds: [],
   signers: [0],
 });

@@ -93,6 +93,7 @@ const eventOf = ({ header, blockId, txIds, certificate }: BlockDetail): Headless
   round: certificate?.round ?? null,
   proposer: header.proposer,
   txCount: header.txCount,
+  logSize: header.logSize,
   txIds: txIds.slice(0, SUMMARY_TX_IDS_MAX),
   // The store does not say whether the votes were verified here.
   signers: null,

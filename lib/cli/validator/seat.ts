@@ -83,7 +83,12 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
 
   return {
     ended: runMonitored(),
-    submit: (payload) => headless?.api.submit(payload) ?? Promise.reject(notStarted()),
+    async submit(line, retryFrom) {
+      if (headless === null) throw notStarted();
+      const tx = { payload: new Uint8Array(line), namespace: 0, salt: new Uint8Array(0) };
+      const { txId, duplicate } = await headless.session.node().ask({ type: "submit", ...tx, retryFrom });
+      return { id: txId, duplicate };
+    },
     stop: () => end(0),
   };
 }

@@ -93,3 +93,19 @@ test("a short line does not overtake a long one that the validator has no bytes 
   });
   expect(taken).toEqual(lines.map(({ length }) => length));
 });
+
+test("a line that got no answer is retried with the log size from before that attempt", async () => {
+  const attempts: (number | undefined)[] = [];
+  const faults = ["pool-full", "not-started", "not-started", "expired"];
+  const told: HeadlessEvent[] = [];
+  await submitLines(from([lineOf("one")]), {
+    async submit(_, retryFrom) {
+      throw new NodeError(faults[attempts.push(retryFrom) - 1] ?? "", "");
+    },
+    logSize: () => 1_000 * attempts.length,
+    tell: (event) => told.push(event),
+    pause: () => setImmediate(),
+  });
+  expect(attempts).toEqual([undefined, undefined, 1_000, 1_000]);
+  expect(told).toMatchObject([{ event: "refused", code: "expired" }]);
+});

@@ -14,7 +14,10 @@ export interface Accepted {
 }
 
 export interface LineDeps {
-  readonly submit: (payload: Uint8Array) => Promise<Accepted>;
+  /** @param retryFrom for a line whose earlier attempt got no answer: the log size before that attempt (P19) */
+  readonly submit: (payload: Uint8Array, retryFrom?: number) => Promise<Accepted>;
+  /** The last log size that the validator has reported; undefined before it has started. */
+  readonly logSize?: () => number | undefined;
   readonly tell: (answer: HeadlessEvent) => void;
   /** Resolves after the retry delay. */
   readonly pause: () => Promise<unknown>;
@@ -33,14 +36,18 @@ const AT_ONCE_BYTES = 8 * LINE_BYTES_MAX;
 const SHOWN = 80;
 /** Refusals after which the same line may be accepted later. */
 const LATER: readonly string[] = ["pool-full", "not-started", "busy", "left"];
+/** Refusals by a validator that has stopped, possibly after it had stored the line. */
+const UNANSWERED: readonly string[] = ["not-started", "left"];
 
 interface Entry {
   readonly line: Line;
+  retryFrom?: number | undefined;
   answer: HeadlessEvent | null;
 }
 
 /** Resolves when every line is answered. @throws the error of the input, after the lines before it are answered */
-export async function submitLines(lines: AsyncIterable<Line>, { submit, tell, pause }: LineDeps): Promise<void> {
+export async function submitLines(lines: AsyncIterable<Line>, deps: LineDeps): Promise<void> {
+  const { tell, pause } = deps;
   /** Lines whose result is not reported yet: those in flight, plus up to as many again that were read ahead. */
   const queue: Entry[] = [];
   const [hasRoom, hasNews] = [createSignal(), createSignal()];
@@ -55,7 +62,7 @@ export async function submitLines(lines: AsyncIterable<Line>, { submit, tell, pa
   }
 
   async function attempt(entry: Entry): Promise<void> {
-    entry.answer = await answerTo(entry.line, submit);
+    entry.answer = await answerTo(entry, deps);
     for (let answer = queue[0]?.answer; answer; answer = queue[0]?.answer) {
       queue.shift();
       tell(answer);
@@ -93,7 +100,9 @@ function batchOf(queue: readonly Entry[], count: number): readonly Entry[] {
 }
 
 /** Null if the line is to be submitted again. */
-async function answerTo({ bytes, length }: Line, submit: LineDeps["submit"]): Promise<HeadlessEvent | null> {
+async function answerTo(entry: Entry, { submit, logSize }: LineDeps): Promise<HeadlessEvent | null> {
+  const { bytes, length } = entry.line;
+  const sizeBefore = logSize?.();
   const refused = (code: string, detail: string): HeadlessEvent => ({
     event: "refused",
     code,
@@ -104,10 +113,11 @@ async function answerTo({ bytes, length }: Line, submit: LineDeps["submit"]): Pr
   if (length > bytes.length)
     return refused("oversize", `got a line of ${length} bytes, want at most ${LINE_BYTES_MAX}`);
   try {
-    const { id, duplicate } = await submit(bytes);
+    const { id, duplicate } = await submit(bytes, entry.retryFrom);
     return { event: "accepted", id, duplicate };
   } catch (fault) {
     const { code, detail } = refusalOf(fault);
+    if (UNANSWERED.includes(code)) entry.retryFrom ??= sizeBefore;
     return LATER.includes(code) ? null : refused(code, detail);
   }
 }

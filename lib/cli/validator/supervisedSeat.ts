@@ -12,7 +12,7 @@ import { type Accepted, notStarted, refusalOf } from "./submitLines";
 type Tell = (event: HeadlessEvent) => void;
 
 /** Lines submitted in the same task are sent as one message, so that a restart cannot fall between them. */
-type Submissions = (readonly [request: number, payload: Uint8Array])[];
+type Submissions = (readonly [request: number, payload: Uint8Array, retryFrom: number | undefined])[];
 
 type FromSeat =
   | { readonly type: "event"; readonly event: HeadlessEvent }
@@ -68,10 +68,10 @@ export function superviseSeat(tell: Tell): Seat {
       if (!hasStopped && (code === 0 || hasCrashed)) tell({ event: "stopped" });
       return code;
     }),
-    submit: (payload) =>
+    submit: (payload, retryFrom) =>
       new Promise((resolve, reject) => {
         requests.set(nextRequest, { resolve, reject });
-        if (unsent.push([nextRequest++, payload]) === 1) queueMicrotask(send);
+        if (unsent.push([nextRequest++, payload, retryFrom]) === 1) queueMicrotask(send);
       }),
     stop: supervisor.stop,
   };
@@ -87,8 +87,8 @@ export async function serveSupervisor(run: (restart: Restart | null, tell: Tell)
   const link = joinSupervisor<FromSeat, Submissions>(
     () => seat.stop(),
     (submissions) => {
-      for (const [request, payload] of submissions)
-        seat.submit(payload).then(
+      for (const [request, payload, retryFrom] of submissions)
+        seat.submit(payload, retryFrom).then(
           (accepted) => send({ type: "accepted", request, accepted }),
           (fault) => send({ type: "refused", request, ...refusalOf(fault) }),
         );

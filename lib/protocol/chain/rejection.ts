@@ -43,6 +43,7 @@ export type RejectionCode =
   | "duplicate"
   | "unwanted"
   | "pool-full"
+  | "expired"
   | "not-submitter"
   | "not-started"
   | "storage-full"

@@ -16,7 +16,12 @@ export type HeadlessEvent =
   /** The validator has started; it accepts transactions from here on. */
   | { readonly event: "sealed"; readonly networkId: NetworkId }
   /** The names of the seats in order; `seat` is this validator's own. */
-  | { readonly event: "table"; readonly seat: Seat | null; readonly validators: readonly string[] }
+  | {
+      readonly event: "table";
+      readonly seat: Seat | null;
+      readonly validators: readonly string[];
+      readonly logSize: number;
+    }
   | { readonly event: "mode"; readonly mode: Mode["type"]; readonly why?: string }
   | {
       readonly event: "block";
@@ -25,6 +30,8 @@ export type HeadlessEvent =
       readonly round: Round | null;
       readonly proposer: Seat;
       readonly txCount: number;
+      /** The size of the log after this block. */
+      readonly logSize: number;
       /** The first 64. */
       readonly txIds: readonly TxId[];
       /** Seats whose finality votes were verified here; null for a block that came by sync. */
@@ -104,7 +111,12 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
   // If the link names the network, its id is known before the record.
   if (networkId !== null && record !== null && before.record === null) told.push({ event: "sealed", networkId });
   if (view.table !== null && before.view.table === null)
-    told.push({ event: "table", seat: view.seat, validators: view.table.validators.map(({ name }) => name) });
+    told.push({
+      event: "table",
+      seat: view.seat,
+      validators: view.table.validators.map(({ name }) => name),
+      logSize: view.final,
+    });
   if (online !== before.online && online !== null) told.push({ event: online ? "online" : "offline" });
   const log = logWarningOf(view);
   if (log !== null && log.code !== logWarningOf(before.view)?.code) told.push({ event: "warning", ...log });
@@ -135,8 +147,8 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
     case "mode":
       return modeEvent(event.mode);
     case "final": {
-      const { height, id, finalRound, proposer, txCount, txIds, signers } = event.block;
-      return { event: "block", height, id, round: finalRound, proposer, txCount, txIds, signers };
+      const { height, id, finalRound, proposer, txCount, logSize, txIds, signers } = event.block;
+      return { event: "block", height, id, round: finalRound, proposer, txCount, logSize, txIds, signers };
     }
     case "certified":
       return failedRound(event.certificate);

@@ -116,7 +116,7 @@ function apply(context: Context, input: NodeInput): void {
     case "timer":
       return onTimer(context, input.timer, input.lateMs);
     case "submit":
-      return onSubmit(context, input.request, input.tx);
+      return onSubmit(context, input.request, input.tx, input.retryFrom);
     case "written":
       return onWritten(context, input);
     case "notWritten":

@@ -50,7 +50,8 @@ export interface Runner {
   linkNear(peer: PeerId): void;
   linkDown(peer: PeerId): void;
   packet(peer: PeerId, priority: Priority, bytes: Uint8Array): void;
-  submit(tx: Transaction): Promise<SubmitAnswer>;
+  /** @param retryFrom for a retry of a submission that got no answer: the log size before the first attempt (P19) */
+  submit(tx: Transaction, retryFrom?: number): Promise<SubmitAnswer>;
   pause(): void;
   resume(): void;
   /** Leaves idle mode for a while: rounds follow each other without transactions (P14). */
@@ -91,7 +92,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       dispatch(runtime, { type: "peerDown", peer });
     },
     packet: (peer, priority, bytes) => receive(runtime, peer, priority, bytes),
-    submit: (tx) => submit(runtime, tx),
+    submit: (tx, retryFrom) => submit(runtime, tx, retryFrom),
     pause: () => pause(runtime),
     resume: () => resume(runtime),
     exitIdle: () => dispatch(runtime, { type: "rouse" }),

@@ -7,8 +7,9 @@
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { LANE_LIMITS, ownBytes, ownSize, poolSize } from "@/lib/protocol/mempool/pool";
-import type { RequestId, SubmitAnswer } from "@/lib/validator/machine/state/effect";
+import type { NodeInput, SubmitAnswer } from "@/lib/validator/machine/state/effect";
 import { shareOf } from "@/lib/validator/machine/state/logRoom";
+import { maySubmit } from "@/lib/validator/machine/state/submitters";
 import { dispatch } from "./perform";
 import { type Outside, STOPPED, type ValidatorRuntime } from "./validatorRuntime";
 
@@ -38,18 +39,19 @@ const PAUSED = reject("paused", "got a transaction for a validator that is pause
 
 export const nobodyOutside = (): Outside => ({ queue: new Map(), bytes: 0, admittedBytes: 0 });
 
-export function submit(runtime: ValidatorRuntime, tx: Transaction): Promise<SubmitAnswer> {
+export function submit(runtime: ValidatorRuntime, tx: Transaction, retryFrom?: number): Promise<SubmitAnswer> {
   const { outside, requests } = runtime;
   const rejection = refusal(runtime, tx);
   if (rejection !== null) return Promise.resolve({ ok: false, id: null, rejection });
   const request = runtime.nextRequest++;
+  const input = { type: "submit", request, tx, ...(retryFrom !== undefined && { retryFrom }) } as const;
   return new Promise((resolve) => {
     requests.set(request, (answer) => {
       if (!outside.queue.has(request)) outside.admittedBytes -= encodedTxBytes(tx);
       resolve(answer);
     });
-    if (outside.queue.size === 0 && hasRoom(runtime, tx)) return admit(runtime, request, tx);
-    outside.queue.set(request, tx);
+    if (outside.queue.size === 0 && hasRoom(runtime, tx)) return admit(runtime, input);
+    outside.queue.set(request, input);
     outside.bytes += encodedTxBytes(tx);
     if (outside.queue.size === 1) lookLater(runtime);
   });
@@ -73,8 +75,8 @@ function hasRoom(runtime: ValidatorRuntime, tx: Transaction): boolean {
   } = runtime;
   const beingStored = requests.size - outside.queue.size;
   const share = shareOf(node);
-  // A full log refuses the submission permanently, so there is nothing to wait for.
-  if (share === 0) return true;
+  // A full log, or a node that may not submit, refuses the submission permanently, so there is nothing to wait for.
+  if (share === 0 || !maySubmit(node)) return true;
   if (ownSize(node.pool) + beingStored >= share || isLaneFull(runtime, tx)) return false;
   const { params, validators } = node.table;
   const most = BLOCKS_AHEAD * Math.max(1, params.roundMs / 1_000) * node.blockTxsMax;
@@ -95,7 +97,8 @@ function letIn(runtime: ValidatorRuntime, fullMs: number): void {
   const { outside, alive, pause } = runtime;
   if (!alive) return;
   let waitedMs = fullMs + LOOK_EVERY_MS;
-  for (const [request, tx] of outside.queue) {
+  for (const [request, input] of outside.queue) {
+    const { tx } = input;
     if (pause !== null) return lookLater(runtime);
     if (!hasRoom(runtime, tx)) {
       if (!isLaneFull(runtime, tx)) return lookLater(runtime);
@@ -104,7 +107,7 @@ function letIn(runtime: ValidatorRuntime, fullMs: number): void {
     waitedMs = 0;
     outside.queue.delete(request);
     outside.bytes -= encodedTxBytes(tx);
-    admit(runtime, request, tx);
+    admit(runtime, input);
   }
 }
 
@@ -118,7 +121,7 @@ function refuseWaiting({ outside, requests }: ValidatorRuntime): void {
   outside.bytes = 0;
 }
 
-function admit(runtime: ValidatorRuntime, request: RequestId, tx: Transaction): void {
-  runtime.outside.admittedBytes += encodedTxBytes(tx);
-  dispatch(runtime, { type: "submit", request, tx });
+function admit(runtime: ValidatorRuntime, input: Extract<NodeInput, { type: "submit" }>): void {
+  runtime.outside.admittedBytes += encodedTxBytes(input.tx);
+  dispatch(runtime, input);
 }

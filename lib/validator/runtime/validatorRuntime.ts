@@ -3,7 +3,6 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { Priority } from "@/lib/port/mesh";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Wire } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect, NodeInput, RequestId, SubmitAnswer } from "@/lib/validator/machine/state/effect";
@@ -89,7 +88,7 @@ export interface ValidatorRuntime {
 
 export interface Outside {
   /** In order of arrival. */
-  readonly queue: Map<RequestId, Transaction>;
+  readonly queue: Map<RequestId, Extract<NodeInput, { type: "submit" }>>;
   bytes: number;
   /** The size of the submissions that have left the queue and have no answer yet. */
   admittedBytes: number;

@@ -48,8 +48,8 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
   const { whole: store } = runner;
   switch (question.type) {
     case "submit": {
-      const { namespace, salt, payload } = question;
-      const answer = await runner.submit({ version: TRANSACTION_VERSION, namespace, salt, payload });
+      const { namespace, salt, payload, retryFrom } = question;
+      const answer = await runner.submit({ version: TRANSACTION_VERSION, namespace, salt, payload }, retryFrom);
       if (!answer.ok) return error(answer.rejection.code, answer.rejection.detail);
       return { type: "submit", txId: answer.id, duplicate: answer.duplicate };
     }

@@ -19,6 +19,7 @@ import { type NodeState, proposable } from "@/lib/validator/machine/state/state"
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { scheduleFlush, sendBodies } from "./spreading";
 import { submitterRefusal } from "./submitters";
+import { isStale } from "./window";
 
 /**
  * The maximum size of a response to a `want` message, equal to the largest possible block. Without a limit, a small
@@ -33,7 +34,7 @@ const ANSWER_BYTES_MAX = PARAM_RANGES.maxBlockBytes[1];
  */
 export const NO_REQUEST = -1;
 
-export function onSubmit(context: Context, request: RequestId, tx: Transaction): void {
+export function onSubmit(context: Context, request: RequestId, tx: Transaction, retryFrom?: number): void {
   const { node, out } = context;
   const { tip } = node.core;
   const fault =
@@ -44,7 +45,7 @@ export function onSubmit(context: Context, request: RequestId, tx: Transaction):
       : undefined);
   if (fault !== undefined) return answer(context, request, null, fault);
   const id = txIdOf(node.table.networkId, tx);
-  node.submitting.set(request, { id, tx, isLookedUp: false, isFinal: false });
+  node.submitting.set(request, { id, tx, retryFrom, isLookedUp: false, isFinal: false });
   out.push({ type: "lookUp", ids: [id], purpose: { type: "submit", request, tip: tip.height } });
 }
 
@@ -57,13 +58,23 @@ export function onSubmitLookedUp(context: Context, request: RequestId, place: Tx
   const submission = present(submitting.get(request), "a submission that was looked up");
   submission.isLookedUp = true;
   submission.isFinal ||= place !== null;
-  for (const [next, { id, tx, isLookedUp, isFinal }] of submitting) {
+  for (const [next, { id, tx, retryFrom, isLookedUp, isFinal }] of submitting) {
     if (!isLookedUp) return;
     submitting.delete(next);
     if (isFinal) context.out.push({ type: "answer", request: next, answer: { ok: true, id, duplicate: true } });
+    else if (isLateRetry(context.node, id, retryFrom)) answer(context, next, id, LATE_RETRY);
     else storeSubmission(context, next, id, tx);
   }
 }
+
+/** True if the first attempt of a retried submission may have become final below the window. */
+const isLateRetry = (node: NodeState, id: TxId, retryFrom: number | undefined): boolean =>
+  retryFrom !== undefined && !node.pool.laneOf.has(id) && isStale(node, retryFrom);
+
+const LATE_RETRY = reject(
+  "expired",
+  "got a retry whose first attempt may be final below the deduplication window, want it looked up in an archive",
+);
 
 /**
  * Marks queued submissions as already final if their transaction IDs are among the newly finalized `ids`. A lookup in

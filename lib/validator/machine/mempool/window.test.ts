@@ -29,10 +29,10 @@ const CHAIN = chainOf(table, [texts("old", WINDOW + 1)]);
 const TIP = present(CHAIN[0], "a block");
 const SIZE = WINDOW + 1;
 const [BELOW, EDGE, A, B] = [txOf("old 0"), txOf("old 1"), txOf("a"), txOf("b")];
-const after = ({ tip, grown }: TestBlock, body: readonly Transaction[]) =>
+const childOf = ({ tip, grown }: TestBlock, body: readonly Transaction[]) =>
   nextBlock(table, { tip, log: grown.log }, body);
 /** A block that is larger than the window. Its first transaction is below the window as soon as the block is final. */
-const largeBlock = (first: Transaction) => after(TIP, [first, ...texts("new", WINDOW).map((text) => txOf(text))]);
+const largeBlock = (first: Transaction) => childOf(TIP, [first, ...texts("new", WINDOW).map((text) => txOf(text))]);
 
 const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
 
@@ -87,19 +87,19 @@ describe("P20: a block", () => {
   test("may repeat the entry just below the window, although the store still has that entry", () => {
     const node = linked();
     expect(node.tables.places.has(idIn(table, BELOW))).toBe(true);
-    expect(verdictOf(propose(node, after(TIP, [BELOW])))).toBe("attest");
+    expect(verdictOf(propose(node, childOf(TIP, [BELOW])))).toBe("attest");
   });
 
   test("must not repeat the oldest entry of the window, even at its own end", () => {
-    const effects = propose(linked(), after(TIP, [A, B, EDGE]));
+    const effects = propose(linked(), childOf(TIP, [A, B, EDGE]));
     expect(notesOf(effects, "refused")).toMatchObject([{ code: "duplicate-transaction" }]);
   });
 
   test("must not repeat a second entry that is not stored yet, although the store finds the first entry", () => {
     const node = linked();
-    const second = after(TIP, [BELOW]);
+    const second = childOf(TIP, [BELOW]);
     decide(node, second);
-    expect(verdictOf(propose(node, after(second, [BELOW])))).toBe("refused");
+    expect(verdictOf(propose(node, childOf(second, [BELOW])))).toBe("refused");
   });
 });
 
@@ -109,6 +109,16 @@ describe("a submission", () => {
     expect(firstOf(submit(node, EDGE), "answer").answer).toMatchObject({ ok: true, duplicate: true });
     expect(firstOf(submit(node, BELOW), "answer").answer).toMatchObject({ ok: true, duplicate: false });
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, BELOW)]);
+  });
+
+  test("that is a retry from before the window is refused, unless the transaction is known", () => {
+    const node = linked();
+    const retry = (tx: Transaction, retryFrom: number) =>
+      firstOf(all(node, node.dispatch({ type: "submit", request: 0, tx, retryFrom })), "answer").answer;
+    expect(retry(BELOW, 0)).toMatchObject({ ok: false, rejection: { code: "expired" } });
+    expect(retry(EDGE, 0)).toMatchObject({ ok: true, duplicate: true });
+    expect(retry(A, 1)).toMatchObject({ ok: true, duplicate: false });
+    expect(retry(A, 0)).toMatchObject({ ok: true, duplicate: true });
   });
 
   test("that becomes final and leaves the window during its lookup is a duplicate", () => {
@@ -169,7 +179,9 @@ describe("gossip", () => {
     const node = linked();
     const [idA, idB] = [idIn(table, A), idIn(table, B)];
     all(node, node.hear(0, gossip([B], SIZE, idA)));
-    expect(sentTo(all(node, node.hear(0, { type: "announce", ids: [idB] })), 0)).toEqual([{ type: "want", ids: [idB] }]);
+    expect(sentTo(all(node, node.hear(0, { type: "announce", ids: [idB] })), 0)).toEqual([
+      { type: "want", ids: [idB] },
+    ]);
     all(node, node.hear(0, gossip([B], SIZE)));
     expect(pooled(node)).toEqual([idB]);
   });

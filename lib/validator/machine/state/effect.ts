@@ -156,7 +156,8 @@ export type NodeInput =
    */
   | { readonly type: "message"; readonly from: PeerId; readonly message: Verified<WireMessage> }
   | { readonly type: "timer"; readonly timer: NodeTimer; readonly lateMs: number }
-  | { readonly type: "submit"; readonly request: RequestId; readonly tx: Transaction }
+  /** `retryFrom` marks a retry of a submission that got no answer. It is the log size before the first attempt (P19). */
+  | { readonly type: "submit"; readonly request: RequestId; readonly tx: Transaction; readonly retryFrom?: number }
   | { readonly type: "written"; readonly purpose: WritePurpose; readonly slot: SlotMessage | null }
   /** A submission could not be written, because the disk is full. */
   | { readonly type: "notWritten"; readonly purpose: Submitted }

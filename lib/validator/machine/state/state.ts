@@ -149,6 +149,8 @@ export type Build = Extract<Effect, { type: "build" }>;
 interface Submission {
   readonly id: TxId;
   readonly tx: Transaction;
+  /** For a retry of a submission that got no answer: the log size before the first attempt. */
+  readonly retryFrom: number | undefined;
   isLookedUp: boolean;
   isFinal: boolean;
 }
