@@ -3,6 +3,7 @@
 import { accessSync, constants, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
@@ -31,6 +32,8 @@ export interface GatewayOptions {
    */
   readonly directory: Directory | null;
   readonly settings: Settings;
+  /** For the observer of a gateway that serves a single table. */
+  readonly addresses?: PeerAddresses;
   /** The key with which the observers submit to tables that have `submitters` (P19). */
   readonly identity?: KeyPair | undefined;
   /** What happens at a table. */
@@ -74,7 +77,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     isStandalone: directory === null,
     directory: directory ?? directoryAt(origin, fetch),
     openSession: (session, handlers) =>
-      openObserverSession({ ...session, fetch, identity: options.identity }, handlers),
+      openObserverSession({ ...session, addresses: options.addresses, fetch, identity: options.identity }, handlers),
     onTable: (table) => metrics.watch(table),
   });
   const limits = createLimits(settings, () => performance.now());

@@ -25,7 +25,7 @@ export interface SessionHandlers {
 
 export type SessionOptions = Pick<
   HeadlessOptions,
-  "roomCode" | "networkId" | "checkpoint" | "origin" | "folder" | "fetch" | "identity"
+  "roomCode" | "networkId" | "checkpoint" | "origin" | "folder" | "fetch" | "addresses" | "identity"
 >;
 
 /** Resolves to a sentence where the session can't be opened. */
@@ -33,7 +33,8 @@ export async function openObserverSession(
   options: SessionOptions,
   { onEvent, onSealed }: SessionHandlers,
 ): Promise<Result<ObserverSession, string>> {
-  const opened = await openHeadless({ ...options, name: "gateway", watch: true, inOrder: true });
+  const warn = (code: string, detail: string): void => onEvent({ event: "warning", code, detail });
+  const opened = await openHeadless({ ...options, warn, name: "gateway", watch: true, inOrder: true });
   if (!opened.ok) return opened;
   const { session, api, close } = opened.value;
   let isOpen = true;

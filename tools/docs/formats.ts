@@ -21,6 +21,11 @@ const FORMATS = [
   ["Transaction", "protocol/chain/transaction.ts TRANSACTION_VERSION", "The transaction is rejected."],
   ["Message between validators", "protocol/wire/codec.ts WIRE_VERSION", "The message is rejected."],
   ["Link frame", "network/links/frames.ts LINK_VERSION", "The two peers do not connect."],
+  [
+    "`peers.json` of a headless peer",
+    "validator/headless/peersFile.ts PEERS_FILE_VERSION",
+    "The file is ignored with a warning, and replaced.",
+  ],
   ["Signaling", "network/signaling/presence.ts SIGNAL_VERSION", "The page asks the user to reload."],
   ["Receipt", "protocol/lightClient/receipt.ts RECEIPT_FORMAT", "The file is rejected."],
   ["Proof file", "protocol/lightClient/bundle.ts BUNDLE_FORMAT", "The file is rejected."],

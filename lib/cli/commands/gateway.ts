@@ -16,6 +16,7 @@ import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGat
 import { helpText } from "@/lib/cli/help";
 import { PASSPHRASE_VARIABLES, readPassphrase } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
+import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
 import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { passwordIn, readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { typed } from "@/lib/cli/tools";
@@ -26,6 +27,7 @@ import type { Gateway, GatewayOptions } from "@/lib/gateway/gateway";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
+import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { readKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { codeOf } from "@/lib/validator/headless/processes";
@@ -40,6 +42,7 @@ const OPTIONS = {
   server: TABLE_OPTIONS.server,
   data: { type: "text", what: "folder for the archive and the observers' data", default: ".data/gateway" },
   key: { type: "text", what: "key file of a submitter, for tables that list their submitters", default: "" },
+  ...PEER_OPTIONS,
 } as const satisfies Record<string, OptionSpec>;
 
 const TRIES = 10;
@@ -90,6 +93,7 @@ interface Wanted {
   readonly authorization?: string | undefined;
   readonly folder: string;
   readonly settings: Settings;
+  readonly addresses: PeerAddresses;
   /** Empty if the gateway has no submitter key. */
   readonly keyFile: string;
 }
@@ -113,6 +117,10 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (table?.ok === false) return table;
   const origin = table === null ? readServer(server) : ok(table.value.origin);
   if (!origin.ok) return origin;
+  const addresses = readPeerAddresses(parsed.value);
+  if (!addresses.ok) return addresses;
+  if (table === null && (addresses.value.listen !== undefined || addresses.value.peers?.length))
+    return err("--listen, --advertise and --peer apply to one table, so they need --room");
   const port = parsePort(process.env.PORT);
   const settings = readSettings(process.env, port.ok ? port.value + 1 : 0);
   if (!settings.ok) return settings;
@@ -124,6 +132,7 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
     authorization,
     folder,
     keyFile,
+    addresses: addresses.value,
     settings: settings.value,
   });
 }

@@ -4,6 +4,7 @@ import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { LOG_VARIABLES } from "@/lib/cli/log";
+import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
 import { SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
@@ -15,6 +16,7 @@ const OPTIONS = {
   data: { type: "text", what: "folder for the validator's keys and blocks (default .data/<room>)", default: "" },
   name: { type: "text", what: "name shown to other participants (default: the host name)", default: "" },
   watch: { type: "flag", what: "join as an observer and never take a seat" },
+  ...PEER_OPTIONS,
   stdin: { type: "flag", what: "submit each line of standard input as a transaction" },
   json: { type: "flag", what: "print each event as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
@@ -28,10 +30,12 @@ export type Wanted = HeadlessOptions &
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
-  const { room, server, data, name, watch, ...flags } = parsed.value;
+  const { room, server, data, name, watch, listen, advertise, peer, ...flags } = parsed.value;
   const table = readTable({ room, server });
   if (!table.ok) return table;
   const { query, ...place } = table.value;
+  const addresses = readPeerAddresses({ listen, advertise, peer });
+  if (!addresses.ok) return addresses;
   const shown = name === "" ? machineName() : tidyName(name);
   const fault = nameFault(shown === "" ? name : shown);
   if (fault !== undefined) return err(`--name: ${fault}`);
@@ -40,6 +44,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     folder: data === "" ? `.data/${place.roomCode}` : data,
     name: shown,
     watch: watch || new URLSearchParams(query).has("watch"),
+    addresses: addresses.value,
     ...flags,
   });
 }

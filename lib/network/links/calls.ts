@@ -18,7 +18,7 @@ import {
   servedCount,
   standingOf,
 } from "./peerSet";
-import type { MeshEnvelope } from "./ports";
+import { type MeshEnvelope, NO_CONNECTION } from "./ports";
 import { isFirst } from "./replay";
 import type { Member } from "./roster";
 import { isSealedBody, saysSealed } from "./sdp";
@@ -66,8 +66,21 @@ export function onEnvelope(set: PeerSet, envelope: MeshEnvelope): Verdict {
     case "candidate":
       return onReply(set, member, envelope);
     case "poke":
+      // The side that offers sends a `poke` only to exchange addresses.
+      if (envelope.body !== "" && !offers(deps.self.session, member.session)) tellAddresses(set, member);
       return onDialRequest(set, member);
   }
+}
+
+/** Sends a dial request, which announces the addresses of a process with wires. */
+export function poke({ deps, wires, told }: PeerSet, member: Member): void {
+  told.add(member);
+  deps.path.send(member.session, "poke", NO_CONNECTION, wires?.addresses ?? "");
+}
+
+/** Announces the addresses of a process with wires, unless the peer has been sent them before. */
+export function tellAddresses(set: PeerSet, member: Member): void {
+  if (set.wires !== null && !set.told.has(member)) poke(set, member);
 }
 
 /** Handles the envelopes that arrived before the presence of their sender. */

@@ -7,6 +7,7 @@ import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { LinkDownReason } from "@/lib/port/mesh";
 import { failed, failuresOf, held, LIVE_MAX, spend } from "./dials";
 import { slownessOf } from "./heartbeat";
+import { introductionOf } from "./introductions";
 import type { Lane } from "./lanes";
 import { createPeerLink } from "./peerLink";
 import {
@@ -106,14 +107,15 @@ export function drop(set: PeerSet, connection: Connection, reason: LinkDownReaso
 }
 
 /**
- * Whether a link that this tab begins does without WebRTC: with a validator that has wires too, and with a seat
- * that WebRTC did not reach. After an attempt that failed the other kind is tried.
+ * Whether a link that this tab begins does without WebRTC: with a peer that has been introduced or has announced
+ * an address that this process dials, and with a seat that WebRTC did not reach. After an attempt that failed the other kind is tried.
  */
 function needsSealed(set: PeerSet, member: Member): boolean {
+  if (introductionOf(set, member.session) !== undefined) return true;
   const addresses = set.addresses.get(member.session);
   if (addresses === undefined || connectionsTo(set, member.session).some((each) => isRelayed(set, each))) return false;
   const hasFailed = failuresOf(set.dials, keyOf(member)) % 2 === 1;
-  if (set.wires !== null && addresses !== "") return !hasFailed;
+  if (set.wires !== null && set.wires.dialable(addresses).length > 0) return !hasFailed;
   return hasFailed && isSeat(set) && member.seatKey !== null && set.direct.size > 0;
 }
 

@@ -87,6 +87,12 @@ export function held(dials: Dials, key: string): void {
   neighbour(dials, key).failures = 0;
 }
 
+/** The neighbour is known to be back: ends its backoff, unless it has ever been banned. Its budget stays as it is. */
+export function forgive(dials: Dials, key: string): void {
+  const known = dials.neighbours.get(key);
+  if (known?.faults === 0) [known.failures, known.notBeforeMs] = [0, 0];
+}
+
 /** Remembered from now on, instead of the one longest unheard of. */
 function neighbour({ neighbours }: Dials, key: string): Neighbour {
   const known = neighbours.get(key) ?? { bucket: fullBucket(), failures: 0, faults: 0, notBeforeMs: 0 };

@@ -15,6 +15,8 @@ import type { SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import type { Mesh } from "./mesh";
 import type { MeshEvent, SignalPath } from "./ports";
+import { encodeSignal, jsonObject } from "./signalJson";
+import { offers } from "./topology";
 
 export interface DispatchDeps {
   readonly session: SessionId;
@@ -45,6 +47,7 @@ export function createDispatch(deps: DispatchDeps): Dispatch {
     own: null,
     known: new Map(),
     calls: new Map(),
+    introduced: new Map(),
     early: new Map(),
     isOffline: false,
     seq: 0,
@@ -53,7 +56,9 @@ export function createDispatch(deps: DispatchDeps): Dispatch {
   return {
     path: {
       send(to, kind, connectionId, body) {
-        if (kind === "offer" || kind === "poke") remember(state.calls, to, (state.calls.get(to) ?? 0) + 1, KNOWN_MAX);
+        // A `poke` of the side that offers is no dial: it only announces addresses.
+        const isDial = kind === "offer" || (kind === "poke" && !offers(deps.session, to));
+        if (isDial) remember(state.calls, to, (state.calls.get(to) ?? 0) + 1, KNOWN_MAX);
         say(state, { to, kind, connectionId, body }).catch(() => undefined);
       },
     },
@@ -82,6 +87,8 @@ interface State {
   readonly known: Map<SessionId, Presence>;
   /** Offers and dial requests to each session since the last link with it. */
   readonly calls: Map<SessionId, number>;
+  /** Sessions that came by an introduction, and so may be unable to reach the server. */
+  readonly introduced: Map<SessionId, true>;
   /** Tabs of this browser that were heard before the server has named its ICE servers; null once nothing waits for them. */
   early: Map<SessionId, Presence> | null;
   isOffline: boolean;
@@ -95,6 +102,11 @@ type RelayedSignal = { readonly presence: Presence } | { readonly envelope: Enve
 const SERVER_CALLS = 1;
 /** Twice the sessions of a full room, because a tab that reloads gets a new session. */
 const KNOWN_MAX = 2 * ROOM_SESSIONS_MAX;
+/**
+ * Presences that a new neighbour gets besides those of the other neighbours. Without the server, sessions that have ended
+ * stay known, and would use up the neighbour's rate limit (signalRelay.ts).
+ */
+const UNLINKED_MAX = 32;
 
 type Said = Pick<Envelope, "to" | "kind" | "connectionId" | "body">;
 
@@ -102,6 +114,8 @@ async function say(state: State, said: Said): Promise<void> {
   const { session, room, sessionKey, client, dateMs } = state.deps;
   const unsigned = { version: SIGNAL_VERSION, room, from: session, seq: state.seq++, issuedAtMs: dateMs(), ...said };
   const envelope = await signEnvelope(unsigned, sessionKey);
+  const isAnnouncement = said.kind === "poke" && offers(session, said.to);
+  if (isAnnouncement && state.mesh?.neighbours().includes(said.to)) return post(state, said.to, { envelope });
   client.send(envelope);
   if (state.isOffline || (state.calls.get(said.to) ?? 0) > SERVER_CALLS) post(state, said.to, { envelope });
 }
@@ -138,15 +152,23 @@ function onSignaling(state: State, event: SignalingEvent): void {
 
 function onMesh(state: State, event: MeshEvent): void {
   if (event.type === "relayedSignal") receive(state, event.bytes).catch(() => undefined);
+  if (event.type === "introduced") {
+    remember(state.introduced, event.presence.session, true, KNOWN_MAX);
+    learnFromPeer(state, event.presence);
+  }
   if (event.type !== "linkUp") return;
   state.calls.delete(event.session as SessionId);
-  if (state.isOffline) introduce(state, event.session as SessionId);
+  if (state.isOffline || state.introduced.has(event.session as SessionId)) introduce(state, event.session as SessionId);
 }
 
-/** While the server can't be reached, sends the known presences to a new neighbour, and its presence to all others. */
+/** Does the server's job: sends the known presences to a new neighbour, and its presence to all others. */
 function introduce(state: State, newcomer: SessionId): void {
   if (state.own !== null) post(state, null, { presence: state.own });
-  for (const presence of state.known.values()) if (presence.session !== newcomer) post(state, newcomer, { presence });
+  const neighbours = new Set(state.mesh?.neighbours());
+  const others = [...state.known.values()].filter(({ session }) => session !== newcomer);
+  const linked = others.filter(({ session }) => neighbours.has(session));
+  const unlinked = others.filter(({ session }) => !neighbours.has(session)).slice(-UNLINKED_MAX);
+  for (const presence of [...linked, ...unlinked]) post(state, newcomer, { presence });
   const theirs = state.known.get(newcomer);
   if (theirs !== undefined) post(state, null, { presence: theirs });
 }
@@ -175,10 +197,16 @@ function learn({ deps, known, mesh }: State, presence: Presence): void {
   mesh?.onPresence(presence);
 }
 
-const encode = (signal: RelayedSignal): Bytes => new TextEncoder().encode(JSON.stringify(signal)) as Bytes;
+/** The server may not know this session, so even the first dial takes both ways. */
+function learnFromPeer(state: State, presence: Presence): void {
+  const { session } = presence;
+  if (state.introduced.has(session) || !state.known.has(session))
+    remember(state.calls, session, SERVER_CALLS + 1, KNOWN_MAX);
+  learn(state, presence);
+}
 
 function post({ mesh }: State, to: SessionId | null, signal: RelayedSignal): void {
-  mesh?.post(to, encode(signal));
+  mesh?.post(to, encodeSignal(signal));
 }
 
 /** Parses and verifies a relayed signal. An invalid one is dropped without blaming the neighbour that relayed it. */
@@ -188,7 +216,7 @@ async function receive(state: State, bytes: Bytes): Promise<void> {
   const presence = parse(presenceSchema, signal.presence);
   if (presence.ok && presence.value.room === deps.room) {
     const verified = await deps.checks.presence(presence.value);
-    if (verified.ok) learn(state, verified.value);
+    if (verified.ok) learnFromPeer(state, verified.value);
   }
   const envelope = parse(envelopeSchema, signal.envelope);
   if (!envelope.ok || envelope.value.room !== deps.room || envelope.value.to !== deps.session) return;
@@ -197,13 +225,4 @@ async function receive(state: State, bytes: Bytes): Promise<void> {
   // The sender may be reachable through neighbours only, so answers take both ways.
   remember(calls, verified.value.from, SERVER_CALLS + 1, KNOWN_MAX);
   state.mesh?.onEnvelope(verified.value);
-}
-
-function jsonObject(bytes: Bytes): { readonly presence?: unknown; readonly envelope?: unknown } {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
-    return typeof value === "object" && value !== null ? { ...value } : {};
-  } catch {
-    return {};
-  }
 }

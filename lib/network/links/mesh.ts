@@ -18,11 +18,12 @@ export interface MeshDeps extends Omit<PeersDeps, "emit" | "onMeshMessage"> {
   readonly onPageHide: (run: () => void) => () => void;
 }
 
-export interface Mesh extends Pick<Peers, "onPresence" | "onLeft" | "onEnvelope" | "seal" | "favour"> {
+export interface Mesh
+  extends Pick<Peers, "onPresence" | "onLeft" | "onEnvelope" | "seal" | "favour" | "neighbours" | "callContacts"> {
   on(handler: (event: MeshEvent) => void): () => void;
   obey(command: NodeToMesh): void;
   /**
-   * Sends a signed presence or envelope through neighbours, for when the server can't be reached. The receiver's mesh
+   * Sends a signed presence or envelope through neighbours and introductions, for when the server can't be reached. The receiver's mesh
    * emits it as `relayedSignal`.
    * @param to null: to everybody
    */
@@ -48,9 +49,15 @@ export function createMesh(deps: MeshDeps): Mesh {
     onEnvelope: peers.onEnvelope,
     seal: peers.seal,
     favour: peers.favour,
+    neighbours: peers.neighbours,
+    callContacts: peers.callContacts,
     on: add,
     obey: (command) => obey(peers, command),
-    post: (to, signal) => peers.sendMesh(post(relay, to, signal, peers.neighbours())),
+    post(to, signal) {
+      const neighbours = peers.neighbours();
+      peers.sendMesh(post(relay, to, signal, neighbours));
+      if (to !== null && !neighbours.includes(to)) peers.sendIntroduced(to, signal);
+    },
     close() {
       stopListening();
       peers.close();

@@ -4,14 +4,18 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
+import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
 import type { SessionId } from "@/lib/network/signaling/fields";
+import type { Presence } from "@/lib/network/signaling/presence";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { ChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
 import type { OpenData } from "./dataPath";
 import { createDials, type Dials } from "./dials";
+import type { Handshake } from "./handshake";
 import type { PeerLink } from "./peerLink";
 import type {
   ConnectionId,
+  Greeter,
   LinkFactory,
   MeshEnvelope,
   MeshEvent,
@@ -35,6 +39,8 @@ export interface PeersDeps {
   readonly emit: (event: MeshEvent) => void;
   /** Absent where there is WebRTC only. */
   readonly openWires?: OpenWires;
+  /** Needed for introductions, which use wires. */
+  readonly greeter?: Greeter;
   /** A new key for one sealed link. */
   readonly channelHalf: () => Promise<ChannelHalf>;
   /** A message of the `mesh` lane. */
@@ -54,6 +60,16 @@ export interface PeerSet {
   readonly addresses: Map<SessionId, string>;
   /** Null where there is WebRTC only. */
   readonly wires: Wires | null;
+  /** The peers to which this process has sent its own addresses. */
+  readonly told: WeakSet<Member>;
+  /** By way, oldest first. */
+  readonly introductions: Map<string, Introduction>;
+  /** Limits the rate of incoming introductions. */
+  readonly greetings: TokenBucket;
+  /** By address. */
+  readonly contacts: Map<string, Contact>;
+  /** The links whose peer's addresses are in the address book. */
+  readonly remembered: WeakSet<Connection>;
   /** Number of own dials; the generation of the next one. */
   dialled: number;
   /** Sessions to which a dial request was sent, and when: their offer is then a wanted connection. */
@@ -90,6 +106,30 @@ export interface Connection {
 
 export type Purpose = "wanted" | "served";
 
+/** One TCP connection of introductions.ts. */
+export interface Introduction {
+  readonly way: string;
+  readonly isCaller: boolean;
+  readonly sinceMs: number;
+  /** Null until the peer has greeted. */
+  handshake: Handshake | null;
+  /** Null until the peer has proved its session key. */
+  peer: Presence | null;
+  /** The address leads to this process itself. */
+  isSelf: boolean;
+  /** Messages received after the handshake. */
+  signals: number;
+}
+
+/** The calls to one address (contacts.ts). */
+interface Contact {
+  last: Introduction;
+  /** Calls since the last link with the peer at this address. */
+  calls: number;
+  /** Calls since a peer at this address last proved its key. */
+  failures: number;
+}
+
 interface UnknownPeer {
   readonly atMs: number;
   readonly envelopes: MeshEnvelope[];
@@ -110,6 +150,11 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   sealed: new Map(),
   direct: new Map(),
   addresses: new Map(),
+  told: new WeakSet(),
+  introductions: new Map(),
+  greetings: fullBucket(),
+  contacts: new Map(),
+  remembered: new WeakSet(),
   dialled: 0,
   asked: new Map(),
   missing: new Map(),

@@ -3,14 +3,23 @@
  * tabs the one with the smaller session key makes the offer; the other sends it a dial request (an envelope of kind
  * `poke`). Requests of others are answered in calls.ts.
  */
+import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { LinkDownReason, PeersTraffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { LinkStats } from "@/lib/trace/linkFacts";
-import { admitUnknownPeer, forgetEarly, onEnvelope, type Verdict } from "./calls";
-import { connect, drop, retryDirectly } from "./connections";
-import { failed, failuresOf, isDue } from "./dials";
+import { admitUnknownPeer, forgetEarly, onEnvelope, poke, tellAddresses, type Verdict } from "./calls";
+import { connect, drop, REPLACED, retryDirectly } from "./connections";
+import { callContacts, rememberContacts } from "./contacts";
+import { failed, failuresOf, forgive, isDue } from "./dials";
+import {
+  expireIntroductions,
+  forgetIntroduction,
+  introductionOf,
+  onIntroduction,
+  signalIntroduced,
+} from "./introductions";
 import type { Lane } from "./lanes";
 import {
   type Connection,
@@ -25,7 +34,7 @@ import {
   type PeersDeps,
   peerOf,
 } from "./peerSet";
-import type { MeshEnvelope, MeshPresence } from "./ports";
+import { type MeshEnvelope, type MeshPresence, NO_CONNECTION } from "./ports";
 import { admit, current, dismiss, type Member } from "./roster";
 import { offers, wanted } from "./topology";
 import { loseWay } from "./ways";
@@ -61,6 +70,10 @@ export interface Peers {
   meshed(): ReadonlySet<SessionId>;
   /** Sends on the `mesh` lane of the newest link; dropped if there is none or its queue is full. */
   sendMesh(outgoing: readonly { readonly to: SessionId; readonly bytes: Uint8Array }[]): void;
+  /** Sends a signed envelope over the connection of an introduction, if there is one with this session. */
+  sendIntroduced(to: SessionId, signal: Bytes): void;
+  /** Calls the addresses that are due, without waiting for the next tick. */
+  callContacts(): void;
 }
 
 /**
@@ -75,19 +88,9 @@ const WIRES_FIRST_MS = 500;
 /** Timeout from a dial request to the offer. */
 const ASKED_MS = 5_000;
 const STATS_MS = 2_000;
-/** The connection id of a dial request: there is no connection yet. */
-const NO_CONNECTION = "0".repeat(32);
 
 export function createPeers(deps: PeersDeps): Peers {
-  const wires = deps.openWires?.({
-    message: (id, way, message) => set.sealed.get(id)?.receive(way, message),
-    lost: (way) => loseWay(set, way),
-  });
-  const emit: PeersDeps["emit"] = (event) => {
-    deps.emit(event);
-    if (event.type === "linkUp") settle(set);
-  };
-  const set: PeerSet = createPeerSet({ ...deps, emit }, wires ?? null);
+  const set = openPeerSet(deps);
   return {
     onPresence(presence) {
       if (set.isClosed) return;
@@ -96,11 +99,18 @@ export function createPeers(deps: PeersDeps): Peers {
       settle(set);
     },
     onLeft: (session) => dismiss(set.roster, session),
-    onEnvelope: (envelope) => (set.isClosed ? "no-room" : onEnvelope(set, envelope)),
+    onEnvelope(envelope) {
+      if (set.isClosed) return "no-room";
+      const verdict = onEnvelope(set, envelope);
+      // A dial may have waited for the addresses in this envelope.
+      if (set.wires !== null && envelope.kind === "poke" && set.missing.has(envelope.from)) settle(set);
+      return verdict;
+    },
     seal(seatKeys) {
       set.seats = new Set(seatKeys);
       // Seats may change hands while links stay: only what a member counts as is another (P28).
       for (const member of set.roster.members.values()) member.seatKey = seatKeyOf(set, member.claimedKey);
+      callContacts(set);
     },
     favour(keys) {
       set.vouched = new Set(keys);
@@ -125,7 +135,8 @@ export function createPeers(deps: PeersDeps): Peers {
       set.isClosed = true;
       for (const connection of [...set.connections.values()])
         drop(set, connection, { code: "shutdown", detail: "this tab closed the link" });
-      wires?.end();
+      for (const way of [...set.introductions.keys()]) forgetIntroduction(set, way);
+      set.wires?.end();
     },
     neighbours: () => [...new Set(wellConnections(set).map(({ member }) => member.session))],
     meshed() {
@@ -138,7 +149,44 @@ export function createPeers(deps: PeersDeps): Peers {
       // A link that ends while others are served sends nothing more.
       for (const { to, bytes } of outgoing) if (newest.get(to)?.isLive) newest.get(to)?.send("mesh", bytes);
     },
+    sendIntroduced: (to, signal) => signalIntroduced(set, to, signal),
+    callContacts: () => callContacts(set),
   };
+}
+
+/** Creates the peer set, and connects it to the wires and to its own events. */
+function openPeerSet(deps: PeersDeps): PeerSet {
+  const wires = deps.openWires?.({
+    message: (id, way, message) =>
+      id === NO_CONNECTION ? onIntroduction(set, way, message) : set.sealed.get(id)?.receive(way, message),
+    lost(way) {
+      forgetIntroduction(set, way);
+      loseWay(set, way);
+    },
+  });
+  const emit: PeersDeps["emit"] = (event) => {
+    if (event.type === "introduced") retryAtOnce(set, event.presence.session);
+    deps.emit(event);
+    const linked = event.type === "linkUp" ? set.connections.get(event.peer)?.member : undefined;
+    // Each side of a link remembers the other's addresses (contacts.ts). The peer answers with its own.
+    if (linked !== undefined && offers(deps.self.session, linked.session)) tellAddresses(set, linked);
+    if (event.type === "linkUp" || event.type === "introduced") settle(set);
+  };
+  const set: PeerSet = createPeerSet({ ...deps, emit }, wires ?? null);
+  return set;
+}
+
+/** A known session has been introduced, so a dial to it need not wait for signals that were lost on other routes. */
+function retryAtOnce(set: PeerSet, session: SessionId): void {
+  const member = set.roster.members.get(session);
+  if (member === undefined) return;
+  forgive(set.dials, keyOf(member));
+  set.asked.delete(session);
+  if (!offers(set.deps.self.session, session)) return;
+  for (const attempt of connectionsTo(set, session).filter(({ peerLink }) => !peerLink.isLive)) {
+    if (set.sealed.has(attempt.id)) attempt.peerLink.repeat();
+    else drop(set, attempt, REPLACED);
+  }
 }
 
 const wellConnections = (set: PeerSet): Connection[] =>
@@ -152,10 +200,20 @@ function admitPresence(set: PeerSet, presence: MeshPresence): void {
   const inUse = (session: SessionId): boolean => connectionsTo(set, session).length > 0;
   const before = set.roster.members.get(presence.session);
   admit(set.roster, presence, inUse, seatKeyOf(set, presence.seatKey));
-  if (before === undefined || before.claimedKey === presence.seatKey) return;
+  if (before === undefined) return welcomeBack(set, presence.session);
+  if (before.claimedKey === presence.seatKey) return;
   // The worker was told another seat key for this link.
   for (const connection of connectionsTo(set, presence.session))
     drop(set, connection, { code: "replaced", detail: "the peer now claims a different seat" });
+}
+
+/**
+ * Without the server, a process is not told that a validator has stopped, and backs off from its dead session. The
+ * validator's next session must not inherit that backoff. A replayed presence is older, and so has no such effect.
+ */
+function welcomeBack(set: PeerSet, session: SessionId): void {
+  const member = set.wires === null ? undefined : current(set.roster).find((each) => each.session === session);
+  if (member !== undefined) forgive(set.dials, keyOf(member));
 }
 
 function tick(set: PeerSet, traffic?: PeersTraffic): void {
@@ -166,6 +224,9 @@ function tick(set: PeerSet, traffic?: PeersTraffic): void {
   forgetEarly(set);
   settle(set);
   retryDirectly(set);
+  expireIntroductions(set);
+  rememberContacts(set);
+  callContacts(set);
   const nowMs = deps.world.nowMs();
   if (nowMs - set.reportedAtMs < STATS_MS) return;
   set.reportedAtMs = nowMs;
@@ -204,7 +265,7 @@ function settle(set: PeerSet): void {
     if (!missing.has(member.session)) missing.set(member.session, nowMs);
     if (!isDue(dials, keyOf(member), nowMs)) continue;
     if (!offers(deps.self.session, member.session)) askForOffer(set, member, lacking.length);
-    else if (mayHaveWires(set, member)) continue;
+    else if (mayHaveWires(set, member)) askForAddresses(set, member);
     else if (room > 0 && connect(set, member, "wanted") !== undefined) room--;
   }
 }
@@ -218,9 +279,16 @@ const offersUnderWay = ({ deps, connections }: PeerSet): number =>
   ).length;
 
 /** Whoever has wires too says so at once; at a large table that takes longer. */
-function mayHaveWires({ wires, missing, addresses, roster, deps }: PeerSet, { session }: Member): boolean {
+function mayHaveWires(set: PeerSet, { session }: Member): boolean {
+  const { wires, missing, addresses, roster, deps } = set;
+  if (introductionOf(set, session) !== undefined) return false;
   const waitMs = WIRES_FIRST_MS * Math.ceil(roster.members.size / OFFERS_AT_ONCE);
   return wires !== null && !addresses.has(session) && deps.world.nowMs() - (missing.get(session) ?? 0) < waitMs;
+}
+
+/** A seat announces its addresses unasked only to other seats. */
+function askForAddresses(set: PeerSet, member: Member): void {
+  if (!isSeat(set) && member.seatKey !== null) tellAddresses(set, member);
 }
 
 /** @param lacking how many seats may have as many others to dial before this one */
@@ -233,7 +301,7 @@ function askForOffer(set: PeerSet, member: Member, lacking: number): void {
   const isExpected = set.wires === null && isSeat(set) && member.seatKey !== null && nowMs - sinceMs < expectedMs;
   if (isExpected || asked.has(member.session)) return;
   asked.set(member.session, nowMs);
-  deps.path.send(member.session, "poke", NO_CONNECTION, set.wires?.addresses ?? "");
+  poke(set, member);
 }
 
 function giveUpAsking(set: PeerSet, session: SessionId): void {

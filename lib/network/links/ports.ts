@@ -7,11 +7,14 @@ import type { Envelope, EnvelopeKind } from "@/lib/network/signaling/envelope";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { DataChannel, LinkDownReason, MeshToNode } from "@/lib/port/mesh";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { CheckedSignal, LinkSignalKind } from "./sdp";
 
 /** 128 random bits in hexadecimal, fresh for every dial. */
 export type ConnectionId = string;
+
+/** The connection id of what belongs to no link: a dial request, or a message of an introduction. */
+export const NO_CONNECTION: ConnectionId = "0".repeat(32);
 
 /** The fields of a verified presence that the mesh needs. */
 export type MeshPresence = Pick<Presence, "session" | "seatKey" | "issuedAtMs">;
@@ -34,6 +37,8 @@ export type MeshEvent =
       readonly seatKey: PublicKey | null;
       readonly reason: LinkDownReason;
     }
+  /** A peer has sent this verified presence over TCP, and has proved its session key (introductions.ts). */
+  | { readonly type: "introduced"; readonly presence: Presence }
   /** A signal relayed by a neighbour: unparsed and unverified. */
   | { readonly type: "relayedSignal"; readonly bytes: Bytes };
 
@@ -77,6 +82,13 @@ export interface LinkEvents {
 export interface Wires {
   /** Where others reach this process, as `dial` of theirs reads it. */
   readonly addresses: string;
+  readonly book: AddressBook;
+  /** The addresses in a peer's announcement that this process would dial, each as `HOST:PORT`. */
+  dialable(addresses: string): readonly string[];
+  /** Begins to connect to an address of the book, and returns the way. The connection may carry messages of any link. */
+  call(address: string): string;
+  /** Closes one connection, and reports it as lost. */
+  hangUp(way: string): void;
   /** Begins to connect to each of the addresses. What is sent meanwhile waits. */
   dial(addresses: string, id: ConnectionId): readonly string[];
   send(way: string, id: ConnectionId, message: Bytes): boolean;
@@ -84,6 +96,29 @@ export interface Wires {
   close(id: ConnectionId): void;
   /** Ends everything. */
   end(): void;
+}
+
+/** The addresses at which a process looks for its peers, each as `HOST:PORT`. */
+export interface AddressBook {
+  /** Given by the operator. */
+  readonly given: readonly string[];
+  /** Announced by validators, in this run or an earlier one. */
+  remembered(): ReadonlyMap<PublicKey, readonly string[]>;
+  remember(announced: ReadonlyMap<PublicKey, readonly string[]>): void;
+  /** Tells the operator that calls to a given address keep failing. */
+  unreached(address: string): void;
+}
+
+/** The first message of each side of an introduction. */
+export interface Greeting {
+  readonly networkId: NetworkId;
+  readonly presence: Presence;
+}
+
+export interface Greeter {
+  /** Null until this session has a presence and knows its network. */
+  greeting(): Greeting | null;
+  isSigned(presence: Presence): Promise<boolean>;
 }
 
 export interface WireEvents {

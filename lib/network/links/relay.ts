@@ -59,6 +59,6 @@ export function handOver(port: MeshBatchPort, peer: PeerId, channel: DataChannel
 }
 
 const isForWorker = (event: MeshEvent): event is MeshEvent & MeshToNode =>
-  event.type !== "unreached" && event.type !== "relayedSignal";
+  event.type !== "unreached" && event.type !== "introduced" && event.type !== "relayedSignal";
 
 const transferred = (message: MeshToNode): ArrayBuffer[] => (message.type === "bytes" ? [message.bytes.buffer] : []);

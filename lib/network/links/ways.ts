@@ -4,6 +4,7 @@
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
+import { introductionOf } from "./introductions";
 import { type Connection, isSeat, type PeerSet } from "./peerSet";
 import type { ConnectionId, LinkFactory } from "./ports";
 import { createSealedLink } from "./sealedLink";
@@ -29,6 +30,8 @@ export const sealedLinks =
     const header = headerOf(ROUTE.onward, to, id);
     const ways = {
       find() {
+        const introduction = introductionOf(set, to);
+        if (introduction !== undefined) return [introduction.way];
         const wired = wires?.dial(addresses.get(to) ?? "", id) ?? [];
         if (wired.length > 0) return wired;
         return [...direct].flatMap(([session, { member }]) => (member.seatKey === null ? [] : [session]));

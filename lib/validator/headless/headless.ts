@@ -14,9 +14,9 @@ import { openFolder, type SeatFolder } from "./folder";
 import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
 import { loadWebRtc } from "./webrtc";
-import { listenForWires } from "./wires";
+import { listenForWires, type WireOptions } from "./wires";
 
-export interface HeadlessOptions {
+export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn"> {
   readonly roomCode: string;
   /** The only network to join; null for whichever the server introduces. */
   readonly networkId: NetworkId | null;
@@ -67,7 +67,12 @@ export async function openHeadless(
   if (!rtc.ok) return rtc;
   const folder = await enter(options.folder);
   if (!folder.ok) return folder;
-  const wires = await listen(options.origin);
+  const listening = await listen(options);
+  if (!listening.ok) {
+    await folder.value.release();
+    return listening;
+  }
+  const wires = listening.value;
   const platform = nodePlatform(options.origin, rtc.value, folder.value, wires?.open, options.fetch);
   const { roomCode, networkId, checkpoint = null, name, watch, inOrder = false } = options;
   const session = createSession({

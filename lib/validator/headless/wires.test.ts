@@ -1,6 +1,9 @@
 /** Sealed links over TCP pass the same scenarios as links over WebRTC; what strangers send is refused. */
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { WireEvents, Wires } from "@/lib/network/links/ports";
@@ -18,8 +21,10 @@ afterAll(() => {
 });
 
 async function openPort(): Promise<WirePort> {
-  const port = present(await listenForWires("http://localhost:3000"), "a port");
-  ends.push(port.close);
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-wires-"));
+  const listening = await listenForWires({ origin: "http://localhost:3000", folder });
+  const port = present(listening.ok ? listening.value : null, "a port");
+  ends.push(port.close, () => rmSync(folder, { recursive: true }));
   return port;
 }
 
@@ -113,6 +118,6 @@ describe("a stranger", () => {
       "5000 ",
       "5000 192.0.2.1",
     ];
-    expect(wrong.flatMap((addresses) => wires.dial(addresses, ID))).toEqual([]);
+    expect(wrong.flatMap((addresses) => wires.dialable(addresses))).toEqual([]);
   });
 });

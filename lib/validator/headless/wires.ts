@@ -1,13 +1,41 @@
 /**
- * TCP connections between validators without a browser. They take a fraction of what WebRTC takes in Node, and need no
- * native module; whom they do not reach is dialled by WebRTC. Each serves one sealed link (lib/network/links/sealedLink.ts),
- * which proves who the other end is: a stranger can connect, and then say nothing that is understood.
+ * TCP connections between headless peers. They cost a fraction of what WebRTC costs in Node; a peer that they do not reach
+ * is dialled by WebRTC. A connection serves one sealed link (lib/network/links/sealedLink.ts) or an introduction
+ * (lib/network/links/introductions.ts). Both authenticate the other end, so this file only bounds what strangers can use.
  */
-import { once } from "node:events";
-import { type AddressInfo, connect, createServer, isIP, type Socket } from "node:net";
-import { networkInterfaces } from "node:os";
+import { connect, type Socket } from "node:net";
+import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
-import type { ConnectionId, OpenWires, WireEvents, Wires } from "@/lib/network/links/ports";
+import { ok, type Result } from "@/lib/base/result";
+import {
+  type AddressBook,
+  type ConnectionId,
+  NO_CONNECTION,
+  type OpenWires,
+  type WireEvents,
+  type Wires,
+} from "@/lib/network/links/ports";
+import {
+  type Address,
+  announcementOf,
+  dialableIn,
+  formatAddress,
+  isDialable,
+  type PeerAddresses,
+  parseAddress,
+} from "./addresses";
+import { type Listener, openListener } from "./listener";
+import { openPeersFile, type PeersFile, type Warn } from "./peersFile";
+import { codeOf } from "./processes";
+
+export interface WireOptions {
+  /** The server's origin. */
+  readonly origin: string;
+  /** The data folder, which this process has locked. */
+  readonly folder: string;
+  readonly addresses?: PeerAddresses | undefined;
+  readonly warn?: Warn | undefined;
+}
 
 export interface WirePort {
   readonly open: OpenWires;
@@ -19,128 +47,171 @@ const HEADER_BYTES = 20;
 /** A frame of a link with its seal, and room to spare. */
 const MESSAGE_BYTES_MAX = 17 * 1024;
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
-/** Addresses of one machine that are told and tried. */
-const ADDRESSES_MAX = 8;
-/** Links with 63 seats and 8 observers, as many that are just coming back, and strangers. */
-const CONNECTIONS_MAX = 256;
-/** A connection that was made from outside and serves no link is ended. */
+/** Incoming connections that this process has not answered. One more closes the oldest, so they cannot lock peers out. */
+export const UNUSED_MAX = 128;
+/** Such a connection is closed after this time. */
 const UNUSED_MS = 10_000;
+/** The unused connections, 96 links, 64 introductions, and some that are closing. */
+const CONNECTIONS_MAX = 320;
 
-/**
- * Listens at a free port: where the table's server is on this machine, for this machine alone. Null where that is not
- * allowed.
- * @param origin of the server
- */
-export async function listenForWires(origin: string): Promise<WirePort | null> {
-  const isLocal = /^(localhost|127\..*|\[::1\])$/.test(new URL(origin).hostname);
-  const server = createServer({ noDelay: true });
+/** Listens for peers. The result is null if the operator named no address and the system allows no listening. */
+export async function listenForWires(options: WireOptions): Promise<Result<WirePort | null, string>> {
+  const { origin, folder, addresses = {}, warn = () => undefined } = options;
+  const file = openPeersFile(folder, warn);
+  const opened = await openListener(origin, addresses, file.port());
+  if (!opened.ok) return opened;
+  const listener = opened.value;
+  if (listener === null) return ok(null);
+  const { server, port, isLocal } = listener;
   server.maxConnections = CONNECTIONS_MAX;
-  try {
-    await once(isLocal ? server.listen(0, LOOPBACK) : server.listen(0), "listening");
-  } catch {
-    return null;
-  }
-  server.unref();
-  const { port } = server.address() as AddressInfo;
-  return {
+  file.rememberPort(port);
+  const book = createBook(addresses.peers ?? [], file, isLocal, warn);
+  // Until a session is open, nothing would read or close a connection.
+  let accept = (socket: Socket): void => void socket.destroy();
+  server.on("connection", (socket) => accept(socket));
+  return ok({
     open(events) {
-      const wires = createWires([port, ...(isLocal ? [LOOPBACK] : ownAddresses())].join(" "), isLocal, events);
-      server.on("connection", wires.accept);
-      return {
-        ...wires,
-        end() {
-          server.off("connection", wires.accept);
-          wires.end();
-        },
-      };
+      const wires = createWires(listener, book, events);
+      accept = wires.accept;
+      return wires;
     },
     close: () => void server.close(),
-  };
+  });
 }
 
-const LOOPBACK = "127.0.0.1";
-/** At another machine they would lead to that one itself. */
-const isLoopback = (host: string): boolean => host.startsWith("127.") || host === "::1";
+interface Book extends AddressBook {
+  /** Why the last call to each given address failed, if the system reported an error. */
+  readonly faults: Map<string, string>;
+}
 
-/** Those by which other machines reach this one. */
-function ownAddresses(): string[] {
-  const known = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
-  const outward = known.filter(({ internal, address }) => !internal && !address.startsWith("fe80"));
-  return outward.map(({ address }) => address).slice(0, ADDRESSES_MAX);
+const CALL_FAULTS: Readonly<Record<string, string>> = {
+  ECONNREFUSED: "nothing listens there",
+  ENOTFOUND: "the host name does not resolve",
+  EAI_AGAIN: "the host name does not resolve",
+  EHOSTUNREACH: "there is no route to the host",
+  ENETUNREACH: "there is no route to the host",
+};
+const NO_ANSWER = "no peer of this table answers there (check the firewall, the link and the peer's release)";
+
+function createBook(peers: readonly Address[], file: PeersFile, isLocal: boolean, warn: Warn): Book {
+  const faults = new Map<string, string>();
+  // The file may be from a run with other options.
+  const dialable = (addresses: readonly string[]) =>
+    addresses.filter((each) => isDialable(parseAddress(each), isLocal));
+  const read = () => new Map(Array.from(file.validators(), ([key, addresses]) => [key, dialable(addresses)]));
+  let remembered = read();
+  return {
+    faults,
+    given: peers.map(formatAddress),
+    remembered: () => remembered,
+    remember(announced) {
+      file.rememberValidators(announced);
+      remembered = read();
+    },
+    unreached: (address) =>
+      warn("peer-unreached", `--peer ${address}: ${faults.get(address) ?? NO_ANSWER}; this process keeps trying`),
+  };
 }
 
 interface Wire {
   readonly socket: Socket;
-  /** Null until the first message of a connection from outside. */
+  /** Null until the first message of an incoming connection. NO_CONNECTION for an introduction, which may carry any link. */
   id: ConnectionId | null;
-  isUsed: boolean;
 }
 
-function createWires(
-  addresses: string,
-  isLocal: boolean,
-  events: WireEvents,
-): Wires & { accept(socket: Socket): void } {
-  const wires = new Map<string, Wire>();
+interface State {
+  readonly events: WireEvents;
+  readonly wires: Map<string, Wire>;
+  /** The ways of incoming connections on which nothing was sent, oldest first. */
+  readonly unused: Set<string>;
+}
+
+function createWires(listener: Listener, book: Book, events: WireEvents): Wires & { accept(socket: Socket): void } {
+  const state: State = { events, wires: new Map(), unused: new Set() };
+  const { wires, unused } = state;
   let count = 0;
-
-  function add(way: string, wire: Wire): void {
-    wires.set(way, wire);
-    const gone = (): void => {
-      if (wires.delete(way)) events.lost(way);
-    };
-    wire.socket.on("error", gone).on("close", gone);
-    readMessages(wire.socket, (id, message) => {
-      wire.id ??= id;
-      if (id === wire.id) events.message(id, way, message);
-    });
-  }
-
+  let hasEnded = false;
   return {
-    addresses,
-    dial(theirs, id) {
-      const [port, ...hosts] = theirs.split(" ");
-      return hosts.slice(0, ADDRESSES_MAX).flatMap((host) => {
-        const way = `${id} ${host} ${port}`;
-        // No names: a neighbour must not make this process ask for them.
-        if (!isPort(port) || isIP(host) === 0 || isLoopback(host) !== isLocal) return [];
-        if (!wires.has(way))
-          add(way, { socket: connect({ host, port: Number(port), noDelay: true }), id, isUsed: true });
-        return [way];
+    addresses: announcementOf(listener.announced),
+    book,
+    dialable: (theirs) => dialableIn(theirs, listener.isLocal).map(formatAddress),
+    dial: (theirs, id) =>
+      dialableIn(theirs, listener.isLocal).map((address) => {
+        const way = `${id} ${formatAddress(address)}`;
+        if (!wires.has(way)) add(state, way, { socket: connect({ ...address, noDelay: true }), id });
+        return way;
+      }),
+    call(address) {
+      const way = `call ${count++}`;
+      const socket = connect({ ...present(parseAddress(address), "an address of the book"), noDelay: true });
+      book.faults.delete(address);
+      socket.on("error", (fault) => {
+        const cause = CALL_FAULTS[codeOf(fault) ?? ""];
+        if (cause !== undefined && book.given.includes(address)) book.faults.set(address, cause);
       });
+      add(state, way, { socket, id: NO_CONNECTION });
+      return way;
     },
     accept(socket) {
-      const wire: Wire = { socket, id: null, isUsed: false };
-      add(`from outside ${count++}`, wire);
-      setTimeout(() => wire.isUsed || socket.destroy(), UNUSED_MS).unref();
+      if (hasEnded) return void socket.destroy();
+      const way = `incoming ${count++}`;
+      add(state, way, { socket, id: null });
+      unused.add(way);
+      for (const oldest of [...unused].slice(0, -UNUSED_MAX)) hangUp(state, oldest);
+      const timer = setTimeout(() => unused.has(way) && hangUp(state, way), UNUSED_MS).unref();
+      socket.once("close", () => clearTimeout(timer));
     },
-    send(way, id, message) {
-      const wire = wires.get(way);
-      if (wire === undefined || wire.socket.writableLength > WAITING_BYTES_MAX) return false;
-      wire.isUsed = true;
-      const bytes = Buffer.allocUnsafe(HEADER_BYTES + message.length);
-      bytes.writeUInt32BE(message.length);
-      bytes.set(fromHex(id), 4);
-      bytes.set(message, HEADER_BYTES);
-      wire.socket.write(bytes);
-      return true;
-    },
+    send: (way, id, message) => send(state, way, id, message),
+    hangUp: (way) => hangUp(state, way),
     close(id) {
-      for (const [way, wire] of wires) {
-        if (wire.id !== id) continue;
-        wires.delete(way);
-        wire.socket.end();
-      }
+      for (const [way, wire] of wires) if (wire.id === id) release(state, way);
     },
     end() {
-      for (const { socket } of wires.values()) socket.end();
-      wires.clear();
+      hasEnded = true;
+      for (const way of wires.keys()) release(state, way);
     },
   };
 }
 
-/** Of those that any program may take, so not that of another service of the system. */
-const isPort = (text = ""): boolean => /^\d{4,5}$/.test(text) && Number(text) >= 1_024 && Number(text) <= 65_535;
+function add(state: State, way: string, wire: Wire): void {
+  const { wires, events } = state;
+  wires.set(way, wire);
+  const gone = (): void => (wires.get(way) === wire ? hangUp(state, way) : undefined);
+  wire.socket.on("error", gone).on("close", gone);
+  readMessages(wire.socket, (id, message) => {
+    wire.id ??= id;
+    if (wires.get(way) === wire && (id === wire.id || wire.id === NO_CONNECTION)) events.message(id, way, message);
+  });
+}
+
+function send({ wires, unused }: State, way: string, id: ConnectionId, message: Bytes): boolean {
+  const socket = wires.get(way)?.socket;
+  if (socket === undefined || socket.writableLength > WAITING_BYTES_MAX || message.length > MESSAGE_BYTES_MAX)
+    return false;
+  unused.delete(way);
+  const bytes = Buffer.allocUnsafe(HEADER_BYTES + message.length);
+  bytes.writeUInt32BE(message.length);
+  bytes.set(fromHex(id), 4);
+  bytes.set(message, HEADER_BYTES);
+  socket.write(bytes);
+  return true;
+}
+
+/** Closes a connection at once, and reports it as lost. */
+function hangUp({ wires, unused, events }: State, way: string): void {
+  wires.get(way)?.socket.destroy();
+  unused.delete(way);
+  if (wires.delete(way)) events.lost(way);
+}
+
+/** Closes a connection after its last bytes are sent. A peer that keeps its side open cannot hold the connection. */
+function release({ wires, unused }: State, way: string): void {
+  const socket = wires.get(way)?.socket;
+  wires.delete(way);
+  unused.delete(way);
+  socket?.end();
+  setTimeout(() => socket?.destroy(), UNUSED_MS).unref();
+}
 
 function readMessages(socket: Socket, hear: (id: ConnectionId, message: Bytes) => void): void {
   let rest: Buffer = Buffer.alloc(0);

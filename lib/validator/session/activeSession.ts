@@ -99,6 +99,7 @@ export async function openActiveSession(
     verifier,
     checks,
     signaling,
+    networkId: () => store.getState().networkId,
     port: port2,
     platform,
   });

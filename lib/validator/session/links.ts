@@ -18,7 +18,7 @@ import type { IceServers } from "@/lib/network/signaling/ice";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { SignalingClient } from "@/lib/network/signaling/signaling";
 import { batchPort, type MeshBatchPort } from "@/lib/port/mesh";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import type { TabPlatform } from "./platform";
@@ -31,6 +31,8 @@ export interface LinksDeps {
   readonly verifier: Verifier;
   readonly checks: SignalChecks;
   readonly signaling: SignalingClient;
+  /** The network that this session follows or that its link names; null while there is none. */
+  readonly networkId: () => NetworkId | null;
   readonly port: MessagePort;
   readonly platform: TabPlatform;
 }
@@ -49,6 +51,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
   const { room, signaling, checks } = deps;
   const toWorker: MeshBatchPort = batchPort(port);
   let iceServers: IceServers = [];
+  let own: Presence | null = null;
   const dispatch = createDispatch({
     session,
     room,
@@ -77,6 +80,13 @@ export function createLinks(deps: LinksDeps): TabLinks {
         ? null
         : createDataPath(channel, { nowMs: platform.nowMs, after: platform.after }, events),
     ...(platform.openWires !== undefined && { openWires: platform.openWires }),
+    greeter: {
+      greeting() {
+        const networkId = deps.networkId();
+        return own === null || networkId === null ? null : { networkId, presence: own };
+      },
+      isSigned: async (presence) => (await checks.presence(presence)).ok,
+    },
     path: dispatch.path,
     keys: { sign: (message: Bytes) => sessionKey.sign(message), verify: verifier.verify },
     world: { nowMs: platform.nowMs, randomBytes: platform.randomBytes },
@@ -92,7 +102,11 @@ export function createLinks(deps: LinksDeps): TabLinks {
     mesh,
     sights,
     looks,
-    announce: dispatch.announce,
+    announce(presence) {
+      own = presence;
+      dispatch.announce(presence);
+      mesh.callContacts();
+    },
     close() {
       sights.close();
       looks.close();

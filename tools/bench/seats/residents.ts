@@ -44,7 +44,7 @@ async function open({ origin, room, folder, names, others, links }: Wanted): Pro
     const opened = await openHeadless(
       about,
       async () => ok(counted),
-      links === "tcp" ? countWires(listenForWires, sends) : async () => null,
+      links === "tcp" ? countWires(listenForWires, sends) : async () => ok(null),
     );
     if (!opened.ok) throw new Error(opened.error);
     const { session, api } = opened.value;

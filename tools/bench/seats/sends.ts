@@ -1,4 +1,5 @@
 /** Counts the messages and bytes that validators send over WebRTC data channels or TCP. */
+import { ok } from "@/lib/base/result";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { listenForWires, WirePort } from "@/lib/validator/headless/wires";
 
@@ -62,8 +63,8 @@ export function countWires(listen: typeof listenForWires, sends: Sends): typeof 
       };
     },
   });
-  return async (origin) => {
-    const port = await listen(origin);
-    return port === null ? null : counted(port);
+  return async (options) => {
+    const port = await listen(options);
+    return port.ok && port.value !== null ? ok(counted(port.value)) : port;
   };
 }

@@ -1,0 +1,49 @@
+/** Real processes restart without the web server. e2e/chaos/withoutServer.spec.ts has the long version. */
+import { afterAll, expect, test, vi } from "vitest";
+import { isWebRtcInstalled } from "./gateway/keepGateway";
+import { createPeerProcesses, finalIds } from "./testing/peerProcesses";
+import { serveSignaling } from "./testing/signalingServer";
+
+const PATIENCE = { timeout: 60_000 };
+const processes = createPeerProcesses();
+const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
+afterAll(async () => {
+  server.stop();
+  await processes.close();
+});
+
+test.skipIf(!isWebRtcInstalled())(
+  "killed validators restart without the server and without flags, and a new observer joins through one of them",
+  { timeout: 4 * PATIENCE.timeout },
+  async () => {
+    const { code } = await server.room({ seats: 2, preset: "fast" });
+    const link = `${server.url.replace("//", "//ada:lemons@")}/r/${code}`;
+    const [ada, ben] = [processes.validator("ada", link), processes.validator("ben", link)];
+    ada.submit("before");
+    await vi.waitFor(() => {
+      expect(finalIds(ada)).toHaveLength(1);
+      expect([ada.remembered().validators, ben.remembered().validators]).toEqual([1, 1]);
+    }, PATIENCE);
+    server.stop();
+    await ben.kill();
+    ada.submit("without a quorum");
+    await vi.waitFor(() => expect(ada.of("accepted")).toHaveLength(2), PATIENCE);
+    await ada.kill();
+
+    const [benAgain, adaAgain] = [processes.validator("ben", link), processes.validator("ada", link)];
+    benAgain.submit("after");
+    const pinned = `${link}#${ada.of("sealed")[0]?.networkId}`;
+    const observer = processes.validator("observer", pinned, "--watch", "--peer", ben.remembered().address);
+    await vi.waitFor(() => {
+      const accepted = [...ada.of("accepted"), ...benAgain.of("accepted")].map(({ id }) => id);
+      expect(accepted).toHaveLength(3);
+      expect(finalIds(observer).toSorted()).toEqual(accepted.toSorted());
+      expect(observer.remembered().validators).toBe(2);
+    }, PATIENCE);
+    for (const each of [adaAgain, benAgain]) {
+      expect(each.of("offline")).toHaveLength(1);
+      expect(each.of("warning").filter((warning) => warning.code !== "unreachable")).toEqual([]);
+      expect(each.of("warning").length).toBeLessThanOrEqual(1);
+    }
+  },
+);
