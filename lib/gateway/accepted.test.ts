@@ -24,7 +24,7 @@ test("accepted transactions are listed again before they expire, also after a fa
   isDown = false;
   await vi.advanceTimersByTimeAsync(3 * LISTED_MS);
   expect(listed()).toEqual([first, second]);
-  accepted.onFinal([first]);
+  accepted.forget([first]);
   await vi.advanceTimersByTimeAsync(LISTED_MS);
   expect(listed()).toEqual([second]);
   accepted.close();

@@ -6,7 +6,8 @@ import { LISTED_MS, type PendingList } from "./archive/pending";
 export interface Accepted {
   /** Resolves when other gateways can see the transaction, or after {@link LIST_MS} if the database is slow or fails. */
   add(networkId: NetworkId, id: TxId): Promise<void>;
-  onFinal(ids: readonly TxId[]): void;
+  /** Call when transactions are final or have expired. */
+  forget(ids: readonly TxId[]): void;
   close(): void;
 }
 
@@ -36,7 +37,7 @@ export function trackAccepted(list: PendingList): Accepted {
       timer ??= setTimeout(renew, RENEW_MS).unref();
       return Promise.race([keep(id, networkId), pause(LIST_MS, undefined, { ref: false })]);
     },
-    onFinal(ids) {
+    forget(ids) {
       for (const id of waiting.size === 0 ? [] : ids) waiting.delete(id);
     },
     close() {

@@ -69,12 +69,19 @@ export async function provenHeads(archive: TableArchive, height: Height): Answer
   return ok({ header: first.header, blockId: first.blockId, descent, certificate: last.certificate });
 }
 
-function heightFault({ tip, isRefilling }: TableArchive, height: Height): ApiRefusal | undefined {
+function heightFault(archive: TableArchive, height: Height): ApiRefusal | undefined {
+  const { tip, isRefilling } = archive;
   if (height > tip.height && isRefilling) return databaseRefusal("behind");
   if (height < 1) return refuse("unknown-height", `got height ${height}, want at least 1`);
   if (height > tip.height)
     return refuse("not-final", `block ${height} is not final yet; the latest final height is ${tip.height}`);
-  return undefined;
+  return prunedRefusal(archive, height);
+}
+
+/** Refuses a read that starts below an archive's anchor. Lists and streams read height 0 as 1. */
+export function prunedRefusal({ first }: TableArchive, height: Height): ApiRefusal | undefined {
+  if (Math.max(1, height) >= first) return undefined;
+  return refuse("pruned", `block ${height} is pruned; the gateway's archive starts at height ${first}`, { first });
 }
 
 export interface Span {
@@ -99,6 +106,8 @@ export async function ending(archive: TableArchive, from: Height, last: Pick<Hea
 }
 
 export async function headers(archive: TableArchive, span: Span) {
+  const pruned = prunedRefusal(archive, span.from);
+  if (pruned !== undefined) return err(pruned);
   const { from, count } = untilTip(archive, span);
   const found = (await archive.heads(from, count)).map(({ header }) => header);
   const end = await ending(archive, from, found.at(-1));
@@ -106,6 +115,8 @@ export async function headers(archive: TableArchive, span: Span) {
 }
 
 export async function blocks(archive: TableArchive, { bodies, ...span }: Span & { readonly bodies: boolean }) {
+  const pruned = prunedRefusal(archive, span.from);
+  if (pruned !== undefined) return err(pruned);
   const { from, count } = untilTip(archive, span);
   const found = await archive.blocks(from, count, bodies);
   const end = await ending(archive, from, found.at(-1)?.header);
@@ -187,11 +198,12 @@ export const stepsJson = (steps: readonly SeatStep[]) =>
   }));
 
 /** What a table is, and how far it has come. */
-export async function table({ config, sealed, tip, ...archive }: TableArchive) {
+export async function table({ config, sealed, first, tip, ...archive }: TableArchive) {
   const [last] = tip.height === 0 ? [] : await archive.heads(tip.height, 1);
   return ok({
     ...tableViewOf(config),
     sealed: toHex(sealedRecordCodec.encode(sealed)),
+    first,
     tip: { height: tip.height, id: last?.blockId ?? genesisBlockId(config.networkId) },
     final: tip.logSize,
   });

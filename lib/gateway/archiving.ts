@@ -8,6 +8,7 @@ import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
+import { NodeError } from "@/lib/validator/session/node";
 import type { ArchivableBlock, Archive, TableArchive } from "./archive/archive";
 import { type Certifier, createCertifier } from "./certifier";
 import { createFollower, type Follower } from "./follower";
@@ -87,9 +88,15 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
   return createFollower({
     archive,
     async blocksFrom(from) {
-      const own = observer.isRunning() ? (await observer.ask({ type: "blocks", from })).blocks : [];
+      const own = observer.isRunning() ? await blocksOfObserver(observer, from) : [];
       return own.length === 0 && isShared ? blocksOfOthers(archive, from) : own;
     },
+    async startAbove(height) {
+      if (!observer.isRunning() || observer.view().tip.height <= height) return null;
+      const { start } = await observer.ask({ type: "keptStart" });
+      return start !== null && start.block.header.height > height ? start : null;
+    },
+    onAnchor: (first) => warn("pruned", `the archive starts at height ${first}, because no peer has the older blocks`),
     verifier: createMessageVerifier(createVerifier(crypto.subtle)),
     onBlock(block) {
       archiving.fault = null;
@@ -120,6 +127,17 @@ function after(delayMs: number, run: () => void): () => void {
   return () => clearTimeout(timer);
 }
 
+/** None if the observer's history starts above this height. */
+async function blocksOfObserver(observer: Observer, from: Height): Promise<readonly StoredBlock[]> {
+  try {
+    const { blocks } = await observer.ask({ type: "blocks", from });
+    return blocks[0]?.header.height === from ? blocks : [];
+  } catch (fault) {
+    if (fault instanceof NodeError && fault.code === "pruned") return [];
+    throw fault;
+  }
+}
+
 /** The blocks from a height on that another gateway has archived; none if that height itself is missing. */
 async function blocksOfOthers(archive: TableArchive, from: Height): Promise<readonly StoredBlock[]> {
   const blocks = await archive.blocks(from, TAKEN_MAX, true);
@@ -148,6 +166,7 @@ export function untilArchived(archiving: Archiving, height: Height): Promise<voi
 export async function catchUp(archiving: Archiving): Promise<void> {
   const { archive, isHalted, deps } = archiving;
   if (!deps.isShared || archive === null || isHalted) return;
+  if (archive.tip.height === 0) await archive.check();
   // Reading the tip too shows whether the database still has it.
   const last = (await archive.heads(archive.tip.height, 1 + TAKEN_MAX)).at(-1);
   if (last !== undefined) await untilArchived(archiving, last.header.height);

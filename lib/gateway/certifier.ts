@@ -61,7 +61,7 @@ export function createCertifier(deps: CertifierDeps): Certifier {
 
   function run(): void {
     state = "passing";
-    provenUntil = Math.max(1, Math.min(provenUntil, doubtedFrom));
+    provenUntil = Math.max(archive.first, Math.min(provenUntil, doubtedFrom));
     doubtedFrom = Number.POSITIVE_INFINITY;
     // The follower meets and reports the same faults of the database and the observer. The next pass is the retry.
     void pass()

@@ -2,20 +2,27 @@
  * Copies the final blocks of an observer into the archive, in order and each once. It is woken when a block becomes
  * final, and goes on where it stopped after a failure. Certificates that nobody has checked yet are checked here: what
  * the archive says is proven has to be. If the database loses blocks, the archive's tip moves back and the follower copies
- * them again.
+ * them again. If the observer starts at a later block than the archive needs, an empty archive starts there too, and any
+ * other archive waits and reports the gap.
  */
 import { DatabaseFault } from "@/lib/network/server/shared/health";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
-import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import type { KeptStart, StoredBlock } from "@/lib/protocol/chain/proof";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { isProven } from "@/lib/validator/runtime/serve";
-import { type ArchivableBlock, Contradiction, type TableArchive } from "./archive/archive";
+import { type ArchivableBlock, Contradiction, Gap, type TableArchive } from "./archive/archive";
+import { setsFrom } from "./archive/sets";
 
 export interface FollowerDeps {
   readonly archive: TableArchive;
   /** The observer's final blocks from a height on; none beyond its last. */
   readonly blocksFrom: (from: Height) => Promise<readonly StoredBlock[]>;
+  /** Where the observer's blocks start, if that is above a height; else null. */
+  readonly startAbove: (height: Height) => Promise<KeptStart | null>;
   readonly verifier: MessageVerifier;
+  /** The archive has started at an anchor. */
+  readonly onAnchor: (first: Height) => void;
   readonly onBlock: (block: ArchivableBlock) => void;
   /**
    * The archive has another block of a height that is final here, or a block cannot be copied for now. The archive logs
@@ -96,22 +103,40 @@ export function createFollower(deps: FollowerDeps): Follower {
 }
 
 /** False if there was nothing to copy. */
-async function copyRange(
-  { archive, blocksFrom, verifier, onBlock }: FollowerDeps,
-  isWanted: () => boolean,
-): Promise<boolean> {
+async function copyRange(deps: FollowerDeps, isWanted: () => boolean): Promise<boolean> {
+  const { archive, blocksFrom, verifier, onBlock } = deps;
   const from = archive.tip.height + 1;
   const blocks = await blocksFrom(from);
+  if (blocks[0]?.header.height !== from) return isWanted() && startLater(deps, from);
   for (const block of blocks) {
     if (!isWanted()) return false;
     // The tip has moved back, or has jumped past a hole that is filled now.
     if (block.header.height !== archive.tip.height + 1) return archive.tip.height + 1 !== from;
-    const { body, certificate } = block;
-    if (body === null) throw new Error(`the observer returned block ${block.header.height} without its transactions`);
-    const isCertified = await isProven(block, verifier, { table: archive.sets.config, sets: [] });
-    const whole = { ...block, body, certificate: isCertified ? certificate : null };
+    const whole = await archivable(block, archive.sets.config, verifier);
     await archive.append(whole);
     onBlock(whole);
   }
-  return blocks.length > 0;
+  return true;
+}
+
+/** False unless the observer lacks the block at `from` and has later ones. @throws Gap */
+async function startLater(deps: FollowerDeps, from: Height): Promise<boolean> {
+  const { archive, startAbove, verifier, onAnchor, onBlock } = deps;
+  const start = await startAbove(from);
+  if (start === null) return false;
+  if (archive.tip.height + 1 !== from) return true;
+  if (from > 1) throw new Gap(from, start.block.header.height);
+  const block = await archivable(start.block, setsFrom(archive.config, start.steps).config, verifier);
+  await archive.startAt({ ...start, block });
+  if (archive.first > 1) onAnchor(archive.first);
+  if (archive.first === block.header.height) onBlock(block);
+  return true;
+}
+
+/** @param table with the validators that decided the block */
+async function archivable(block: StoredBlock, table: ChainConfig, verifier: MessageVerifier): Promise<ArchivableBlock> {
+  const { body, certificate } = block;
+  if (body === null) throw new Error(`the observer returned block ${block.header.height} without its transactions`);
+  const isCertified = await isProven(block, verifier, { table, sets: [] });
+  return { ...block, body, certificate: isCertified ? certificate : null };
 }

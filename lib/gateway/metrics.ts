@@ -88,6 +88,7 @@ const tableGauge =
 function addTableGauges(registry: Registry, tables: Tables): void {
   const gauge = tableGauge(registry, tables);
   gauge("head_height", "Height of the last block in the archive", ({ archive }) => archive?.tip.height);
+  gauge("first_height", "Height of the first block in the archive", ({ archive }) => archive?.first);
   gauge("table_observed", "1 while the table has an observer", ({ observer }) => Number(observer.isInRoom()));
   new Gauge({
     name: "roundtable_table_fault",
@@ -102,8 +103,10 @@ function addTableGauges(registry: Registry, tables: Tables): void {
     },
   });
   gauge("mempool_transactions", "Pending transactions in the mempool", ({ observer }) => observer.view().pool.waiting);
-  gauge("log_used_ratio", "Size of the log as a fraction of maxLogSize", ({ archive }) =>
-    archive === null ? undefined : archive.tip.logSize / archive.config.params.maxLogSize,
+  gauge("log_used_ratio", "Size of the log as a fraction of maxLogSize; absent in genesis version 3", ({ archive }) =>
+    archive === null || archive.config.params.dedupWindow !== undefined
+      ? undefined
+      : archive.tip.logSize / archive.config.params.maxLogSize,
   );
   gauge("archive_lag_blocks", "Final blocks that are not in the archive yet", ({ archive, observer }) =>
     archive === null ? undefined : Math.max(0, observer.view().tip.height - archive.tip.height),

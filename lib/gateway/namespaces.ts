@@ -3,14 +3,16 @@
  * version 2 commit to the namespaces of their block (P27). Those of version 1 commit to the log alone, so there the proof
  * is the whole block: an id does not show its namespace.
  */
-import { ok } from "@/lib/base/result";
+import { err, ok } from "@/lib/base/result";
 import { proveNamespace } from "@/lib/protocol/chain/namespaceProof";
 import { toJson } from "@/lib/protocol/lightClient/json";
-import { blockJson, ending, rangeBefore, type Span, untilTip } from "./answers";
+import { blockJson, ending, prunedRefusal, rangeBefore, type Span, untilTip } from "./answers";
 import type { TableArchive } from "./archive/archive";
 import type { ArchivedBlock } from "./archive/reads";
 
 export async function namespaceBlocks(archive: TableArchive, namespace: number, span: Span) {
+  const pruned = prunedRefusal(archive, span.from);
+  if (pruned !== undefined) return err(pruned);
   const blocks = await ofNamespace(archive, namespace, untilTip(archive, span));
   const end = await ending(archive, span.from, blocks.at(-1)?.header);
   return end.ok ? ok({ blocks, ...end.value }) : end;

@@ -14,6 +14,7 @@ const PROBLEMS = {
   "not-started": [409, "The table has not started", true],
   "not-final": [409, "Not final yet", true],
   "log-full": [409, "The table's log is full", false],
+  pruned: [410, "The block is older than the gateway's archive", false],
   oversize: [413, "The transaction is too large", false],
   "body-too-large": [413, "The body is too large", false],
   "unsupported-encoding": [415, "The body must not be compressed", false],
@@ -34,13 +35,15 @@ export interface ApiRefusal extends Omit<Refusal, "code"> {
   readonly code: ApiCode;
   /** Of `/ready` alone: no validator of the table is present, and the archive has every block that the gateway knows of. */
   readonly deserted?: true;
+  /** Of `pruned` alone: the first height that the archive has. */
+  readonly first?: number;
 }
 
 /** @param detail one sentence of the form "got X, want Y" */
 export const refuse = (
   code: ApiCode,
   detail: string,
-  more: Pick<ApiRefusal, "limit" | "retryAfterMs"> = {},
+  more: Pick<ApiRefusal, "limit" | "retryAfterMs" | "first"> = {},
 ): ApiRefusal => ({ code, detail, ...more });
 
 export const isApiCode = (code: string): code is ApiCode => Object.hasOwn(PROBLEMS, code);
@@ -52,4 +55,5 @@ export const codesWith = (status: number): readonly string[] =>
 export const problemOf = (refusal: ApiRefusal) => ({
   ...describeProblem(PROBLEMS[refusal.code], refusal),
   ...(refusal.deserted && { deserted: true }),
+  ...(refusal.first !== undefined && { first: refusal.first }),
 });

@@ -91,7 +91,9 @@ export const blockSchema = z
   .object({
     ...blockFields,
     certificate: certificateSchema,
-    parent: z.union([headerSchema, z.null()]).describe("The header of the previous block. Null at height 1."),
+    parent: z
+      .union([headerSchema, z.null()])
+      .describe("The header of the previous block. Null for the archive's first block."),
     rangeBefore: z.array(hash).describe("The Merkle subtree roots that cover the log before this block."),
     descent,
   })
@@ -156,6 +158,7 @@ export const tableSchema = z
       .array(z.object({ name: z.string(), signingKey: hash }))
       .describe("The initial validators, in seat order."),
     sealed: anyHex.describe("The genesis with the signatures of all initial validators, in its binary encoding."),
+    first: height.describe("The first height in the gateway's archive: 1, unless all peers had pruned older blocks."),
     tip: z.object({ height, id: hash }).describe("The newest final block in the gateway's archive."),
     final: count.describe("The number of final transactions in the log."),
   })
@@ -271,6 +274,7 @@ export const problemSchema = z
     retryable: z.boolean().describe("True if the same request may succeed later."),
     limit: z.int().optional().describe("The limit that was exceeded, in the unit that `detail` names."),
     retryAfterMs: z.int().optional().describe("How long to wait before retrying, in milliseconds."),
+    first: z.int().optional().describe("Only with `pruned`: the first height in the gateway's archive."),
     deserted: z
       .boolean()
       .optional()

@@ -4,6 +4,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { Json } from "@/lib/protocol/lightClient/json";
 import { STRANDED } from "@/lib/validator/machine/state/logRoom";
+import { prunedRefusal } from "./answers";
 import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
 import type { TransactionStateJson } from "./schemas";
@@ -30,7 +31,14 @@ async function observedState(table: GatewayTable, archive: TableArchive, id: TxI
     const { status } = await table.observer.ask({ type: "transaction", txId: id });
     if (status.type === "final") {
       await table.archived(status.height);
-      return (await finalState(table, archive, id)) ?? err(NOT_ARCHIVED);
+      return (await finalState(table, archive, id)) ?? err(prunedRefusal(archive, status.height) ?? NOT_ARCHIVED);
+    }
+    if (status.type === "refused" && status.code === "expired") {
+      // P19: the observer has skipped blocks. An archive that has all of them can tell that the transaction is in none.
+      const { height } = table.observer.view().tip;
+      await table.archived(height);
+      const isWhole = archive.first === 1 && archive.tip.height >= height;
+      return (await finalState(table, archive, id)) ?? ok(isWhole ? { id, type: "unknown" } : { id, ...status });
     }
     return ok({ id, ...status });
   } catch (fault) {

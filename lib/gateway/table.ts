@@ -10,6 +10,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { trackAccepted } from "./accepted";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
 import { type ArchivingDeps, catchUp, createArchiving, halt, startArchiving, untilArchived } from "./archiving";
+import { createDuplicateCheck } from "./duplicates";
 import { NO_OBSERVER, OBSERVER_DOWN, type Observer } from "./observer";
 import { type ApiRefusal, isApiCode, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
@@ -63,6 +64,7 @@ export function createTable(deps: TableDeps): GatewayTable {
   const { pending } = deps.archive;
   const accepted = pending && trackAccepted(pending);
   let networkId: NetworkId | null = null;
+  let isUnbounded = false;
   let opening: Promise<void> | undefined;
 
   const table: GatewayTable = {
@@ -79,6 +81,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     },
     follow(sealed) {
       networkId ??= networkIdOf(sealed.genesis);
+      isUnbounded = sealed.genesis.params.dedupWindow !== undefined;
       opening ??= startArchiving(archiving, sealed);
       return opening;
     },
@@ -92,7 +95,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     }),
     async submit(tx) {
       const refusal = observerRefusal(table);
-      const result = refusal === undefined ? await submitTo(observer, tx) : err(refusal);
+      const result = refusal === undefined ? await submitOnce(tx) : err(refusal);
       submissions.tell(result);
       if (result.ok && networkId !== null) await accepted?.add(networkId, result.value.id);
       return result;
@@ -106,7 +109,14 @@ export function createTable(deps: TableDeps): GatewayTable {
       await observer.close();
     },
   };
-  table.grown.add(({ txIds }) => accepted?.onFinal(txIds));
+  const findDuplicate = createDuplicateCheck(table);
+  async function submitOnce(tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>> {
+    const found = isUnbounded ? await findDuplicate(tx) : ok(null);
+    if (!found.ok) return found;
+    return found.value === null ? submitTo(observer, tx) : ok({ id: found.value, duplicate: true });
+  }
+  table.grown.add(({ txIds }) => accepted?.forget(txIds));
+  observer.on("expired", ({ ids }) => accepted?.forget(ids));
   observer.on("final", () => archiving.follower?.wake());
   observer.on("halted", () => halt(archiving));
   archiving.halts.add(() => accepted?.close());

@@ -8,7 +8,14 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
-import type { BlockDetail, InclusionBundle, Receipt, SeatStep, StoredBlock } from "@/lib/protocol/chain/proof";
+import type {
+  BlockDetail,
+  InclusionBundle,
+  KeptStart,
+  Receipt,
+  SeatStep,
+  StoredBlock,
+} from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
@@ -147,6 +154,7 @@ export type Question =
   | { readonly type: "block"; readonly height: Height }
   /** Consecutive final blocks: at most 256, or `count`, and about 1.5 MiB, none beyond the last. */
   | { readonly type: "blocks"; readonly from: Height; readonly count?: number }
+  | { readonly type: "keptStart" }
   | { readonly type: "proof"; readonly txId: TxId }
   | { readonly type: "receipt"; readonly txId: TxId }
   | { readonly type: "pool" }
@@ -169,6 +177,8 @@ export type Answer =
   | { readonly type: "transaction"; readonly status: TxStatus }
   | { readonly type: "block"; readonly block: BlockDetail | null }
   | { readonly type: "blocks"; readonly blocks: readonly StoredBlock[] }
+  /** Null if the store has every block from height 1. */
+  | { readonly type: "keptStart"; readonly start: KeptStart | null }
   | { readonly type: "proof"; readonly proof: InclusionBundle | null }
   | { readonly type: "receipt"; readonly receipt: Receipt | null }
   /** What waits here, and its size as it is encoded. */

@@ -1,6 +1,7 @@
 /** The ids of a trusted block's ancestors: each header names its parent, so no signature is needed. */
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { headersForm, LIST_MAX, read } from "./answers";
+import { RoundtableError } from "./error";
 import { notProven, stale } from "./refusals";
 import type { Transport } from "./transport";
 
@@ -13,8 +14,7 @@ export type BlockIds = Map<number, string>;
  */
 export async function walkDown(transport: Transport, marks: BlockIds, top: number, height: number): Promise<BlockIds> {
   for (let last = top; ; last -= LIST_MAX) {
-    const from = Math.max(1, last - LIST_MAX + 1);
-    const { headers } = await headersAt(transport, from, last - from + 1);
+    const { from, headers } = await pageUpTo(transport, last, height);
     const page: BlockIds = new Map();
     let want = marks.get(last) as string;
     for (const header of headers.toReversed()) {
@@ -27,6 +27,17 @@ export async function walkDown(transport: Transport, marks: BlockIds, top: numbe
     marks.set(from - 1, want);
     if (from <= height) return page;
   }
+}
+
+/** The page of headers that ends at `last`. It is shorter if the archive starts within it, at or below `needed`. */
+async function pageUpTo(transport: Transport, last: number, needed: number) {
+  const pageFrom = async (from: number) => ({ from, ...(await headersAt(transport, from, last - from + 1)) });
+  const from = Math.max(1, last - LIST_MAX + 1);
+  return pageFrom(from).catch((fault: unknown) => {
+    const isPruned = fault instanceof RoundtableError && fault.code === "pruned";
+    if (isPruned && from < needed) return pageFrom(needed);
+    throw fault;
+  });
 }
 
 /** Exactly these heights, not verified yet. */

@@ -8,7 +8,7 @@ import type { NamespaceProof, ProvenEntry } from "@/lib/protocol/chain/namespace
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { certificateForm, headerForm, pathForm, transactionForm } from "@/lib/protocol/lightClient/chainForms";
+import { certificateForm, headerForm, height, pathForm, transactionForm } from "@/lib/protocol/lightClient/chainForms";
 import {
   bytes,
   type Form,
@@ -39,7 +39,10 @@ export function read<T>(form: Form<T>, answer: unknown): T {
 const TXS_MAX = 40_000;
 export const LIST_MAX = 256;
 
-export const tableForm = fields<{ readonly sealed: SignedGenesis }>({ sealed: sealedForm });
+export const tableForm = fields<{ readonly sealed: SignedGenesis; readonly first: number | null }>({
+  sealed: sealedForm,
+  first: orNull(height),
+});
 
 /** Headers that each follow the one before, and the certificate of the last. */
 interface Ending {

@@ -33,7 +33,7 @@ export function createClient(options: ClientOptions): Client {
   }
   const advance = () => reading(({ heads }) => heads.advance());
   return {
-    getTable: async () => tableView((await open()).table),
+    getTable: async () => tableView(await open()),
     getHead: async () => (await advance()).head,
     getReadiness: transport.readiness,
     async getHeaders(given) {

@@ -37,6 +37,8 @@ export class RoundtableError extends Error {
   readonly retryable: boolean;
   /** For `stale` and `diverged`, if the client has both: the previous verified head and the gateway's head. */
   readonly heads?: readonly [Checkpoint, Checkpoint];
+  /** For `pruned`: the first height in the gateway's archive. */
+  first?: number;
 
   constructor(
     code: OwnCode | (string & {}),

@@ -66,13 +66,16 @@ export const ofDesertedTable = new WeakSet<RoundtableError>();
 async function errorOf(response: Response, address: string): Promise<RoundtableError> {
   const { status, headers, url } = response;
   const problem = await jsonOf(response, address).catch(() => null);
-  const { code, detail, retryable, retryAfterMs, deserted } = (problem ?? {}) as Readonly<Record<string, unknown>>;
+  const { code, detail, retryable, retryAfterMs, deserted, first } = (problem ?? {}) as Readonly<
+    Record<string, unknown>
+  >;
   const waitMs = typeof retryAfterMs === "number" ? retryAfterMs : retryAfterOf(headers);
   const target = headers.get("location") ?? (url === "" || url === address ? null : url);
   const moved = target === null ? "" : `; the server redirects to ${target.slice(0, 200)}`;
   if (typeof code === "string" && typeof retryable === "boolean") {
     const note = code === "unauthorized" || code === "method-not-allowed" ? moved : "";
     const error = new RoundtableError(code, `${typeof detail === "string" ? detail : code}${note}`, retryable);
+    if (typeof first === "number" && Number.isSafeInteger(first)) error.first = first;
     if (deserted === true) ofDesertedTable.add(error);
     return withWait(error, waitMs);
   }

@@ -16,6 +16,8 @@ import type { Checkpoint, Table } from "./values";
 
 export interface OpenTable extends BlocksDeps {
   readonly heads: Heads;
+  /** The first height in the gateway's archive, as the gateway reported it. */
+  readonly first: number;
 }
 
 export interface OpenDeps {
@@ -31,7 +33,7 @@ export interface OpenDeps {
  */
 export async function openTable({ transport, verifier, store, wanted }: OpenDeps): Promise<OpenTable> {
   const known = checkpointOf(await store?.load());
-  const { sealed } = read(tableForm, await transport.get(""));
+  const { sealed, first } = read(tableForm, await transport.get(""));
   const opened = await openRecord(sealed, verifier);
   if (!opened.ok) throw notProven(opened.error);
   const table = opened.value;
@@ -49,7 +51,7 @@ export async function openTable({ transport, verifier, store, wanted }: OpenDeps
   if (linked !== null) await lineage.pin(linked);
   const heads = createHeads({ transport, prover, lineage, table, linked, known, store });
   if (known !== null) await heads.advance();
-  return { transport, lineage, table, heads };
+  return { transport, lineage, table, heads, first: first ?? 1 };
 }
 
 /** P34: former validators could sign another chain, which their genesis alone does not tell from the right one. */
@@ -72,7 +74,8 @@ async function linkedBlock(
   throw new RoundtableError("diverged", detail);
 }
 
-export function tableView({ networkId, genesis, params }: ChainConfig): Table {
+export function tableView({ table, first }: OpenTable): Table {
+  const { networkId, genesis, params } = table;
   const { roomCode, name, genesisTimeMs, validators } = genesis;
-  return { networkId, roomCode, name, genesisTimeMs, validators, maxTxBytes: params.maxTxBytes };
+  return { networkId, roomCode, name, genesisTimeMs, validators, maxTxBytes: params.maxTxBytes, first };
 }

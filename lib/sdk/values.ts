@@ -53,6 +53,11 @@ export interface Table {
    * The maximum encoded size of a transaction, in bytes. The encoded size is 13 bytes plus the salt and the payload.
    */
   readonly maxTxBytes: number;
+  /**
+   * The first height in the gateway's archive when the client first connected: 1, unless all peers had pruned older blocks.
+   * It is not part of the genesis and is not verified. Reading an older block throws `pruned`.
+   */
+  readonly first: number;
 }
 
 /** A block header. */

@@ -59,13 +59,19 @@ async function follow(wanted: Wanted): Promise<number> {
   const followed = wanted.once ? printFinal(client.value, wanted) : printAlways(client.value, wanted);
   // Without --once, a signal or a closed pipe is the normal way to stop, so neither is a failure.
   const code = await Promise.race([
-    followed.catch((fault: unknown) => stopEarly(1, fault instanceof Error ? fault.message : String(fault))),
+    followed.catch((fault: unknown) => stopEarly(1, reasonOf(fault))),
     interrupted().then((signalled) => (wanted.once ? stopEarly(signalled, "interrupted") : 0)),
     new Promise<number>(onUnread).then((unread) => (unread === EXIT_UNREAD && !wanted.once ? 0 : unread)),
   ]);
   isEnded = true;
   progress.end();
   return exitSoon(code);
+}
+
+function reasonOf(fault: unknown): string {
+  const first = fault instanceof RoundtableError ? (fault.first ?? 0) : 0;
+  const hint = first > next ? `. Use --from ${first} to start there.` : "";
+  return `${fault instanceof Error ? fault.message : String(fault)}${hint}`;
 }
 
 function stopEarly(code: number, why: string): number {

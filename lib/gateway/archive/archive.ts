@@ -11,10 +11,10 @@ import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { bytesOf, type Database, openShared, openSqlite, type StorageOptions } from "./database";
 import { createPendingList, type PendingList } from "./pending";
-import { openTable, type TableArchive } from "./tableArchive";
+import { Gap, openTable, type TableArchive } from "./tableArchive";
 import { type ArchivableBlock, Contradiction } from "./writes";
 
-export { type ArchivableBlock, Contradiction, type TableArchive };
+export { type ArchivableBlock, Contradiction, Gap, type TableArchive };
 
 /** While the database fails, every call except `close` rejects with a DatabaseFault. */
 export interface Archive {

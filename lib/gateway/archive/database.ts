@@ -38,6 +38,7 @@ export interface ArchiveTables {
     readonly network_id: Stored;
     /** Its place in the whole log, from 0. */
     readonly log_index: number;
+    /** Not unique: in genesis version 3 an ID may be ordered again after the deduplication window. */
     readonly tx_id: Stored;
     readonly height: number;
     readonly namespace: number;
@@ -45,6 +46,8 @@ export interface ArchiveTables {
   };
   /** What a block has of each namespace (P27), from the first question about one of them on. */
   readonly namespaces: { readonly network_id: Stored; readonly height: number; readonly entries: Stored };
+  /** Where an archive starts that lacks the table's oldest blocks (anchors.ts). */
+  readonly anchors: { readonly network_id: Stored; readonly height: number; readonly steps: Stored };
   /** Nodes of the Merkle log (lib/protocol/merkle/tiles.ts). */
   readonly tiles: { readonly network_id: Stored; readonly level: number; readonly idx: number; readonly bytes: Stored };
 }
@@ -179,6 +182,7 @@ const SCHEMA: Schema<ArchiveTables> = {
     "transactions",
     "namespaces",
     "tiles",
+    "anchors",
     "transactions_by_id",
     "transactions_by_namespace",
     "pending",
@@ -245,6 +249,14 @@ async function createTables({ schema }: Database, bytes: ColumnDataType): Promis
     .addColumn("idx", "bigint", (column) => column.notNull())
     .addColumn("bytes", bytes, (column) => column.notNull())
     .addPrimaryKeyConstraint("tiles_key", ["network_id", "level", "idx"])
+    .execute();
+  await schema
+    .createTable("anchors")
+    .ifNotExists()
+    .addColumn("network_id", bytes, (column) => column.notNull())
+    .addColumn("height", "bigint", (column) => column.notNull())
+    .addColumn("steps", bytes, (column) => column.notNull())
+    .addPrimaryKeyConstraint("anchors_key", ["network_id", "height"])
     .execute();
   const index = (name: string, columns: ("network_id" | "tx_id" | "namespace" | "log_index")[]) =>
     schema.createIndex(name).ifNotExists().on("transactions").columns(columns).execute();

@@ -7,11 +7,14 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import type { Log } from "@/lib/validator/machine/state/log";
 import { readLog } from "@/lib/validator/runtime/readLog";
+import { readAnchor } from "./anchors";
 import type { Database, Storage } from "./database";
 import { type ArchivedHead, createReads } from "./reads";
-import { readSets, type Sets } from "./sets";
+import { readSets, type Sets, setsFrom } from "./sets";
 
 export interface Chain {
+  /** The first height: 1, or that of an anchor. */
+  readonly first: Height;
   /** The last block up to which none is missing; null before the first. */
   readonly head: Pick<ArchivedHead, "header" | "blockId"> | null;
   readonly log: Log;
@@ -20,6 +23,8 @@ export interface Chain {
 
 export interface Found {
   readonly chain: Chain;
+  /** The height of the lowest stored block; 0 if there is none. */
+  readonly lowest: Height;
   /** The height of the last stored block. It is above the head if there is a hole. */
   readonly last: Height;
 }
@@ -27,21 +32,34 @@ export interface Found {
 /** @throws DatabaseFault if rows are missing that belong to a stored block, as in the middle of a restore */
 export async function readChain({ database, slow }: Storage, config: ChainConfig): Promise<Found> {
   const network_id = fromHex(config.networkId);
-  const { whole, last } = await readHeights(slow, network_id);
+  const { lowest, unbroken, last } = await readHeights(slow, network_id);
+  const earlier = lowest > 1 ? await readAnchor(database, network_id, lowest) : null;
+  const first = earlier === null ? 1 : lowest;
+  const whole = lowest === first ? unbroken : 0;
   const damaged = (what: string) =>
     new DatabaseFault("behind", `the archive of ${config.genesis.roomCode} lacks ${what}`);
-  const reads = createReads(database, config, { height: () => whole, lost: async (at) => damaged(`block ${at}`) });
+  const reads = createReads(database, config, {
+    first: () => first,
+    height: () => whole,
+    lost: async (at) => damaged(`block ${at}`),
+  });
   const [head = null] = whole === 0 ? [] : await reads.heads(whole, 1);
   const log = await readLog(reads, head?.header.logSize ?? 0);
   if (log === undefined) throw damaged(`the log up to block ${whole}`);
-  const sets = await readSets(config, await changeHeights(slow, network_id, whole), async (height) =>
-    present((await reads.blocks(height, 1, true))[0], "a block of the archive"),
+  const sets = await readSets(
+    setsFrom(config, earlier ?? []),
+    await changeHeights(slow, network_id, whole),
+    async (height) => present((await reads.blocks(height, 1, true))[0], "a block of the archive"),
   );
   if (head !== null && head.header.seatsAfter !== sets.config.setHash) throw damaged("a change of validators");
-  return { chain: { head, log, sets }, last };
+  return { chain: { first, head, log, sets }, lowest, last };
 }
 
-async function readHeights(database: Database, network_id: Bytes): Promise<{ whole: Height; last: Height }> {
+/** `unbroken`: the last height up to which no block is missing after the lowest. */
+async function readHeights(
+  database: Database,
+  network_id: Bytes,
+): Promise<Record<"lowest" | "unbroken" | "last", Height>> {
   const blocks = database.selectFrom("blocks").where("network_id", "=", network_id);
   const { count, first, last } = await blocks
     .select(({ fn }) => [
@@ -50,8 +68,8 @@ async function readHeights(database: Database, network_id: Bytes): Promise<{ who
       fn.max<number | null>("height").as("last"),
     ])
     .executeTakeFirstOrThrow();
-  if (last === null || first !== 1) return { whole: 0, last: last ?? 0 };
-  if (count === last) return { whole: last, last };
+  if (first === null || last === null) return { lowest: 0, unbroken: 0, last: 0 };
+  if (count === last - first + 1) return { lowest: first, unbroken: last, last };
   const { height } = await blocks
     .select("height")
     .where(({ eb, not, exists, selectFrom }) =>
@@ -67,7 +85,7 @@ async function readHeights(database: Database, network_id: Bytes): Promise<{ who
     .orderBy("height")
     .limit(1)
     .executeTakeFirstOrThrow();
-  return { whole: height, last };
+  return { lowest: first, unbroken: height, last };
 }
 
 /** Of the blocks up to a height with transactions that may change the set of validators. */

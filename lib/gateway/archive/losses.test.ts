@@ -69,6 +69,8 @@ function follow(archive: TableArchive): readonly number[] {
   const follower = createFollower({
     archive,
     blocksFrom: async (from) => chain.blocks.slice(from - 1).map((block) => ({ ...block, certified: true })),
+    startAbove: async () => null,
+    onAnchor: () => expect.soft("an anchor").toBe(null),
     verifier: createMessageVerifier(createVerifier(crypto.subtle)),
     onBlock: ({ header }) => copied.push(header.height),
     onFault: (fault) => expect.soft(fault).toBe(null),

@@ -35,7 +35,10 @@ export interface Reads extends TileSource {
   blocks(from: Height, count: number, withBodies: boolean): Promise<readonly ArchivedBlock[]>;
   /** As {@link blocks}, with the transactions of one namespace. Those of others are not read. */
   namespaceBlocks(namespace: number, from: Height, count: number): Promise<readonly NamespaceBlock[]>;
+  /** The first entry with this ID, so that the answer stays the same if the ID is ordered again. */
   find(id: TxId): Promise<TxPlace | null>;
+  /** Those of the IDs that the archive has. */
+  among(ids: readonly TxId[]): Promise<ReadonlySet<string>>;
 }
 
 /** Of a network whose headers say what its blocks have of each namespace (P27). */
@@ -46,6 +49,8 @@ const LIST_BYTES = 1.5 * 1024 * 1024;
 const ID_BYTES = 32;
 
 export interface Extent {
+  /** The height from which the database should have every block. */
+  first(): Height;
   /** The height up to which the database should have every block. */
   height(): Height;
   /** Called if it does not. Resolves to the error for the read that found out. */
@@ -63,7 +68,7 @@ export function createReads(database: Database, config: ChainConfig, extent: Ext
   });
 
   async function rowsFrom(from: Height, count: number) {
-    const [first, expected] = [Math.max(1, from), extent.height()];
+    const [first, expected] = [Math.max(extent.first(), from), extent.height()];
     const rows = await database
       .selectFrom("blocks")
       .selectAll()
@@ -118,6 +123,7 @@ export function createReads(database: Database, config: ChainConfig, extent: Ext
       return parts.map((part, at) => ({ ...present(heads[at], "the head of each part"), ...part }));
     },
     find: (id) => findIn(database, network_id, id),
+    among: (ids) => idsAmong(database, network_id, ids),
     tile: (tier, column) => tileIn(database, network_id, tier, column),
   };
 }
@@ -133,13 +139,25 @@ function inOneList<T>(blocks: readonly T[], bytesOfOne: (block: T) => number): r
 }
 
 async function findIn(database: Database, network_id: Bytes, id: TxId): Promise<TxPlace | null> {
-  const row = await database
+  // With `order by` a query planner may prefer the primary key, and scan the whole log.
+  const rows = await database
     .selectFrom("transactions")
     .select(["height", "log_index"])
     .where("network_id", "=", network_id)
     .where("tx_id", "=", fromHex(id))
-    .executeTakeFirst();
+    .execute();
+  const [row] = rows.toSorted((a, b) => a.log_index - b.log_index);
   return row === undefined ? null : { height: row.height, index: row.log_index };
+}
+
+async function idsAmong(database: Database, network_id: Bytes, ids: readonly TxId[]): Promise<ReadonlySet<string>> {
+  const rows = await database
+    .selectFrom("transactions")
+    .select("tx_id")
+    .where("network_id", "=", network_id)
+    .where("tx_id", "in", ids.map(fromHex))
+    .execute();
+  return new Set(rows.map(({ tx_id }) => toHex(bytesOf(tx_id))));
 }
 
 async function tileIn(database: Database, network_id: Bytes, tier: number, column: number): Promise<Bytes | null> {

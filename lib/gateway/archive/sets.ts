@@ -16,6 +16,12 @@ export interface Sets {
   readonly steps: readonly SeatStep[];
 }
 
+/** The sets after verified changes. @param config as it is sealed */
+export function setsFrom(config: ChainConfig, steps: readonly SeatStep[]): Sets {
+  const last = steps.at(-1);
+  return { config: last ? withSet(config, { from: last.header.height + 1, seats: last.seats }) : config, steps };
+}
+
 /** The sets after the next block. @param block with its transactions */
 export function setsAfter(sets: Sets, { header, body, certificate }: Omit<ArchivedBlock, "blockId" | "txIds">): Sets {
   const set = setAfter({ table: sets.config }, { header, body: present(body, "the transactions of a block") });
@@ -26,15 +32,15 @@ export function setsAfter(sets: Sets, { header, body, certificate }: Omit<Archiv
 
 /**
  * The sets after all blocks of an archive.
- * @param config as it is sealed
+ * @param before the sets before its first block
  * @param heights of the blocks that may have changed the set, ascending
  */
 export async function readSets(
-  config: ChainConfig,
+  before: Sets,
   heights: readonly Height[],
   read: (height: Height) => Promise<ArchivedBlock>,
 ): Promise<Sets> {
-  let sets: Sets = { config, steps: [] };
+  let sets = before;
   for (const height of heights) sets = setsAfter(sets, await read(height));
   return sets;
 }

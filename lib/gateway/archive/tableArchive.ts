@@ -7,18 +7,22 @@ import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
+import type { KeptStart } from "@/lib/protocol/chain/proof";
 import { openSignedGenesis, type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
-import { growLog } from "@/lib/validator/machine/state/log";
+import { tileKey } from "@/lib/protocol/merkle/tiles";
+import { growLog, openLog } from "@/lib/validator/machine/state/log";
 import { type Certificates, createCertificates } from "./certificates";
 import type { Database, Storage } from "./database";
 import { type Chain, type Found, readChain } from "./extent";
 import { createReads, type Reads } from "./reads";
-import { type Sets, setsAfter } from "./sets";
+import { type Sets, setsAfter, setsFrom } from "./sets";
 import { type ArchivableBlock, Contradiction, hasBlock, writeBlock } from "./writes";
 
 export interface TableArchive extends Reads, Certificates {
   readonly sealed: SignedGenesis;
   readonly config: ChainConfig;
+  /** The first height that the archive has: 1, unless it started at an anchor. */
+  readonly first: Height;
   /**
    * The last block up to which none is missing, and the transactions up to that block; 0 before the first. The tip moves
    * back if the database loses blocks, and jumps ahead when a hole has been filled.
@@ -36,8 +40,27 @@ export interface TableArchive extends Reads, Certificates {
    * @throws DatabaseFault if the database fails, or lacks the block before; the tip may then have moved back
    */
   append(block: ArchivableBlock): Promise<void>;
-  /** Moves the tip back if the database has lost the block at the tip. */
+  /**
+   * Starts an empty archive at a later block than the table's first. Does nothing if the archive has started meanwhile.
+   * @throws Gap if the archive has older blocks
+   * @throws Contradiction if the log is not the header's
+   */
+  startAt(anchor: Anchor): Promise<void>;
+  /** Moves the tip back if the database has lost the block at the tip. Finds an anchor that another gateway has written. */
   check(): Promise<void>;
+}
+
+/** The block's certificate was checked or is null. */
+type Anchor = Omit<KeptStart, "block"> & { readonly block: ArchivableBlock };
+
+/** The observer cannot supply the blocks that the archive needs next. */
+export class Gap extends Error {
+  override readonly name = "Gap";
+  constructor(from: Height, kept: Height) {
+    super(
+      `the archive lacks blocks ${from} to ${kept - 1}, which no peer had when the observer caught up; restore a newer backup, or start with an empty archive`,
+    );
+  }
 }
 
 interface State {
@@ -51,7 +74,7 @@ interface State {
   /** The greatest height that the archive is known to have had. */
   highest: Height;
   /** Many reads may find the same loss; they share one reload. */
-  reloading: Promise<void> | undefined;
+  reloading: Promise<Found> | undefined;
 }
 
 export async function openTable(storage: Storage, sealed: SignedGenesis): Promise<TableArchive> {
@@ -63,6 +86,7 @@ export async function openTable(storage: Storage, sealed: SignedGenesis): Promis
   const state: State = { storage, sealed, config, inTurn, chain, stored: last, highest: last, reloading: undefined };
   moveTo(state, chain);
   const reads = createReads(storage.database, config, {
+    first: () => state.chain.first,
     height: () => heightOf(state),
     lost: (height) => lost(state, height),
   });
@@ -71,6 +95,9 @@ export async function openTable(storage: Storage, sealed: SignedGenesis): Promis
     ...createCertificates(storage.database, config.networkId),
     sealed,
     config,
+    get first() {
+      return state.chain.first;
+    },
     get tip() {
       return { height: heightOf(state), logSize: state.chain.log.range.size };
     },
@@ -91,8 +118,18 @@ export async function openTable(storage: Storage, sealed: SignedGenesis): Promis
       if (!(await check(state, before)) || isRefilling(state)) throw lacks(state, heightOf(state) + 1);
       return null;
     },
+    async among(ids) {
+      const before = state.chain.head;
+      const found = await reads.among(ids);
+      if (!(await check(state, before)) || isRefilling(state)) throw lacks(state, heightOf(state) + 1);
+      return found;
+    },
     append: (block) => inTurn(() => append(state, block)),
-    check: async () => void (await check(state, state.chain.head)),
+    startAt: (anchor) => inTurn(() => startAt(state, anchor)),
+    async check() {
+      const mayHaveAnchor = state.chain.head === null && config.params.dedupWindow !== undefined;
+      await (mayHaveAnchor ? inTurn(() => reload(state)) : check(state, state.chain.head));
+    },
   };
 }
 
@@ -131,9 +168,29 @@ async function append(state: State, block: ArchivableBlock): Promise<void> {
     await reload(state);
     throw lacks(state, header.height - 1);
   }
-  moveTo(state, { head: { header, blockId }, log, sets });
+  moveTo(state, { ...chain, head: { header, blockId }, log, sets });
   // The hole ends here. The blocks after it need not be copied again.
   if (outcome === "present" && header.height < state.stored) await reload(state);
+}
+
+async function startAt(state: State, { block, tiles, steps }: Anchor): Promise<void> {
+  const { height, logSize, txCount, logRoot } = block.header;
+  const { lowest } = await reload(state);
+  if (heightOf(state) > 0) return;
+  if (lowest > 0 && lowest < height) throw new Gap(1, lowest);
+  const given = new Map(tiles.map((tile) => [tileKey(tile), tile.bytes]));
+  const before = openLog(logSize - txCount, given);
+  const grown = before && growLog(before, block.txIds);
+  if (before === undefined || grown?.root !== logRoot)
+    throw new Contradiction(`got log root ${logRoot} at height ${height}, want ${grown?.root ?? "the log before it"}`);
+  // This asserts that no change is missing, before anything is written.
+  setsAfter(setsFrom(state.config, steps), block);
+  const edge = tiles.flatMap((tile) => {
+    const bytes = before.edge.get(tileKey(tile));
+    return bytes === undefined ? [] : [{ ...tile, bytes }];
+  });
+  await writeBlock(state.storage.database, fromHex(state.config.networkId), block, [...edge, ...grown.tiles], steps);
+  await reload(state);
 }
 
 /** False if the database has lost this block; the chain has then been read again. */
@@ -156,10 +213,11 @@ async function lost(state: State, height: Height): Promise<DatabaseFault> {
   return lacks(state, height);
 }
 
-async function reload(state: State): Promise<void> {
-  const { chain, last } = await load(state.storage, state.sealed, state.config);
-  state.stored = last;
-  moveTo(state, chain);
+async function reload(state: State): Promise<Found> {
+  const found = await load(state.storage, state.sealed, state.config);
+  state.stored = found.last;
+  moveTo(state, found.chain);
+  return found;
 }
 
 async function load(storage: Storage, sealed: SignedGenesis, config: ChainConfig): Promise<Found> {

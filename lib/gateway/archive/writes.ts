@@ -1,16 +1,18 @@
 /**
  * Writes a block into the archive, in one database transaction. The transaction commits only if the database has the
- * block before, so that no hole can be written. Writing a block again changes nothing.
+ * block before, so that no hole can be written; only the block of an anchor needs none. Writing a block again changes nothing.
  */
 import { sql } from "kysely";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { certificateCodec } from "@/lib/protocol/chain/certificate";
 import { headerCodec } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { transactionCodec } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { TileWrite } from "@/lib/validator/records/writes";
+import { writeAnchor } from "./anchors";
 import { bytesOf, type Database } from "./database";
 
 /** With its transactions. */
@@ -32,6 +34,7 @@ const ROWS_AT_ONCE = 1_000;
 /**
  * `present`: the database had the block already. `no-parent`: it lacks the block before, and nothing was written.
  * @param tiles those of the log that the block changes
+ * @param earlier makes the block an anchor: the changes of the validator set below it
  * @throws Contradiction if the database has another block of this height or the height before
  */
 export async function writeBlock(
@@ -39,6 +42,7 @@ export async function writeBlock(
   network_id: Bytes,
   block: ArchivableBlock,
   tiles: readonly TileWrite[],
+  earlier?: readonly SeatStep[],
 ): Promise<"written" | "present" | "no-parent"> {
   const { header, blockId, certificate, txIds, body } = block;
   const rows = body.map((tx, at) => ({
@@ -64,7 +68,8 @@ export async function writeBlock(
       })
       .onConflict((conflict) => conflict.columns(["network_id", "height"]).doNothing())
       .executeTakeFirstOrThrow();
-    if (header.height > 1 && !(await hasBlock(write, network_id, header.height - 1, header.parentId)))
+    if (earlier !== undefined) await writeAnchor(write, network_id, header.height, earlier);
+    else if (header.height > 1 && !(await hasBlock(write, network_id, header.height - 1, header.parentId)))
       throw new NoParent();
     if (numInsertedOrUpdatedRows === 0n && (await hasBlock(write, network_id, header.height, blockId)))
       return "present";

@@ -4,7 +4,7 @@ import type { OpenAPIHono } from "@hono/zod-openapi";
 import { z } from "@hono/zod-openapi";
 import { createListeners } from "@/lib/base/listeners";
 import { err } from "@/lib/base/result";
-import { blockJson, provenHeads } from "@/lib/gateway/answers";
+import { blockJson, provenHeads, prunedRefusal } from "@/lib/gateway/answers";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { ofNamespace } from "@/lib/gateway/namespaces";
 import { refuse } from "@/lib/gateway/problems";
@@ -52,7 +52,8 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
       if (!last.ok) return answered(last);
       const next = last.value === undefined ? (from ?? found.value.archive.tip.height + 1) : last.value + 1;
       const halted = next > found.value.archive.tip.height ? haltedRefusal(found.value.table) : undefined;
-      if (halted !== undefined) return answered(err(halted));
+      const refusal = halted ?? prunedRefusal(found.value.archive, next);
+      if (refusal !== undefined) return answered(err(refusal));
       return streamTo(context, limits, blocksFrom(found.value, { from: next, bodies, namespace }));
     },
   });
@@ -83,6 +84,8 @@ const blocksFrom =
     };
     return async () => {
       while (!reader.signal.aborted) {
+        // An empty archive has started at an anchor. The client learns that when it connects again.
+        if (next < archive.first) break;
         const { height } = archive.tip;
         if (height <= seen) {
           // The client learns the reason when it connects again.

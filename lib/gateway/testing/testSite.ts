@@ -23,6 +23,8 @@ import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 export interface TestSite {
   /** Holds the folders of gateways and validators, by their names. */
   readonly home: string;
+  /** The web server's origin. */
+  readonly origin: string;
   readonly server: ApiClient;
   /** Starts a gateway. The server tells the one named `gateway` of new tables and validators. */
   gateway(name?: string, databaseUrl?: string): Promise<SiteGateway>;
@@ -78,6 +80,7 @@ export async function startSite(): Promise<TestSite> {
 
   return {
     home,
+    origin,
     server,
     async gateway(name = "gateway", databaseUrl = undefined) {
       const [gateway, client] = await startGateway(origin, join(home, name), () => hub, databaseUrl);

@@ -59,3 +59,12 @@ export interface Receipt extends Pick<InclusionBundle, "sealed" | "tx" | "txId" 
   readonly headers: readonly Header[];
   readonly certificate: FinalityCertificate;
 }
+
+/** The first block of a history that lacks older blocks, with what is needed to continue from that block (P22). */
+export interface KeptStart {
+  readonly block: StoredBlock;
+  /** The partially filled tiles of the log before the block. They may have grown since. */
+  readonly tiles: readonly { readonly tier: number; readonly column: number; readonly bytes: Bytes }[];
+  /** Every change of the validator set below the block, verified. */
+  readonly steps: readonly SeatStep[];
+}

@@ -4,7 +4,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { savedText } from "@/lib/base/savedText";
 import { countOf } from "@/lib/base/words";
 import { certificateParts } from "@/lib/protocol/chain/certificate";
-import { codec, fixedBytes, listUpTo, struct, u32 } from "@/lib/protocol/chain/codec";
+import { codec, fixedBytes, listUpTo, type Part, struct, u32, u64 } from "@/lib/protocol/chain/codec";
 import { blockIdOf, headerPart } from "@/lib/protocol/chain/header";
 import { txIdPart } from "@/lib/protocol/chain/ids";
 import type { InclusionBundle } from "@/lib/protocol/chain/proof";
@@ -18,9 +18,8 @@ import { checkForm, checkSignatures, openRecord } from "./certificate";
 import { type CheckStep, fails, holds, runChecks } from "./steps";
 
 export const BUNDLE_FORMAT = "roundtable-proof/1";
-/** A path has at most 26 hashes; a transaction may be 256 KiB; 64 seats sign twice. */
+/** A path has at most 53 hashes; a transaction may be 256 KiB; 64 seats sign twice. */
 const BUNDLE_BYTES_MAX = 512 * 1024;
-const PATH_MAX = 32;
 
 /** True if the transaction is final on the chain that the proof names. Calls `tell` after each step. */
 export async function verifyBundle(
@@ -116,16 +115,29 @@ export function bundleFromText(file: string): Result<InclusionBundle, string> {
     : err("got a file whose fields do not match the proof that it contains, want the unmodified file");
 }
 
-const bundleCodec = (seats: number) =>
-  codec(
-    "proof",
-    struct<InclusionBundle>({
-      sealed: sealedRecordPart,
+const bundleCodec = (seats: number) => codec("proof", bundlePart(seats));
+
+/** The genesis comes first. In version 3 the index has 64 bits, and the path may be longer. */
+function bundlePart(seats: number): Part<InclusionBundle> {
+  function entryPart({ genesis }: InclusionBundle["sealed"]) {
+    const isWide = genesis.params.dedupWindow !== undefined;
+    return struct<Omit<InclusionBundle, "sealed">>({
       tx: transactionPart,
       txId: txIdPart,
-      index: u32,
-      path: listUpTo(PATH_MAX, fixedBytes(32)),
+      index: isWide ? u64 : u32,
+      path: listUpTo(isWide ? 53 : 32, fixedBytes(32)),
       header: headerPart,
       certificate: certificateParts(seats).finality,
-    }),
-  );
+    });
+  }
+  return {
+    write(writer, bundle) {
+      sealedRecordPart.write(writer, bundle.sealed);
+      entryPart(bundle.sealed).write(writer, bundle);
+    },
+    read(reader) {
+      const sealed = sealedRecordPart.read(reader);
+      return { sealed, ...entryPart(sealed).read(reader) };
+    },
+  };
+}

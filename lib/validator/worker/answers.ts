@@ -17,6 +17,7 @@ import { isUnsendable, UNSENDABLE } from "@/lib/validator/machine/state/submitte
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import { writeRecording } from "@/lib/validator/recording/replay";
 import type { Tracer } from "@/lib/validator/recording/tracer";
+import { keptStart } from "@/lib/validator/runtime/keptStart";
 import { blockDetail, consistencyProof, inclusionBundle, placeOf, seatSteps } from "@/lib/validator/runtime/proofs";
 import { receiptOf } from "@/lib/validator/runtime/receipt";
 import type { Runner } from "@/lib/validator/runtime/runner";
@@ -59,6 +60,8 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
       return { type: "block", block: await blockDetail(store, question.height) };
     case "blocks":
       return { type: "blocks", blocks: await store.blocks(question.from, countOf(question), RANGE_BYTES) };
+    case "keptStart":
+      return { type: "keptStart", start: await keptStart(store, runner.node.sets) };
     case "proof": {
       const tip = await store.block(runner.node.core.tip.height);
       const proof = tip === null ? null : await inclusionBundle(store, runner.node.sealed, question.txId, tip);

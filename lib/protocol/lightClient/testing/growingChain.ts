@@ -4,6 +4,7 @@ import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { LogRoot, PublicKey } from "@/lib/protocol/chain/ids";
+import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
 import type { BlockDetail, SeatStep } from "@/lib/protocol/chain/proof";
 import { approvalBytes, changeIdOf, changeTransaction, consentBytes } from "@/lib/protocol/chain/seatChange";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
@@ -12,7 +13,8 @@ import { genesisTip, tipOf } from "@/lib/protocol/chain/validity";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
-import { append, EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
+import { append, rootOf } from "@/lib/protocol/merkle/range";
+import { wideLog } from "@/lib/protocol/merkle/testing/wideLog";
 import { certify, headerAfter, type RealTable, realTable } from "./realChain";
 
 type MadeBlock = BlockDetail & { readonly body: readonly Transaction[] };
@@ -32,18 +34,27 @@ export interface GrowingChain extends RealTable {
 
 export const growingChain = async (): Promise<GrowingChain> => grow(await realTable(), []);
 
-function grow(first: RealTable, begun: readonly MadeBlock[]): GrowingChain {
+/**
+ * A chain of genesis version 3 whose blocks follow `height` older ones with `logSize` entries. Those are never made: the
+ * log before the first block is the filler of {@link wideLog}.
+ */
+export async function lateChain(height: number, logSize: number): Promise<GrowingChain> {
+  const four = await realTable({ dedupWindow: DEDUP_WINDOW_RANGE[0] });
+  return grow(four, [], { ...genesisTip(four.table), height, logSize });
+}
+
+function grow(first: RealTable, begun: readonly MadeBlock[], start = genesisTip(first.table)): GrowingChain {
   const blocks = [...begun];
   const steps: SeatStep[] = [];
   let four = first;
-  let range = append(EMPTY_RANGE, leavesOf(blocks));
+  let range = append(wideLog(start.logSize, []).range(start.logSize), leavesOf(blocks));
 
   async function add(body: readonly Transaction[], seatsAfter = four.table.setHash): Promise<MadeBlock> {
     const parent = blocks.at(-1)?.header ?? null;
     const txIds = body.map((tx) => txIdOf(four.table.networkId, tx));
     const rangeBefore = range.hashes;
     range = append(range, leavesOf([{ txIds }]));
-    const tip = parent === null ? genesisTip(four.table) : tipOf(parent, blockIdOf(parent));
+    const tip = parent === null ? start : tipOf(parent, blockIdOf(parent));
     const logRoot = toHex(rootOf(range)) as LogRoot;
     const header = { ...headerAfter(tip, four, { txIds, body, logRoot }), seatsAfter };
     const certificate = await certify(four, header);
@@ -65,14 +76,14 @@ function grow(first: RealTable, begun: readonly MadeBlock[]): GrowingChain {
         name: `newcomer ${blocks.length}`,
       };
       const seats = four.table.validators.with(seat, newcomer);
-      const table = withSet(four.table, { from: blocks.length + 2, seats });
-      const change = await approved(four, { seat, newcomer, until: blocks.length + 1 }, key);
+      const table = withSet(four.table, { from: start.height + blocks.length + 2, seats });
+      const change = await approved(four, { seat, newcomer, until: start.height + blocks.length + 1 }, key);
       const block = await add([change], table.setHash);
       if (block.certificate !== null) steps.push({ header: block.header, certificate: block.certificate, seats });
       four = { ...four, table, keys: four.keys.with(seat, key), draws: four.draws.with(seat, draw) };
       return block;
     },
-    fork: (height) => grow(first, blocks.slice(0, height)),
+    fork: (height) => grow(first, blocks.slice(0, height - start.height), start),
   };
 }
 

@@ -6,6 +6,7 @@ import { type ChainConfig, type Genesis, networkIdOf, openChainConfig } from "@/
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { LogRoot, PublicKey } from "@/lib/protocol/chain/ids";
 import { extensionOf } from "@/lib/protocol/chain/namespaces";
+import type { Params } from "@/lib/protocol/chain/params";
 import type { BlockDetail, InclusionBundle } from "@/lib/protocol/chain/proof";
 import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { nextSeed, vrfAlpha } from "@/lib/protocol/chain/seed";
@@ -65,11 +66,11 @@ export interface RealTable extends Pick<RealChain, "table" | "sealed"> {
   readonly draws: readonly VrfKey[];
 }
 
-export async function realTable(): Promise<RealTable> {
+export async function realTable(params: Partial<Params> = {}): Promise<RealTable> {
   const keys = await Promise.all([0, 1, 2, 3].map(() => generateSigningKey(crypto.subtle)));
   const draws = [0, 1, 2, 3].map(() => vrfKey(vrfKeygen()));
   const genesis: Genesis = {
-    ...sampleTable(4).genesis,
+    ...sampleTable(4, params).genesis,
     roomCode: "7QK4MZ2X",
     validators: keys.map(({ publicKey }, seat) => ({
       signingKey: toHex(publicKey) as PublicKey,

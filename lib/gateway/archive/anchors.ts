@@ -1,0 +1,57 @@
+/**
+ * An archive starts at an anchor if no peer has the table's older blocks. A database row marks that height, so that the
+ * missing blocks are not mistaken for a loss. The row also keeps the earlier changes of the validator set, which receipts
+ * and clients need (P30).
+ */
+import type { Bytes } from "@/lib/base/bytes";
+import { certificateParts } from "@/lib/protocol/chain/certificate";
+import { codec, listUpTo, struct } from "@/lib/protocol/chain/codec";
+import { headerPart } from "@/lib/protocol/chain/header";
+import type { Height } from "@/lib/protocol/chain/ids";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { SEATS_MAX, validatorPart } from "@/lib/protocol/chain/validatorSet";
+import { bytesOf, type Database, intact } from "./database";
+
+/** The most that the length of a list can encode. */
+const STEPS_MAX = 2 ** 32 - 1;
+
+const stepsCodec = codec(
+  "changes of the validator set",
+  listUpTo(
+    STEPS_MAX,
+    struct<SeatStep>({
+      header: headerPart,
+      certificate: certificateParts(SEATS_MAX).finality,
+      seats: listUpTo(SEATS_MAX, validatorPart),
+    }),
+  ),
+);
+
+/** The changes of the validator set below an anchor; null if there is no anchor at this height. */
+export async function readAnchor(
+  database: Database,
+  network_id: Bytes,
+  height: Height,
+): Promise<readonly SeatStep[] | null> {
+  const row = await database
+    .selectFrom("anchors")
+    .select("steps")
+    .where("network_id", "=", network_id)
+    .where("height", "=", height)
+    .executeTakeFirst();
+  return row === undefined ? null : intact(stepsCodec.decode(bytesOf(row.steps)));
+}
+
+/** Gateways that share a database may each write an anchor. The archive starts at the lowest one. */
+export async function writeAnchor(
+  database: Database,
+  network_id: Bytes,
+  height: Height,
+  steps: readonly SeatStep[],
+): Promise<void> {
+  await database
+    .insertInto("anchors")
+    .values({ network_id, height, steps: stepsCodec.encode(steps) })
+    .onConflict((conflict) => conflict.columns(["network_id", "height"]).doNothing())
+    .execute();
+}

@@ -1,0 +1,130 @@
+/**
+ * Test support: the gateway's real archive, follower and HTTP server on a loopback port, over a signed chain of genesis
+ * version 3 that starts late in its log. No validator could produce billions of entries in a test, so the observer here
+ * replays that chain, as an observer does that has joined at an anchor.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { present } from "@/lib/base/assert";
+import { openArchive } from "@/lib/gateway/archive/archive";
+import { createMetrics } from "@/lib/gateway/metrics";
+import type { Observer } from "@/lib/gateway/observer";
+import { createLimits } from "@/lib/gateway/server/limits";
+import { listen } from "@/lib/gateway/server/server";
+import { readSettings } from "@/lib/gateway/settings";
+import { createTable, type GatewayTable } from "@/lib/gateway/table";
+import type { Answer, Question } from "@/lib/port/port";
+import type { KeptStart } from "@/lib/protocol/chain/proof";
+import { txIdOf } from "@/lib/protocol/chain/transaction";
+import { type GrowingChain, leavesOf } from "@/lib/protocol/lightClient/testing/growingChain";
+import { wideLog } from "@/lib/protocol/merkle/testing/wideLog";
+import { openTiles } from "@/lib/protocol/merkle/tiles";
+import { BEFORE_ALL } from "@/lib/trace/reduce";
+import type { TxStatus } from "@/lib/trace/trace";
+
+export interface LateGateway {
+  /** The server's origin. */
+  readonly url: string;
+  readonly table: GatewayTable;
+  readonly warnings: readonly string[];
+  readonly observed: Observed;
+  close(): Promise<void>;
+}
+
+interface Observed {
+  /** The first height that the observer has. */
+  first: number;
+  /** What the observer says about every transaction. */
+  status: TxStatus;
+  /** The IDs that reached the observer. */
+  readonly submitted: string[];
+}
+
+/** Uses the Postgres database in ROUNDTABLE_POSTGRES if that is set. */
+export async function startLateGateway(chain: GrowingChain, first: number): Promise<LateGateway> {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-late-"));
+  const archive = await openArchive(folder, process.env.ROUNDTABLE_POSTGRES);
+  const warnings: string[] = [];
+  const warn = (code: string, detail: string) => void warnings.push(`${code}: ${detail}`);
+  const observed: Observed = { first, status: { type: "unknown" }, submitted: [] };
+  const observer = observerOf(chain, observed);
+  const room = chain.table.genesis.roomCode;
+  const table = createTable({ room, observer, archive, isShared: false, wasHalted: false, warn });
+  await table.follow(chain.sealed);
+  await table.archived(observer.view().tip.height);
+  const settings = readSettings({}, 0);
+  if (!settings.ok) throw new Error(settings.error);
+  const tables = {
+    isStandalone: true,
+    database: archive.status,
+    all: () => [table],
+    isDeserted: () => true,
+    reach: async () => undefined,
+  };
+  const limits = createLimits(settings.value, () => performance.now());
+  const server = await listen({
+    tables,
+    settings: { ...settings.value, host: "127.0.0.1", port: 0 },
+    limits,
+    metrics: createMetrics(tables, () => limits.open, 0),
+    report: (fault) => warn("crash", String(fault.stack)),
+  });
+  async function close(): Promise<void> {
+    server.close();
+    await table.close();
+    await archive.close();
+    rmSync(folder, { recursive: true });
+  }
+  return { url: new URL(server.url).origin, table, warnings, observed, close };
+}
+
+/** The start of a store that keeps the chain from a height on. */
+export function startOf({ blocks, steps }: GrowingChain, height: number) {
+  const oldest = present(blocks[0], "a block").header;
+  const block = { ...present(blocks[height - oldest.height], "the first kept block"), certified: true };
+  const size = block.header.logSize - block.header.txCount;
+  const log = wideLog(oldest.logSize - oldest.txCount, leavesOf(blocks));
+  const tiles = openTiles(size).map(({ tile }) => ({ ...tile, bytes: log.tile(tile.tier, tile.column, size) }));
+  return { block, tiles, steps: steps.filter(({ header }) => header.height < height) } satisfies KeptStart;
+}
+
+function observerOf(chain: GrowingChain, observed: Observed): Observer {
+  function answer(question: Question): Answer {
+    switch (question.type) {
+      case "blocks": {
+        const from = question.from < observed.first ? Number.POSITIVE_INFINITY : question.from;
+        const kept = chain.blocks.filter(({ header }) => header.height >= from);
+        return { type: "blocks", blocks: kept.map((block) => ({ ...block, certified: true })) };
+      }
+      case "keptStart":
+        return { type: "keptStart", start: observed.first === 1 ? null : startOf(chain, observed.first) };
+      case "transaction":
+        return { type: "transaction", status: observed.status };
+      case "submit": {
+        const txId = txIdOf(chain.table.networkId, { ...question, version: 1 });
+        observed.submitted.push(txId);
+        return { type: "submit", txId, duplicate: false };
+      }
+      default:
+        throw new Error(`the replayed chain cannot answer ${question.type}`);
+    }
+  }
+  return {
+    status() {
+      throw new Error("a replayed chain has no session");
+    },
+    view() {
+      const { header, blockId } = present(chain.blocks.at(-1), "a block");
+      return { ...BEFORE_ALL, tip: { height: header.height, id: blockId }, final: header.logSize };
+    },
+    on: () => () => undefined,
+    ask: async (question) => answer(question) as never,
+    isInRoom: () => true,
+    isRunning: () => true,
+    fault: () => null,
+    isDurable: () => true,
+    onSealed: () => undefined,
+    close: async () => undefined,
+  };
+}
