@@ -148,7 +148,10 @@ const DISPLAYED_BYTES_MAX = 16;
 
 const whole = (_key: string, value: unknown): unknown => (value instanceof Uint8Array ? toHex(value) : value);
 
-const shortened = (_key: string, value: unknown): unknown =>
-  value instanceof Uint8Array && value.length > DISPLAYED_BYTES_MAX
+function shortened(key: string, value: unknown): unknown {
+  // Genesis version 3 has no limit on the log; its `maxLogSize` is only the largest exact integer.
+  if (key === "maxLogSize" && value === Number.MAX_SAFE_INTEGER) return undefined;
+  return value instanceof Uint8Array && value.length > DISPLAYED_BYTES_MAX
     ? `${toHex(value.subarray(0, DISPLAYED_BYTES_MAX))}… (${value.length} bytes)`
-    : whole(_key, value);
+    : whole(key, value);
+}

@@ -65,13 +65,15 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
 
   async function poll(): Promise<void> {
     const views = dateMs() - viewsWantedMs < POLL_MS + POLL_VIEWS_MS;
+    const asked = { type: "list", views } as const;
     try {
-      await order({ type: "list", views });
+      await order(asked);
     } catch (fault) {
       last = null;
-      isClosed ||= fault instanceof NodeError && FINAL.includes(fault.code);
-      if (isClosed && fault instanceof NodeError)
-        host.store.setState({ trouble: userErrorOf("no-control", fault.message) });
+      record([], asked);
+      // Joining clears errors, so this one is shown only after the tab has joined.
+      if (fault instanceof NodeError && FINAL.includes(fault.code) && host.store.getState().view.table !== null)
+        return host.store.setState({ trouble: userErrorOf("no-control", fault.message) });
     }
     if (!isClosed) cancel = after(views ? POLL_VIEWS_MS : POLL_MS, () => void poll());
   }

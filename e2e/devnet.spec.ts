@@ -1,0 +1,165 @@
+/** `roundtable devnet`, as a developer uses it: from a terminal, with curl, and in a tab. */
+import { execFileSync, execSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect } from "@playwright/test";
+import type { Announcement } from "@/lib/cli/devnet/announcement";
+import { programArgs } from "@/lib/cli/tools";
+import { PROCESSES } from "@/lib/validator/headless/processes";
+import { test as base, expectBlocks, expectGuest, JOIN_MS, openView } from "./actors";
+
+interface Devnet {
+  readonly output: { stdout: string; stderr: string };
+  readonly exited: Promise<unknown[]>;
+  /** Resolves to the standard output once the devnet is ready. */
+  ready(): Promise<string>;
+  /** Resolves to the exit code when the devnet and both of its children have ended. */
+  end(signal: NodeJS.Signals): Promise<unknown>;
+}
+
+/** `home` is the working directory of the devnets and their folder for temporary files. */
+const test = base.extend<{ home: string; start: (args: readonly string[], env?: object) => Devnet }>({
+  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.
+  async home({}, use) {
+    const home = mkdtempSync(join(tmpdir(), "roundtable-devnet-test-"));
+    await use(home);
+    rmSync(home, { recursive: true });
+  },
+  async start({ home }, use) {
+    const stops: (() => Promise<unknown>)[] = [];
+    await use((args, env = {}) => {
+      const child = spawn(process.execPath, [...programArgs("lib/cli/commands/devnet.ts"), ...args], {
+        cwd: home,
+        env: { ...process.env, PORT: "0", TMPDIR: home, ...env },
+      });
+      const output = { stdout: "", stderr: "" };
+      for (const name of ["stdout", "stderr"] as const)
+        child[name].on("data", (text) => {
+          output[name] += text;
+        });
+      const exited = once(child, "close");
+      stops.push(() => {
+        child.kill();
+        return exited;
+      });
+      return {
+        output,
+        exited,
+        async ready() {
+          await expect
+            .poll(() => output, { timeout: JOIN_MS })
+            .toMatchObject({ stdout: expect.stringContaining("/control=") });
+          return output.stdout;
+        },
+        async end(signal) {
+          const children = childrenOf(child.pid);
+          expect(children).toHaveLength(2);
+          child.kill(signal);
+          await expect.poll(() => children.filter(PROCESSES.isRunning)).toEqual([]);
+          return (await exited)[0];
+        },
+      };
+    });
+    await Promise.all(stops.map((stop) => stop()));
+  },
+});
+
+const childrenOf = (pid: number | undefined): number[] =>
+  execFileSync("ps", ["-A", "-o", "pid=,ppid=,comm="], { encoding: "utf8" })
+    .split("\n")
+    .map((line) => line.trim().split(/\s+/))
+    // The first run from changed sources also has the bundler as a child.
+    .flatMap(([child, parent, command]) =>
+      Number(parent) === pid && !command?.endsWith("esbuild") ? [Number(child)] : [],
+    );
+
+test("the printed curl line works, a tab pauses a validator, and Ctrl+C leaves nothing", async ({
+  start,
+  home,
+  network,
+  page,
+}) => {
+  const devnet = start([], { API_WRITE: "keys", DATABASE_URL: "not a database", METRICS_PORT: "1" });
+  const printed = await devnet.ready();
+  const [curl = "", link = "", secret = ""] = [/curl .*/, /http\S+control=\w+/, /(?<=control=)\w+/].map(
+    (part) => part.exec(printed)?.[0],
+  );
+  expect(JSON.parse(execSync(curl, { encoding: "utf8" }))).toMatchObject({ type: "final", index: 0 });
+
+  const tab = network.adopt(page);
+  const requested: string[] = [];
+  page.on("request", (request) => requested.push(request.url()));
+  await page.goto(link);
+  await expectGuest(tab);
+  await page
+    .getByRole("group", { name: "Validators" })
+    .getByRole("button", { name: /Bravo/ })
+    .click({ button: "right" });
+  await page.getByRole("menuitem", { name: "paused" }).click();
+  const chips = page.getByRole("region", { name: "Active faults" });
+  await expect(chips).toContainText("seat 1: paused");
+  await expect
+    .poll(() => page.evaluate(() => window.roundtable?.view().failed.length), { timeout: JOIN_MS })
+    .toBeGreaterThan(0);
+  await tab.reload();
+  await chips.getByRole("button", { name: "End: seat 1 paused" }).click();
+  await expect(chips).toBeHidden();
+  await expectBlocks(tab, 2);
+  await openView(page, "Lab");
+  await page.getByRole("button", { name: "Run: Committer silent" }).click();
+  await expect(page.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: JOIN_MS });
+  expect(JSON.stringify([page.url(), requested, await page.evaluate(() => window.roundtable?.trace())])).not.toContain(
+    secret,
+  );
+
+  const order = { type: "inject", seat: 0, fault: { type: "pause" }, forMs: 1_000 };
+  const guessed = await page.request.post(new URL("/api/devnet", link).href, {
+    data: { secret: "0".repeat(32), order },
+  });
+  const ordinary = await page.request.post("/api/devnet", { data: { secret, order } });
+  expect([guessed.status(), ordinary.status()]).toEqual([403, 404]);
+
+  await page.close();
+  expect(await devnet.end("SIGINT")).toBe(0);
+  expect(readdirSync(home)).toEqual([]);
+});
+
+test("--data resumes the same table after a kill, and refuses a second devnet and other options", async ({
+  start,
+  home,
+}) => {
+  const submit = async ({ api }: Announcement, text: string): Promise<unknown> =>
+    (await fetch(`${api}/transactions?wait=final`, { method: "POST", body: JSON.stringify({ text }) })).json();
+  const refusalOf = async ({ exited, output }: Devnet) => [(await exited)[0], output.stdout, output.stderr];
+  const options = ["--json", "--data", "kept"];
+
+  const first = start([...options, "--seats", "2", "--preset", "fast"]);
+  const before: Announcement = JSON.parse(await first.ready());
+  expect(await submit(before, "one")).toMatchObject({ index: 0, duplicate: false });
+  expect(await refusalOf(start(options))).toEqual([1, "", expect.stringContaining("in use by another devnet")]);
+  expect(await refusalOf(start([], { PORT: new URL(before.url).port }))).toEqual([
+    1,
+    "",
+    expect.stringContaining("already in use"),
+  ]);
+  await first.end("SIGKILL");
+  expect(await refusalOf(start([...options, "--seats", "4"]))).toEqual([
+    1,
+    "",
+    expect.stringContaining("made with --seats 2"),
+  ]);
+
+  mkdirSync(join(home, "tmp"));
+  const [second, beside] = [start(options), start(["--json", "--seats", "1"], { TMPDIR: join(home, "tmp") })];
+  const after: Announcement = JSON.parse(await second.ready());
+  expect(after.link.replace(after.url, "")).toBe(before.link.replace(before.url, ""));
+  expect(await submit(after, "one")).toMatchObject({ index: 0, duplicate: true });
+  expect(await submit(after, "two")).toMatchObject({ index: 1, duplicate: false });
+  await beside.ready();
+  await beside.end("SIGKILL");
+  expect(readdirSync(join(home, "tmp"))).toEqual([]);
+  expect(await second.end("SIGTERM")).toBe(0);
+  expect(second.output.stdout).toBe(`${JSON.stringify(after)}\n`);
+});

@@ -1,0 +1,64 @@
+/** A table by invitation: its creator admits tabs and processes to seats, and the server seats no other joiner. */
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect } from "@playwright/test";
+import { expectBlocks, expectGuest, expectRole, JOIN_MS, test } from "./actors";
+import { expectAccessible } from "./axe";
+import { expectValidating, startHeadless } from "./processes";
+
+test("the creator admits a tab and a process by fingerprint, and a third joiner only watches", async ({
+  network,
+  page,
+  browser,
+  baseURL,
+}) => {
+  const creator = network.adopt(page);
+  await page.goto("/");
+  await page.getByRole("checkbox", { name: "By invitation" }).check();
+  await page.getByRole("button", { name: "Start a table" }).last().click();
+  await expect(page.getByText("1 of 4 seats taken.")).toBeVisible({ timeout: JOIN_MS });
+  const { room } = await creator.status();
+
+  const elsewhere = await browser.newContext();
+  const [guest, stranger] = [await network.tab(room, "?new", elsewhere), await network.tab(room, "?new", elsewhere)];
+  const folder = await mkdtemp(join(tmpdir(), "roundtable-invitation-"));
+  const headless = startHeadless(baseURL ?? "", room, folder, "rack");
+  try {
+    await expect(guest.page.getByText("Waiting for its creator to admit you")).toBeVisible({ timeout: JOIN_MS });
+    const shown = await guest.page
+      .getByRole("region", { name: "Your fingerprint" })
+      .getByText(/^(\w{4} ){4}\w{4}$/)
+      .textContent();
+    await guest.reload();
+    await creator.reload();
+    const waiting = page.getByRole("region", { name: "Waiting for a seat" });
+    await expect(waiting.getByRole("listitem")).toHaveCount(3, { timeout: JOIN_MS });
+    await expect(page.getByText("1 of 4 seats taken.")).toBeVisible();
+    await expectAccessible(page, "the creator's lobby");
+
+    await waiting.getByRole("button", { name: `, ${shown}` }).click();
+    await expect(guest.page.getByText("2 of 4 seats taken.")).toBeVisible();
+    await guest.reload();
+    await expect(guest.page.getByText("2 of 4 seats taken.")).toBeVisible({ timeout: JOIN_MS });
+
+    const printed = () =>
+      headless
+        .of("waiting")
+        .find(({ what }) => what === "admission")
+        ?.detail.split("fingerprint ")[1];
+    await expect.poll(printed, { timeout: JOIN_MS }).toBeDefined();
+    await waiting.getByRole("button", { name: `Admit rack, ${printed()}` }).click();
+    await page.getByRole("button", { name: "Fill with 1 practice validator" }).click();
+
+    for (const tab of [creator, guest]) await expectRole(tab, "validating");
+    await expectValidating(headless);
+    await expectGuest(stranger);
+    await expectBlocks(stranger, 1);
+    expect(await page.evaluate(() => window.roundtable?.view().table?.params.dedupWindow)).toBe(2 ** 22);
+  } finally {
+    await headless.end("SIGKILL");
+    await elsewhere.close();
+    await rm(folder, { recursive: true });
+  }
+});

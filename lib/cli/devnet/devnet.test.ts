@@ -1,0 +1,66 @@
+/** The parts of a devnet that need no processes. e2e/devnet.spec.ts runs the command. */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { hostname, tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { controlIn } from "@/lib/base/pasted";
+import type { Result } from "@/lib/base/result";
+import { readTable } from "@/lib/cli/tableOptions";
+import { destinationOf } from "@/lib/page/state/joining/roomCode";
+import { tableOf } from "@/lib/sdk/arguments";
+import { announcementOf } from "./announcement";
+import { openDevnetFolder, validatorFolder } from "./folder";
+import { readKept } from "./keptTable";
+import { readEnvironment, readWanted } from "./options";
+
+const taken = <T>(result: Result<T, string>): T => (result.ok ? result.value : expect.fail(result.error));
+const KEPT = readFileSync(join(import.meta.dirname, "testing", "devnet.json"), "utf8");
+const table = taken(readKept(KEPT));
+
+const home = mkdtempSync(join(tmpdir(), "roundtable-devnet-test-"));
+afterAll(() => rmSync(home, { recursive: true }));
+
+function folderWith(text: string, validators = table.seats): string {
+  const folder = mkdtempSync(join(home, "data-"));
+  writeFileSync(join(folder, "devnet.json"), text);
+  for (let at = 0; at < validators; at++) mkdirSync(validatorFolder(folder, at), { recursive: true });
+  return folder;
+}
+
+describe("a devnet's folder", () => {
+  test.each([[[]], [["--seats=4", "--preset", "live"]]])("resumes its table with the options %j", async (args) => {
+    const folder = taken(await openDevnetFolder(taken(readWanted(["--data", folderWith(KEPT), ...args]))));
+    expect(folder.kept).toMatchObject({ code: "G7RGQPQ3", seats: 4, preset: "live" });
+    await folder.close();
+  });
+
+  test.each<[string, string, number, string[], RegExp]>([
+    ["another preset", KEPT, 4, ["--preset=fast"], /--preset fast, but .* made with --preset live/],
+    ["a truncated file", KEPT.slice(0, 50), 4, [], /devnet\.json cannot be read: .*not a JSON object/],
+    ["a later version", KEPT.replace('"version": 1', '"version": 2'), 4, [], /got version 2, want 1/],
+    ["a damaged network ID", KEPT.replace(table.networkId, "12"), 4, [], /networkId/],
+    ["a missing validator", KEPT, 3, [], /validators.3 is missing/],
+  ])("refuses %s and changes nothing", async (_what, text, validators, args, message) => {
+    const folder = folderWith(text, validators);
+    const opened = await openDevnetFolder(taken(readWanted(["--data", folder, ...args])));
+    expect(opened).toEqual({ ok: false, error: expect.stringMatching(message) });
+    expect(readdirSync(folder).toSorted()).toEqual(["devnet.json", "validators"]);
+    expect(readFileSync(join(folder, "devnet.json"), "utf8")).toBe(text);
+  });
+});
+
+test.each([
+  [undefined, "127.0.0.1"],
+  [hostname(), "127.0.0.1"],
+  ["0.0.0.0", "0.0.0.0"],
+])("with HOSTNAME %s the web server listens on %s, and the gateway on loopback", (HOSTNAME, want) => {
+  const environment = readEnvironment({ NODE_ENV: "test", HOSTNAME, GATEWAY_HOST: "0.0.0.0", GATEWAY_PORT: "3001" });
+  expect(taken(environment)).toMatchObject({ hostname: want, settings: { host: "127.0.0.1", port: 0 } });
+});
+
+test("the link with its secret names the table for commands, the SDK and the page's join field", () => {
+  const { link, url, code, networkId } = announcementOf("http://127.0.0.1:3000", table);
+  expect(taken(readTable({ room: link, server: "" }))).toMatchObject({ roomCode: code, networkId, origin: url });
+  expect(tableOf({ table: link })).toEqual(tableOf({ table: `${url}/r/${code}#${networkId}` }));
+  expect(controlIn(destinationOf(`Open ${link}.`) ?? "")).toBe(table.secret);
+});
