@@ -7,8 +7,9 @@ import { openRoom, REQUESTS } from "@/tools/fuzz/room";
 import { fuzz, targetOf } from "@/tools/fuzz/run";
 import { SERVED } from "@/tools/fuzz/server";
 import { DECODERS, PROOFS, type Target } from "@/tools/fuzz/targets";
+import { VERSION_3_DECODERS } from "@/tools/fuzz/version3";
 
-const ALL = [...SIGNED, ...SERVED, ...DECODERS, ...PROOFS];
+const ALL = [...SIGNED, ...SERVED, ...DECODERS, ...VERSION_3_DECODERS, ...PROOFS];
 
 test("2 000 changed inputs: nothing throws, nothing that was changed is taken", { timeout: 120_000 }, async () => {
   const { cases, failures } = await fuzz(ALL, { seed: 0, count: 2_000 });

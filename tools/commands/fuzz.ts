@@ -8,6 +8,7 @@ import { SIGNED } from "@/tools/fuzz/crypto";
 import { fuzz } from "@/tools/fuzz/run";
 import { SERVED } from "@/tools/fuzz/server";
 import { DECODERS, PROOFS } from "@/tools/fuzz/targets";
+import { VERSION_3_DECODERS } from "@/tools/fuzz/version3";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
@@ -31,7 +32,7 @@ setImmediate(() => process.exit());
 async function main(options: Options<typeof OPTIONS>): Promise<number> {
   const startedMs = performance.now();
   let saidMs = startedMs;
-  const tally = await fuzz([...SIGNED, ...SERVED, ...DECODERS, ...PROOFS], options, (done) => {
+  const tally = await fuzz([...SIGNED, ...SERVED, ...DECODERS, ...VERSION_3_DECODERS, ...PROOFS], options, (done) => {
     if (performance.now() - saidMs < PROGRESS_MS) return;
     saidMs = performance.now();
     console.error(`… ${done} cases`);

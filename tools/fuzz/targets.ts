@@ -75,7 +75,11 @@ function sampleMessage(draw: Draw): WireMessage {
 }
 
 /** P26: every value has one encoding, so a decoded value must encode to the same bytes. */
-function decoding<T>(name: string, codec: Pick<Codec<T>, "encode" | "decode">, sample: (draw: Draw) => T): Target {
+export function decoding<T>(
+  name: string,
+  codec: Pick<Codec<T>, "encode" | "decode">,
+  sample: (draw: Draw) => T,
+): Target {
   return {
     name: `decode a ${name}`,
     every: 1,

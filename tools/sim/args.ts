@@ -9,6 +9,7 @@ export interface SimPlan {
   readonly seeds: number;
   readonly changes: number;
   readonly histories: number;
+  readonly windows: number;
   readonly twins: number;
   readonly forks: number;
   readonly sealings: number;
@@ -26,7 +27,7 @@ export interface SimPlan {
 /** From this many seeds on, a campaign also includes forks, sealings and crashes at effects by default. */
 const CAMPAIGN_SEEDS = 100;
 /** The default, which `npm test` uses: a few runs of every kind. */
-const BARE = { seeds: 120, changes: 120, twins: 480, everyEffect: 12 };
+const BARE = { seeds: 120, changes: 120, windows: 20, twins: 480, everyEffect: 12 };
 /** A run of a larger table takes minutes. */
 const SEATS_MAX = 16;
 /** The maximum number of runs of each kind. This takes weeks, and the list of parts still fits in memory. */
@@ -34,7 +35,7 @@ const RUNS_MAX = 10_000_000;
 /** The maximum first seed. All later seeds must be safe integers too. */
 const FROM_MAX = Number.MAX_SAFE_INTEGER - RUNS_MAX;
 /** The options that select runs. */
-const KINDS = ["seeds", "changes", "histories", "twins", "forks", "sealings", "effects", "effect"] as const;
+const KINDS = ["seeds", "changes", "histories", "windows", "twins", "forks", "sealings", "effects", "effect"] as const;
 
 export const USAGE = helpText(
   "sim",
@@ -44,6 +45,7 @@ export const USAGE = helpText(
     ["--from <n>", "the first seed (default 0)"],
     ["--changes <n>", "runs of small tables whose seats change hands"],
     ["--histories <n>", "runs about outlines, backfill and repair (one seed in 12 is such a run too)"],
+    ["--windows <n>", "runs with a small deduplication window, pruning and long absences"],
     ["--twins <n>", "runs in which a seat's key is used twice at once"],
     ["--forks <n>", `runs with more liars than the protocol bears (default 40 from ${CAMPAIGN_SEEDS} seeds on)`],
     ["--sealings <n>", `runs in which a table is sealed (default a tenth of the seeds, from ${CAMPAIGN_SEEDS} on)`],
@@ -53,7 +55,7 @@ export const USAGE = helpText(
     ["--json", "print the figures as JSON"],
     ["--replay <file>", "repeat the run of a trace file and compare"],
   ],
-  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
+  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
     "Exit code: 0 no violation, 2 safety, 3 liveness, 4 assertion, 5 nondeterminism, 64 wrong arguments.",
 );
 
@@ -67,6 +69,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
         from: number,
         changes: number,
         histories: number,
+        windows: number,
         twins: number,
         forks: number,
         sealings: number,
@@ -87,6 +90,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       seeds,
       changes: bare ? BARE.changes : count("changes", 0),
       histories: count("histories", 0),
+      windows: bare ? BARE.windows : count("windows", 0),
       twins: bare ? BARE.twins : count("twins", 0),
       forks: count("forks", isCampaign ? 40 : 0),
       sealings: count("sealings", isCampaign ? Math.ceil(seeds / 10) : 0),

@@ -14,7 +14,12 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     "if (grown.root !== tip.logRoot)",
     "if (skipped === null && grown.root !== tip.logRoot)",
   ),
-  inSync("outline: skipped transactions stay in the mempool", "finalize", "    settleAll(node, skipped.ids);\n", ""),
+  inSync(
+    "outline: skipped transactions stay in the mempool",
+    "finalize",
+    "    settleAll(node, skipped?.ids ?? []);\n",
+    "",
+  ),
   {
     name: "outline: served with the last block's IDs twice",
     edits: [edit("validator/runtime/outline", "header.logSize - header.txCount", "header.logSize")],
@@ -49,7 +54,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
   inSync(
     "certificates: long ranges never reviewed",
     "review",
-    "  merge(review.waiting, span);\n",
+    "  merge(review.waiting, { ...span, from });\n",
     "  if (span.from > 0) return;\n",
   ),
   inSync(

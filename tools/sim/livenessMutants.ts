@@ -63,7 +63,11 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
   {
     name: "inner certificates of a range never fetched",
     edits: [
-      edit("validator/machine/sync/review", "  merge(review.waiting, span);\n", "  if (span.from > 0) return;\n"),
+      edit(
+        "validator/machine/sync/review",
+        "  merge(review.waiting, { ...span, from });\n",
+        "  if (span.from > 0) return;\n",
+      ),
     ],
   },
   {

@@ -7,6 +7,7 @@ import { HISTORY_MUTANTS } from "./historyMutants";
 import { LIVENESS_MUTANTS } from "./livenessMutants";
 import { edit, type Mutant } from "./mutant";
 import { SEAT_MUTANTS } from "./seatMutants";
+import { WINDOW_MUTANTS } from "./windowMutants";
 
 export const MUTANTS: readonly Mutant[] = [
   ...HISTORY_MUTANTS,
@@ -276,4 +277,5 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   ...SEAT_MUTANTS,
   ...LIVENESS_MUTANTS,
+  ...WINDOW_MUTANTS,
 ];

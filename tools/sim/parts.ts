@@ -4,13 +4,14 @@ import { effectsToCrashAt } from "@/lib/lab/simulator/campaigns/everyEffect";
 import type { SimPlan } from "./args";
 
 /** The number of runs in one part, which takes about a second. */
-const PART = { swarm: 10, changes: 25, history: 5, twins: 100, fork: 4, effect: 20, sealing: 40 } as const;
+const PART = { swarm: 10, changes: 25, history: 5, window: 5, twins: 100, fork: 4, effect: 20, sealing: 40 } as const;
 
 export function partsOf({
   from,
   seeds,
   changes,
   histories,
+  windows,
   twins,
   forks,
   sealings,
@@ -22,6 +23,7 @@ export function partsOf({
     ...cut("swarm", from, seeds, seats),
     ...cut("changes", from, changes, seats),
     ...cut("history", from, histories, seats),
+    ...cut("window", from, windows, seats),
     ...cut("twins", from, twins, null),
     ...cut("fork", from, forks, seats),
     ...cut("sealing", from, sealings, null),

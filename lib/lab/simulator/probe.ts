@@ -9,6 +9,7 @@ import { isReliable, quit } from "@/lib/lab/simulator/hosts/people";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { type Demand, finalityDemand, seatDemand } from "@/lib/lab/simulator/oracle/progress";
 import { proofDemand } from "@/lib/lab/simulator/oracle/proofs";
+import { voteDemand } from "@/lib/lab/simulator/oracle/pruning";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { pick } from "@/lib/lab/simulator/world/random";
@@ -65,6 +66,7 @@ function* seat(world: World, newcomer: Host, key: number): Generator<Demand> {
     oracle.candidacy = { key, from: latestSet(oracle).from, seat, vouchers: new Set() };
     yield seatDemand(world, newcomer);
     if (!latestSet(oracle).keys.includes(key)) continue;
+    if (world.dials.window !== undefined) yield voteDemand(world, newcomer);
     return mark(world, isSilent ? "a vouched newcomer found a silent seat" : "a vouched newcomer got the seat offered");
   }
 }

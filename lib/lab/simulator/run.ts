@@ -156,7 +156,7 @@ function isDone(world: World, height: number): boolean {
 }
 
 function unfinished({ hosts, oracle }: World, height: number, limitMs: number): string {
-  const open = [...oracle.accepted].filter(([id]) => !oracle.final.has(id));
+  const open = [...[...oracle.accepted].filter(([id]) => !oracle.final.has(id)), ...oracle.log.renewed];
   const at = (host: Host): string => {
     const core = host.node?.core;
     return `${host.index}: ${core?.tip.height}/${core?.current.round} ${core?.mode.type}${isCorrect(host) ? "" : " (weak)"}`;

@@ -11,10 +11,12 @@ import { chance, exponential, integer, shuffled } from "@/lib/lab/simulator/worl
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import { isPaused } from "@/lib/validator/faults/tamper";
+import type { WriteBatch } from "@/lib/validator/records/writes";
 import { injectFault } from "./draws";
 
 /** A crash between effects comes within this many effects. */
 const CRASH_AFTER_MAX = 60;
+const CRASH_AROUND_WRITE_MAX = 6;
 const TAMPERED_MS_MAX = 2_000;
 
 /** Discards all state except the disk. The peers notice a little later. */
@@ -62,6 +64,18 @@ export function crashSome(world: World, number: number): void {
   if (!injectFault(world, later ? "crash between effects" : "crash", `${number}`)) return;
   if (later) host.crashAfter = effects;
   else crashAndReturn(world, host);
+}
+
+/** Lets the host crash soon after it has requested a write that prunes or adopts an anchor. */
+export function crashAroundWrite(world: World, host: Host, { final, pruneBelow }: WriteBatch): void {
+  const { window } = world.dials;
+  if (window === undefined || world.healed || (!final?.anchor && pruneBelow === undefined)) return;
+  const random = streamOf(world, "crash at write");
+  // A host prunes far more often than it adopts an anchor.
+  if (!chance(random, final?.anchor ? window.crashAtWrite : window.crashAtWrite / 20)) return;
+  const effects = integer(random, 0, CRASH_AROUND_WRITE_MAX);
+  const fault = final?.anchor ? "crash around an anchor" : "crash around pruning";
+  if (injectFault(world, fault, `host ${host.index} at ${world.nowMs}`)) host.crashAfter = effects;
 }
 
 /** Crashes the whole table; until healing only a quorum of correct seats restarts. */

@@ -57,6 +57,18 @@ export const FAULT_NAMES = [
   "false block in a response",
   "false certificates in a response",
   "false outline",
+  "absence for a window",
+  "pause for a window",
+  "link stalled for a window",
+  "join after a window",
+  "submission to two hosts",
+  "resubmission",
+  "crash around pruning",
+  "crash around an anchor",
+  "false anchor",
+  "too recent anchor",
+  "proposal at the window's edge",
+  "unauthorised submission",
 ] as const;
 
 export type FaultName = (typeof FAULT_NAMES)[number];

@@ -108,12 +108,12 @@ function falseOutline(random: Random, outline: Outline): readonly [FaultName, Ou
 }
 
 /** A different block of the same height, with the signatures of the real block. */
-function retimed(block: RangeBlock): RangeBlock {
+export function retimed(block: RangeBlock): RangeBlock {
   const header = { ...block.header, timestampMs: block.header.timestampMs + 1 };
   return { ...block, header, certificate: block.certificate && { ...block.certificate, blockId: blockIdOf(header) } };
 }
 
-const withForgedSignatures = ({ certificate, ...block }: RangeBlock): RangeBlock => ({
+export const withForgedSignatures = ({ certificate, ...block }: RangeBlock): RangeBlock => ({
   ...block,
   certificate: certificate && { ...certificate, signatures: certificate.signatures.map(() => new Uint8Array(64)) },
 });

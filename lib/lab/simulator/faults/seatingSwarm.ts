@@ -12,6 +12,7 @@ import { historyDials } from "./historySwarm";
 import { lateRoundsOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
 import { dialsOf } from "./swarm";
+import { sometimesVersion3, windowDials } from "./windowSwarm";
 
 /** The share of the swarm's tables whose validator set changes, and the maximum size of those tables. */
 const SHARE = 0.4;
@@ -33,6 +34,10 @@ const QUICK = { roundMs: 1_000, clearingMs: 0, idleMs: 400 };
 /** The dials for a seed of the swarm. In a share of the seeds the validator set changes. */
 export function swarmOf(seed: number, seats?: number): Dials {
   if (seed % HISTORY_EVERY === HISTORY_EVERY - 1 && (seats ?? 0) <= SEATS_MAX) return historyOf(seed, seats);
+  return sometimesVersion3(seed, ordinaryOf(seed, seats));
+}
+
+function ordinaryOf(seed: number, seats?: number): Dials {
   if (seed % LATE_ROUNDS_EVERY === LATE_ROUNDS_EVERY - 2 && seats === undefined) return lateRoundsOf(seed);
   const random = randomStream(seed, "seating");
   const isChanging = chance(random, SHARE);
@@ -70,14 +75,25 @@ export function changesOf(seed: number, seats?: number): Dials {
     load: { transactions: integer(random, 0, 8), sizeMax: 40 },
     weak: chance(random, 0.5) ? [] : dials.weak,
   };
-  return withProbe(seed, withPeople(random, calmer, awayMs));
+  return sometimesVersion3(seed, withProbe(seed, withPeople(random, calmer, awayMs)));
 }
 
 /** The dials of a run about old blocks (historySwarm.ts). In some of these runs the validator set changes as well. */
 export function historyOf(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "history seating");
   const dials = historyDials(seed, seats);
-  return chance(random, 0.25) ? withPeople(random, dials, 0) : dials;
+  return sometimesVersion3(seed, chance(random, 0.25) ? withPeople(random, dials, 0) : dials);
+}
+
+/**
+ * The dials of a run about the window (windowSwarm.ts). In half of these runs the validator set changes. Half end with
+ * the probe, in which a host with an empty disk joins.
+ */
+export function windowsOf(seed: number, seats?: number): Dials {
+  const random = randomStream(seed, "window seating");
+  const plain = windowDials(seed, seats);
+  const dials = chance(random, 0.5) ? withPeople(random, plain, 0) : plain;
+  return chance(random, 0.5) ? { ...dials, probe: { faultyObservers: [], attackEveryMs: 0 } } : dials;
 }
 
 /** Draws `awayMs` (P31): either 0, so that every approval needs a user's click, or usually the minimum allowed. */

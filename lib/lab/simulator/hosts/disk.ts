@@ -48,6 +48,9 @@ export const emptyDisk = (roomCode: string): MemoryTables => {
   return emptyTables(identity);
 };
 
+/** A store learns the window from its sealed genesis. */
+export const sealedDisk = ({ sealed }: World): MemoryTables => ({ ...emptyDisk(sealed.genesis.roomCode), sealed });
+
 export function carryThrough(world: World, host: Host, write: Write): WriteOutcome {
   if (!world.healed && host.fullUntilMs > world.nowMs) return { type: "quota" };
   if (host.failNext) {
@@ -125,7 +128,7 @@ export function tamper(world: World, host: Host): void {
   switch (kind) {
     case "wipe":
       if (!injectFault(world, "wipe", name)) return;
-      replaceDisk(world, host, emptyDisk(world.table.genesis.roomCode));
+      replaceDisk(world, host, sealedDisk(world));
       host.key = null;
       host.seat = null;
       return mark(world, "a seat without its key went on watching");

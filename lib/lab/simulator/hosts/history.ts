@@ -25,8 +25,11 @@ import { finalIn, finalsIn } from "./finals";
 /** Much smaller than the real limit, so that short runs also have ranges that are cut short by their size. */
 const RANGE_BYTES = 100_000;
 
-/** The response to a peer's request for blocks. */
-export function serve(world: World, host: Host, request: ServeRange): Range | Outline | Anchor {
+/**
+ * The response to a peer's request for blocks.
+ * @param dedupWindow a liar's false window, to which the anchor is fitted
+ */
+export function serve(world: World, host: Host, request: ServeRange, dedupWindow?: number): Range | Outline | Anchor {
   const store = storeOf(world, host);
   const whole: BlockStore = {
     ...store,
@@ -37,7 +40,10 @@ export function serve(world: World, host: Host, request: ServeRange): Range | Ou
     },
   };
   const onDamaged = (height: Height): void => tell(world, host, { type: "damaged", height });
-  const sets = present(host.node, "a running validator");
+  const node = present(host.node, "a running validator");
+  const { table } = node;
+  const sets =
+    dedupWindow === undefined ? node : { ...node, table: { ...table, params: { ...table.params, dedupWindow } } };
   return runSync(responseTo(request, { store, whole, verifier: verifierOf(world), sets, onDamaged }));
 }
 
@@ -47,7 +53,7 @@ export const answerHistoryIo = (world: World, host: Host, io: HistoryIo): Histor
 /** A client reads a final block. As in the runtime's wholeStore.ts, the history fetcher is asked for what is lacking. */
 export function readAsClient(world: World, host: Host, height: Height): void {
   const { node, disk } = host;
-  if (node === null || height > node.core.tip.height) return;
+  if (node === null || height > node.core.tip.height || height < node.kept.height) return;
   if (host.unreadable.has(height)) return tell(world, host, { type: "damaged", height });
   if (finalIn(host, height) === null) {
     const until = present(disk.missing, "the span of a skipped block").until;

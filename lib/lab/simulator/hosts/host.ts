@@ -6,10 +6,13 @@
 
 import { AssertionError, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import { crashAndReturn, stop } from "@/lib/lab/simulator/faults/failures";
+import { atWindowEdge } from "@/lib/lab/simulator/faults/edgeProposals";
+import { crashAndReturn, crashAroundWrite, stop } from "@/lib/lab/simulator/faults/failures";
+import { falsifiedAnchor } from "@/lib/lab/simulator/faults/falseAnchors";
 import { falsified } from "@/lib/lab/simulator/faults/historyFaults";
 import { send } from "@/lib/lab/simulator/network/network";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";
+import { keepOf } from "@/lib/lab/simulator/oracle/pruning";
 import {
   recordBoot,
   recordFact,
@@ -38,6 +41,7 @@ import { placesOf } from "./disk";
 import { finalIn } from "./finals";
 import { answerHistoryIo, readAsClient, serve } from "./history";
 import { proven, signedAs } from "./messageVerifier";
+import { submitterProofOf } from "./submitters";
 
 const PROVE_MS = 4;
 
@@ -56,13 +60,15 @@ export function boot(world: World, host: Host): void {
   const { sealed, table } = world;
   const newcomer = host.key === null ? null : identityOf(host.key, `host ${host.index}`);
   const signingKey = newcomer?.signingKey ?? null;
+  const settings = { signingKey, newcomer, keep: keepOf(world, host), submitter: submitterProofOf(world, host) };
   const booted = bootNode(
-    { table, sealed, image, log: present(log, "the log of a tip on disk"), signingKey, newcomer, restarted },
+    { table, sealed, image, log: present(log, "the log of a tip on disk"), ...settings, restarted },
     instantOf(world, host),
   );
   host.node = booted.node;
   host.startHeight = booted.node.core.tip.height;
-  if (world.dials.history !== undefined) booted.node.sync.farBehind = world.dials.history.farBehind;
+  const sync = world.dials.history ?? world.dials.window;
+  if (sync !== undefined) booted.node.sync.farBehind = sync.farBehind;
   host.seat = seatIn(booted.node.table, host.key);
   recordBoot(world, host);
   observe.booted(world, host);
@@ -129,6 +135,9 @@ function perform(world: World, host: Host, effects: readonly NodeEffect[]): void
 function act(world: World, host: Host, immediate: ImmediateAct): void {
   if (host.node === null) return;
   if (host.tampering !== null && immediate.type !== "forge") return tampered(world, host, host.tampering, immediate);
+  const atEdge = atWindowEdge(world, host, immediate);
+  for (const lie of atEdge ?? []) actLate(world, host, lie);
+  if (atEdge !== null) return;
   if (host.behaviours.length === 0) return immediate.type === "forge" ? undefined : carryOut(world, host, immediate);
   const random = streamOf(world, `liar ${host.index}`);
   const { node, memory } = host;
@@ -197,6 +206,7 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
     }
     case "write": {
       host.writes.push(effect);
+      crashAroundWrite(world, host, effect.batch);
       const [min, max] = world.dials.storage.writeMs;
       return later(world, host, integer(streamOf(world, `disk ${host.index}`), min, max), { type: "written" });
     }
@@ -267,7 +277,10 @@ function ask(
       return answer(1, { type: "history", input: answerHistoryIo(world, host, effect.io) });
     case "serveRange": {
       const response = serve(world, host, effect);
-      const message = response.type === "anchor" ? response : falsified(world, host, response);
+      const message =
+        response.type === "anchor"
+          ? falsifiedAnchor(world, host, response, (window) => serve(world, host, effect, window))
+          : falsified(world, host, response);
       return message === null ? undefined : act(world, host, { type: "send", to: [effect.to], message });
     }
     case "serveCertificate": {

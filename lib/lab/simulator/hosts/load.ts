@@ -2,8 +2,8 @@
 
 import { chance, integer, pick } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
-import type { World } from "@/lib/lab/simulator/world/world";
-import { txIdOf } from "@/lib/protocol/chain/transaction";
+import type { Host, World } from "@/lib/lab/simulator/world/world";
+import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { dispatch } from "./host";
 
 export function submit(world: World, number: number): void {
@@ -19,8 +19,13 @@ export function submit(world: World, number: number): void {
   const payload = new Uint8Array(repeats ? 12 : size);
   new DataView(payload.buffer).setUint32(0, repeats ? number - (number % 4) : number);
   const tx = { version: 1, namespace: repeats ? 1 : 0, salt: new Uint8Array(0), payload };
+  submitTo(world, host, tx, !repeats);
+}
+
+/** @param isUnique whether no other submission has the same bytes, so that the order of submission must hold (S16) */
+export function submitTo(world: World, host: Host, tx: Transaction, isUnique: boolean): void {
   const submitted = world.oracle.submitted.get(host.index) ?? [];
-  submitted.push(repeats ? null : txIdOf(world.table.networkId, tx));
+  submitted.push(isUnique ? txIdOf(world.table.networkId, tx) : null);
   world.oracle.submitted.set(host.index, submitted);
   dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
 }

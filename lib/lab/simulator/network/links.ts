@@ -3,6 +3,7 @@
  * After a reconnect the host is therefore a new peer, and messages on the old link are lost.
  */
 
+import { sessionOf } from "@/lib/lab/simulator/hosts/submitters";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { integer } from "@/lib/lab/simulator/world/random";
@@ -22,6 +23,7 @@ export function connect(world: World, a: Host, b: Host): void {
   if (a === b || a.links.has(b.index) || a.node === null || b.node === null || isSameSeat(a, b)) return;
   // Links between faulty observers would only slow the run down.
   if (a.role === "faultyObserver" && b.role === "faultyObserver") return;
+  if (Math.max(a.offlineUntilMs, b.offlineUntilMs) > world.nowMs) return;
   const pair = `${a.index}-${b.index}`;
   if (world.connecting.has(pair)) return;
   world.connecting.add(pair);
@@ -57,11 +59,12 @@ function introduce(world: World, host: Host, other: Host, epoch: number): void {
 }
 
 /** The input carries the peer's key. Its seat is looked up when the receiver handles the input (events.ts). */
-const peerUp = ({ index, key }: Host, epoch: number): NodeInput => ({
+const peerUp = (host: Host, epoch: number): NodeInput => ({
   type: "peerUp",
-  peer: peerOf(index, epoch),
+  peer: peerOf(host.index, epoch),
   seat: null,
-  key: key === null ? null : signerOf(key).publicKey,
+  key: host.key === null ? null : signerOf(host.key).publicKey,
+  session: sessionOf(host),
 });
 
 /**

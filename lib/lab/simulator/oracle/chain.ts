@@ -1,6 +1,6 @@
 /**
  * Checks final blocks. S1: one block per height, on all hosts and over restarts. S2: each links to its parent. S3: its
- * proposer is the one of the oracle's own draw, and its time and log are valid. S8: a transaction is final once.
+ * proposer is the one of the oracle's own draw, and its time and log are valid. window.ts checks repeated IDs.
  */
 import { toHex } from "@/lib/base/bytes";
 import { finalIn } from "@/lib/lab/simulator/hosts/finals";
@@ -15,6 +15,7 @@ import { judgeCertificate } from "./certificates";
 import { drawOf, idOfHeader, seedAfter } from "./ownCodec";
 import { judgeExtension } from "./sets";
 import { fail } from "./state";
+import { judgeEntries } from "./window";
 
 /** A correct host has finalised a block. */
 export function judgeFinal(world: World, host: Host, note: Extract<NodeNote, { type: "final" }>): void {
@@ -61,7 +62,10 @@ function judgeBlock(world: World, { header, blockId, body }: FinalBlock, txIds: 
     fail("S3", `height ${height} was proposed by ${header.proposer}, drawn was ${draw.proposer}`);
   if (toHex(header.commitmentProof) !== toHex(draw.proof)) fail("S3", `height ${height} holds a foreign draw`);
   if (header.seedAfter !== seedAfter(world, height, draw.beta)) fail("S3", `height ${height} has a seed of its own`);
-  judgeExtension(world, header, txIds, body ?? fail("S5", `height ${height} is final without its transactions`));
+  if (body === null) fail("S5", `height ${height} is final without its transactions`);
+  judgeExtension(world, header, txIds, body);
+  if (world.dials.window !== undefined)
+    for (const [i, tx] of body.entries()) oracle.log.bodies.set(txIds[i] as TxId, tx);
 }
 
 /** P15: a quorum attested the block, so its timestamp is at most maxDriftMs ahead of a correct validator's clock. */
@@ -84,9 +88,9 @@ function settle(world: World, header: Header, txIds: readonly TxId[]): void {
     seedAfter: seed,
     txIds,
   });
+  judgeEntries(world, header, txIds);
   for (const id of txIds) {
-    const before = oracle.final.get(id);
-    if (before !== undefined) fail("S8", `transaction ${id} is final at ${before} and at ${height}`);
+    if (oracle.final.has(id)) continue;
     oracle.final.set(id, height);
     if (oracle.accepted.has(id)) oracle.waiting--;
   }

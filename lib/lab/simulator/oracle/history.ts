@@ -58,11 +58,16 @@ function isCertified(world: World, { certificate, blockId, header: { height } }:
 
 /** S17 at the end of a run. A transaction's height is only a peer's claim while its block is missing. */
 export function judgeLogs({ hosts, oracle }: World): void {
-  const log = [...oracle.chain.values()].flatMap(({ txIds }) => txIds);
+  const { ids, heights } = oracle.log;
   for (const { index, disk } of hosts.filter(isCorrect))
-    for (const [at, id] of disk.ids.entries()) {
-      if (id !== log[at]) fail("S17", `host ${index} has another transaction at log position ${at}`);
-      if (disk.missing === null && disk.places.get(id)?.height !== oracle.final.get(id))
+    for (const [i, id] of disk.ids.entries()) {
+      const [at, place] = [disk.kept.logIndex + i, disk.places.get(id)];
+      if (id !== ids[at]) fail("S17", `host ${index} has another transaction at log position ${at}`);
+      if (place === undefined || place.index < at || ids[place.index] !== id)
+        fail("S17", `host ${index} does not know the newest position of transaction ${id}`);
+      // The blocks of an anchor's window are never fetched.
+      const isFetched = disk.missing === null && (heights[place.index] ?? 0) >= disk.kept.height;
+      if (isFetched && place.height !== heights[place.index])
         fail("S17", `host ${index} has all blocks but places transaction ${id} at a wrong height`);
     }
 }

@@ -22,31 +22,37 @@ export function judgeLog(world: World): void {
       fail("S7", `the log root of height ${height} is not that of its ${logSize} transactions`);
   }
   const furthest = world.hosts.filter(isCorrect).sort((a, b) => b.disk.blocks.length - a.disk.blocks.length)[0];
-  if (furthest !== undefined && leaves.length > 0) judgeProofs(furthest, leaves.slice(0, furthest.disk.ids.length));
+  if (furthest !== undefined && leaves.length > 0) judgeProofs(furthest, leaves.slice(0, sizeOf(furthest.disk)));
 }
+
+const sizeOf = ({ kept, ids }: MemoryTables): number => kept.logIndex + ids.length;
 
 /** Checks what this host would serve: places of transactions, inclusion proofs, consistency proofs. */
 function judgeProofs({ index, disk }: Host, leaves: readonly Bytes[]): void {
   const size = leaves.length;
   const root = naiveRoot(leaves);
-  for (const at of new Set([0, size >> 1, size - 1])) {
-    const id = disk.ids[at];
+  // A host that has pruned proves only the entries that it keeps.
+  const from = disk.kept.logIndex;
+  for (const at of new Set([from, (from + size) >> 1, size - 1])) {
+    const id = disk.ids[at - from];
     const place = id === undefined ? undefined : disk.places.get(id);
     const leaf = leaves[at] as Bytes;
     if (id === undefined || !equalBytes(naiveLeaf(id), leaf)) fail("S7", `host ${index} has another log at ${at}`);
-    if (place?.index !== at) fail("S7", `host ${index} says that transaction ${at} stands at ${place?.index}`);
-    const proof = proofOf(disk, planInclusion(place.index, size));
+    if (place?.index !== from + disk.ids.lastIndexOf(id))
+      fail("S7", `host ${index} says that transaction ${at} stands at ${place?.index}`);
+    const proof = proofOf(disk, planInclusion(at, size));
     if (!sameHashes(proof, naiveInclusion(at, leaves)))
       fail("S7", `host ${index} proves leaf ${at} of ${size} wrongly`);
     if (!verifyInclusion(leaf, at, size, proof, root).ok)
       fail("S7", `the proof of leaf ${at} of ${size} does not hold`);
     const other = (at + 1) % size;
-    if (size > 1 && verifyInclusion(leaves[other] as Bytes, at, size, proof, root).ok)
+    if (equalBytes(leaves[other] as Bytes, leaf)) continue;
+    if (verifyInclusion(leaves[other] as Bytes, at, size, proof, root).ok)
       fail("S7", `the proof of leaf ${at} of ${size} holds for another transaction`);
-    if (size > 1 && verifyInclusion(leaf, other, size, proof, root).ok)
+    if (verifyInclusion(leaf, other, size, proof, root).ok)
       fail("S7", `the proof of leaf ${at} of ${size} holds at index ${other}`);
   }
-  for (const first of new Set([1, (size + 1) >> 1])) {
+  for (const first of new Set([from + 1, (from + size + 1) >> 1])) {
     const proof = proofOf(disk, planConsistency(first, size));
     const firstRoot = naiveRoot(leaves.slice(0, first));
     if (!verifyConsistency(first, size, firstRoot, root, proof).ok)

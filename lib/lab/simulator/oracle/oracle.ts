@@ -1,5 +1,5 @@
 /**
- * The oracle checks the invariants S1 – S17, L1 and L3 – L7 against what correct hosts request, send, store and
+ * The oracle checks the invariants S1 – S21, L1 and L3 – L8 against what correct hosts request, send, store and
  * finalise, using its own records. It shares no predicate (quorum, draw, validity) with the code that it checks, so a
  * mistake in that code cannot hide itself. This file holds the hooks that the simulator calls. Each kind of check has
  * its own file in this folder.
@@ -19,13 +19,15 @@ import { judgeAccusation, judgeBlame, judgeKnowledge, judgeVigilance, noteHeard 
 import { judgeLogs, judgeSkipped } from "./history";
 import { judgeDecision, judgeEntry, judgeNullified } from "./liveness";
 import { judgeLog } from "./log";
-import { judgeAnswer, judgePool, judgePromises } from "./pool";
+import { judgeAnswer, judgePool, judgePromises, judgeUnsendable } from "./pool";
+import { judgeExpired, judgeSizes, judgeStore, judgeWrite } from "./pruning";
 import { look, markEffect, markInput, markNote, type Seen } from "./recogniseMarks";
 import { judgeApproval, noteVoice } from "./seating";
 import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
 import { fail, freshHostBook, hostBook } from "./state";
 import { judgeForgetful, judgeIntent, judgeMemory, judgeSent, judgeStored, onProposalSeen } from "./votes";
+import { judgeRefusal, markStaleGossip, noteSubmission } from "./window";
 
 /**
  * Memory bounds are checked only once in this many events. What they limit does not grow and shrink again that quickly.
@@ -50,6 +52,7 @@ export const observe = {
     judgeSet(world, host, host.disk.blocks.length + 1);
     if (host.seat !== null) judgeMemory(world, host);
     judgePool(world, host);
+    judgeStore(world, host);
     if (host.node?.core.tip.height !== host.disk.blocks.length)
       fail(
         "S11",
@@ -62,6 +65,7 @@ export const observe = {
     if (!world.oracle.judging || host.liar || host.node === null) return null;
     if (input.type === "message") noteHeard(world, host, input.message);
     noteVoice(world, host, input);
+    markStaleGossip(world, host, input);
     return { seen: look(host, input), behaviour: lookBefore(world, host, input) };
   },
 
@@ -79,11 +83,15 @@ export const observe = {
   effect(world: World, host: Host, effect: NodeEffect): void {
     if (!world.oracle.judging) return onUnjudged(world, host, effect);
     if (effect.type === "send" && effect.message.type === "proposal") onProposalSeen(world, effect.message.bundle);
+    if (effect.type === "write") noteSubmission(world, effect);
     if (host.liar) return;
     markEffect(world, host, effect);
     switch (effect.type) {
       case "write":
-        if (isCorrect(host)) judgeIntent(world, host, effect);
+        if (isCorrect(host)) {
+          judgeIntent(world, host, effect);
+          judgeWrite(world, host, effect);
+        }
         for (const evidence of effect.batch.evidence ?? []) judgeAccusation(world, host, evidence);
         return;
       case "send":
@@ -117,7 +125,9 @@ export const observe = {
 
   /** A write is durable. */
   written(world: World, host: Host): void {
-    if (world.oracle.judging && isCorrect(host) && host.seat !== null) judgeMemory(world, host);
+    if (!world.oracle.judging || !isCorrect(host)) return;
+    if (host.seat !== null) judgeMemory(world, host);
+    judgeStore(world, host);
   },
 
   blamed(world: World, host: Host, peer: PeerId, rejection: Rejection): void {
@@ -129,6 +139,7 @@ export const observe = {
     judgeLog(world);
     judgeDisks(world);
     judgeLogs(world);
+    judgeSizes(world);
     judgePromises(world);
     // Evidence is not sent to a host that joins later, as one does in the probe.
     if (world.oracle.candidacy === null) judgeKnowledge(world);
@@ -139,6 +150,9 @@ function onNote(world: World, host: Host, note: NodeNote): void {
   markNote(world, host, note);
   if (note.type === "entered") judgeEntry(world, host, note);
   else if (note.type === "proposed") hostBook(world.oracle, host.index).proposed.add(note.round);
+  else if (note.type === "refused") judgeRefusal(world, host, note);
+  else if (note.type === "expired" && isCorrect(host)) judgeExpired(world, host, note.ids);
+  else if (note.type === "unsendable" && isCorrect(host)) judgeUnsendable(world, host, note.ids);
   else if (note.type === "certified") {
     judgeCertificate(world, note.certificate);
     if (note.certificate.type === "nullify") judgeNullified(world, note.certificate.height, note.certificate.round);

@@ -49,6 +49,7 @@ export function votedBytes(
 
 /** A block's id, from its header. */
 export function idOfHeader(header: Header): string {
+  const version = header.version ?? 2;
   const { namespaceCount, namespaceRoot, seatsAfter } = header;
   const isFirst = namespaceCount === null || namespaceRoot === null || seatsAfter === null;
   const fields = concatBytes(
@@ -60,12 +61,18 @@ export function idOfHeader(header: Header): string {
     header.commitmentProof,
     fromHex(header.seedAfter),
     bigEndian(header.txCount, 4),
-    bigEndian(header.logSize, 4),
+    bigEndian(header.logSize, version === 3 ? 8 : 4),
     fromHex(header.logRoot),
   );
   const bytes = isFirst
     ? fields
-    : concatBytes(Uint8Array.of(2), fields, bigEndian(namespaceCount, 4), fromHex(namespaceRoot), fromHex(seatsAfter));
+    : concatBytes(
+        Uint8Array.of(version),
+        fields,
+        bigEndian(namespaceCount, 4),
+        fromHex(namespaceRoot),
+        fromHex(seatsAfter),
+      );
   return toHex(sha256(concatBytes(ascii("rt/block/v1"), bytes)));
 }
 

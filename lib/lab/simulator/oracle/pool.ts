@@ -3,33 +3,65 @@
  * S16: without faulty validators, the transactions that one host accepts become final in the order of submission.
  */
 
+import { submitterProofOf } from "@/lib/lab/simulator/hosts/submitters";
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
-import { fail } from "./state";
+import { fail, type Oracle } from "./state";
 
-export function judgeAnswer(world: World, host: Host, { answer }: Extract<NodeEffect, { type: "answer" }>): void {
+export function judgeAnswer(
+  world: World,
+  host: Host,
+  { answer, request }: Extract<NodeEffect, { type: "answer" }>,
+): void {
   const { oracle } = world;
   if (!answer.ok) {
     if (answer.rejection.code === "storage-full") mark(world, "a full disk refused a submission");
+    if (answer.rejection.code === "not-submitter") return judgeExclusion(world, host);
     if (answer.id !== null && oracle.accepted.get(answer.id) === host.index && answer.rejection.code !== "storage-full")
       fail("S8", `host ${host.index} refuses ${answer.id}, which it had accepted: ${answer.rejection.detail}`);
     return;
   }
   if (answer.duplicate) mark(world, "a submission was a duplicate");
+  noteRenewal(world, host, request, answer.id);
   if (oracle.accepted.has(answer.id) || oracle.isOver) return;
   oracle.accepted.set(answer.id, host.index);
   if (!oracle.final.has(answer.id)) oracle.waiting++;
-  judgeKept(host, answer.id);
+  judgeKept(world, host, answer.id);
+}
+
+/** S21: only a host without the listed key may refuse to submit, and at a table that never changes no validator may. */
+function judgeExclusion(world: World, host: Host): void {
+  const isSeated = host.seat !== null && world.dials.seating === undefined;
+  if (world.table.params.submitters === undefined || isSeated || submitterProofOf(world, host) !== null)
+    fail("S21", `host ${host.index} refuses a submission, although it may submit`);
+}
+
+/** A host that has lost its seat reports that its peers no longer take these transactions (P19). */
+export function judgeUnsendable(world: World, host: Host, ids: readonly TxId[]): void {
+  if (world.table.params.submitters === undefined || host.seat !== null || submitterProofOf(world, host) !== null)
+    fail("S21", `host ${host.index} gives up ${ids[0]}, although it may submit`);
+  for (const id of ids) releasePromise(world.oracle, host, id);
+}
+
+/** The host has accepted an ID that had left its window, so the ID must get a new entry, unless it has one by now. */
+function noteRenewal({ oracle }: World, { index }: Host, request: number, id: TxId): void {
+  const { resubmitted, newest, renewed } = oracle.log;
+  const position = resubmitted.get(`${index}/${request}`);
+  if (position === undefined || position !== newest.get(id) || renewed.has(id) || oracle.isOver) return;
+  renewed.set(id, index);
+  oracle.waiting++;
 }
 
 /** Every transaction that the host has accepted must be in its chain or its mempool, even after a restart. */
 export function judgePool(world: World, host: Host): void {
-  for (const [id, keeper] of world.oracle.accepted) if (keeper === host.index) judgeKept(host, id);
+  for (const [id, keeper] of world.oracle.accepted) if (keeper === host.index) judgeKept(world, host, id);
 }
 
-function judgeKept({ index, disk, node, writes }: Host, id: TxId): void {
+function judgeKept({ oracle, dials }: World, { index, disk, node, writes }: Host, id: TxId): void {
   if (disk.places.has(id)) return;
+  // The host may have pruned the ID, or skipped it by an anchor.
+  if (dials.window !== undefined && (oracle.final.get(id) ?? Number.POSITIVE_INFINITY) <= disk.blocks.length) return;
   if (!disk.pool.has(id)) fail("S8", `host ${index} has lost ${id} from its disk`);
   const isFinal = writes.some(({ batch }) => batch.final?.blocks.some(({ txIds }) => txIds.includes(id)));
   if (node !== null && !node.pool.laneOf.has(id) && !isFinal) fail("S8", `host ${index} has lost ${id} from its pool`);
@@ -37,11 +69,13 @@ function judgeKept({ index, disk, node, writes }: Host, id: TxId): void {
 
 /** Stops tracking the transactions that a host accepted, because the host has left or its disk was tampered with. */
 export function releasePromises({ oracle }: World, host: Host): void {
-  for (const [id, keeper] of oracle.accepted) {
-    if (keeper !== host.index) continue;
-    oracle.accepted.delete(id);
-    if (!oracle.final.has(id)) oracle.waiting--;
-  }
+  for (const id of [...oracle.accepted.keys(), ...oracle.log.renewed.keys()]) releasePromise(oracle, host, id);
+}
+
+export function releasePromise(oracle: Oracle, { index }: Host, id: TxId): void {
+  const { accepted, final, log } = oracle;
+  if (log.renewed.get(id) === index && log.renewed.delete(id)) oracle.waiting--;
+  if (accepted.get(id) === index && accepted.delete(id) && !final.has(id)) oracle.waiting--;
 }
 
 /** After healing, every accepted transaction must be final. */
@@ -49,16 +83,21 @@ export function judgePromises(world: World): void {
   for (const [id, index] of world.oracle.accepted) {
     const height = world.oracle.final.get(id);
     if (height === undefined) fail("L1", `transaction ${id}, accepted by host ${index}, is not final after healing`);
-    if ((world.hosts[index] as Host).role === "observer") mark(world, "an observer's submission became final");
+    if ((world.hosts[index] as Host).role !== "observer") continue;
+    mark(world, "an observer's submission became final");
+    if (world.table.params.submitters !== undefined) mark(world, "an authorised observer's submission became final");
   }
+  if (world.oracle.log.unauthorised.size > 0 && world.oracle.faulty === 0)
+    mark(world, "an unauthorised observer's transaction stayed out of the log");
   for (const host of world.hosts) if (isCorrect(host) && host.present) judgePool(world, host);
   if (world.oracle.faulty === 0) judgeOrder(world);
 }
 
 /** A transaction that was also submitted to another host may follow that host's order, so it ends a sequence. */
 function judgeOrder({ oracle }: World): void {
-  const log = [...oracle.chain].sort(([a], [b]) => a - b).flatMap(([, { txIds }]) => txIds);
-  const places = new Map(log.map((id, place) => [id, place]));
+  const log = oracle.log.ids;
+  // Only the first entry of an ID counts.
+  const places = new Map(log.map((id, place) => [id, place] as const).reverse());
   for (const [host, ids] of oracle.submitted) {
     let before = -1;
     for (const id of ids) {

@@ -17,7 +17,7 @@ const CATCH_UP_MS = 60_000;
 const PER_PEER_MS = 20_000;
 const BLOCKS = 16;
 
-/** L6, for the blocks that are final now. */
+/** L6, for the blocks that are final now, except those that the observer has pruned or left behind an anchor. */
 export function proofDemand(world: World, observer: Host): Demand {
   const last = world.oracle.chain.size;
   let next = 1;
@@ -26,6 +26,7 @@ export function proofDemand(world: World, observer: Host): Demand {
     ms: CATCH_UP_MS + PER_PEER_MS * world.hosts.length,
     blocks: BLOCKS,
     isMet() {
+      next = Math.max(next, observer.disk.kept.height);
       while (next <= last && canProve(world, observer, next)) next++;
       return next > last;
     },

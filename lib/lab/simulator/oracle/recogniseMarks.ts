@@ -97,6 +97,7 @@ export function markInput(
   if (final?.skipped !== undefined) mark(world, "blocks were skipped by an outline");
   if (final?.skipped !== undefined && host.disk.missing !== null)
     mark(world, "blocks were skipped while others were still missing");
+  if (blames && isMessage(input, "anchor")) mark(world, "a false anchor was refused");
   if (blames && isMessage(input, "outline")) mark(world, "a false outline was refused");
   if (blames && (before.applying || isMessage(input, "range"))) mark(world, "a false range was refused");
   else if (before.applying && applying === null && final === undefined)

@@ -20,7 +20,7 @@ import { fail, type Member, type SetBook } from "./state";
 const CHANGES = 2 ** 32 - 1;
 const SEATS_MAX = 64;
 
-/** The set of the genesis. Only version 2 names sets in headers. */
+/** The set of the genesis. Version 1 names no sets in headers. */
 export const firstSet = ({ genesis, networkId }: ChainConfig): SetBook =>
   bookOf(networkId, 1, genesis.validators, genesis.version > 1);
 
@@ -52,6 +52,8 @@ export function judgeExtension(world: World, header: Header, txIds: readonly str
   const { height, seatsAfter, namespaceCount, namespaceRoot } = header;
   const { oracle, table } = world;
   const set = setAt(oracle, height);
+  if ((header.version === 3) !== (table.genesis.version === 3))
+    fail("S3", `height ${height} has a header of another version`);
   if (set.hash === null) {
     if (seatsAfter !== null || namespaceRoot !== null) fail("S3", `height ${height} has a header of another version`);
     return;

@@ -22,8 +22,9 @@ export interface Oracle {
   readonly heights: Map<Height, HeightBook>;
   /** The final block of each height, as the first correct host finalised it. */
   readonly chain: Map<Height, FinalBook>;
-  /** Where each transaction became final. */
+  /** The height at which each transaction first became final. */
   readonly final: Map<TxId, Height>;
+  readonly log: LogBook;
   /** Transactions accepted by a correct host, with the host's index. */
   readonly accepted: Map<TxId, number>;
   /** Each host's submissions in order. An entry is null if other hosts may get the same transaction (S16). */
@@ -43,6 +44,27 @@ export interface Oracle {
   /** False in runs that are meant to fork: halts are recorded, nothing is checked. */
   readonly judging: boolean;
   readonly halts: { readonly host: number; readonly height: Height; readonly liars: readonly Seat[] }[];
+}
+
+/** The whole log, and the reasons for which an ID may appear in it again (window.ts). */
+export interface LogBook {
+  readonly ids: TxId[];
+  /** The height of each entry. */
+  readonly heights: Height[];
+  /** The newest position of each ID. */
+  readonly newest: Map<TxId, number>;
+  /** The final transactions, for clients and liars that repeat them. Filled only in runs about the window. */
+  readonly bodies: Map<TxId, Transaction>;
+  /** IDs that a client submitted again after they had left the window. Each may have one more entry. */
+  readonly repeatable: Set<TxId>;
+  /** Unanswered submissions of such IDs: "host/request" → the position of the ID's entry. */
+  readonly resubmitted: Map<string, number>;
+  /** Accepted resubmissions that have no new entry yet, with the host's index. */
+  readonly renewed: Map<TxId, number>;
+  /** Each host's latest anchor: the log position at which it begins, and how many entries the host lacked before. */
+  readonly anchored: Map<number, { readonly position: number; readonly behind: number }>;
+  /** The transactions of observers that may not submit. */
+  readonly unauthorised: Set<TxId>;
 }
 
 /** The newcomer that must get a seat (L5). */
@@ -94,6 +116,8 @@ export interface HeightBook {
   readonly rounds: Map<Round, RoundBook>;
   /** The oracle's own draws. */
   readonly drawn: Map<Round, Seat>;
+  /** The transaction IDs of each proposed block. Filled only in runs about the window. */
+  readonly contents: Map<BlockId, readonly TxId[]>;
   /** The round in the header of each proposed block. */
   readonly headerRounds: Map<BlockId, Round>;
 }
@@ -160,6 +184,17 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
   heights: new Map(),
   chain: new Map(),
   final: new Map(),
+  log: {
+    ids: [],
+    heights: [],
+    newest: new Map(),
+    bodies: new Map(),
+    repeatable: new Set(),
+    resubmitted: new Map(),
+    renewed: new Map(),
+    anchored: new Map(),
+    unauthorised: new Set(),
+  },
   accepted: new Map(),
   submitted: new Map(),
   waiting: 0,
@@ -184,6 +219,7 @@ export function heightBook({ heights }: Oracle, height: Height): HeightBook {
       checked: new Set(),
       rounds: new Map(),
       drawn: new Map(),
+      contents: new Map(),
       headerRounds: new Map(),
     };
     heights.set(height, book);
@@ -210,7 +246,7 @@ export function hostBook({ hosts }: Oracle, host: number): HostBook {
   return book;
 }
 
-/** A violated invariant, by its id: S1 – S17, L1, L3 – L7, or the rule P13. */
+/** A violated invariant, by its id: S1 – S21, L1, L3 – L8, or the rule P13. */
 export class Violation extends Error {
   override readonly name = "Violation";
   readonly invariant: string;

@@ -169,8 +169,9 @@ export function judgeSent(world: World, host: Host, message: WireMessage): void 
 }
 
 /** Records any proposal that is sent, since others may attest it. */
-export function onProposalSeen({ oracle }: World, { proposal, header }: ProposalBundle): void {
+export function onProposalSeen({ oracle, dials }: World, { proposal, header, txIds }: ProposalBundle): void {
   const book = heightBook(oracle, proposal.height);
+  if (dials.window !== undefined && !book.contents.has(proposal.blockId)) book.contents.set(proposal.blockId, txIds);
   noteProposal(book, proposal, header.round);
 }
 

@@ -6,6 +6,7 @@ import { present } from "@/lib/base/assert";
 import { byteSizeOf } from "@/lib/lab/simulator/network/wire";
 import { instantOf } from "@/lib/lab/simulator/world/clock";
 import type { Host, World } from "@/lib/lab/simulator/world/world";
+import { DEDUP_WINDOW_RANGE, type Params } from "@/lib/protocol/chain/params";
 import { listenersNeeded } from "@/lib/protocol/consensus/memory";
 import { ownSize, poolSize } from "@/lib/protocol/mempool/pool";
 import { SUMMARY_TX_IDS_MAX, type TraceEvent, type TraceFact } from "@/lib/trace/trace";
@@ -31,7 +32,7 @@ export function recordFact(world: World, host: Host, fact: TraceFact): void {
 export function recordBoot(world: World, host: Host): void {
   if (world.recording === null || host.node === null) return;
   const { tip } = host.node.core;
-  const table = tableViewOf(host.node.table);
+  const table = tableViewOf({ ...host.node.table, params: shownParams(host.node.table.params) });
   recordFact(world, host, {
     type: "began",
     table,
@@ -42,6 +43,12 @@ export function recordBoot(world: World, host: Host): void {
   });
   if (host.seat !== null) recordFact(world, host, { type: "mode", mode: { type: "validating" } });
 }
+
+/** The replay page refuses a window below the minimum. The real one is in the dials of the trace's first line. */
+const shownParams = (params: Params): Params =>
+  params.dedupWindow === undefined
+    ? params
+    : { ...params, dedupWindow: Math.max(DEDUP_WINDOW_RANGE[0], params.dedupWindow) };
 
 /** The host's mode, after it was paused or resumed. */
 export function recordMode(world: World, host: Host): void {

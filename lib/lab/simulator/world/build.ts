@@ -4,7 +4,8 @@ import { injectFault } from "@/lib/lab/simulator/faults/draws";
 import type { FaultName } from "@/lib/lab/simulator/faults/faultNames";
 import { scheduleAttack } from "@/lib/lab/simulator/faults/faultyObservers";
 import { scheduleHistoryFault } from "@/lib/lab/simulator/faults/historyFaults";
-import { emptyDisk } from "@/lib/lab/simulator/hosts/disk";
+import { startWindowFaults } from "@/lib/lab/simulator/faults/windowFaults";
+import { sealedDisk } from "@/lib/lab/simulator/hosts/disk";
 import { boot } from "@/lib/lab/simulator/hosts/host";
 import { startPeople } from "@/lib/lab/simulator/hosts/people";
 import { connect } from "@/lib/lab/simulator/network/links";
@@ -116,11 +117,12 @@ function createHost(world: World, index: number, key: number | null, role: Host[
     tampering: null,
     liar: weakness?.kind === "liar" || weakness?.kind === "twin",
     damaged: false,
-    disk: emptyDisk(world.table.genesis.roomCode),
+    disk: sealedDisk(world),
     unreadable: new Set(),
     startHeight: 0,
     copies: [],
     fullUntilMs: 0,
+    offlineUntilMs: 0,
     failNext: false,
     node: null,
     incarnation: 0,
@@ -154,6 +156,7 @@ function scheduleFaults(world: World): void {
   scheduleAttack(world, 0);
   if (chance(random, dials.node.allCrash)) put(world.heap, during(unit(random)), { type: "crashAll" });
   scheduleHistoryFault(world, 0);
+  startWindowFaults(world);
   const late = integer(random, 0, dials.seats - 1);
   if (chance(random, dials.node.late)) comeLate(world, world.hosts[late] as Host, during(unit(random)));
   for (const weakness of dials.weak) {

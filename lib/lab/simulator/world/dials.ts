@@ -24,6 +24,8 @@ export interface Dials {
   readonly load: LoadDials;
   /** Outlines, backfill and repair (historyFaults.ts). Absent: the run has none of their faults. */
   readonly history?: HistoryDials;
+  /** Pruning, long absences and repeated IDs (windowFaults.ts). Requires `dedupWindow` in the parameters. */
+  readonly window?: WindowDials;
   /** The faulty seats, at most f: liars, and seats whose stored state or signer is tampered with. */
   readonly weak: readonly Weakness[];
   /** How the validator set changes; requires `awayMs` in the parameters. Absent if the validator set is fixed. */
@@ -82,6 +84,24 @@ export interface HistoryDials {
   readonly outageMs: number;
   /** Probability that a liar falsifies, truncates or withholds a range or an outline. */
   readonly falseResponses: number;
+}
+
+export interface WindowDials {
+  /** The log entries that host i keeps, at index i mod length; null if the host never prunes. */
+  readonly keep: readonly (number | null)[];
+  /** As in {@link HistoryDials}. */
+  readonly farBehind: number;
+  /** Mean time between two bursts of submissions, and the size of the largest burst. */
+  readonly burstEveryMs: number;
+  readonly burstMax: number;
+  /** Mean time until a host is away, a link stalls, or a client submits a final transaction again. */
+  readonly faultEveryMs: number;
+  /** The longest absence or stall. */
+  readonly awayMs: number;
+  /** The probability that a host crashes around a write that prunes or adopts an anchor. */
+  readonly crashAtWrite: number;
+  /** The probability that a liar falsifies an anchor, and that it adds a final transaction to its proposal. */
+  readonly lies: number;
 }
 
 export interface NodeDials {

@@ -16,6 +16,7 @@ import {
 } from "@/lib/lab/simulator/faults/failures";
 import { attack } from "@/lib/lab/simulator/faults/faultyObservers";
 import { historyFault } from "@/lib/lab/simulator/faults/historyFaults";
+import { burst, goAway, windowFault } from "@/lib/lab/simulator/faults/windowFaults";
 import { carryThrough } from "@/lib/lab/simulator/hosts/disk";
 import { actLate, boot, dispatch } from "@/lib/lab/simulator/hosts/host";
 import { submit } from "@/lib/lab/simulator/hosts/load";
@@ -61,8 +62,16 @@ export function happen(world: World, event: SimEvent): void {
     case "damage":
     case "seated":
       return PASSAGES[event.type](world, hostAt(world, event.host));
+    case "reconnect":
+      return connectAll(world, hostAt(world, event.host));
     case "historyFault":
       return historyFault(world, event.number);
+    case "windowFault":
+      return windowFault(world, event.number);
+    case "burst":
+      return burst(world, event.number);
+    case "away":
+      return goAway(world, hostAt(world, event.host), event.forMs);
     case "crashAll":
       return world.healed ? undefined : crashAll(world);
     case "join":
@@ -265,6 +274,7 @@ function heal(world: World): void {
   for (const host of world.hosts) {
     host.failNext = false;
     host.fullUntilMs = 0;
+    host.offlineUntilMs = 0;
     host.crashAfter = null;
     if (host.role === "secondTab" && host.present) leave(world, host);
     if (

@@ -94,6 +94,8 @@ export interface Host {
   readonly copies: { readonly atMs: number; readonly disk: MemoryTables }[];
   /** The disk is full, and writes fail, until this time. */
   fullUntilMs: number;
+  /** The host runs, but gets no links until this time or until healing. */
+  offlineUntilMs: number;
   failNext: boolean;
   /** Null while crashed. */
   node: NodeState | null;
@@ -146,11 +148,16 @@ export type SimEvent =
   | { readonly type: "linkDown"; readonly host: number; readonly other: number; readonly epoch: number }
   | { readonly type: "submit" | "attack"; readonly number: number }
   | { readonly type: RepeatedFault; readonly number: number }
-  | { readonly type: "restart" | "resume" | "arrive" | "leave" | "damage" | "seated"; readonly host: number }
+  | {
+      readonly type: "restart" | "resume" | "arrive" | "leave" | "damage" | "seated" | "reconnect";
+      readonly host: number;
+    }
   /** Actions of users (people.ts). */
   | { readonly type: PeopleEvent; readonly number: number }
   | { readonly type: "join"; readonly cuts: number }
-  | { readonly type: "historyFault"; readonly number: number }
+  | { readonly type: "historyFault" | "windowFault" | "burst"; readonly number: number }
+  /** The host crashes or pauses for a long time (windowFaults.ts). */
+  | { readonly type: "away"; readonly host: number; readonly forMs: number }
   | { readonly type: "crashAll" }
   | { readonly type: "heal" };
 

@@ -1,0 +1,58 @@
+/** P22: what a liar sends in place of an honest response to `wantAnchor`. Liars keep lying after healing. */
+import { chance, pick, type Random } from "@/lib/lab/simulator/world/random";
+import { streamOf } from "@/lib/lab/simulator/world/streams";
+import type { Host, World } from "@/lib/lab/simulator/world/world";
+import type { Anchor, WireMessage } from "@/lib/protocol/wire/message";
+import { injectFault } from "./draws";
+import { retimed, withForgedSignatures } from "./historyFaults";
+
+/** @param responseFor the honest response of a table with another window */
+export function falsifiedAnchor(
+  world: World,
+  host: Host,
+  honest: Anchor,
+  responseFor: (window: number) => WireMessage,
+): Anchor {
+  const { window, params } = world.dials;
+  if (window === undefined || !host.liar) return honest;
+  const random = streamOf(world, `false anchors ${host.index}`);
+  if (!chance(random, window.lies)) return honest;
+  const which = `${random.purpose}#${random.counter}`;
+  // Everything in such an anchor is true, but less than a window follows its block.
+  if (chance(random, 0.4)) {
+    const recent = responseFor(pick(random, [1, (params.dedupWindow ?? 0) - 1]));
+    return recent.type === "anchor" && recent.start !== null && injectFault(world, "too recent anchor", which)
+      ? recent
+      : honest;
+  }
+  const sent = honest.start === null ? withFalseSteps(random, honest) : withFalseStart(random, honest);
+  return sent !== null && injectFault(world, "false anchor", which) ? sent : honest;
+}
+
+function withFalseSteps(random: Random, anchor: Anchor): Anchor | null {
+  const [first, ...rest] = anchor.steps;
+  if (first === undefined) return null;
+  const signatures = first.certificate.signatures.map(() => new Uint8Array(64));
+  const steps = pick(random, [
+    rest,
+    [{ ...first, seats: first.seats.toReversed() }, ...rest],
+    [{ ...first, certificate: { ...first.certificate, signatures } }, ...rest],
+  ]);
+  return { ...anchor, steps };
+}
+
+function withFalseStart(random: Random, anchor: Anchor): Anchor | null {
+  const { start } = anchor;
+  if (start === null) return null;
+  const { block, head, edge } = start;
+  const falseEdge = { edge: edge.map((tile) => tile.map((byte) => byte ^ 1)) };
+  const changed = pick(random, [
+    falseEdge,
+    falseEdge,
+    { block: retimed(block) },
+    { block: withForgedSignatures(block) },
+    { block: { ...block, body: block.body.toReversed() } },
+    { head: { ...head, header: { ...head.header, logSize: head.header.logSize + 1 } } },
+  ]);
+  return { ...anchor, start: { ...start, ...changed } };
+}

@@ -1,0 +1,50 @@
+/** The observers of a table with the parameter `submitters` (P19). The first has the listed key, and the others have none. */
+import { injectFault } from "@/lib/lab/simulator/faults/draws";
+import { peerOf, send } from "@/lib/lab/simulator/network/network";
+import { cryptoOf, signerOf } from "@/lib/lab/simulator/world/keys";
+import type { Host, World } from "@/lib/lab/simulator/world/world";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
+import { txIdOf } from "@/lib/protocol/chain/transaction";
+import type { WireMessage } from "@/lib/protocol/wire/message";
+
+/** The key indexes of the listed key, and of one that is not listed. No validator or newcomer has them. */
+export const SUBMITTER_KEY = 24;
+const UNLISTED_KEY = 25;
+
+/** A real link proves a session key of its own. Here any key that differs between hosts will do. */
+export const sessionOf = ({ index }: Host): PublicKey => signerOf(index).publicKey;
+
+const observersOf = ({ hosts, table }: World): Host[] =>
+  table.params.submitters === undefined
+    ? []
+    : hosts.filter(({ role, joinsForProbe }) => role === "observer" && !joinsForProbe);
+
+/** The proof with which the host starts; null unless the host has the listed key. */
+export const submitterProofOf = (world: World, host: Host): SubmitterProof | null =>
+  observersOf(world)[0] === host ? proofOf(world, SUBMITTER_KEY, host) : null;
+
+function proofOf({ dials }: World, key: number, host: Host): SubmitterProof {
+  const session = sessionOf(host);
+  const signature = cryptoOf(dials.tier).sign(signerOf(key), submitterBytes(session));
+  return { type: "submitter", key: signerOf(key).publicKey, session, signature };
+}
+
+/**
+ * An observer without the listed key sends a transaction to all its peers, including the observer that may submit. It
+ * first shows a copy of that observer's proof, and a valid proof of an unlisted key.
+ */
+export function submitUnauthorised(world: World, number: number): void {
+  const [submitter, outsider] = observersOf(world);
+  if (submitter === undefined || !outsider?.node || !injectFault(world, "unauthorised submission", `${number}`)) return;
+  const tx = { version: 1, namespace: 5, salt: Uint8Array.of(number >>> 8, number), payload: new Uint8Array(4) };
+  const id = txIdOf(world.table.networkId, tx);
+  world.oracle.log.unauthorised.add(id);
+  const messages: readonly WireMessage[] = [
+    proofOf(world, SUBMITTER_KEY, submitter),
+    proofOf(world, UNLISTED_KEY, outsider),
+    { type: "transactions", txs: [tx], after: ["none"], pendingAt: world.oracle.log.ids.length },
+  ];
+  for (const [index, { epoch }] of outsider.links)
+    for (const message of messages) send(world, outsider, peerOf(index, epoch), message);
+}

@@ -1,0 +1,136 @@
+/**
+ * Checks pruning and joining by an anchor (P22). S19: a correct host always stores the whole window and every block that
+ * changes the validator set, votes only with the whole window, and stores little more than `keep` if it prunes.
+ * S20: a host reports a transaction as expired only after it has fallen behind by more than a window.
+ */
+import { finalIn } from "@/lib/lab/simulator/hosts/finals";
+import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
+import type { Height, TxId } from "@/lib/protocol/chain/ids";
+import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { idOfHeader } from "./ownCodec";
+import { releasePromise } from "./pool";
+import type { Demand } from "./progress";
+import { latestSet, seatAt } from "./setBooks";
+import { fail } from "./state";
+import { logSizeAt, windowOf } from "./window";
+
+/** The host's `keep` setting; null if it never prunes. */
+export function keepOf({ dials: { window } }: World, { index }: Host): number | null {
+  return window?.keep[index % window.keep.length] ?? null;
+}
+
+/** S19: checks a write of a correct host before the disk performs it. */
+export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<NodeEffect, { type: "write" }>): void {
+  if (world.dials.window === undefined) return;
+  const { log, sets, chain } = world.oracle;
+  // After an anchor, a host passes through decided heights, at which its votes cannot make an invalid block final.
+  if (vote !== null && !chain.has(vote.height)) judgeVoter(world, host, vote.height);
+  const block = batch.final?.anchor ? batch.final.blocks[0] : undefined;
+  if (block === undefined) return;
+  const [tip, { height }] = [host.node?.core.tip.height ?? 0, block.header];
+  if (idOfHeader(block.header) !== chain.get(height)?.blockId || block.txIds.join() !== chain.get(height)?.txIds.join())
+    fail("S17", `host ${host.index} adopts an anchor at height ${height} that is not the final block`);
+  const position = logSizeAt(world, height - 1);
+  log.anchored.set(host.index, { position, behind: log.ids.length - logSizeAt(world, tip) });
+  mark(world, "a host joined by an anchor");
+  if (sets.some(({ from }) => from > tip + 1 && from <= height + 1))
+    mark(world, "a host joined by an anchor across a set change");
+}
+
+function judgeVoter(world: World, host: Host, height: Height): void {
+  const { log, sets } = world.oracle;
+  const size = logSizeAt(world, height - 1);
+  // A block that is being written counts, because the machine keeps its IDs in memory.
+  const lacking = lackingIn(world, host, size, (position) => finalIn(host, log.heights[position] ?? 0) !== null);
+  if (lacking !== null) fail("S19", `host ${host.index} votes at height ${height} without log entry ${lacking}`);
+  if (!log.anchored.has(host.index)) return;
+  mark(world, "a validator voted after joining by an anchor");
+  const isNewcomer = host.role === "newcomer" && !sets[0]?.keys.includes(host.index);
+  if (isNewcomer && world.hosts.every(({ disk, node }) => node === null || disk.kept.logIndex > 0))
+    mark(world, "a newcomer voted although all peers had pruned");
+}
+
+/** The first position of the window before `size` whose ID a lookup on the host's disk would not find; null if none. */
+function lackingIn(
+  world: World,
+  { disk }: Host,
+  size: number,
+  isExcused: (position: number) => boolean,
+): number | null {
+  for (let position = Math.max(0, size - windowOf(world)); position < size; position++) {
+    const place = disk.places.get(world.oracle.log.ids[position] as TxId);
+    if ((place?.index ?? -1) < position && !isExcused(position)) return position;
+  }
+  return null;
+}
+
+/** S19: checks the disk of a correct host after a write, and after a restart. */
+export function judgeStore(world: World, host: Host): void {
+  const { disk, index } = host;
+  const { chain, sets } = world.oracle;
+  // The oracle learns of a synced block only after its write.
+  if (world.dials.window === undefined || disk.blocks.length > chain.size) return;
+  const size = logSizeAt(world, disk.blocks.length);
+  // Catch-up sync completes the window after an anchor.
+  const anchor = world.oracle.log.anchored.get(index)?.position ?? 0;
+  const lacking = lackingIn(world, host, size, (position) => position < anchor);
+  if (lacking !== null)
+    fail("S19", `host ${index} lacks entry ${lacking} of its log of ${size}, which is in the window`);
+  for (const { from } of sets.slice(1)) {
+    if (from - 1 > disk.blocks.length) break;
+    const block = disk.blocks[from - 2];
+    if (block === undefined || idOfHeader(block.header) !== chain.get(from - 1)?.blockId)
+      fail("S19", `host ${index} lacks block ${from - 1}, which changes the validator set`);
+    if (from < disk.kept.height) mark(world, "a host pruned the blocks around a set change");
+  }
+  const keep = keepOf(world, host);
+  if (disk.kept.logIndex === 0 || world.oracle.log.anchored.has(index)) return;
+  if (keep === null || disk.ids.length < keep)
+    fail("S19", `host ${index} has pruned its log to ${disk.ids.length} entries, want ${keep ?? "all"}`);
+  mark(world, "a host pruned");
+}
+
+/** S19 at the end of a run: every pruning host that runs has dropped what it need not keep. */
+export function judgeSizes(world: World): void {
+  const { chain, sets } = world.oracle;
+  const largest = Math.max(0, ...[...chain.values()].map(({ txIds }) => txIds.length));
+  for (const host of world.hosts) {
+    const [keep, { disk, index }] = [keepOf(world, host), host];
+    if (keep === null || host.node === null || !isCorrect(host)) continue;
+    // A host prunes in steps, and only whole blocks.
+    const bound = 2 * Math.max(keep, windowOf(world)) + 2 * largest;
+    if (disk.ids.length > bound || disk.places.size > bound)
+      fail("S19", `host ${index} stores ${disk.ids.length} log entries, want at most ${bound}`);
+    const old = disk.blocks.slice(0, disk.kept.height - 1).filter((block) => block).length;
+    if (old >= sets.length) fail("S19", `host ${index} stores ${old} blocks below its first kept height`);
+  }
+}
+
+/** S20: a correct host reports own transactions as expired, so they need not become final. */
+export function judgeExpired(world: World, host: Host, ids: readonly TxId[]): void {
+  const behind = world.oracle.log.anchored.get(host.index)?.behind ?? 0;
+  if (behind <= windowOf(world))
+    fail("S20", `host ${host.index} reports ${ids[0]} as expired, although it lacked only ${behind} log entries`);
+  for (const id of ids) releasePromise(world.oracle, host, id);
+  mark(world, "a pending transaction expired");
+}
+
+const VOTE_MS = 10_000;
+const VOTE_BLOCKS = 16;
+
+/** L8: a newcomer that has got its seat casts a vote, whatever its peers have pruned. */
+export function voteDemand(world: World, newcomer: Host): Demand {
+  const { oracle } = world;
+  const { from } = latestSet(oracle);
+  const hasVoted = (height: Height): boolean =>
+    [...(oracle.heights.get(height)?.slots.keys() ?? [])].some((slot) =>
+      slot.startsWith(`${seatAt(world, height, newcomer)}/`),
+    );
+  return {
+    invariant: "L8",
+    ms: VOTE_MS,
+    blocks: VOTE_BLOCKS,
+    isMet: () => [...oracle.heights.keys()].some((height) => height >= from && hasVoted(height)),
+    describe: () => `host ${newcomer.index} has not voted; its tip is ${newcomer.node?.core.tip.height}`,
+  };
+}
