@@ -44,7 +44,8 @@ export function targetOf(targets: readonly Target[], seed: number): Target {
   const dear = targets.filter(({ every }) => every > 1);
   const cheap = targets.filter(({ every }) => every === 1);
   const due = dear.find(({ every }, i) => seed % every === i % every);
-  return due ?? present(cheap[seed % cheap.length] ?? targets[0], "a target");
+  // With a remainder in place of the draw, a slow target could take all the cases of a fast one.
+  return due ?? present(cheap[seededDraw(~seed)(cheap.length - 1)] ?? targets[0], "a target");
 }
 
 async function attempt(target: Target, seed: number, tally: FuzzTally): Promise<string | undefined> {
