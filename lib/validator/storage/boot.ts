@@ -7,6 +7,7 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import type { Candidate } from "@/lib/validator/records/blocks";
 import type { Engine, Reader, TableName } from "./engine";
 import { unpackIds } from "./idsRecord";
+import { readKept } from "./keptMark";
 import { blockKey, EVERYTHING, within } from "./keys";
 import type { PoolIndex } from "./poolIndex";
 import {
@@ -18,7 +19,7 @@ import {
   readSets,
   usablePromise,
 } from "./readSet";
-import { readKept, readTip } from "./reads";
+import { readTip } from "./reads";
 import {
   type CandidateRecord,
   candidateRecord,

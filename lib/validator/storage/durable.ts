@@ -2,7 +2,8 @@
  * The store on any engine (engine.ts): group commit in front of it, the index of transaction ids and that of the pool
  * beside it. apply.ts decides what a batch does; the engine makes bytes durable.
  */
-import type { Height } from "@/lib/protocol/chain/ids";
+import type { Height, TxId } from "@/lib/protocol/chain/ids";
+import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { PoolEntry, WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 import { applyBatch, type TipMark } from "./apply";
 import { type Birth, readBootImage } from "./boot";
@@ -10,11 +11,15 @@ import type { Change, Engine } from "./engine";
 import { type Answer, answerEach, createGroupCommit } from "./groupCommit";
 import { type IdIndex, openIdIndex } from "./idIndex";
 import { unpackIds } from "./idsRecord";
+import { isInWindow, isPrunable } from "./kept";
+import { readKept } from "./keptMark";
 import { below, EVERYTHING, only } from "./keys";
 import { type Placed, readLogPart } from "./logReads";
 import { createPoolIndex, type PoolIndex } from "./poolIndex";
-import { loadReadSet, readFloor, scopeOf } from "./readSet";
-import { readBlocks, readKept, readLastBlock, readMissing, readTile, readTip } from "./reads";
+import { createPoolWrites, type PoolWrites, type Submitted } from "./poolWrites";
+import { createPruner, type Pruner } from "./pruning";
+import { loadReadSet, readFloor, readSealed, scopeOf } from "./readSet";
+import { readBlocks, readLastBlock, readMissing, readTile, readTip } from "./reads";
 import { rebuilding } from "./rebuild";
 import { DamagedRecord, open, openWhole, poolRecord } from "./records";
 import { createReserve, isQuota, type Reserve } from "./reserve";
@@ -33,7 +38,7 @@ export interface DurableOptions {
 }
 
 export interface DurableStore extends Store {
-  /** Resolves when the id index has no work under way. */
+  /** Resolves when neither pruning nor the ID index has work under way. */
   settled(): Promise<void>;
 }
 
@@ -46,11 +51,17 @@ export async function openDurableStore(
   const rebuilt = <T>(read: () => Promise<T>): Promise<T> => rebuilding(engine, read);
   const stored = openIdIndex(engine, vrfSecret, options.shape);
   const index: IdIndex = { ...stored, find: (ids) => rebuilt(() => stored.find(ids)) };
-  const pool = await openPoolIndex(engine, index);
+  const pool = await openPoolIndex(engine);
   const floor = await engine.read(["marks"], readFloor);
+  let sealed: SignedGenesis | null = null;
   const memory: Memory = {
     index,
     pool,
+    pruner: createPruner(engine, ({ logIndex }) => index.dropBelow(logIndex)),
+    async sealed() {
+      sealed ??= await rebuilt(() => engine.read(["marks"], readSealed));
+      return sealed;
+    },
     tip: await rebuilt(() => engine.read(["blocks", "ids"], readTip)),
     voteFloor: floor === "damaged" ? Number.POSITIVE_INFINITY : floor,
   };
@@ -63,7 +74,9 @@ export async function openDurableStore(
     async boot() {
       const image = await rebuilt(() => readBootImage(engine, birth, pool));
       // Submissions that were final already when they were written are removed here.
-      await dropFinal(memory, image.pool);
+      const final = await finalAmong(memory, image.pool);
+      if (final.length > 0 && isPrunable(memory.tip?.header)) await writes.submit({ dropFromPool: final });
+      else pool.remove(final);
       return { ...image, pool: image.pool.filter(({ id }) => pool.has(id)) };
     },
     write: (batch) => writes.submit(batch),
@@ -92,7 +105,7 @@ export async function openDurableStore(
       }
       return { usedBytes, quotaBytes: (await reserve.keep()) ? quotaBytes : usedBytes };
     },
-    settled: index.settled,
+    settled: () => memory.pruner.settled().then(index.settled),
     close() {
       writes.close();
       engine.close();
@@ -117,6 +130,9 @@ async function withReserve<T>(reserve: Reserve, batches: readonly WriteBatch[], 
 /** What is kept in memory; it changes when a write is durable. */
 interface Memory extends Known {
   readonly index: IdIndex;
+  readonly pool: PoolIndex;
+  readonly pruner: Pruner;
+  sealed(): Promise<SignedGenesis | null>;
   tip: TipMark | null;
   voteFloor: Height;
 }
@@ -129,8 +145,11 @@ async function commit(
 ): Promise<readonly Answer<WriteResult>[]> {
   const emptied = memory.pool.emptied();
   const tidied = emptied.map((key): Change => ({ type: "remove", table: "pool", range: only(key) }));
+  const submitted = await lookUpSubmitted(memory, batches);
+  const poolWrites = (): PoolWrites => createPoolWrites(memory.pool, submitted);
   const { writes, answers } =
-    (await commitVotes(engine, memory, batches, tidied)) ?? (await commitFully(engine, memory, batches, tidied));
+    (await commitVotes(engine, memory, poolWrites(), batches, tidied)) ??
+    (await commitFully(engine, memory, poolWrites(), batches, tidied));
   memory.pool.forget(emptied);
   remember(memory, writes);
   for (const [i, { voteFloor = 0 }] of batches.entries())
@@ -142,17 +161,20 @@ async function commit(
 const commitFully = (
   engine: Engine,
   memory: Memory,
+  pool: PoolWrites,
   batches: readonly WriteBatch[],
   tidied: readonly Change[],
 ): Promise<Committed> =>
   engine.write(scopeOf(batches, tidied.length > 0), "strict", async (reader) => {
     const reads = await loadReadSet(reader, batches, memory.tip?.header.height ?? 0, engine.isAlone);
-    const writes = createWriteSet(reads, memory.tip, memory.pool);
+    const writes = createWriteSet(reads, memory.tip, pool);
     const answers = answerEach(batches, (batch) => {
       if (batch.final !== undefined) refuseOvertaken(memory, reads.tipHeight);
       return applyBatch(writes.tables, batch);
     });
-    return { changes: [...writes.changes, ...tidied], value: { writes, answers } };
+    const isExact = isPrunable(writes.tables.tip?.header) || batches.some(({ dropFromPool }) => dropFromPool);
+    const removals = isExact ? await pool.removals(reader) : [];
+    return { changes: [...writes.changes, ...removals, ...pool.puts(), ...tidied], value: { writes, answers } };
   });
 
 /** Refuses blocks after another store has appended some to the same data: this store's index lacks them. */
@@ -165,18 +187,21 @@ function refuseOvertaken({ tip }: Memory, height: number): void {
     );
 }
 
-function remember(memory: Memory, { appended, skipped, pooled }: WriteSet): void {
-  for (const { key, ids } of pooled) memory.pool.add(key, ids);
-  const grown = appended.map(({ header: { height, logSize }, txIds }) => ({
-    first: logSize - txIds.length,
-    part: { filled: [{ height, count: txIds.length }], ids: txIds },
-  }));
-  for (const { first, part } of [...skipped, ...grown]) {
-    memory.index.add(first, part);
-    memory.pool.remove(part.ids);
-  }
-  const last = appended.at(-1);
-  if (last !== undefined) memory.tip = { blockId: last.blockId, header: last.header };
+function remember(memory: Memory, { tables, pool, logged, anchors, prunes }: WriteSet): void {
+  pool.remember();
+  for (const { logIndex } of anchors) memory.index.dropBelow(logIndex);
+  for (const { first, part } of logged) memory.index.add(first, part);
+  memory.tip = tables.tip;
+  for (const logIndex of prunes) memory.pruner.request(logIndex);
+}
+
+/** In version 3 a submission that became final while it waited for its write must not be stored (poolWrites.ts). */
+async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): Promise<Submitted> {
+  const ids = batches.flatMap(({ pool = [] }) => pool.map(({ id }) => id));
+  const found = isPrunable(memory.tip?.header) ? await memory.index.find(ids) : [];
+  const places = new Map(ids.map((id, i) => [id, found[i] ?? null]));
+  const isNeeded = ids.length > 0 && (found.some((place) => place !== null) || batches.some(({ final }) => final));
+  return { places, sealed: isNeeded ? await memory.sealed() : null };
 }
 
 /** The end of the log is in memory, with the heights that these records had before. */
@@ -184,7 +209,7 @@ function indexAgain(index: IdIndex, records: readonly Placed[]): void {
   for (const { first, record } of records) index.add(first, { filled: record.filled, ids: unpackIds(record.ids) });
 }
 
-async function openPoolIndex(engine: Engine, index: IdIndex): Promise<PoolIndex> {
+async function openPoolIndex(engine: Engine): Promise<PoolIndex> {
   const pool = createPoolIndex();
   const entries = await engine.read(["pool"], (reader) => reader.entries("pool", EVERYTHING));
   for (const { key, value } of entries) {
@@ -194,7 +219,6 @@ async function openPoolIndex(engine: Engine, index: IdIndex): Promise<PoolIndex>
       key,
       waiting.map(({ id }) => id),
     );
-    await dropFinal({ pool, index }, waiting);
   }
   return pool;
 }
@@ -209,8 +233,11 @@ async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEn
   });
 }
 
-async function dropFinal({ pool, index }: Pick<Memory, "pool" | "index">, entries: readonly PoolEntry[]) {
+/** The entries that are final within the window. Below the window, an ID in the pool was submitted again. */
+async function finalAmong({ index, tip, sealed }: Memory, entries: readonly PoolEntry[]): Promise<readonly TxId[]> {
   const ids = entries.map(({ id }) => id);
   const places = await index.find(ids);
-  pool.remove(ids.filter((_, i) => places[i] !== null));
+  if (places.every((place) => place === null)) return [];
+  const genesis = await sealed();
+  return ids.filter((_, i) => isInWindow(places[i] ?? null, genesis, tip?.header));
 }

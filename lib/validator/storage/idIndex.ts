@@ -7,40 +7,30 @@
 import type { Bytes } from "@/lib/base/bytes";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
+import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { TxPlace } from "@/lib/validator/records/blocks";
-import { mayHold } from "./bloom";
-import type { Engine, Reader } from "./engine";
-import { dropRun, loadRuns, mergeRuns, readBucket, writeRun } from "./idRuns";
-import { type IdsRecord, idIn, idsRecord, unpackIds } from "./idsRecord";
-import { EVERYTHING, numberKey, numberOf } from "./keys";
-import { countOf, type Placed as PlacedRecord, recordsAt } from "./logReads";
-import { open, openWhole } from "./records";
-import {
-  bucketKey,
-  bucketOf,
-  FANOUT,
-  idsOf,
-  type Key,
-  keyMaker,
-  type Run,
-  SHAPE,
-  type Shape,
-  type Spot,
-  spotsIn,
-} from "./runs";
+import type { Engine } from "./engine";
+import { confirm, type Runs, type Suspect, suspectsOf } from "./idLookUp";
+import { dropRun, dropRunsBelow, loadRuns, mergeRuns, writeRun } from "./idRuns";
+import { type IdsRecord, idsRecord, unpackIds } from "./idsRecord";
+import { readKept } from "./keptMark";
+import { below, EVERYTHING, numberOf } from "./keys";
+import { countOf } from "./logReads";
+import { openWhole } from "./records";
+import { bucketOf, endOf, FANOUT, idsOf, keyMaker, type Run, SHAPE } from "./runs";
 import { StorageError } from "./store";
 
 export interface IdIndex {
+  /** The newest place of each ID. */
   find(ids: readonly TxId[]): Promise<(TxPlace | null)[]>;
   /** A record of the log was written, at its end or in place of another one: `first` is its key. */
   add(first: number, part: LogPart): void;
+  /** The store has dropped the log below this position. */
+  dropBelow(logIndex: number): void;
   /** Resolves when the runs that are due are written. */
   settled(): Promise<void>;
 }
 
-/** Ids looked up in one go: their buckets are 16 MiB at the very most. */
-const SUSPECTS_AT_ONCE = 512;
 /** Damaged runs that one look-up may meet and rebuild before it fails. */
 const ATTEMPTS_MAX = 8;
 /** Blocks read in one go when the end of the log is loaded: at most 80 MiB of ids, usually far less. */
@@ -51,7 +41,16 @@ const BLOCKS_AT_ONCE = 64;
  * @param secret keys the buckets: see {@link keyMaker}.
  */
 export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdIndex {
-  const index: Index = { engine, shape, keyOf: keyMaker(secret), tail: new Map(), runs: [] };
+  const index: Index = {
+    engine,
+    shape,
+    keyOf: keyMaker(secret),
+    tail: new Map(),
+    runs: [],
+    from: 0,
+    end: 0,
+    isLoaded: false,
+  };
   /** Changes of runs, one after the other. */
   const serially = createSerialQueue();
   let growing = false;
@@ -74,7 +73,7 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
 
   /** Writes full runs. If that fails, their ids stay in memory until the next block. */
   async function growSoon(): Promise<void> {
-    if (growing || index.tail.size < shape.runIds) return;
+    if (growing || !hasFullRun(index)) return;
     growing = true;
     await serially(() => grow(index)).catch(ignoreFault);
     growing = false;
@@ -91,27 +90,35 @@ export function openIdIndex(engine: Engine, secret: Bytes, shape = SHAPE): IdInd
         });
         const damaged = await confirm(index, suspectsOf(index, ids, places), places);
         if (damaged === undefined) return places;
-        void begin(() => replace(index, damaged));
+        // A run that was merged or dropped during the look-up is not damaged.
+        if (index.runs.includes(damaged.run)) void begin(() => replace(index, damaged));
       }
       throw new StorageError("failed", "the index of transaction ids cannot be read");
     },
     add(first, part) {
-      void load();
       addToTail(index, first, part);
-      void growSoon();
+      load().then(growSoon, ignoreFault);
     },
-    settled: () => serially(async () => undefined),
+    dropBelow(logIndex) {
+      const isRunGone = Math.floor(logIndex / shape.runIds) > Math.floor(index.from / shape.runIds);
+      forgetBelow(index, logIndex);
+      // Runs that a failure or a crash leaves on the disk go with the next run.
+      if (isRunGone) serially(() => dropRunsBelow(engine, shape, logIndex)).catch(ignoreFault);
+    },
+    async settled() {
+      await reloading?.catch(ignoreFault);
+      await serially(async () => undefined);
+    },
   };
 }
 
-interface Index {
-  readonly engine: Engine;
-  readonly shape: Shape;
-  readonly keyOf: (id: TxId) => Key;
-  /** They cover the log from its beginning without gaps. */
-  runs: readonly Run[];
-  /** The end of the log, after the last run. */
+interface Index extends Runs {
+  /** The newest place of each ID after the last run. */
   tail: Map<TxId, Placed>;
+  /** The size of the log. */
+  end: number;
+  /** Until the first load, the tail has only the blocks that were added since the store was opened. */
+  isLoaded: boolean;
 }
 
 /** One object for each id: there may be millions of them a minute. */
@@ -120,60 +127,86 @@ interface Placed extends TxPlace {
   readonly first: number;
 }
 
-const covered = ({ runs, shape }: Index): number => runs.reduce((end, run) => end + idsOf(shape, run), 0);
+/** Where the next run begins. */
+function covered({ runs, shape, from }: Index): number {
+  const last = runs.at(-1);
+  return last === undefined ? from - (from % shape.runIds) : endOf(shape, last);
+}
+
+const hasFullRun = (index: Index): boolean => index.isLoaded && index.end >= covered(index) + index.shape.runIds;
 
 function addToTail(index: Index, first: number, { filled, ids }: LogPart): void {
-  const begin = covered(index);
+  const begin = Math.max(covered(index), index.from);
   let offset = 0;
   for (const { height, count } of filled)
     for (const end = offset + count; offset < end; offset++)
-      if (first + offset >= begin) index.tail.set(ids[offset] as TxId, { height, index: first + offset, first });
+      if (first + offset >= begin) place(index, ids[offset] as TxId, { height, index: first + offset, first });
+  index.end = Math.max(index.end, first + ids.length);
+}
+
+function place({ tail }: Index, id: TxId, placed: Placed): void {
+  if (placed.index >= (tail.get(id)?.index ?? 0)) tail.set(id, placed);
+}
+
+/** Sets the runs, without those that lie wholly below the kept log. */
+function setRuns(index: Index, runs: readonly Run[]): void {
+  index.runs = runs.filter((run) => endOf(index.shape, run) > index.from);
+}
+
+/** Forgets in memory what lies below this log position. */
+function forgetBelow(index: Index, from: number): void {
+  if (from <= index.from) return;
+  if (from > covered(index)) for (const [id, placed] of index.tail) if (placed.index < from) index.tail.delete(id);
+  index.from = from;
+  setRuns(index, index.runs);
 }
 
 /** Loads runs and tail from the disk, and replaces both at once: a look-up in between would miss ids. */
 async function reload(index: Index): Promise<void> {
-  const fresh: Index = { ...index, runs: await loadRuns(index.engine, index.shape), tail: new Map() };
-  for (let from: number | undefined = covered(fresh); from !== undefined; ) {
-    from = await loadTail(fresh, from);
+  const { engine, shape } = index;
+  const { logIndex: from } = await engine.read(["marks"], readKept);
+  const runs = await loadRuns(engine, shape, from);
+  const fresh: Index = { ...index, from, runs, tail: new Map(), end: from, isLoaded: true };
+  for (let at: number | undefined = covered(fresh); at !== undefined; ) {
+    at = await loadTail(fresh, at);
     await grow(fresh);
   }
-  // Blocks that were added during the load.
-  for (const [id, placed] of index.tail) if (placed.index >= covered(fresh)) fresh.tail.set(id, placed);
-  index.runs = fresh.runs;
-  index.tail = fresh.tail;
+  // What was pruned and added during the load.
+  forgetBelow(fresh, index.from);
+  const begin = Math.max(covered(fresh), fresh.from);
+  for (const [id, placed] of index.tail) if (placed.index >= begin) place(fresh, id, placed);
+  Object.assign(index, fresh, { end: Math.max(index.end, fresh.end) });
 }
 
 /** Moves the tail's full runs to the disk, and merges the last four runs when they have one level. */
 async function grow(index: Index): Promise<void> {
   const { engine, shape, keyOf, tail } = index;
-  for (let ids = fullRun(index); ids !== undefined; ids = fullRun(index)) {
+  while (hasFullRun(index)) {
+    // A run has fewer IDs than positions if the log begins inside it, or if an ID occurs again later.
+    const end = covered(index) + shape.runIds;
+    const ids = [...tail].filter(([, placed]) => placed.index < end);
     const entries = ids.map(([id, { first, index: at }]) => [keyOf(id), { first, offset: at - first }] as const);
-    const run = await writeRun(engine, shape, covered(index) / shape.runIds, entries);
-    index.runs = [...index.runs, run];
-    for (const [id] of ids) tail.delete(id);
+    const run = await writeRun(engine, shape, end / shape.runIds - 1, entries);
+    setRuns(index, [...index.runs, run]);
+    for (const [id, placed] of ids) if (tail.get(id)?.index === placed.index) tail.delete(id);
     for (let due = dueForMerge(index); due !== undefined; due = dueForMerge(index)) {
       const merged = await mergeRuns(engine, shape, due);
       if (merged === undefined) break;
-      index.runs = [...index.runs.slice(0, -FANOUT), merged];
+      setRuns(index, [...index.runs.slice(0, -FANOUT), merged]);
     }
   }
 }
 
-/** The ids of the next run in the order of the log, once it is full. */
-function fullRun(index: Index): [TxId, Placed][] | undefined {
-  const { tail, shape } = index;
-  if (tail.size < shape.runIds) return undefined;
-  const end = covered(index) + shape.runIds;
-  const ids = [...tail].filter(([, placed]) => placed.index < end);
-  return ids.length === shape.runIds ? ids.sort(([, a], [, b]) => a.index - b.index) : undefined;
-}
-
-/** The last four runs, if they are of one level and fill a run of the next. */
-function dueForMerge({ runs, shape }: Index): readonly Run[] | undefined {
+/**
+ * The last four runs, if they are of one level and fill a run of the next. A run can only be dropped as a whole, so a
+ * store that prunes makes no run that is larger than a quarter of the kept log.
+ */
+function dueForMerge({ runs, shape, from, end }: Index): readonly Run[] | undefined {
   const last = runs.slice(-FANOUT);
   const [eldest] = last;
   if (last.length < FANOUT || eldest === undefined || eldest.level >= shape.levels - 1) return undefined;
   if (last.some(({ level }) => level !== eldest.level)) return undefined;
+  if (from > 0 && FANOUT * idsOf(shape, eldest) > (end - from) / 4) return undefined;
   return eldest.number % FANOUT === 0 ? last : undefined;
 }
 
@@ -183,100 +216,14 @@ async function replace(index: Index, { run, key }: Suspect): Promise<void> {
   await reload(index);
 }
 
-interface Suspect {
-  /** Its place among the ids looked up. */
-  readonly at: number;
-  readonly id: TxId;
-  readonly key: Key;
-  readonly run: Run;
-}
-
-function suspectsOf({ runs, keyOf }: Index, ids: readonly TxId[], places: readonly (TxPlace | null)[]): Suspect[] {
-  const suspects: Suspect[] = [];
-  for (const [at, id] of ids.entries()) {
-    if (places[at] !== null) continue;
-    const key = keyOf(id);
-    for (const run of runs) if (mayHold(run.filter, ...key)) suspects.push({ at, id, key, run });
-  }
-  return suspects;
-}
-
-/** Writes the places of confirmed hits into `places`; returns the first suspect whose bucket cannot be read. */
-async function confirm(
-  { engine, shape }: Index,
-  suspects: readonly Suspect[],
-  places: (TxPlace | null)[],
-): Promise<Suspect | undefined> {
-  for (let from = 0; from < suspects.length; from += SUSPECTS_AT_ONCE) {
-    const some = suspects.slice(from, from + SUSPECTS_AT_ONCE);
-    const damaged = await engine.read(["buckets", "ids"], (reader) => lookUp(reader, shape, some, places));
-    if (damaged !== undefined) return damaged;
-  }
-  return undefined;
-}
-
-/** Each bucket and each block's ids are read once, however many of the suspects they hold. */
-async function lookUp(
-  reader: Reader,
-  shape: Shape,
-  suspects: readonly Suspect[],
-  places: (TxPlace | null)[],
-): Promise<Suspect | undefined> {
-  const bucketFor = ({ run, key }: Suspect): number => bucketOf(shape, run, key[0]);
-  const buckets = await readEach(
-    suspects.map((suspect) => [bucketKey(suspect.run, bucketFor(suspect)), suspect] as const),
-    (suspect) => readBucket(reader, suspect.run, bucketFor(suspect)),
-  );
-  const hits: { readonly suspect: Suspect; readonly spot: Spot }[] = [];
-  for (const suspect of suspects) {
-    const bucket = buckets.get(bucketKey(suspect.run, bucketFor(suspect)));
-    if (bucket === undefined) return suspect;
-    hits.push(...spotsIn(bucket, suspect.key).map((spot) => ({ suspect, spot })));
-  }
-  const records = await readEach(
-    hits.map(({ spot }) => [spot.first, spot.first] as const),
-    (first) => readIds(reader, first),
-  );
-  for (const { suspect, spot } of hits) {
-    const index = spot.first + spot.offset;
-    const { first, record } = spotIn(records.get(spot.first), spot) ?? (await recordWith(reader, index));
-    if (idIn(record.ids, index - first) === suspect.id)
-      places[suspect.at] = { height: heightAt(record.filled, index - first), index };
-  }
-  return undefined;
-}
-
-async function readEach<K, Q, T>(
-  questions: readonly (readonly [key: K, question: Q])[],
-  read: (question: Q) => Promise<T>,
-): Promise<Map<K, T>> {
-  const distinct = [...new Map(questions)];
-  return new Map(await Promise.all(distinct.map(async ([key, question]) => [key, await read(question)] as const)));
-}
-
-async function readIds(reader: Reader, first: number): Promise<IdsRecord | undefined> {
-  const key = numberKey(first);
-  const record = open("ids", key, idsRecord, await reader.get("ids", key));
-  return record === "damaged" ? undefined : record;
-}
-
-const spotIn = (record: IdsRecord | undefined, { first, offset }: Spot): PlacedRecord | undefined =>
-  record !== undefined && offset < countOf(record) ? { first, record } : undefined;
-
-/** Blocks have records of their own where one that was damaged held the ids of several (restore.ts). */
-async function recordWith(reader: Reader, index: number): Promise<PlacedRecord> {
-  const [found] = await recordsAt(reader, index, index + 1);
-  if (found === undefined) throw new StorageError("failed", `got no id at log position ${index}, want one`);
-  return found;
-}
-
 /** Adds the ids of some blocks from this log position on; returns where to continue, or undefined at the end. */
 async function loadTail(index: Index, from: number): Promise<number | undefined> {
-  const entries = await index.engine.read(["ids"], async (reader) => {
-    const first = await reader.lastKey("ids", { from: "", until: numberKey(from + 1) });
+  const entries = await index.engine.read(["ids", "marks"], async (reader) => {
+    forgetBelow(index, (await readKept(reader)).logIndex);
+    const first = await reader.lastKey("ids", below(Math.max(from, index.from) + 1));
     return reader.entries("ids", { from: first ?? "", until: EVERYTHING.until }, BLOCKS_AT_ONCE);
   });
-  let end = from;
+  let end = Math.max(from, index.from);
   for (const { key, value } of entries) {
     const first = numberOf(key);
     if (first > end)

@@ -15,6 +15,7 @@ import {
   bucketOf,
   bucketsOf,
   bucketWith,
+  endOf,
   FANOUT,
   filterBits,
   firstOf,
@@ -30,8 +31,8 @@ import {
   type Spot,
 } from "./runs";
 
-/** The runs that cover the log from its beginning without gaps; those after a gap are not used. */
-export async function loadRuns(engine: Engine, shape: Shape): Promise<Run[]> {
+/** The runs that cover the log from position `from` without gaps; those after a gap are not used. */
+export async function loadRuns(engine: Engine, shape: Shape, from: number): Promise<Run[]> {
   const entries = await engine.read(["runs"], (reader) => reader.entries("runs", EVERYTHING));
   const byFirst = new Map<number, Run>();
   // Keys begin with the level, so of two runs with the same beginning the larger one is kept.
@@ -41,12 +42,13 @@ export async function loadRuns(engine: Engine, shape: Shape): Promise<Run[]> {
     if (filter !== "damaged" && filter !== undefined) byFirst.set(firstOf(shape, run), { ...run, filter });
   }
   const runs: Run[] = [];
-  for (let run = byFirst.get(0); run !== undefined; run = byFirst.get(firstOf(shape, run) + idsOf(shape, run)))
-    runs.push(run);
+  const covering = [...byFirst.values()].filter((run) => firstOf(shape, run) <= from && from < endOf(shape, run));
+  const [largest] = covering.sort((a, b) => b.level - a.level);
+  for (let run = largest; run !== undefined; run = byFirst.get(endOf(shape, run))) runs.push(run);
   return runs;
 }
 
-/** Writes the run of level 0 with this number; `ids` are in the order of the log. */
+/** Writes the run of level 0 with this number. */
 export async function writeRun(
   engine: Engine,
   shape: Shape,
@@ -55,7 +57,7 @@ export async function writeRun(
 ): Promise<Run> {
   const run = { level: 0, number };
   const all = bucketWith(ids);
-  const filter = emptyFilter(ids.length, filterBits(shape, run));
+  const filter = emptyFilter(shape.runIds, filterBits(shape, run));
   forEachKey(all, (a, b) => addTo(filter, a, b));
   const buckets = redistribute([all], bucketsOf(shape, run), (a) => bucketOf(shape, run, a));
   const changes = [...putBuckets(run, 0, buckets), put("runs", runKey(run), plainRecord, filter)];
@@ -91,6 +93,16 @@ export async function mergeRuns(engine: Engine, shape: Shape, from: readonly Run
   ];
   await engine.write(["runs", "buckets"], "relaxed", async () => ({ changes: swap, value: undefined }));
   return { ...run, filter };
+}
+
+/** Removes the runs that lie wholly below this log position, and the buckets of unfinished merges there. */
+export function dropRunsBelow(engine: Engine, shape: Shape, logIndex: number): Promise<void> {
+  const changes = Array.from({ length: shape.levels }, (_, level): Change[] => {
+    const number = Math.floor(logIndex / idsOf(shape, { level }));
+    const range = { from: runKey({ level, number: 0 }), until: runKey({ level, number }) };
+    return number === 0 ? [] : (["runs", "buckets"] as const).map((table) => ({ type: "remove", table, range }));
+  }).flat();
+  return engine.write(["runs", "buckets"], "relaxed", async () => ({ changes, value: undefined }));
 }
 
 /** Removes a run whose bucket is missing or damaged, unless the bucket is readable by now. */

@@ -4,6 +4,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { cutFilled, type LogPart } from "@/lib/protocol/chain/logPart";
 import type { Engine, Reader } from "./engine";
 import { type IdsRecord, idsRecord, TX_ID_BYTES, unpackIds } from "./idsRecord";
+import { readKept } from "./keptMark";
 import { below, between, numberKey, numberOf } from "./keys";
 import { DamagedRecord, open } from "./records";
 
@@ -78,7 +79,8 @@ export const idsIn = (records: readonly Placed[], from: number, until: number): 
 
 /** The ids at log positions [from, until) with their blocks, up to the first that is not there. */
 export const readLogPart = (engine: Engine, from: number, until: number): Promise<LogPart> =>
-  engine.read(["ids"], async (reader) => {
+  engine.read(["ids", "marks"], async (reader) => {
+    if (from < (await readKept(reader)).logIndex) return { filled: [], ids: [] };
     const records = await recordsAt(reader, from, until);
     const filled = piecesOf(records, from, until).flatMap(({ record, begin, end }) =>
       cutFilled(record.filled, begin, end),

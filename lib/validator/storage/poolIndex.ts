@@ -8,6 +8,9 @@ import { numberKey } from "./keys";
 
 export interface PoolIndex {
   has(id: TxId): boolean;
+  ids(): Iterable<TxId>;
+  /** For each record that holds one of these IDs, how many of its other transactions are pending. */
+  countsWithout(ids: Iterable<TxId>): ReadonlyMap<string, number>;
   /** A key that sorts after all others, for a record whose first transaction is this one. */
   nextKey(first: TxId): string;
   add(key: string, ids: readonly TxId[]): void;
@@ -26,6 +29,15 @@ export function createPoolIndex(): PoolIndex {
   let next = 0;
   return {
     has: (id) => keyOf.has(id),
+    ids: () => keyOf.keys(),
+    countsWithout(ids) {
+      const counts = new Map<string, number>();
+      for (const id of ids) {
+        const key = keyOf.get(id);
+        if (key !== undefined) counts.set(key, (counts.get(key) ?? left.get(key) ?? 0) - 1);
+      }
+      return counts;
+    },
     nextKey: (first) => `${numberKey(next++)}/${first}`,
     add(key, ids) {
       next = Math.max(next, Number.parseInt(key, 16) + 1);

@@ -10,6 +10,7 @@ import { type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
 import type { Span } from "@/lib/validator/records/blocks";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import type { Reader, TableName } from "./engine";
+import { readSetChanges, type SetChange } from "./keptMark";
 import { numberKey, numberOf, onwards, SETS, slotKey, within } from "./keys";
 import { readMissing } from "./reads";
 import {
@@ -35,6 +36,8 @@ export interface ReadSet {
   readonly accused: ReadonlyMap<Seat, readonly Height[]>;
   readonly tipHeight: Height;
   readonly missing: Span | null;
+  /** Read only for an anchor. */
+  readonly setChanges: readonly SetChange[];
 }
 
 /** Above every attempt: no genesis may start while it is unknown which attempt was promised. */
@@ -80,12 +83,12 @@ export function scopeOf(batches: readonly WriteBatch[], collects: boolean): Tabl
   const touch = (...tables: readonly TableName[]): void => {
     for (const table of tables) scope.add(table);
   };
-  for (const { slots, certificates, candidates, final, voteFloor, pool, evidence } of batches) {
+  for (const { slots, certificates, candidates, final, voteFloor, pool, dropFromPool, evidence } of batches) {
     if (slots || voteFloor !== undefined) touch("slots");
     if (certificates) touch("certificates");
     if (candidates) touch("candidates", "bodies");
     if (final) touch("blocks", "ids", "bodies", "tiles", "candidates", "certificates");
-    if (pool) touch("pool");
+    if (pool || dropFromPool || final) touch("pool");
     if (evidence) touch("evidence");
   }
   if (collects) touch("pool");
@@ -106,6 +109,7 @@ export async function loadReadSet(
   const asks = (part: keyof WriteBatch): boolean => batches.some((batch) => batch[part] !== undefined);
   const slotKeys = batches.flatMap(({ slots = [] }) => slots.map((message) => slotKey(slotOf(message))));
   const seats = new Set(batches.flatMap(({ evidence = [] }) => evidence.map(({ first }) => first.seat)));
+  const isAnchored = batches.some(({ final }) => final?.anchor);
   const [voteFloor, promise, sealed, slots, certificates, candidates, accused, lastBlock, missing] = await Promise.all([
     asks("slots") || asks("voteFloor") ? readFloor(reader) : 0,
     asks("promisedAttempt") || asks("sealed") ? readPromise(reader) : -1,
@@ -117,7 +121,7 @@ export async function loadReadSet(
     asks("candidates") || asks("final") ? reader.keys("candidates", onwards(decided)) : [],
     Promise.all([...seats].map(async (seat) => [seat, await accusedAt(reader, seat)] as const)),
     asks("final") && !isAlone ? reader.lastKey("blocks", onwards(decided)) : undefined,
-    batches.some(({ final }) => final?.skipped !== undefined) ? readMissing(reader) : null,
+    isAnchored || batches.some(({ final }) => final?.skipped !== undefined) ? readMissing(reader) : null,
   ]);
   return {
     voteFloor,
@@ -129,6 +133,7 @@ export async function loadReadSet(
     accused: new Map(accused),
     tipHeight: lastBlock === undefined ? decided : numberOf(lastBlock),
     missing,
+    setChanges: isAnchored ? await readSetChanges(reader) : [],
   };
 }
 

@@ -2,20 +2,11 @@
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
-import { ALL_KEPT, type FinalBlock, type Kept, type Span } from "@/lib/validator/records/blocks";
+import type { FinalBlock, Span } from "@/lib/validator/records/blocks";
 import type { Engine, Entry, Reader } from "./engine";
 import { between, EVERYTHING, numberOf, tileRecordKey } from "./keys";
 import { idsIn, type Placed, recordsAt } from "./logReads";
-import {
-  type BlockRecord,
-  blockRecord,
-  bodyBytes,
-  keptRecord,
-  missingRecord,
-  openBody,
-  openWhole,
-  plainRecord,
-} from "./records";
+import { type BlockRecord, blockRecord, bodyBytes, missingRecord, openBody, openWhole, plainRecord } from "./records";
 import { StorageError } from "./store";
 
 export const readBlocks = (
@@ -113,9 +104,6 @@ export const readLastBlock = (engine: Engine, { from, until }: Span, logSizeMax:
 export async function readMissing(reader: Reader): Promise<Span | null> {
   return openWhole("marks", "missing", missingRecord, await reader.get("marks", "missing")) ?? null;
 }
-
-export const readKept = async (reader: Reader): Promise<Kept> =>
-  openWhole("marks", "kept", keptRecord, await reader.get("marks", "kept")) ?? ALL_KEPT;
 
 export const readTile = (engine: Engine, tier: number, column: number): Promise<Bytes | null> =>
   engine.read(["tiles"], async (reader) => {

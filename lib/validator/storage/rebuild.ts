@@ -14,10 +14,21 @@ import { appendToTiles, readNode, tileKey } from "@/lib/protocol/merkle/tiles";
 import { corrected } from "./corrections";
 import type { Engine, Put, Reader, TableName } from "./engine";
 import { idsRecord, recordOf } from "./idsRecord";
+import { keptFrom } from "./kept";
+import { readKept, readSetChanges } from "./keptMark";
 import { below, blockKey, EVERYTHING, type KeyRange, numberOf, onwards, tileRecordKey, within } from "./keys";
 import { idsIn, recordsAt } from "./logReads";
 import { readSealed } from "./readSet";
-import { type BlockRecord, blockRecord, DamagedRecord, openBody, openWhole, plainRecord, put } from "./records";
+import {
+  type BlockRecord,
+  blockRecord,
+  DamagedRecord,
+  keptRecord,
+  openBody,
+  openWhole,
+  plainRecord,
+  put,
+} from "./records";
 
 /** Runs `read`, and again after each damaged record that it met has been rebuilt. @throws what `read` throws otherwise */
 export async function rebuilding<T>(engine: Engine, read: () => Promise<T>): Promise<T> {
@@ -47,7 +58,35 @@ async function rebuild(engine: Engine, { table, key }: DamagedRecord): Promise<b
 }
 
 const derived = (reader: Reader, table: TableName, key: string): Promise<Put | undefined> | undefined =>
-  table === "ids" ? idsAnew(reader, key) : table === "tiles" ? tileAnew(reader, key) : undefined;
+  table === "ids"
+    ? idsAnew(reader, key)
+    : table === "tiles"
+      ? tileAnew(reader, key)
+      : table === "marks" && key === "kept"
+        ? keptAnew(reader)
+        : undefined;
+
+/**
+ * The history begins at the first stored block that does not change the set, or else at the tip. The blocks just before it
+ * may change the set and have been kept too; they stay in any case.
+ */
+async function keptAnew(reader: Reader): Promise<Put | undefined> {
+  const changes = new Set((await readSetChanges(reader)).map(({ height }) => height));
+  const entries = await reader.entries("blocks", EVERYTHING, changes.size + 1);
+  const first = entries.find(({ key }) => !changes.has(numberOf(key))) ?? entries.at(-1);
+  if (first === undefined) return undefined;
+  const { height, logIndex } = keptFrom(openBlock(first.key, first.value).header);
+  return put("marks", "kept", keptRecord, { height, logIndex: await firstLogged(reader, logIndex) });
+}
+
+/** The position from which the stored IDs reach up to `until` without a gap. The window may begin among them. */
+async function firstLogged(reader: Reader, until: number): Promise<number> {
+  for (let at = until; ; ) {
+    const [before] = at === 0 ? [] : await recordsAt(reader, at - 1, at);
+    if (before === undefined) return at;
+    at = before.first;
+  }
+}
 
 /** Block records read at once. */
 const BLOCKS_AT_ONCE = 256;
@@ -60,10 +99,12 @@ async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   if (sealed === null || tip === undefined) return undefined;
   const networkId = networkIdOf(sealed.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
-  const until = next === undefined ? tip.header.logSize : numberOf(next.key);
+  let from = await heightOfPosition(reader, first, tip.header.height);
+  // Pruning leaves a gap after a block that changes the set.
+  const alone = from < (await readKept(reader)).height ? await lastBlockIn(reader, below(from + 1)) : undefined;
+  const until = alone?.header.logSize ?? (next === undefined ? tip.header.logSize : numberOf(next.key));
   const filled: Filled[] = [];
   const ids: TxId[] = [];
-  let from = await heightOfPosition(reader, first, tip.header.height);
   while (first + ids.length < until) {
     const entries = await reader.entries("blocks", onwards(from), BLOCKS_AT_ONCE);
     if (entries.length === 0) return undefined;

@@ -3,7 +3,8 @@ import { cutFilled, type Filled } from "@/lib/protocol/chain/logPart";
 import type { FinalBlock, Span } from "@/lib/validator/records/blocks";
 import type { Change, Engine, Reader, TableName } from "./engine";
 import { idsRecord, recordOf } from "./idsRecord";
-import { numberKey, numberOf, only } from "./keys";
+import { readKept } from "./keptMark";
+import { numberKey, numberOf, only, setKey } from "./keys";
 import { countOf, findRecords, idsIn, type Placed } from "./logReads";
 import { withoutWhole } from "./missing";
 import { readMissing } from "./reads";
@@ -11,7 +12,10 @@ import { blockRecord, missingRecord, put, putBody } from "./records";
 
 /** Resolves to the records of ids that were written. */
 export const restoreBlock = (engine: Engine, block: FinalBlock): Promise<readonly Placed[]> =>
-  engine.write(["blocks", "ids", "bodies"], "strict", async (reader) => {
+  engine.write(["blocks", "ids", "bodies", "marks"], "strict", async (reader) => {
+    const { height } = block.header;
+    const isPruned = height < (await readKept(reader)).height;
+    if (isPruned && (await reader.get("marks", setKey(height + 1))) === undefined) return { changes: [], value: [] };
     const { changes, written } = await idsOf(reader, [block]);
     return { changes: [...recordsOf(block), ...changes], value: written };
   });
@@ -19,10 +23,12 @@ export const restoreBlock = (engine: Engine, block: FinalBlock): Promise<readonl
 /** Blocks that get lost in a crash are fetched again. Resolves to the records of ids that were written. */
 export const fillBlocks = (
   engine: Engine,
-  blocks: readonly FinalBlock[],
+  fetched: readonly FinalBlock[],
   whole: Span | null,
 ): Promise<readonly Placed[]> =>
   engine.write(["blocks", "ids", "bodies", "marks"], "relaxed", async (reader) => {
+    const kept = await readKept(reader);
+    const blocks = fetched.filter(({ header }) => header.height >= kept.height);
     const { changes, written } = await idsOf(reader, blocks);
     const missing = await readMissing(reader);
     const left = withoutWhole(missing, whole);

@@ -35,6 +35,7 @@ export interface Run extends RunId {
 
 export const idsOf = ({ runIds }: Shape, { level }: Pick<RunId, "level">): number => runIds * FANOUT ** level;
 export const firstOf = (shape: Shape, run: RunId): number => run.number * idsOf(shape, run);
+export const endOf = (shape: Shape, run: RunId): number => firstOf(shape, run) + idsOf(shape, run);
 export const bucketsOf = (shape: Shape, run: Pick<RunId, "level">): number => idsOf(shape, run) / shape.bucketIds;
 export const bucketOf = (shape: Shape, run: Pick<RunId, "level">, a: number): number =>
   Math.floor((a / 2 ** 32) * bucketsOf(shape, run));
@@ -88,7 +89,10 @@ export interface Spot {
   readonly offset: number;
 }
 
-/** The entries of a bucket, four words each: the key and the spot, in the byte order of this machine. */
+/**
+ * The entries of a bucket, four words each: the key and the spot, in the byte order of this machine. Of `first` a bucket
+ * holds the low 32 bits; the position of the run gives the others.
+ */
 export type Bucket = Uint32Array<ArrayBuffer>;
 const ENTRY_WORDS = 4;
 
@@ -101,12 +105,18 @@ export function bucketWith(entries: readonly (readonly [key: Key, spot: Spot])[]
   return bucket;
 }
 
-/** The positions of ids with this key: usually one, but two ids with the same 64 bits can be found in 2³² trials. */
-export function spotsIn(bucket: Bucket, [a, b]: Key): Spot[] {
+/**
+ * The positions of IDs with this key, in a run that begins at `runFirst`. Usually there is one, but an ID may occur again
+ * after the window, and two IDs with the same 64 bits can be found in 2³² trials.
+ */
+export function spotsIn(bucket: Bucket, [a, b]: Key, runFirst: number): Spot[] {
   const spots: Spot[] = [];
   for (let at = 0; at < bucket.length; at += ENTRY_WORDS)
-    if (bucket[at] === a && bucket[at + 1] === b)
-      spots.push({ first: bucket[at + 2] as number, offset: bucket[at + 3] as number });
+    if (bucket[at] === a && bucket[at + 1] === b) {
+      // A record of IDs may begin shortly before the run, so the distance is signed.
+      const distance = ((bucket[at + 2] as number) - (runFirst % 2 ** 32)) | 0;
+      spots.push({ first: runFirst + distance, offset: bucket[at + 3] as number });
+    }
   return spots;
 }
 

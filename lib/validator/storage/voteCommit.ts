@@ -8,7 +8,7 @@ import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 import { applyBatch, type TipMark } from "./apply";
 import type { Change, Engine, Put } from "./engine";
 import { type Answer, answerEach } from "./groupCommit";
-import type { PoolIndex } from "./poolIndex";
+import type { PoolWrites } from "./poolWrites";
 import { floorIn, type ReadSet, scopeOf } from "./readSet";
 import { createWriteSet, type WriteSet } from "./writeSet";
 
@@ -20,7 +20,6 @@ export interface Committed {
 /** What this store knows without reading. */
 export interface Known {
   readonly tip: TipMark | null;
-  readonly pool: PoolIndex;
   /** Nothing is signed below this height; another tab may have raised it further. */
   readonly voteFloor: Height;
 }
@@ -31,7 +30,8 @@ export interface Known {
  */
 export async function commitVotes(
   engine: Engine,
-  { tip, pool, voteFloor }: Known,
+  { tip, voteFloor }: Known,
+  pool: PoolWrites,
   batches: readonly WriteBatch[],
   besides: readonly Change[],
 ): Promise<Committed | null> {
@@ -43,7 +43,7 @@ export async function commitVotes(
   const fills = (change: Change): change is Put => change.type === "put" && change.table === "slots";
   const others = writes.changes.filter((change) => !fills(change));
   const scope = scopeOf(batches, besides.length > 0);
-  const added = await engine.add(scope, writes.changes.filter(fills), [...others, ...besides], FLOOR);
+  const added = await engine.add(scope, writes.changes.filter(fills), [...others, ...pool.puts(), ...besides], FLOOR);
   if (added === undefined) return null;
   const floor = floorIn(added.seen);
   return floor !== "damaged" && areAbove(floor) ? { writes, answers } : null;
@@ -64,4 +64,5 @@ const NOTHING: ReadSet = {
   accused: new Map(),
   tipHeight: 0,
   missing: null,
+  setChanges: [],
 };

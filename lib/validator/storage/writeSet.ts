@@ -2,15 +2,16 @@
  * The write set of a transaction: apply.ts applies batches to it, and it collects the changes for the engine. So a
  * group of batches costs one round of reads (readSet.ts) and one commit.
  */
-import type { Height, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
-import type { Candidate, FinalBlock, Span } from "@/lib/validator/records/blocks";
-import type { PoolEntry } from "@/lib/validator/records/writes";
+import { ALL_KEPT, type Candidate, type FinalBlock, type Kept, type Span } from "@/lib/validator/records/blocks";
 import type { Tables, TipMark } from "./apply";
 import type { Change, TableName } from "./engine";
 import { idsRecord, packIds, pieces, recordOf } from "./idsRecord";
+import { keptFrom } from "./kept";
+import type { SetChange } from "./keptMark";
 import {
   between,
   blockKey,
@@ -26,7 +27,8 @@ import {
   within,
 } from "./keys";
 import { withSkipped } from "./missing";
-import type { PoolIndex } from "./poolIndex";
+import type { PoolWrites } from "./poolWrites";
+import { marksOf, removals } from "./pruning";
 import type { ReadSet } from "./readSet";
 import {
   attemptRecord,
@@ -37,9 +39,7 @@ import {
   flagRecord,
   heightRecord,
   missingRecord,
-  POOL_CHUNK_MAX,
   plainRecord,
-  poolRecord,
   promisedNetworkRecord,
   put,
   putBody,
@@ -52,25 +52,24 @@ import { putStep } from "./steps";
 /** What a transaction changes. */
 export interface WriteSet {
   readonly tables: Tables;
+  /** Without the changes of the pool. */
   readonly changes: readonly Change[];
-  /** Final blocks in order, and the new records of the pool. */
-  readonly appended: readonly FinalBlock[];
-  /** What the log got besides their ids, in the records that hold it. */
-  readonly skipped: readonly { readonly first: number; readonly part: LogPart }[];
-  readonly pooled: readonly Pooled[];
+  readonly pool: PoolWrites;
+  /** The new records of IDs, by their first log position. */
+  readonly logged: readonly { readonly first: number; readonly part: LogPart }[];
+  /** Where the history restarts, for each anchor. */
+  readonly anchors: readonly Kept[];
+  /** The requests to prune, which follow the transaction. */
+  readonly prunes: readonly number[];
 }
 
-export interface Pooled {
-  readonly key: string;
-  readonly ids: readonly TxId[];
-}
-
-export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolIndex): WriteSet {
+export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolWrites): WriteSet {
   const writes: OpenWriteSet = {
     changes: [],
-    appended: [],
-    skipped: [],
-    pooled: [],
+    logged: [],
+    anchors: [],
+    prunes: [],
+    setChanges: [...reads.setChanges],
     pool,
     voteFloor: reads.voteFloor,
     promisedAttempt: reads.promisedAttempt,
@@ -88,10 +87,11 @@ export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolIn
 /** The read set with the batches applied so far, and the changes that they make. */
 interface OpenWriteSet {
   readonly changes: Change[];
-  readonly appended: FinalBlock[];
-  readonly skipped: { readonly first: number; readonly part: LogPart }[];
-  readonly pooled: Pooled[];
-  readonly pool: PoolIndex;
+  readonly logged: { readonly first: number; readonly part: LogPart }[];
+  readonly anchors: Kept[];
+  readonly prunes: number[];
+  readonly setChanges: SetChange[];
+  readonly pool: PoolWrites;
   voteFloor: Height | "damaged";
   promisedAttempt: number;
   sealed: SignedGenesis | null;
@@ -153,16 +153,19 @@ function tablesOf(writes: OpenWriteSet): Tables {
     keepCandidate: (candidate) => keepCandidate(writes, candidate),
     append: (block) => append(writes, block),
     skip: (part, until) => skip(writes, part, until),
-    restart: refuse,
-    pruneBelow: refuse,
-    dropFromPool: refuse,
+    restart: (kept, part) => restart(writes, kept, part),
+    pruneBelow: (logIndex) => writes.prunes.push(logIndex),
     forgetThrough(height) {
       forget(changes, "certificates", certificates, height);
       forget(changes, "candidates", candidates, height);
     },
     putTile: ({ tier, column, bytes }) => changes.push(put("tiles", tileRecordKey(tier, column), plainRecord, bytes)),
-    keepSet: (set) => changes.push(put("marks", setKey(set.from), setRecord, set)),
-    keepInPool: (entries) => keepInPool(writes, entries),
+    keepSet(set) {
+      changes.push(put("marks", setKey(set.from), setRecord, set));
+      if (writes.tip !== null) writes.setChanges.push(keptFrom(writes.tip.header));
+    },
+    keepInPool: (entries) => writes.pool.keep(entries, writes.tip?.header),
+    dropFromPool: writes.pool.drop,
     accuse(evidence) {
       const { seat, height } = evidence.first;
       accused.set(seat, [...(accused.get(seat) ?? []), height]);
@@ -185,28 +188,38 @@ function append(writes: OpenWriteSet, block: FinalBlock): void {
   const { header, blockId, txIds, body, certificate, certified } = block;
   const { height, logSize } = header;
   changes.push(put("blocks", numberKey(height), blockRecord, { blockId, header, certificate, certified }));
-  if (txIds.length > 0) {
-    const ids = recordOf({ filled: [{ height, count: txIds.length }], ids: txIds });
-    changes.push(put("ids", numberKey(logSize - txIds.length), idsRecord, ids));
-  }
+  if (txIds.length > 0) log(writes, logSize - txIds.length, { filled: [{ height, count: txIds.length }], ids: txIds });
   // The body of a candidate is durable already, and stays where it is.
   const durable = candidates.has(blockKey(height, blockId));
   if (!durable && body !== null && body.length > 0) changes.push(...putBody(height, blockId, body));
   for (const key of candidates)
     if (numberOf(key) === height && key !== blockKey(height, blockId)) changes.push(remove("bodies", within(key)));
-  writes.appended.push(block);
   writes.tip = { header, blockId };
 }
 
 /** P22: the ids are there from then on, and the blocks that are missing form one span with those that were before. */
 function skip(writes: OpenWriteSet, part: LogPart, until: Height): void {
-  const { changes, skipped, tip, missing } = writes;
-  for (const piece of pieces(part, tip?.header.logSize ?? 0)) {
-    changes.push(put("ids", numberKey(piece.first), idsRecord, recordOf(piece.part)));
-    skipped.push(piece);
-  }
+  const { changes, tip, missing } = writes;
+  for (const piece of pieces(part, tip?.header.logSize ?? 0)) log(writes, piece.first, piece.part);
   writes.missing = withSkipped(missing, tip?.header.height ?? 0, until);
   changes.push(put("marks", "missing", missingRecord, writes.missing));
+}
+
+/** The validator does not vote while it adopts an anchor, so one transaction may drop the whole history. */
+function restart(writes: OpenWriteSet, kept: Kept, part: LogPart): void {
+  const { changes, setChanges, missing } = writes;
+  changes.push(...removals(ALL_KEPT, kept, { from: 0, until: kept.logIndex }, setChanges), ...marksOf(kept, missing));
+  writes.missing = null;
+  writes.anchors.push(kept);
+  writes.pool.clear();
+  for (const piece of pieces(part, kept.logIndex)) log(writes, piece.first, piece.part);
+}
+
+/** Writes one record of IDs. */
+function log({ changes, logged, pool }: OpenWriteSet, first: number, part: LogPart): void {
+  changes.push(put("ids", numberKey(first), idsRecord, recordOf(part)));
+  logged.push({ first, part });
+  pool.settle(first, part);
 }
 
 /** Deletes the records of decided heights. */
@@ -214,22 +227,6 @@ function forget(changes: Change[], table: TableName, keys: Set<string>, through:
   const old = [...keys].filter((key) => numberOf(key) <= through);
   if (old.length > 0) changes.push(remove(table, between(Math.min(...old.map(numberOf)), through + 1)));
   for (const key of old) keys.delete(key);
-}
-
-function keepInPool({ changes, pooled, pool }: OpenWriteSet, entries: readonly PoolEntry[]): void {
-  const known = new Set<TxId>(pooled.flatMap(({ ids }) => ids));
-  const fresh = entries.filter(({ id }) => !pool.has(id) && !known.has(id) && known.add(id));
-  for (let from = 0; from < fresh.length; from += POOL_CHUNK_MAX) {
-    const chunk = fresh.slice(from, from + POOL_CHUNK_MAX);
-    const ids = chunk.map(({ id }) => id);
-    const key = pool.nextKey(ids[0] as TxId);
-    changes.push(put("pool", key, poolRecord, chunk));
-    pooled.push({ key, ids });
-  }
-}
-
-function refuse(): never {
-  throw new Error("the durable store cannot drop history yet");
 }
 
 const remove = (table: TableName, range: KeyRange): Change => ({ type: "remove", table, range });

@@ -5,6 +5,7 @@
 import { chainChecks } from "./chain";
 import type { Check } from "./check";
 import { poolChecks } from "./pool";
+import { prunedChecks } from "./pruned";
 import { sharingChecks } from "./sharing";
 import { skippedChecks } from "./skipped";
 import { votingChecks } from "./voting";
@@ -13,6 +14,7 @@ export const CONTRACT: readonly Check[] = [
   ...votingChecks,
   ...chainChecks,
   ...skippedChecks,
+  ...prunedChecks,
   ...poolChecks,
   ...sharingChecks,
 ];

@@ -1,0 +1,151 @@
+/** P19, P22: pruning, anchors and repeated IDs on a table of version 3. */
+import { present } from "@/lib/base/assert";
+import { ALL_KEPT, type FinalBlock } from "@/lib/validator/records/blocks";
+import type { TileWrite, WriteBatch } from "@/lib/validator/records/writes";
+import { beforeAndAfterCrash, check, type Place } from "./check";
+import { rejects, same } from "./expect";
+import { appendTo, comparePruned, firstPosition, type PrunedModel, pruneModel, submitTo } from "./prunedModel";
+import { pruned, sealedWithWindow, setAfter, unboundedBlock } from "./prunedSamples";
+import { bytesOf, finalOf, lastOf, sampleChain, samplePoolEntry } from "./samples";
+
+const WINDOW = 8;
+const final = (...blocks: readonly FinalBlock[]) => ({ blocks, tiles: [] });
+
+/** A whole number below the bound. */
+type Draw = (bound: number) => number;
+
+function drawFrom(seed: number): Draw {
+  let count = 0;
+  return (bound) => new DataView(bytesOf(`${seed}/${count++}`).buffer).getUint32(0) % bound;
+}
+
+/** There are few names, so IDs repeat in the log and meet entries of the pool. */
+const namesOf = (draw: Draw): string[] => [...new Set(Array.from({ length: draw(7) }, () => `${draw(40)}`))];
+
+/** The tiles of the two lowest tiers at both ends of these blocks. A store does not look into a tile. */
+function tilesOf(blocks: readonly FinalBlock[]): TileWrite[] {
+  const positions = [firstPosition(present(blocks[0], "a block")), lastOf(blocks).header.logSize];
+  return [0, 1].flatMap((tier) =>
+    positions.map((at) => ({ tier, column: Math.floor(at / 2 ** (8 * tier + 8)), bytes: bytesOf(`${tier}`) })),
+  );
+}
+
+/** Final blocks, of which all but the last may be skipped. With `entries`, an anchor that lies that much further on. */
+function grow(model: PrunedModel, draw: Draw, entries: number | null): WriteBatch {
+  const gap = entries === null ? undefined : { heights: draw(50), entries };
+  const blocks = [unboundedBlock(model.chain.at(-1), namesOf(draw), gap)];
+  for (let more = draw(4); more > 0; more--) blocks.push(unboundedBlock(lastOf(blocks), namesOf(draw)));
+  const [last, tiles] = [lastOf(blocks), tilesOf(blocks)];
+  const left = draw(3) === 0 ? blocks.slice(0, -1) : [];
+  const filled = left.flatMap(({ header: { height, txCount: count } }) => (count === 0 ? [] : [{ height, count }]));
+  const isChange = draw(5) === 0;
+  if (entries !== null) {
+    const { header } = present(blocks[left.length], "the first whole block");
+    model.kept = { height: header.height, logIndex: firstPosition(present(blocks[0], "a block")) };
+    model.pool = [];
+  }
+  appendTo(model, blocks);
+  model.tiles.push(...tiles);
+  for (const { header } of left) model.skipped.add(header.height);
+  if (isChange) model.changes.add(last.header.height);
+  return {
+    final: {
+      blocks: blocks.slice(left.length),
+      tiles,
+      ...(entries !== null && { anchor: true }),
+      ...(left.length > 0 && { skipped: { filled, ids: left.flatMap(({ txIds }) => txIds) } }),
+      ...(isChange && { set: setAfter(last) }),
+    },
+  };
+}
+
+/** The next write, which the model has applied already. */
+function nextBatch(model: PrunedModel, draw: Draw): WriteBatch {
+  const kind = draw(20);
+  if (kind === 0) return grow(model, draw, draw(2) * draw(70_000));
+  if (kind < 12) return grow(model, draw, null);
+  const pool = namesOf(draw).map(samplePoolEntry);
+  if (kind < 18) {
+    for (const entry of pool) submitTo(model, entry);
+    return { pool };
+  }
+  model.pool = model.pool.filter(({ id }) => pool.every((entry) => entry.id !== id));
+  return { dropFromPool: pool.map(({ id }) => id) };
+}
+
+async function followPruned({ store: first, crash }: Place, seed: number): Promise<void> {
+  const draw = drawFrom(seed);
+  const lists = { chain: [], tiles: [], pool: [], skipped: new Set<number>(), changes: new Set<number>() };
+  const model: PrunedModel = { ...lists, window: WINDOW, kept: ALL_KEPT };
+  let store = first;
+  await store.write({ sealed: sealedWithWindow(WINDOW) });
+  await store.write(grow(model, draw, [null, 230, 2 ** 32 - 30][seed % 3] ?? null));
+  for (let step = 0; step < 10; step++) {
+    await Promise.all(Array.from({ length: 1 + draw(5) }, () => store.write(nextBatch(model, draw))));
+    const late = model.chain.filter(({ header }) => model.skipped.has(header.height) && draw(3) === 0);
+    for (const block of late) {
+      await store.fill([block], null);
+      model.skipped.delete(block.header.height);
+    }
+    if (draw(2) === 0) {
+      const pruneBelow = lastOf(model.chain).header.logSize - WINDOW - draw(60);
+      await store.write({ pruneBelow });
+      pruneModel(model, pruneBelow);
+    }
+    await pruned(store);
+    if (draw(3) === 0) store = await crash();
+    await comparePruned(store, model);
+  }
+}
+
+/** Random histories. A third of them cross log position 2³². */
+const prunedHistories = (count: number) =>
+  Array.from({ length: count }, (_, seed) =>
+    check(`ends history ${seed} of anchors and pruning where the naive store does`, (place) =>
+      followPruned(place, seed),
+    ),
+  );
+
+export const prunedChecks = [
+  check("prunes nothing and takes no anchor before version 3", async ({ store }) => {
+    const chain = sampleChain(9, (i) => [`${i}`]).map(finalOf);
+    await store.write({ final: final(...chain.slice(0, 5)), pruneBelow: 4 });
+    await rejects(store.write({ final: { ...final(lastOf(chain)), anchor: true } }), "conflict", "the anchor");
+    await pruned(store);
+    same([await store.kept(), await store.blocks(1, 9, 1e9)], [ALL_KEPT, chain.slice(0, 5)], "the history");
+  }),
+
+  check("refuses an anchor that is not above its tip", async ({ store }) => {
+    const tip = unboundedBlock(undefined, ["a", "b"]);
+    await store.write({ final: final(tip), pool: [samplePoolEntry("c")] });
+    for (const gap of [
+      { heights: -1, entries: 0 },
+      { heights: 5, entries: -1 },
+    ])
+      await rejects(store.write({ final: { ...final(unboundedBlock(tip, [], gap)), anchor: true } }), "conflict", "it");
+    same([await store.block(1), (await store.boot()).pool], [tip, [samplePoolEntry("c")]], "what is stored");
+  }),
+
+  check("brings back no final submission after its ID was pruned", async ({ store, crash }) => {
+    const [early, late, pending] = [samplePoolEntry("early"), samplePoolEntry("late"), samplePoolEntry("pending")];
+    const first = unboundedBlock(undefined, ["early", "late"]);
+    const second = unboundedBlock(first, [..."abcdefgh"]);
+    await store.write({ sealed: sealedWithWindow(WINDOW), pool: [early, pending] });
+    await store.write({ final: final(first) });
+    await store.write({ pool: [late] });
+    await store.write({ final: final(second), pruneBelow: 2 });
+    await pruned(store);
+    await beforeAndAfterCrash(store, crash, async (reader) =>
+      same([await reader.find([early.id]), (await reader.boot()).pool], [[null], [pending]], "the pool"),
+    );
+  }),
+
+  check("keeps a submission whose ID is in the log only below the window", async ({ store, crash }) => {
+    const [outside, inside] = [samplePoolEntry("a"), samplePoolEntry("b")];
+    await store.write({ sealed: sealedWithWindow(WINDOW), final: final(unboundedBlock(undefined, [..."abcdefghi"])) });
+    await store.write({ pool: [outside, inside] });
+    await beforeAndAfterCrash(store, crash, async (reader) => same((await reader.boot()).pool, [outside], "the pool"));
+  }),
+
+  ...prunedHistories(6),
+];

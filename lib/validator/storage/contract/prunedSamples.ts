@@ -1,0 +1,47 @@
+/** Blocks and a genesis of version 3, for the checks of pruning. */
+import { toHex } from "@/lib/base/bytes";
+import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
+import type { NamespaceRoot, SetHash } from "@/lib/protocol/chain/ids";
+import { unboundedParams } from "@/lib/protocol/chain/params";
+import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
+import type { FinalBlock } from "@/lib/validator/records/blocks";
+import type { Store } from "@/lib/validator/storage/store";
+import { bytesOf, finalOf, sampleBlock, sealedRecordOf } from "./samples";
+
+/** A store does not check the parameters, so the window may be far smaller than that of a real table. */
+export function sealedWithWindow(dedupWindow: number): SignedGenesis {
+  const sealed = sealedRecordOf("unbounded", 0);
+  const params = { ...unboundedParams(sealed.genesis.params), dedupWindow };
+  return { ...sealed, genesis: { ...sealed.genesis, version: 3, params } };
+}
+
+/** The block after `parent`, or one that lies the given numbers of heights and log entries further on. */
+export function unboundedBlock(
+  parent: FinalBlock | undefined,
+  names: readonly string[],
+  gap = { heights: 0, entries: 0 },
+): FinalBlock {
+  const block = sampleBlock(null, names);
+  const header: Header = {
+    ...block.header,
+    version: 3,
+    parentId: parent?.blockId ?? block.header.parentId,
+    height: (parent?.header.height ?? 0) + 1 + gap.heights,
+    logSize: (parent?.header.logSize ?? 0) + names.length + gap.entries,
+    namespaceCount: 0,
+    namespaceRoot: toHex(bytesOf("namespaces")) as NamespaceRoot,
+    seatsAfter: toHex(bytesOf("seats")) as SetHash,
+  };
+  return finalOf({ ...block, header, blockId: blockIdOf(header) });
+}
+
+export const setAfter = ({ header }: FinalBlock): ValidatorSet => ({
+  from: header.height + 1,
+  seats: sealedRecordOf("any", 0).genesis.validators,
+});
+
+/** Waits for the pruning that a durable store does after a write. */
+export async function pruned(store: Store & { settled?(): Promise<void> }): Promise<void> {
+  await store.settled?.();
+}

@@ -1,0 +1,100 @@
+/**
+ * What one transaction does to the stored pool (P19). Before version 3 a record may keep entries that are final, because
+ * a restart finds their IDs in the log. In version 3 the log forgets IDs, so an entry must leave its record in the
+ * transaction that makes the entry final. Otherwise a later restart would propose the entry again.
+ */
+import type { Header } from "@/lib/protocol/chain/header";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
+import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { TxPlace } from "@/lib/validator/records/blocks";
+import type { PoolEntry } from "@/lib/validator/records/writes";
+import type { Change, Reader } from "./engine";
+import { isInWindow } from "./kept";
+import { only } from "./keys";
+import type { PoolIndex } from "./poolIndex";
+import { open, POOL_CHUNK_MAX, poolRecord, put } from "./records";
+
+/** What the store knows about the submissions of a transaction before the transaction begins. */
+export interface Submitted {
+  /** Has the ID of every submission. Before version 3 the log is not searched, so every place is null. */
+  readonly places: ReadonlyMap<TxId, TxPlace | null>;
+  /** For the deduplication window; null if no submission can have a place. */
+  readonly sealed: SignedGenesis | null;
+}
+
+export interface PoolWrites {
+  /** Ignores entries that are in the pool already, or final within the window. */
+  keep(entries: readonly PoolEntry[], tip: Header | undefined): void;
+  /** These IDs enter the log from position `first` on. */
+  settle(first: number, part: LogPart): void;
+  drop(ids: Iterable<TxId>): void;
+  clear(): void;
+  /** The new records. Call this once, after the last batch. */
+  puts(): readonly Change[];
+  /** Rewrites or deletes the stored records that lose entries. */
+  removals(reader: Reader): Promise<readonly Change[]>;
+  /** Updates the pool's index. Call this when the transaction is durable. */
+  remember(): void;
+}
+
+export function createPoolWrites(pool: PoolIndex, submitted: Submitted): PoolWrites {
+  const places = new Map(submitted.places);
+  const fresh = new Map<TxId, PoolEntry>();
+  /** Stored entries that leave the pool. */
+  const leaving = new Set<TxId>();
+  const records = new Map<string, readonly TxId[]>();
+  const stays = (id: TxId): boolean => pool.has(id) && !leaving.has(id);
+
+  function drop(ids: Iterable<TxId>): void {
+    for (const id of ids) {
+      fresh.delete(id);
+      if (pool.has(id)) leaving.add(id);
+    }
+  }
+
+  return {
+    keep(entries, tip) {
+      for (const entry of entries) {
+        const { id } = entry;
+        if (!stays(id) && !fresh.has(id) && !isInWindow(places.get(id) ?? null, submitted.sealed, tip))
+          fresh.set(id, entry);
+      }
+    },
+    settle(first, { filled, ids }) {
+      drop(ids);
+      if (places.size > 0)
+        for (const [i, id] of ids.entries())
+          if (places.has(id)) places.set(id, { height: heightAt(filled, i), index: first + i });
+    },
+    drop,
+    clear() {
+      drop([...fresh.keys(), ...pool.ids()]);
+      for (const id of places.keys()) places.set(id, null);
+    },
+    puts() {
+      const entries = [...fresh.values()];
+      return Array.from({ length: Math.ceil(entries.length / POOL_CHUNK_MAX) }, (_, i) => {
+        const chunk = entries.slice(i * POOL_CHUNK_MAX, (i + 1) * POOL_CHUNK_MAX);
+        const ids = chunk.map(({ id }) => id);
+        const key = pool.nextKey(ids[0] as TxId);
+        records.set(key, ids);
+        return put("pool", key, poolRecord, chunk);
+      });
+    },
+    removals: (reader) =>
+      Promise.all(
+        [...pool.countsWithout(leaving)].map(async ([key, count]): Promise<Change> => {
+          const record = count === 0 ? undefined : open("pool", key, poolRecord, await reader.get("pool", key));
+          // A damaged record goes too: a restart could correct it, and would then find the entries that left.
+          if (record === undefined || record === "damaged") return { type: "remove", table: "pool", range: only(key) };
+          const rest = record.filter(({ id }) => stays(id));
+          return put("pool", key, poolRecord, rest);
+        }),
+      ),
+    remember() {
+      pool.remove([...leaving]);
+      for (const [key, ids] of records) pool.add(key, ids);
+    },
+  };
+}

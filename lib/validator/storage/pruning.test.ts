@@ -1,0 +1,95 @@
+/** P22: what pruning leaves in the database. The contract (contract/pruned.ts) checks what a pruned store answers. */
+import "fake-indexeddb/auto";
+import { openDB } from "idb";
+import { beforeEach, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import type { FinalBlock } from "@/lib/validator/records/blocks";
+import { pruned, sealedWithWindow, setAfter, unboundedBlock } from "./contract/prunedSamples";
+import { lastOf, sampleIdentity, samplePublicKey } from "./contract/samples";
+import { flipBits } from "./contract/subjects";
+import type { DurableStore } from "./durable";
+import { TABLES } from "./engine";
+import { numberKey } from "./keys";
+import { createSeat, openSeat, seatName } from "./seats";
+
+const options = { shape: { runIds: 8, bucketIds: 4, levels: 5 } };
+
+let database: string;
+let store: DurableStore;
+let chain: FinalBlock[];
+
+beforeEach(async ({ task }) => {
+  const identity = sampleIdentity(task.id);
+  database = seatName(identity.roomCode, samplePublicKey(task.id));
+  store = await createSeat(identity, samplePublicKey(task.id), options);
+  chain = [];
+  await store.write({ sealed: sealedWithWindow(8) });
+});
+
+/** Appends blocks of `txs` transactions each. */
+async function decide(count: number, txs: number): Promise<void> {
+  for (let i = 0; i < count; i++) {
+    const names = Array.from({ length: txs }, (_, j) => `${chain.length}/${j}`);
+    chain.push(unboundedBlock(chain.at(-1), names));
+  }
+  await store.write({ final: { blocks: chain.slice(-count), tiles: [] } });
+}
+
+async function countRecords(): Promise<Record<string, number>> {
+  const connection = await openDB(database);
+  const counts = await Promise.all(TABLES.map(async (table) => [table, await connection.count(table)] as const));
+  connection.close();
+  return Object.fromEntries(counts);
+}
+
+test("every table has as many records after ten times the kept log as after two times", async () => {
+  const counts = [];
+  for (let age = 1; age <= 10; age++) {
+    for (let part = 0; part < 4; part++) {
+      await decide(2, 16);
+      await store.write({ pruneBelow: lastOf(chain).header.logSize - 128 });
+      await pruned(store);
+    }
+    counts.push(await countRecords());
+  }
+  expect(counts[1]).toMatchObject({ blocks: 8, ids: 8, buckets: 32 });
+  expect(counts[9]).toEqual(counts[1]);
+});
+
+test("a store that is closed between two steps opens whole, and a new request finishes the pruning", async () => {
+  await decide(400, 1);
+  await store.write({ pruneBelow: 390 });
+  const { height } = await store.kept();
+  store.close();
+  store = await openSeat(database, options);
+  const { kept } = await store.boot();
+  expect([height > 1, kept.height < 391]).toEqual([true, true]);
+  const rest = chain.slice(kept.height - 1);
+  expect([await store.block(kept.height - 1), await store.blocks(kept.height, 400, 1e9)]).toEqual([null, rest]);
+  expect(await store.find(rest.flatMap(({ txIds }) => txIds))).not.toContain(null);
+  await store.write({ pruneBelow: 390 });
+  await pruned(store);
+  expect([await store.kept(), (await countRecords()).blocks]).toEqual([{ height: 391, logIndex: 390 }, 10]);
+});
+
+test("a damaged mark of the kept history is rebuilt", async () => {
+  await decide(1, 2);
+  const change = unboundedBlock(lastOf(chain), ["change"]);
+  chain.push(change);
+  await store.write({ final: { blocks: [change], tiles: [], set: setAfter(change) } });
+  await decide(10, 2);
+  await store.write({ pruneBelow: 12 });
+  await pruned(store);
+  const kept = await store.kept();
+  await flipBits(database, "marks", "kept");
+  expect([kept, (await (await openSeat(database, options)).boot()).kept]).toEqual([{ height: 7, logIndex: 11 }, kept]);
+});
+
+test("a damaged block does not stop pruning", async () => {
+  await decide(10, 2);
+  await flipBits(database, "blocks", numberKey(3));
+  await store.write({ pruneBelow: 12 });
+  await pruned(store);
+  expect(await store.blocks(7, 1, 1e9)).toEqual([present(chain[6], "block 7")]);
+  expect((await countRecords()).blocks).toBe(4);
+});

@@ -1,0 +1,131 @@
+/**
+ * P22: drops old history from a durable store. Pruning runs in steps beside the validator's writes. Each step is one
+ * transaction that deletes records and moves the mark `kept`, so a crash between two steps leaves a consistent store.
+ */
+import type { Kept, Span } from "@/lib/validator/records/blocks";
+import type { Change, Engine, Reader, TableName } from "./engine";
+import { firstKeptColumn, keptFrom, missingFrom } from "./kept";
+import { readKept, readSetChanges, type SetChange } from "./keptMark";
+import { below, between, numberKey, numberOf, only, onwards, tileRecordKey } from "./keys";
+import { readMissing } from "./reads";
+import { rebuilding } from "./rebuild";
+import { blockRecord, bodyBytes, keptRecord, missingRecord, open, put } from "./records";
+import { StorageError } from "./store";
+
+/** A vote may have to wait for one step, so a step drops at most this many blocks. */
+const STEP_BLOCKS_MAX = 128;
+/** A step ends with the block that brings its bodies to this size. */
+const STEP_BYTES = 2 * 2 ** 20;
+/** A log of 2⁵³ entries has this many tiers of tiles. */
+const TIERS = 7;
+
+export interface Pruner {
+  /** See `WriteBatch.pruneBelow`. After a storage error, pruning continues at the next request. */
+  request(logIndex: number): void;
+  /** Resolves when no step is left. */
+  settled(): Promise<void>;
+}
+
+export function createPruner(engine: Engine, onPruned: (kept: Kept) => void): Pruner {
+  let goal = 0;
+  let running: Promise<void> | null = null;
+
+  async function run(): Promise<void> {
+    try {
+      for (let reached = -1; reached < goal; ) {
+        const logIndex = goal;
+        const kept = await rebuilding(engine, () => step(engine, logIndex));
+        if (kept === null) reached = logIndex;
+        else onPruned(kept);
+      }
+    } catch (fault) {
+      if (!(fault instanceof StorageError)) throw fault;
+    } finally {
+      [goal, running] = [0, null];
+    }
+  }
+
+  return {
+    request(logIndex) {
+      goal = Math.max(goal, logIndex);
+      running ??= run();
+    },
+    settled: async () => void (await running),
+  };
+}
+
+/** Resolves to the new start of the history, or to null if there is nothing to drop. */
+const step = (engine: Engine, logIndex: number): Promise<Kept | null> =>
+  engine.write(["marks", "blocks", "bodies", "ids", "tiles"], "relaxed", async (reader) => {
+    const before = await readKept(reader);
+    const kept = logIndex > before.logIndex ? await nextKept(reader, before, logIndex) : null;
+    if (kept === null) return { changes: [], value: null };
+    // A record of skipped IDs may begin before the first kept block. Such a record goes with a later step.
+    const recordAt = async (at: number) => numberOf((await reader.lastKey("ids", below(at + 1))) ?? numberKey(0));
+    const records = { from: await recordAt(before.logIndex), until: await recordAt(kept.logIndex) };
+    const changes = [
+      ...removals(before, kept, records, await readSetChanges(reader)),
+      ...marksOf(kept, await readMissing(reader)),
+    ];
+    return { changes, value: kept };
+  });
+
+async function nextKept(reader: Reader, before: Kept, logIndex: number): Promise<Kept | null> {
+  const entries = await reader.entries("blocks", onwards(before.height + 1), STEP_BLOCKS_MAX);
+  const last = entries.at(-1);
+  if (last === undefined) return null;
+  const pieces = await reader.keys("bodies", between(before.height, numberOf(last.key)));
+  let kept: Kept | null = null;
+  for (const { key, value } of entries) {
+    const block = open("blocks", key, blockRecord, value);
+    // A damaged block is dropped with the blocks around it.
+    if (typeof block !== "object") continue;
+    const next = keptFrom(block.header);
+    if (next.logIndex > logIndex) break;
+    kept = next;
+    if (bodyBytes(pieces.filter((piece) => piece < key)) >= STEP_BYTES) break;
+  }
+  return kept;
+}
+
+/**
+ * Deletes the history from `before` up to `kept`. The ranges begin at `before` and not at 0, because LevelDB, on which
+ * browsers build IndexedDB, walks over every deleted key of a range until it compacts its files.
+ * @param records the keys of the records of IDs to delete
+ */
+export function removals(before: Kept, kept: Kept, records: Span, changes: readonly SetChange[]): Change[] {
+  const heights = without(
+    { from: before.height, until: kept.height },
+    changes.map(({ height }) => height),
+  );
+  const ids = without(
+    records,
+    changes.flatMap(({ logIndex }) => logIndex ?? []),
+  );
+  const remove = (table: TableName, spans: readonly Span[]): Change[] =>
+    spans.map(({ from, until }) => ({ type: "remove", table, range: between(from, until) }));
+  const tiles = Array.from({ length: TIERS }, (_, tier): Change[] => {
+    const from = tileRecordKey(tier, firstKeptColumn(tier, before));
+    const until = tileRecordKey(tier, firstKeptColumn(tier, kept));
+    return from < until ? [{ type: "remove", table: "tiles", range: { from, until } }] : [];
+  });
+  return [...remove("blocks", heights), ...remove("bodies", heights), ...remove("ids", ids), ...tiles.flat()];
+}
+
+/** The marks of a history that begins at `kept`. */
+export function marksOf(kept: Kept, missing: Span | null): Change[] {
+  const left = missingFrom(missing, kept);
+  const mark: Change =
+    left === null
+      ? { type: "remove", table: "marks", range: only("missing") }
+      : put("marks", "missing", missingRecord, left);
+  return [put("marks", "kept", keptRecord, kept), ...(left === missing ? [] : [mark])];
+}
+
+/** The parts of a span that remain without these numbers, which are in ascending order. */
+function without({ from, until }: Span, numbers: readonly number[]): Span[] {
+  const inside = numbers.filter((number) => from <= number && number < until);
+  return [from - 1, ...inside]
+    .map((previous, i) => ({ from: previous + 1, until: inside[i] ?? until }))
+    .filter((span) => span.from < span.until);
+}
