@@ -208,6 +208,7 @@ export interface Client {
    * @throws `pool-full` or `storage-full` if the gateway had no room for the transaction within the client's
    * `timeoutMs`.
    * @throws `log-full` if the table's log has reached its maximum size.
+   * @throws `not-submitter` if the table has `submitters` and the gateway has none of those keys.
    * @throws `unauthorized` if the gateway requires an API key and `key` is missing or wrong.
    */
   submit(payload: Payload, namespace?: number): Promise<Submitted>;
