@@ -12,6 +12,7 @@ import { restore } from "@/lib/protocol/consensus/restore";
 import { begin } from "@/lib/protocol/gossip/assembly";
 import { confirm, submitToPool } from "@/lib/protocol/mempool/pool";
 import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
+import { restoreExpired } from "@/lib/validator/machine/mempool/window";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { Log } from "@/lib/validator/machine/state/log";
@@ -116,6 +117,7 @@ export function bootNode(
   if (tip !== null) node.recentIds.set(tip.header.height, tip.blockId);
   const context: Context = { node, now, out: [], queue: [] };
   translateAll(context, restored.effects);
+  restoreExpired(context, image.expired ?? []);
   reportUnsendable(context);
   if (!image.intact) context.queue.push({ type: "forgot" });
   context.queue.push({ type: "pool", waiting: proposable(node) });

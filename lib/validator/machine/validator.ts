@@ -43,10 +43,12 @@ import {
 import {
   announceOwn,
   discloseIfLevel,
+  FORWARD_DELAY_MS,
   greet,
   onFlush,
   onGreeting,
   onRemind,
+  scheduleFlush,
   scheduleRemind,
 } from "@/lib/validator/machine/mempool/spreading";
 import { onSubmitterProved, proveSubmitter, reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
@@ -98,6 +100,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   if (node.wantsChanged) askAgain(context);
   scheduleRetry(context);
   scheduleRemind(context);
+  if (node.isExpiredChanged && node.writing === null) scheduleFlush(context, FORWARD_DELAY_MS);
   return context.out;
 }
 

@@ -1,6 +1,6 @@
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
-import type { Height, NetworkId } from "@/lib/protocol/chain/ids";
+import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
@@ -28,5 +28,7 @@ export interface ChainImage {
   readonly pool: readonly PoolEntry[];
   /** Set if accepted transactions are missing from `pool`, because their record is damaged. */
   readonly isPoolDamaged?: true;
+  /** The own transactions that expired, oldest first (P19). Absent if there are none. */
+  readonly expired?: readonly TxId[];
   readonly evidence: readonly Evidence[];
 }

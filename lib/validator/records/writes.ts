@@ -63,6 +63,8 @@ export interface WriteBatch {
   readonly pool?: readonly PoolEntry[];
   /** Own submissions that must not come back after a restart, although they are not final. Applied after `pool`. */
   readonly dropFromPool?: readonly TxId[];
+  /** Replaces the list of own transactions that expired (P19). At most `EXPIRED_MAX` IDs. */
+  readonly expired?: readonly TxId[];
   /**
    * Version 3 only: drops the blocks before the last stored block that begins at or below this log position, with their
    * IDs and tiles. Blocks that change the validator set stay. This is not part of the transaction: a durable store

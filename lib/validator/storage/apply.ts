@@ -65,6 +65,7 @@ export interface Tables {
   putTile(tile: TileWrite): void;
   keepInPool(entries: readonly PoolEntry[]): void;
   dropFromPool(ids: readonly TxId[]): void;
+  markExpired(ids: readonly TxId[]): void;
   accuse(evidence: Evidence): void;
   /** Keeps a change that an anchor skipped, and the set that follows it. */
   keepStep(step: SeatStep): void;
@@ -86,6 +87,7 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
     if (candidate.header.height > tipHeight(tables)) tables.keepCandidate(candidate);
   if (batch.pool !== undefined && batch.pool.length > 0) tables.keepInPool(batch.pool);
   if (batch.dropFromPool !== undefined) tables.dropFromPool(batch.dropFromPool);
+  if (batch.expired !== undefined) tables.markExpired(batch.expired);
   for (const evidence of batch.evidence ?? []) keepEvidence(tables, evidence);
   if (final !== undefined) {
     const [first] = final.blocks;

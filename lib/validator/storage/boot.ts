@@ -25,6 +25,7 @@ import {
   candidateRecord,
   certificateRecord,
   evidenceRecord,
+  expiredRecord,
   open,
   openBody,
   poolRecord,
@@ -68,7 +69,8 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     const decided = tip?.header.height ?? 0;
     const candidates = await readCandidates(reader, decided);
     const records = { voteFloor, forgot, promise, promised, sealed, sets, tip, kept: await readKept(reader) };
-    return { ...records, slots, certificates, candidates, evidence, submitted, decided };
+    const expired = open("marks", "expired", expiredRecord, await reader.get("marks", "expired"));
+    return { ...records, expired, slots, certificates, candidates, evidence, submitted, decided };
   });
   const { voteFloor, promise, promised, slots, certificates, candidates, evidence, decided } = image;
   return {
@@ -91,6 +93,8 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     sets: image.sets,
     pool: image.submitted.values.flat().filter(({ id }) => pool.has(id)),
     ...(image.submitted.damaged > 0 && { isPoolDamaged: true }),
+    // A damaged list is dropped: its transactions have left the pool, so the list serves only to report them.
+    ...(typeof image.expired === "object" && image.expired.length > 0 && { expired: image.expired }),
     evidence: evidence.values,
   };
 }

@@ -13,6 +13,7 @@ import {
   type Height,
   type NetworkId,
   networkIdPart,
+  type TxId,
   txIdPart,
 } from "@/lib/protocol/chain/ids";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
@@ -21,6 +22,7 @@ import { type Transaction, transactionPart } from "@/lib/protocol/chain/transact
 import { SEATS_MAX, validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import { slotMessagePart } from "@/lib/protocol/chain/votes";
 import type { Kept, Span } from "@/lib/validator/records/blocks";
+import { EXPIRED_MAX } from "@/lib/validator/records/expired";
 import type { PoolEntry } from "@/lib/validator/records/writes";
 import { guard, unguard } from "./checksum";
 import type { Change, Entry, Put, TableName } from "./engine";
@@ -86,6 +88,7 @@ export const poolRecord: Codec<readonly PoolEntry[]> = codec(
   "pool",
   listUpTo(POOL_CHUNK_MAX, struct<PoolEntry>({ id: txIdPart, tx: transactionPart })),
 );
+export const expiredRecord: Codec<readonly TxId[]> = codec("expired transactions", listUpTo(EXPIRED_MAX, txIdPart));
 /** Plain bytes, without an encoding of their own. */
 export const plainRecord: Codec<Bytes> = {
   encode: (value) => value,

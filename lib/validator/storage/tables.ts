@@ -54,6 +54,7 @@ export interface MemoryTables {
   readonly tiles: Map<string, Bytes>;
   readonly sets: ValidatorSet[];
   readonly pool: Map<TxId, Transaction>;
+  expired: readonly TxId[];
   readonly evidence: Map<string, Evidence>;
 }
 
@@ -77,6 +78,7 @@ export const emptyTables = (identity: Identity): MemoryTables => ({
   tiles: new Map(),
   sets: [],
   pool: new Map(),
+  expired: [],
   evidence: new Map(),
 });
 
@@ -122,6 +124,7 @@ export const bootImageOf = (tables: MemoryTables): BootImage => ({
   candidates: byKey(tables.candidates),
   sets: [...tables.sets],
   pool: [...tables.pool].map(([id, tx]) => ({ id, tx })),
+  ...(tables.expired.length > 0 && { expired: tables.expired }),
   evidence: byKey(tables.evidence),
 });
 
@@ -283,6 +286,9 @@ function actOn(tables: MemoryTables): Tables {
     },
     dropFromPool(ids) {
       for (const id of ids) pool.delete(id);
+    },
+    markExpired(ids) {
+      tables.expired = ids;
     },
     accuse: (pair) => evidence.set(evidenceKey(pair.first.seat, pair.first.height), pair),
     keepStep(step) {

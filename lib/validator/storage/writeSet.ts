@@ -36,6 +36,7 @@ import {
   candidateRecord,
   certificateRecord,
   evidenceRecord,
+  expiredRecord,
   flagRecord,
   heightRecord,
   missingRecord,
@@ -166,6 +167,7 @@ function tablesOf(writes: OpenWriteSet): Tables {
     },
     keepInPool: (entries) => writes.pool.keep(entries, writes.tip?.header),
     dropFromPool: writes.pool.drop,
+    markExpired: (ids) => changes.push(put("marks", "expired", expiredRecord, ids)),
     accuse(evidence) {
       const { seat, height } = evidence.first;
       accused.set(seat, [...(accused.get(seat) ?? []), height]);

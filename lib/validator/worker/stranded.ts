@@ -1,36 +1,60 @@
 /**
  * Takes over the accepted transactions of observers' stores that no worker uses. A closed tab leaves such a store, and
- * release 1.0.0 started a second store when it found the first one locked. The other stores are not changed.
+ * release 1.0.0 started a second store when it found the first one locked.
+ *
+ * Before genesis version 3 the other stores are not changed. In version 3 the transactions are moved, because a copy that
+ * stayed behind would be taken over again after its log entry has left the deduplication window (P19).
  */
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
-import type { PoolEntry } from "@/lib/validator/records/writes";
+import { windowStart } from "@/lib/protocol/chain/params";
+import { EXPIRED_MAX } from "@/lib/validator/records/expired";
+import type { WriteBatch } from "@/lib/validator/records/writes";
+import { isInWindow } from "@/lib/validator/storage/kept";
 import { isQuota } from "@/lib/validator/storage/reserve";
 import type { BootImage, Store } from "@/lib/validator/storage/store";
 import type { Booted, Search } from "./search";
 
-/** Resolves to the image of the store, with those transactions in its pool. */
+/** Resolves to the image of the store, with those transactions in its pool or in its list of expired transactions. */
 export async function takeStranded(name: string, { store, image }: Booted, search: Search): Promise<BootImage> {
   if (image.sealed === null) return image;
-  const networkId = networkIdOf(image.sealed.genesis);
-  const known = new Set(image.pool.map(({ id }) => id));
-  let hasTaken = false;
+  const { genesis } = image.sealed;
+  const networkId = networkIdOf(genesis);
+  let taken = image;
   for await (const other of search.free(name)) {
-    other.store.close();
-    other.release();
-    const { identity, sealed, pool } = other.image;
-    if (identity.purpose !== "observer" || sealed === null || networkIdOf(sealed.genesis) !== networkId) continue;
-    const places = await store.find(pool.map(({ id }) => id));
-    const pending = pool.filter(({ id }, i) => places[i] === null && !known.has(id));
-    if (pending.length === 0) continue;
-    await search.patiently(name, () => keep(store, pending));
-    hasTaken = true;
+    try {
+      const { identity, sealed, pool } = other.image;
+      if (identity.purpose !== "observer" || sealed === null || networkIdOf(sealed.genesis) !== networkId) continue;
+      const batch = await takeover({ store, image: taken }, other.image);
+      if (batch !== null) {
+        await search.patiently(name, () => write(store, batch));
+        taken = await store.boot();
+      }
+      if (genesis.params.dedupWindow !== undefined && pool.length > 0)
+        await search.patiently(other.name, () => write(other.store, { dropFromPool: pool.map(({ id }) => id) }));
+    } finally {
+      other.store.close();
+      other.release();
+    }
   }
-  return hasTaken ? store.boot() : image;
+  return taken;
 }
 
-async function keep(store: Store, pool: readonly PoolEntry[]): Promise<void> {
+/** Returns the write that adds the other store's pending transactions to this store, or null if there is nothing to add. */
+async function takeover({ store, image }: Booted, other: BootImage): Promise<WriteBatch | null> {
+  const { sealed, tip, kept, expired = [] } = image;
+  const known = new Set(image.pool.map(({ id }) => id));
+  const places = await store.find(other.pool.map(({ id }) => id));
+  const pool = other.pool.filter(({ id }, i) => !isInWindow(places[i] ?? null, sealed, tip?.header) && !known.has(id));
+  if (pool.length === 0) return null;
+  // The transactions were pending at the other store's log size, so this store must know every ID from there on.
+  const knownFrom = Math.max(kept.logIndex, windowStart(sealed?.genesis.params ?? {}, tip?.header.logSize ?? 0));
+  if ((other.tip?.header.logSize ?? 0) >= knownFrom) return { pool };
+  return { expired: [...new Set([...expired, ...pool.map(({ id }) => id)])].slice(-EXPIRED_MAX) };
+}
+
+async function write(store: Store, batch: WriteBatch): Promise<void> {
   try {
-    await store.write({ pool });
+    await store.write(batch);
   } catch (fault) {
     // A store that has found its disk full takes submissions again only after it has looked for room.
     if (isQuota(fault)) await store.usage();

@@ -30,6 +30,7 @@ import { type Context, sendTo, towardsSeats } from "@/lib/validator/machine/stat
 import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { maySubmit } from "@/lib/validator/machine/state/submitters";
+import { storeExpired } from "./window";
 
 /**
  * How long this node collects transactions from observers before forwarding them as one batch. Transactions from this
@@ -48,6 +49,7 @@ export function scheduleFlush({ node, out }: Context, delayMs: number): void {
 export function onFlush(context: Context): void {
   const { node } = context;
   node.flushScheduled = false;
+  storeExpired(context);
   if (waitsForNextRound(node) || node.undisclosed !== null) return;
   const small = new Map<TxId, Transaction>();
   const large: TxId[] = [];

@@ -19,7 +19,7 @@ import { type NodeState, proposable } from "@/lib/validator/machine/state/state"
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { scheduleFlush, sendBodies } from "./spreading";
 import { submitterRefusal } from "./submitters";
-import { isStale } from "./window";
+import { forgetExpired, isStale } from "./window";
 
 /**
  * The maximum size of a response to a `want` message, equal to the largest possible block. Without a limit, a small
@@ -137,7 +137,7 @@ export function onSubmitted(context: Context, request: RequestId, id: TxId, dupl
   if (!node.pool.laneOf.has(id) && node.table.params.dedupWindow !== undefined)
     out.push({ type: "write", batch: { dropFromPool: [id] }, vote: null, purpose: { type: "nothing" } });
   if (!confirm(node.pool, id)) return;
-  node.expired.delete(id);
+  forgetExpired(node, [id]);
   node.undisclosed?.add(id);
   node.outbox.push(id);
   scheduleFlush(context, 0);

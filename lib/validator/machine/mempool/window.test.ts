@@ -7,6 +7,7 @@ import { ownIds } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { Predecessor, WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { writeFinal } from "@/lib/validator/machine/sync/finalize";
 import { chainOf, idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import {
   answerTo,
@@ -18,6 +19,7 @@ import {
   type TestNode,
   type TestNodeOptions,
 } from "@/lib/validator/machine/testing/testNode";
+import { bootImageOf } from "@/lib/validator/storage/tables";
 import { expirePending } from "./window";
 
 const WINDOW = 1_024;
@@ -198,9 +200,11 @@ describe("gossip", () => {
 });
 
 describe("at an anchor", () => {
+  const NOW = { monotonicMs: 1_000, wallMs: 0 };
+
   function expire(node: TestNode): NodeEffect[] {
     const out: NodeEffect[] = [];
-    expirePending({ node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] });
+    expirePending({ node: node.node, now: NOW, out, queue: [] });
     return out;
   }
 
@@ -211,6 +215,28 @@ describe("at an anchor", () => {
     all(node, node.hear(0, gossip([txOf("held")], SIZE, idIn(table, txOf("lost")))));
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
     expect([pooled(node), node.node.early.size, [...node.node.expired]]).toEqual([[], 0, [idIn(table, A)]]);
+  });
+
+  test("the store keeps the expired IDs, even after a crash at once, until they are final or submitted again", () => {
+    const node = linked();
+    for (const tx of [A, B]) submit(node, tx);
+    const block = childOf(childOf(TIP, [txOf("skipped")]), []);
+    const out: NodeEffect[] = [];
+    const writing = { skipped: null, steps: [], blocks: [block], grown: block.grown, synced: true, set: null };
+    writeFinal({ node: node.node, now: NOW, out, queue: [] }, writing, block.certificate, new Map());
+    const written = present(answerTo(firstOf(out, "write"), table, node.tables), "the anchor's write");
+    const expired = [idIn(table, A), idIn(table, B)];
+    expect(bootImageOf(node.tables)).toMatchObject({ pool: [], expired });
+    expect(notesOf(all(node, node.dispatch(written)), "expired")).toEqual([{ type: "expired", ids: expired }]);
+
+    const restarted = linked();
+    restarted.tables.expired = [...expired, idIn(table, BELOW)];
+    const again = linked({ tables: restarted.tables, restarted: true });
+    expect(notesOf(again.began, "expired")).toEqual([{ type: "expired", ids: restarted.tables.expired }]);
+    submit(again, A);
+    again.settle(decide(again, childOf(TIP, [B])));
+    again.settle(flush(again));
+    expect(bootImageOf(again.tables).expired).toEqual([idIn(table, BELOW)]);
   });
 
   test("a transaction that was accepted before the node was level stays, unlike one from before the restart", () => {

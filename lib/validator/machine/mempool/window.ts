@@ -34,18 +34,21 @@ export function isStale({ table, log, writing }: NodeState, pendingAt: number): 
 }
 
 /**
- * Empties the mempool after the node has adopted an anchor, because any pending transaction may be among the skipped
- * log entries. Call this function after the anchor is stored and the IDs of its window have left the mempool.
- *
- * Transactions from peers are dropped: their origins announce them again. Own transactions become `expired`, except
- * those that this node has never disclosed to a peer. The store has already marked all stored transactions as expired,
- * in the database transaction that stored the anchor, so this function stores the exceptions again.
+ * The list of expired transactions to store together with an anchor. That write empties the stored pool, so the list
+ * names every own transaction, in case the node crashes before {@link expirePending} has stored the exceptions.
+ */
+export const expiredAtAnchor = ({ expired, pool }: NodeState): TxId[] =>
+  [...new Set([...expired, ...(pool.lanes.get("own")?.queue.keys() ?? [])])].slice(-EXPIRED_MAX);
+
+/**
+ * Empties the mempool after the node has stored an anchor, because any pending transaction may be among the skipped log
+ * entries. Transactions from peers are dropped: their origins announce them again. Own transactions become `expired`,
+ * except those that this node has never disclosed to a peer. Those are stored again.
  */
 export function expirePending(context: Context): void {
   const { node, out } = context;
   const { pool, undisclosed, expired } = node;
-  const isKept = (id: TxId): boolean => pool.unwritten.has(id) || undisclosed?.has(id) === true;
-  const dropped = [...pool.laneOf.keys()].filter((id) => !isKept(id));
+  const dropped = [...pool.laneOf.keys()].filter((id) => !pool.unwritten.has(id) && !undisclosed?.has(id));
   const ids = dropped.filter((id) => isOwn(pool, id) && id !== node.seating.own?.txId);
   removeFromPool(pool, dropped);
   // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.
@@ -55,8 +58,29 @@ export function expirePending(context: Context): void {
   for (const id of ids) expired.add(id);
   for (const id of expired) if (expired.size > EXPIRED_MAX) expired.delete(id);
   const kept = [...(pool.lanes.get("own")?.queue.values() ?? [])].map(({ id, tx }) => ({ id, tx }));
-  if (kept.length > 0) out.push({ type: "write", batch: { pool: kept }, vote: null, purpose: { type: "nothing" } });
+  const batch = { expired: [...expired], ...(kept.length > 0 && { pool: kept }) };
+  out.push({ type: "write", batch, vote: null, purpose: { type: "nothing" } });
   if (ids.length > 0) trace(context, { type: "expired", ids });
+}
+
+/** Reports the stored list again after a restart, because the node may have stopped before the first report. */
+export function restoreExpired(context: Context, stored: readonly TxId[]): void {
+  const ids = stored.filter((id) => !context.node.pool.laneOf.has(id));
+  for (const id of ids) context.node.expired.add(id);
+  if (ids.length > 0) trace(context, { type: "expired", ids });
+}
+
+/** Removes transactions from the expired list, because they are final or were submitted again. */
+export function forgetExpired(node: NodeState, ids: readonly TxId[]): void {
+  if (node.expired.size === 0) return;
+  for (const id of ids) if (node.expired.delete(id)) node.isExpiredChanged = true;
+}
+
+/** Stores the expired list if it has changed. The flush timer calls this function, so many changes share one write. */
+export function storeExpired({ node, out }: Context): void {
+  if (!node.isExpiredChanged || node.writing !== null) return;
+  node.isExpiredChanged = false;
+  out.push({ type: "write", batch: { expired: [...node.expired] }, vote: null, purpose: { type: "nothing" } });
 }
 
 /** The status of an own transaction that {@link expirePending} removed. The transaction may be final. */

@@ -66,6 +66,8 @@ export interface NodeState {
   undisclosed: Set<TxId> | null;
   /** The newest own transactions that expired, oldest first (P19). */
   readonly expired: Set<TxId>;
+  /** True if IDs have left `expired` since the list was last stored. */
+  isExpiredChanged: boolean;
   readonly assembly: Assembly;
   /** The validation progress of each block at the current height. */
   readonly examined: Map<BlockId, Examination>;
@@ -277,6 +279,7 @@ export function createNodeState(
     submitting: new Map(),
     undisclosed: about.table.params.dedupWindow === undefined ? null : new Set(),
     expired: new Set(),
+    isExpiredChanged: false,
     assembly: createAssembly(),
     examined: new Map(),
     durableBlocks: new Set(),

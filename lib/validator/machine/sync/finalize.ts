@@ -21,7 +21,7 @@ import { ageGoal } from "@/lib/protocol/sync/sync";
 import { renewSeating } from "@/lib/validator/machine/membership/seating";
 import { releaseEarly } from "@/lib/validator/machine/mempool/arrivals";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/transactions";
-import { expirePending } from "@/lib/validator/machine/mempool/window";
+import { expiredAtAnchor, expirePending, forgetExpired } from "@/lib/validator/machine/mempool/window";
 import { adaptSize } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
 import type { WritePurpose } from "@/lib/validator/machine/state/effect";
@@ -103,6 +103,7 @@ function push(
         ...(earlier === undefined ? {} : { anchor: true, steps: earlier }),
         ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
+      ...(steps === undefined ? {} : { expired: expiredAtAnchor(node) }),
       voteFloor: isReplacedByAny ? NEVER : last.header.height + 1,
     },
     vote: null,
@@ -189,6 +190,7 @@ function settleFinal(
 function settleAll(node: NodeState, ids: readonly TxId[]): void {
   removeFromPool(node.pool, ids);
   settleSubmissions(node, ids);
+  forgetExpired(node, ids);
   for (const id of ids) {
     got(node.txWants, id);
     resolve(node.early, id);

@@ -126,6 +126,16 @@ export const prunedChecks = [
     same([await store.block(1), (await store.boot()).pool], [tip, [samplePoolEntry("c")]], "what is stored");
   }),
 
+  check("keeps the newest list of expired transactions over a crash", async ({ store, crash }) => {
+    const [a, b] = [samplePoolEntry("a").id, samplePoolEntry("b").id];
+    await store.write({ expired: [a] });
+    await store.write({ expired: [b, a] });
+    const again = await crash();
+    same((await again.boot()).expired, [b, a], "the list");
+    await again.write({ expired: [] });
+    same((await again.boot()).expired ?? null, null, "the emptied list");
+  }),
+
   check("brings back no final submission after its ID was pruned", async ({ store, crash }) => {
     const [early, late, pending] = [samplePoolEntry("early"), samplePoolEntry("late"), samplePoolEntry("pending")];
     const first = unboundedBlock(undefined, ["early", "late"]);

@@ -1,0 +1,51 @@
+/** P19: taking over another observer's pending transactions on a table with a deduplication window. */
+import { expect, test } from "vitest";
+import type { FinalBlock } from "@/lib/validator/records/blocks";
+import { sealedWithWindow, unboundedBlock } from "@/lib/validator/storage/contract/prunedSamples";
+import { samplePoolEntry } from "@/lib/validator/storage/contract/samples";
+import { createMemoryStore } from "@/lib/validator/storage/memory";
+import { bootImageOf, emptyTables, type MemoryTables, writeTo } from "@/lib/validator/storage/tables";
+import type { Search } from "./search";
+import { takeStranded } from "./stranded";
+
+const ENTRY = samplePoolEntry("pending");
+
+function observerWith(blocks: readonly FinalBlock[]): MemoryTables {
+  const secret = new Uint8Array(32);
+  const signingKey = { type: "raw", secretKey: secret } as const;
+  const tables = emptyTables({
+    roomCode: "SAMP1E00",
+    signingKey,
+    vrfSecret: secret,
+    purpose: "observer",
+    createdAtMs: 0,
+  });
+  writeTo(tables, { sealed: sealedWithWindow(4), final: { blocks, tiles: [] } });
+  return tables;
+}
+
+function takeOver(own: MemoryTables, other: MemoryTables) {
+  const open = (tables: MemoryTables) => ({ store: createMemoryStore(tables), image: bootImageOf(tables) });
+  const search: Search = {
+    patiently: (_, attempt) => attempt(),
+    async *free() {
+      yield { ...open(other), name: "other", release: () => {} };
+    },
+    refuseNew: () => {},
+    report: () => {},
+  };
+  return takeStranded("own", open(own), search);
+}
+
+const FIRST = unboundedBlock(undefined, ["first"]);
+
+test.each([
+  ["is moved if the window covers the other store's log size", ["a", "b", "c", "d"], [ENTRY], undefined],
+  ["is dropped if it is final in the window", ["pending", "b", "c", "d"], [], undefined],
+  ["expires if it may be final below the window", ["pending", "b", "c", "d", "e"], [], [ENTRY.id]],
+])("a pending transaction %s", async (_, later, pool, expired) => {
+  const other = observerWith([FIRST]);
+  writeTo(other, { pool: [ENTRY] });
+  const image = await takeOver(observerWith([FIRST, unboundedBlock(FIRST, later)]), other);
+  expect([image.pool, image.expired, bootImageOf(other).pool]).toEqual([pool, expired, []]);
+});
