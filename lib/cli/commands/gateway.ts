@@ -11,10 +11,11 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
+import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
 import { createRequests, type FromGateway, type ToGateway } from "@/lib/cli/gateway/messages";
 import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGateway";
 import { helpText } from "@/lib/cli/help";
-import { PASSPHRASE_VARIABLES, readPassphrase } from "@/lib/cli/keys/passphrase";
+import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
 import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
 import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
@@ -29,7 +30,6 @@ import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import { readKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { codeOf } from "@/lib/validator/headless/processes";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 
@@ -94,7 +94,7 @@ interface Wanted {
   readonly folder: string;
   readonly settings: Settings;
   readonly addresses: PeerAddresses;
-  /** Empty if the gateway has no submitter key. */
+  /** The value of `--key`; empty if the option is absent. */
   readonly keyFile: string;
 }
 
@@ -125,13 +125,12 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   const settings = readSettings(process.env, port.ok ? port.value + 1 : 0);
   if (!settings.ok) return settings;
   const { authorization } = table?.value ?? passwordIn(server);
-  const keyFile = key || (process.env.GATEWAY_KEY_FILE ?? "");
   return ok({
     table: table?.value ?? null,
     origin: origin.value,
     authorization,
     folder,
-    keyFile,
+    keyFile: key,
     addresses: addresses.value,
     settings: settings.value,
   });
@@ -147,7 +146,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
           () => end(0),
           () => undefined,
         );
-  const keys = keyFile === "" ? ok(undefined) : await readKeyFile(keyFile, () => readPassphrase(keyFile));
+  const keys = await readGatewayKey(keyFile);
   if (!keys.ok) return giveUp(keys.error);
   const tell = (room: string, event: HeadlessEvent): void => {
     if (event.event === "block") supervisor?.progressed();

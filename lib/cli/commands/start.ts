@@ -9,6 +9,7 @@ import { resolve } from "node:path";
 import { ok } from "@/lib/base/result";
 import { addressLines, parsePort } from "@/lib/cli/address";
 import { runCommand } from "@/lib/cli/command";
+import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
 import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
 import { helpText } from "@/lib/cli/help";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
@@ -57,6 +58,9 @@ async function start(args: readonly string[], log: Log): Promise<number> {
   if (!stunPort.ok) return giveUp(stunPort.error);
   const settings = readSettings(process.env, port.value + 1);
   if (!settings.ok) return giveUp(settings.error);
+  // The gateway reads the file again in its own process. This check reports a bad file before the server starts.
+  const gatewayKey = await readGatewayKey();
+  if (!gatewayKey.ok) return giveUp(gatewayKey.error);
   const hostname = listenAddress(process.env.HOSTNAME, machineName());
 
   // Listens before building, so that a port that is in use is reported at once.
