@@ -3,7 +3,7 @@
  * while the window passes, and clients that submit final transactions again. The lies are in edgeProposals.ts and
  * falseAnchors.ts.
  */
-import { boot, dispatch } from "@/lib/lab/simulator/hosts/host";
+import { boot } from "@/lib/lab/simulator/hosts/host";
 import { submitTo } from "@/lib/lab/simulator/hosts/load";
 import { submitUnauthorised } from "@/lib/lab/simulator/hosts/submitters";
 import { ageOf, logSizeOf, windowOf } from "@/lib/lab/simulator/oracle/window";
@@ -157,5 +157,5 @@ function resubmit({ world, random, number }: Fault, host: Host): void {
   const age = ageOf(world, id, size) ?? 0;
   if (age > window) log.resubmitted.set(`${host.index}/${host.nextRequest}`, size - age);
   else mark(world, "a resubmission within the window was a duplicate");
-  dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
+  submitTo(world, host, tx, false);
 }
