@@ -40,9 +40,9 @@ import {
   onDelivered,
   onTransactions,
 } from "@/lib/validator/machine/mempool/arrivals";
+import { endHoldIfDue } from "@/lib/validator/machine/mempool/hold";
 import {
   announceOwn,
-  discloseIfLevel,
   FORWARD_DELAY_MS,
   greet,
   onFlush,
@@ -96,7 +96,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   pumpSync(context);
   pumpPruning(context);
   pumpHistory(context);
-  discloseIfLevel(context, node.core.tip.height > height);
+  endHoldIfDue(context, node.core.tip.height > height);
   if (node.wantsChanged) askAgain(context);
   scheduleRetry(context);
   scheduleRemind(context);
@@ -372,7 +372,9 @@ function askAgain(context: Context): void {
 }
 
 function scheduleRetry({ node, out }: Context): void {
-  const waiting = node.txWants.wants.size > 0 || node.blockWants.wants.size > 0 || isSyncing(node.sync);
+  // The timer also wakes a node that holds submissions, so that the hold ends without any other input.
+  const isHolding = node.holdUntilMs !== null && node.submitting.size > 0;
+  const waiting = node.txWants.wants.size > 0 || node.blockWants.wants.size > 0 || isSyncing(node.sync) || isHolding;
   if (!waiting || node.retryScheduled) return;
   node.retryScheduled = true;
   out.push({ type: "schedule", timer: { type: "retry" }, delayMs: FETCH_RETRY_MS });

@@ -47,7 +47,6 @@ export function buildBlock(context: Context, build: Build): void {
     return;
   }
   const { txIds, seatsAfter } = withChange(context, taken, height);
-  for (const id of txIds) node.undisclosed?.delete(id);
   const grown = growLog(node.log, txIds);
   const header: Header = {
     height,

@@ -18,7 +18,6 @@ import {
   poolSize,
   waitsFor,
 } from "@/lib/protocol/mempool/pool";
-import { isSyncing } from "@/lib/protocol/sync/sync";
 import {
   BODIES_PER_MESSAGE_BYTES,
   IDS_PER_MESSAGE_MAX,
@@ -50,7 +49,7 @@ export function onFlush(context: Context): void {
   const { node } = context;
   node.flushScheduled = false;
   storeExpired(context);
-  if (waitsForNextRound(node) || node.undisclosed !== null) return;
+  if (waitsForNextRound(node)) return;
   const small = new Map<TxId, Transaction>();
   const large: TxId[] = [];
   for (const id of new Set(node.outbox)) {
@@ -83,27 +82,6 @@ export function onRoundBegan(context: Context): void {
   if (context.node.outbox.length > 0) scheduleFlush(context, FORWARD_DELAY_MS);
 }
 
-/** A lag of this many blocks is normal for a node that follows the table. */
-const LEVEL_BLOCKS = 2;
-
-/**
- * P19: starts the gossip of a node that has just started, once the node is level with a peer or has finished catching
- * up. Until then the node may still jump to an anchor, which would expire every transaction that it has disclosed.
- */
-export function discloseIfLevel(context: Context, hasAdvanced: boolean): void {
-  const { node } = context;
-  if (node.undisclosed === null) return;
-  const to = towardsSeats(context);
-  const heights = to.map((peer) => node.peers.get(peer)?.height ?? 0);
-  const isLevel = heights.some((height) => height > 0 && height <= node.core.current.height + LEVEL_BLOCKS);
-  if (!isLevel && !(hasAdvanced && !isSyncing(node.sync))) return;
-  const fresh = node.undisclosed;
-  node.undisclosed = null;
-  const stored = keptHere(node).filter((id) => !fresh.has(id));
-  announce(context, to, stored);
-  if (node.outbox.length > 0) scheduleFlush(context, 0);
-}
-
 /** Announces to these peers the IDs of the pending transactions that {@link keptHere} returns. */
 export const announceOwn = (context: Context, to: readonly PeerId[]): void =>
   announce(context, to, keptHere(context.node));
@@ -134,7 +112,6 @@ export function onRemind(context: Context): void {
 
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {
   const { node } = context;
-  if (node.undisclosed !== null) return;
   // Peers ignore the announcements of a node that may not submit, and take only validator set changes from that node.
   if (!maySubmit(node)) return sendBodies(context, to, changesAmong(node.pool, ids));
   for (let at = 0; at < ids.length; at += IDS_PER_MESSAGE_MAX)

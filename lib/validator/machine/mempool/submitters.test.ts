@@ -45,7 +45,7 @@ const proofOf = (mark: number, session = SESSION): SubmitterProof => ({
 
 function linked(options: TestNodeOptions = {}): TestNode {
   const node = createTestNode({ params, ...options });
-  node.node.undisclosed = null;
+  node.node.holdUntilMs = null;
   node.link(0);
   node.dispatch({ type: "peerUp", peer: peerOf(OBSERVER), seat: null, session: SESSION });
   node.hear(OBSERVER, { type: "hello", sealed: node.sealed });

@@ -58,6 +58,13 @@ export function onSubmitLookedUp(context: Context, request: RequestId, place: Tx
   const submission = present(submitting.get(request), "a submission that was looked up");
   submission.isLookedUp = true;
   submission.isFinal ||= place !== null;
+  answerSubmissions(context);
+}
+
+/** Accepts or answers the submissions that have been looked up, in order, unless the node still holds them (hold.ts). */
+export function answerSubmissions(context: Context): void {
+  const { submitting, holdUntilMs } = context.node;
+  if (holdUntilMs !== null) return;
   for (const [next, { id, tx, retryFrom, isLookedUp, isFinal }] of submitting) {
     if (!isLookedUp) return;
     submitting.delete(next);
@@ -138,7 +145,6 @@ export function onSubmitted(context: Context, request: RequestId, id: TxId, dupl
     out.push({ type: "write", batch: { dropFromPool: [id] }, vote: null, purpose: { type: "nothing" } });
   if (!confirm(node.pool, id)) return;
   forgetExpired(node, [id]);
-  node.undisclosed?.add(id);
   node.outbox.push(id);
   scheduleFlush(context, 0);
   trace(context, { type: "pooled", ids: [id], own: true });
@@ -184,7 +190,6 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     bytes += encodedTxBytes(tx);
     if (bytes > ANSWER_BYTES_MAX) break;
     bodies.set(id, tx);
-    node.undisclosed?.delete(id);
   }
   sendBodies(context, [from], bodies);
 }

@@ -19,6 +19,7 @@ import {
   type TestNode,
   type TestNodeOptions,
 } from "@/lib/validator/machine/testing/testNode";
+import { handle } from "@/lib/validator/machine/validator";
 import { bootImageOf } from "@/lib/validator/storage/tables";
 import { expirePending } from "./window";
 
@@ -239,18 +240,25 @@ describe("at an anchor", () => {
     expect(bootImageOf(again.tables).expired).toEqual([idIn(table, BELOW)]);
   });
 
-  test("a transaction that was accepted before the node was level stays, unlike one from before the restart", () => {
+  test("a node that has just started holds a submission until it is level, so the submission does not expire", () => {
     const before = linked();
     submit(before, A);
     const node = linked({ tables: before.tables, restarted: true }, false);
     hearHeight(node, 900);
-    submit(node, B);
-    expect(sentTo([...flush(node), ...node.link(9)], 0)).toEqual([]);
-    const effects = expire(node);
-    expect(notesOf(effects, "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
-    expect(firstOf(effects, "write").batch.pool).toEqual([{ id: idIn(table, B), tx: B }]);
+    expect(effectsOf(submit(node, B), "answer")).toEqual([]);
+    expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
+    expect(firstOf(all(node, hearHeight(node, 2)), "answer").answer).toMatchObject({ ok: true, duplicate: false });
     expect(ownIds(node.node.pool)).toEqual([idIn(table, B)]);
-    expect(effectsOf(hearHeight(node, 2), "schedule")).toMatchObject([{ timer: { type: "flush" } }]);
-    expect(sentTo(flush(node), 0)).toEqual([gossip([B], SIZE)]);
+  });
+
+  test("a node that meets no peer accepts a submission when its hold ends, and the submission can then expire", () => {
+    const node = createTestNode({ seat: 2, params, chain: CHAIN });
+    const effects = submit(node, A);
+    expect(effectsOf(effects, "answer")).toEqual([]);
+    expect(effectsOf(effects, "schedule")).toMatchObject([{ timer: { type: "retry" } }]);
+    const now = { monotonicMs: present(node.node.holdUntilMs, "the end of the hold"), wallMs: 0 };
+    const due = handle(node.node, { type: "timer", timer: { type: "retry" }, lateMs: 0 }, now);
+    expect(firstOf(node.settle(due), "answer").answer.ok).toBe(true);
+    expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
   });
 });

@@ -43,12 +43,12 @@ export const expiredAtAnchor = ({ expired, pool }: NodeState): TxId[] =>
 /**
  * Empties the mempool after the node has stored an anchor, because any pending transaction may be among the skipped log
  * entries. Transactions from peers are dropped: their origins announce them again. Own transactions become `expired`,
- * except those that this node has never disclosed to a peer. Those are stored again.
+ * except the submissions that are still being written, and so have no answer yet. Those are stored again.
  */
 export function expirePending(context: Context): void {
   const { node, out } = context;
-  const { pool, undisclosed, expired } = node;
-  const dropped = [...pool.laneOf.keys()].filter((id) => !pool.unwritten.has(id) && !undisclosed?.has(id));
+  const { pool, expired } = node;
+  const dropped = [...pool.laneOf.keys()].filter((id) => !pool.unwritten.has(id));
   const ids = dropped.filter((id) => isOwn(pool, id) && id !== node.seating.own?.txId);
   removeFromPool(pool, dropped);
   // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.

@@ -59,11 +59,10 @@ export interface NodeState {
    */
   readonly submitting: Map<number, Submission>;
   /**
-   * The own transactions that were accepted since the start, while the node is not yet level with a peer. The node
-   * gossips nothing during that time, so these transactions cannot expire (P19). Null afterwards, and on tables without
-   * a deduplication window.
+   * The time until which the node holds submissions unanswered after its start (mempool/hold.ts). Null once the hold has
+   * ended, and on tables without a deduplication window.
    */
-  undisclosed: Set<TxId> | null;
+  holdUntilMs: number | null;
   /** The newest own transactions that expired, oldest first (P19). */
   readonly expired: Set<TxId>;
   /** True if IDs have left `expired` since the list was last stored. */
@@ -262,6 +261,9 @@ export interface NewestBlocks {
 export const proposable = ({ pool, log, table }: NodeState): number =>
   Math.min(poolSize(pool), Math.max(0, proposalLimit(table) - log.range.size));
 
+/** Long enough for a starting node to connect to a peer and to get an anchor. */
+const HOLD_MS = 10_000;
+
 export function createNodeState(
   about: Pick<NodeState, "table" | "sets" | "sealed" | "signingKey" | "newcomer" | "checkpoint" | "kept" | "keep">,
   inOrder: boolean,
@@ -277,7 +279,7 @@ export function createNodeState(
     pool: createPool(),
     early: new Map(),
     submitting: new Map(),
-    undisclosed: about.table.params.dedupWindow === undefined ? null : new Set(),
+    holdUntilMs: about.table.params.dedupWindow === undefined ? null : nowMs + HOLD_MS,
     expired: new Set(),
     isExpiredChanged: false,
     assembly: createAssembly(),

@@ -7,7 +7,7 @@
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import { ownIds } from "@/lib/protocol/mempool/pool";
+import { ownSize } from "@/lib/protocol/mempool/pool";
 import { endTurn, hasPruned, nextTurn, noteProgress } from "@/lib/protocol/sync/anchoring";
 import { IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { ban } from "@/lib/protocol/sync/sync";
@@ -60,10 +60,10 @@ export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean
  * An anchor discards the node's history and expires its pending transactions. If the node has little to lose, returns the
  * smallest log size of an anchor that the node adopts at once. Otherwise returns null.
  */
-function eagerFrom({ sync, core, table, pool, undisclosed, keep, kept }: NodeState): number | null {
+function eagerFrom({ sync, core, table, pool, keep, kept }: NodeState): number | null {
   const { logSize } = core.tip;
   const window = table.params.dedupWindow ?? 0;
-  if (sync.wholeUntil === IN_ORDER || ownIds(pool).some((id) => !undisclosed?.has(id))) return null;
+  if (sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
   if (logSize === 0) return 1;
   // The node has only just joined, or the table was young when the node last saw it.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;

@@ -1,0 +1,28 @@
+/**
+ * P19: on a table with a deduplication window, a node that has just started holds submissions without answering them.
+ * The node may be about to adopt an anchor, which would expire them. It could not keep accepted transactions across the
+ * anchor either: a client may have submitted the same transaction to another node, and the anchor may skip its entry.
+ */
+import { isSyncing } from "@/lib/protocol/sync/sync";
+import { type Context, towardsSeats } from "@/lib/validator/machine/state/context";
+import { hasWindow } from "@/lib/validator/machine/state/joinState";
+import { answerSubmissions } from "./transactions";
+
+/** A lag of this many blocks is normal for a node that follows the table. */
+const LEVEL_BLOCKS = 2;
+
+/**
+ * Runs after every input. Ends the hold when the node is level with a peer, has caught up, or has waited long enough. A
+ * node that has adopted an anchor first completes its window.
+ */
+export function endHoldIfDue(context: Context, hasAdvanced: boolean): void {
+  const { node, now } = context;
+  const { holdUntilMs, table, core, peers, sync } = node;
+  if (holdUntilMs === null || !hasWindow(node)) return;
+  const heights = towardsSeats(context).map((peer) => peers.get(peer)?.height ?? 0);
+  const isLevel = heights.some((height) => height > 0 && height <= core.current.height + LEVEL_BLOCKS);
+  const isOnlyValidator = table.n === 1 && core.seat !== null;
+  if (!isLevel && !isOnlyValidator && !(hasAdvanced && !isSyncing(sync)) && now.monotonicMs < holdUntilMs) return;
+  node.holdUntilMs = null;
+  answerSubmissions(context);
+}
