@@ -19,6 +19,7 @@ export const ALL_SUMMARIES = {
   bench: "Runs the microbenchmarks, or maintains the stored results in bench/.",
   "bench:ui": "Measures the web UI's script size, CPU use, frame rate and memory in a real browser.",
   "bench:surface": "Measures an honest client's response times while the server is flooded with requests.",
+  "bench:pruning": "Measures whether a pruning validator's disk, memory and restart time stay level as its table ages.",
   "bench:long": "Measures how a validator's storage, startup and sync scale with the length of the chain.",
   "bench:seats": "Measures how latency and traffic scale with the number of validators.",
   "bench:beside": "Compares four tabs with four CometBFT nodes under the same load. Requires Go.",

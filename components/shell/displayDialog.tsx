@@ -15,7 +15,7 @@ const set = (change: Partial<Preferences>): void => setPreferences(change, local
 export function DisplayDialog() {
   const { dialog, open } = useShell();
   const { theme, setTheme } = useThemeChoice();
-  const { motion, shortcuts, notify, projector } = usePreferences((preferences) => preferences);
+  const { motion, shortcuts, notify, projector, prune } = usePreferences((preferences) => preferences);
   return (
     <Dialog open={dialog === "display"} onOpenChange={(isOpen) => open(isOpen ? "display" : null)} title="Display">
       <div className="flex flex-col gap-5">
@@ -43,6 +43,17 @@ export function DisplayDialog() {
         </Setting>
         <Setting label="Projector size">
           <OnOff label="Projector" isOn={projector} onChange={(isOn) => set({ projector: isOn })} />
+        </Setting>
+        <Setting label="Stored history, after a reload">
+          <Segmented
+            label="Stored history"
+            value={prune ? "recent" : "fit"}
+            onChange={(value) => set({ prune: value === "recent" })}
+            options={[
+              { value: "fit", label: "All that fits" },
+              { value: "recent", label: "Recent only" },
+            ]}
+          />
         </Setting>
       </div>
     </Dialog>

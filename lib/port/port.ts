@@ -22,6 +22,12 @@ import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
 import type { ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
+/**
+ * P22: how much history a validator of a version 3 table keeps: at least this many of the newest log entries, and never
+ * fewer than the window. `fit` keeps everything until storage runs short, and then the window. Absent, it keeps everything.
+ */
+export type Keep = number | "fit";
+
 /** Page → worker. */
 export type ToNode =
   /** The first message, sent once. Transfers the mesh's port. */
@@ -34,6 +40,7 @@ export type ToNode =
       readonly checkpoint?: Checkpoint | null;
       /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
       readonly inOrder?: boolean;
+      readonly keep?: Keep | undefined;
       /** P19: the proof of an observer's submitter key, for this session. */
       readonly submitter?: SubmitterProof | undefined;
       readonly wish: Wish;

@@ -9,6 +9,7 @@ import { ROOT } from "@/lib/cli/tools";
 import { leastTable } from "@/tools/bench/least/results";
 import { browserTable } from "@/tools/bench/long/browserResults";
 import { longTable } from "@/tools/bench/long/results";
+import { pruningTable } from "@/tools/bench/pruning/results";
 import { realSeatsTable, seatsTable } from "@/tools/bench/seats/results";
 import { besideTable } from "./beside";
 import { type Machine, rulesLabel, type Source } from "./origin";
@@ -40,6 +41,7 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
     "docs/internals/benchmarks-capacity.md": {
       servers: captioned(serversTable, readFigures("servers")),
       long: captioned(longTable, readFigures("long")),
+      pruning: captioned(pruningTable, readFigures("pruning")),
       longBrowser: captioned(browserTable, readFigures("longBrowser")),
     },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },

@@ -6,6 +6,7 @@ import { RULES_VERSION } from "@/lib/trace/rules";
 import type { LeastResults } from "@/tools/bench/least/results";
 import type { BrowserResults } from "@/tools/bench/long/browserResults";
 import type { LongResults } from "@/tools/bench/long/results";
+import type { PruningResults } from "@/tools/bench/pruning/results";
 import type { RealSeatsResults, SeatsResults } from "@/tools/bench/seats/results";
 import { type BesideResults, loadsOf } from "./beside";
 import type { Source } from "./origin";
@@ -23,6 +24,7 @@ export interface Stored {
   readonly least: LeastResults;
   readonly long: LongResults;
   readonly longBrowser: BrowserResults;
+  readonly pruning: PruningResults;
   readonly seats: SeatsResults;
   readonly seatsReal: RealSeatsResults;
   readonly servers: ServersResults;
@@ -63,6 +65,7 @@ export function storedResults(): readonly StoredResult[] {
     results: [readFigures("results")],
     servers: [readFigures("servers")],
     long: [readFigures("long")],
+    pruning: [readFigures("pruning")],
     longBrowser: [readFigures("longBrowser")],
   };
   return Object.entries(byFile).flatMap(([name, results]) =>

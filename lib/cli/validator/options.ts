@@ -17,6 +17,13 @@ const OPTIONS = {
   name: { type: "text", what: "name shown to other participants (default: the host name)", default: "" },
   watch: { type: "flag", what: "join as an observer and never take a seat" },
   ...PEER_OPTIONS,
+  keep: {
+    type: "integer",
+    what: "prune all but this many of the newest log entries, and never the deduplication window; 0 keeps everything",
+    min: 0,
+    max: 1e12,
+    default: 0,
+  },
   stdin: { type: "flag", what: "submit each line of standard input as a transaction" },
   json: { type: "flag", what: "print each event as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
@@ -30,7 +37,7 @@ export type Wanted = HeadlessOptions &
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
-  const { room, server, data, name, watch, listen, advertise, peer, ...flags } = parsed.value;
+  const { room, server, data, name, watch, listen, advertise, peer, keep, ...flags } = parsed.value;
   const table = readTable({ room, server });
   if (!table.ok) return table;
   const { query, ...place } = table.value;
@@ -45,6 +52,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     name: shown,
     watch: watch || new URLSearchParams(query).has("watch"),
     addresses: addresses.value,
+    keep: keep === 0 ? undefined : keep,
     ...flags,
   });
 }

@@ -33,6 +33,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly watch: boolean;
   /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
   readonly inOrder?: boolean;
+  /** How many of the newest log entries to keep at least; by default all. Ignored with `inOrder` (P22). */
+  readonly keep?: number | undefined;
   /**
    * The keys of a key file (keys/keyFile.ts). They are used instead of new keys, and never written to the folder. With
    * `watch` they serve only as the submitter key (P19).
@@ -83,6 +85,7 @@ export async function openHeadless(
     name,
     watch,
     inOrder,
+    keep: options.keep,
     submitterKey: watch ? options.identity?.secretKey : undefined,
     another: false,
     practice: false,

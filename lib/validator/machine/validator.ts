@@ -76,7 +76,7 @@ import { onFinal } from "@/lib/validator/machine/sync/finalize";
 import { onHistory, onHistoryTimer, pumpHistory } from "@/lib/validator/machine/sync/history";
 import { isHistoryResponse, onHistoryResponse } from "@/lib/validator/machine/sync/historyJob";
 import { onAnchor, pumpJoin } from "@/lib/validator/machine/sync/join";
-import { pumpPruning } from "@/lib/validator/machine/sync/prune";
+import { keepOnlyWindow, pumpPruning } from "@/lib/validator/machine/sync/prune";
 import { drive } from "./drive";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
@@ -152,6 +152,7 @@ function apply(context: Context, input: NodeInput): void {
       return feed(context, input);
     case "storageFull":
       context.node.storageFull = input.full;
+      if (input.prune) keepOnlyWindow(context);
       return;
     default:
       return unreachable(input);

@@ -63,7 +63,8 @@ export interface Runner {
   vouch(key: PublicKey, seat: number | null): void;
   /** P31: the user gives up this validator's seat to a waiting newcomer. */
   handOver(): void;
-  storageFull(full: boolean): void;
+  /** @param prune from now on the node keeps only the deduplication window (P22) */
+  storageFull(full: boolean, prune?: boolean): void;
   stop(): void;
   /** Resolves when all blocks finalized so far are durable, or when the disk has failed. */
   stored(): Promise<void>;
@@ -98,7 +99,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     exitIdle: () => dispatch(runtime, { type: "rouse" }),
     vouch: (key, seat) => dispatch(runtime, { type: "vouch", key, seat }),
     handOver: () => dispatch(runtime, { type: "leave" }),
-    storageFull: (full) => dispatch(runtime, { type: "storageFull", full }),
+    storageFull: (full, prune) => dispatch(runtime, { type: "storageFull", full, ...(prune && { prune }) }),
     stop: () => end(runtime),
     stored: runtime.writer.stored,
   };

@@ -8,7 +8,7 @@ import { createSignalChecks, type SignalChecks } from "@/lib/network/signaling/c
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { createSignalingClient, type SignalingClient } from "@/lib/network/signaling/signaling";
-import type { FromNode, Wish } from "@/lib/port/port";
+import type { FromNode, Keep, Wish } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
@@ -37,6 +37,7 @@ export interface SessionOptions {
   readonly practice: boolean;
   /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
   readonly inOrder?: boolean;
+  readonly keep?: Keep | undefined;
   /** P19: the secret key with which an observer proves that it may submit. */
   readonly submitterKey?: Bytes | undefined;
 }
@@ -81,6 +82,7 @@ export async function openActiveSession(
     networkId,
     checkpoint: options.checkpoint ?? null,
     inOrder: options.inOrder ?? false,
+    keep: options.keep,
     submitter: options.submitterKey && submitterProof(options.submitterKey, sessionKey.publicKey),
     wish,
     name: store.getState().name,

@@ -25,14 +25,18 @@ function watched(usages: (Usage | Error)[]) {
     if (next === undefined || next instanceof Error) throw next;
     return next;
   };
-  const stop = watchDisk({ usage }, clock, (full) => told.push(full));
+  const short: boolean[] = [];
+  const stop = watchDisk({ usage }, clock, (full, isShort) => {
+    told.push(full);
+    short.push(isShort);
+  });
   const settle = () => new Promise((done) => setImmediate(done));
   const pass = async () => {
     await settle();
     due?.();
     await settle();
   };
-  return { told, stop, pass, settle };
+  return { told, short, stop, pass, settle };
 }
 
 test("it is full from nine tenths on, and has room again below", async () => {
@@ -44,6 +48,12 @@ test("it is full from nine tenths on, and has room again below", async () => {
   await disk.pass();
   await disk.pass();
   expect(disk.told).toEqual([false, true, false]);
+});
+
+test("storage is short from three quarters on, before it is full", async () => {
+  const disk = watched([749, 750].map((usedBytes) => ({ usedBytes, quotaBytes: 1_000 })));
+  await disk.pass();
+  expect({ full: disk.told, short: disk.short }).toEqual({ full: [false, false], short: [false, true] });
 });
 
 test("of a large disk a part is kept free that does not grow with it", async () => {

@@ -12,17 +12,29 @@ const LOOK_MS = 10_000;
 const KEPT_FRACTION = 0.1;
 const KEPT_BYTES = 256 * 2 ** 20;
 
+/** From this part of the quota on, storage is short: a tab starts to prune, well before it must refuse transactions. */
+const SHORT_FRACTION = 0.75;
+
 const UNKNOWN = { usedBytes: 0, quotaBytes: null };
 
 /** Reports at once and then every ten seconds; returns how to stop. */
-export function watchDisk(store: Pick<Store, "usage">, clock: Clock, tell: (full: boolean) => void): () => void {
+export function watchDisk(
+  store: Pick<Store, "usage">,
+  clock: Clock,
+  tell: (full: boolean, isShort: boolean) => void,
+): () => void {
   let stopped = false;
   let cancel = (): void => {};
   async function look(): Promise<void> {
     // Without an estimate, only a failed write tells that the disk is full.
     const { usedBytes, quotaBytes } = await store.usage().catch(() => UNKNOWN);
     if (stopped) return;
-    tell(quotaBytes !== null && quotaBytes - usedBytes <= Math.min(KEPT_FRACTION * quotaBytes, KEPT_BYTES));
+    if (quotaBytes === null) tell(false, false);
+    else
+      tell(
+        quotaBytes - usedBytes <= Math.min(KEPT_FRACTION * quotaBytes, KEPT_BYTES),
+        usedBytes >= SHORT_FRACTION * quotaBytes,
+      );
     cancel = clock.schedule(LOOK_MS, () => void look());
   }
   void look();

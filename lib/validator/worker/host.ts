@@ -81,6 +81,8 @@ export async function createHost(
       name: open.name ?? "",
       checkpoint: open.checkpoint ?? null,
       inOrder: open.inOrder ?? false,
+      // An archive reads every block from this store, and may be any number of blocks behind.
+      keep: open.inOrder ? undefined : open.keep,
       submitter: open.submitter,
       messageVerifier: createMessageVerifier(verifier, curve),
       clock,

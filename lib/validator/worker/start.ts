@@ -2,6 +2,7 @@
 
 import { assert } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
+import type { Keep } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -45,6 +46,7 @@ export interface StartDeps {
   readonly name: string;
   readonly checkpoint: Checkpoint | null;
   readonly inOrder: boolean;
+  readonly keep: Keep | undefined;
   readonly submitter: SubmitterProof | null;
   /** P32: its seat was given to somebody else. */
   readonly onReplaced: () => void;
@@ -69,7 +71,8 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     submitter: deps.submitter,
     newcomer: newcomer as Validator | null,
   };
-  const { node, effects } = bootNode({ ...about, checkpoint, inOrder, restarted }, clock.now());
+  const keep = typeof deps.keep === "number" ? deps.keep : null;
+  const { node, effects } = bootNode({ ...about, checkpoint, inOrder, keep, restarted }, clock.now());
   assert(node.core.seat !== null || keys === null || isChanging(table), "who has a seat's keys has the seat");
   tracer.follow(node);
   const interference = injector.of({
@@ -102,8 +105,8 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     interference,
   });
   let { wasFull } = deps;
-  const stopWatching = watchDisk(store, clock, (full) => {
-    runner.storageFull(full);
+  const stopWatching = watchDisk(store, clock, (full, isShort) => {
+    runner.storageFull(full, isShort && deps.keep === "fit");
     if (full !== tracer.view.storageFull || wasFull) tracer.record({ type: "storage", full });
     wasFull = false;
   });

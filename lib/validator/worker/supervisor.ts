@@ -4,7 +4,7 @@
  */
 
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
-import type { FromNode } from "@/lib/port/port";
+import type { FromNode, Keep } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
@@ -31,6 +31,7 @@ export interface SupervisorDeps {
   /** A block that the chain has, by the invitation (P34); null if it named none. */
   readonly checkpoint: Checkpoint | null;
   readonly inOrder: boolean;
+  readonly keep?: Keep | undefined;
   readonly submitter?: SubmitterProof | undefined;
   readonly messageVerifier: MessageVerifier;
   readonly clock: Clock;
@@ -182,6 +183,7 @@ async function run(
     name: supervisor.deps.name,
     checkpoint: supervisor.deps.checkpoint,
     inOrder: supervisor.deps.inOrder,
+    keep: supervisor.deps.keep,
     submitter: supervisor.deps.submitter ?? null,
     onReplaced: () => void opened.retire?.(),
   });

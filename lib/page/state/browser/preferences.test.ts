@@ -15,14 +15,16 @@ describe("preferences", () => {
       motion,
       shortcuts,
       notify: false,
+      prune: false,
       keys: {},
       projector: false,
     });
   });
 
   test("own keys are read as far as they are keys", () => {
-    expect(readPreferences(holding('{"notify":true,"keys":{"share":"x","live":5}}'))).toMatchObject({
+    expect(readPreferences(holding('{"notify":true,"prune":true,"keys":{"share":"x","live":5}}'))).toMatchObject({
       notify: true,
+      prune: true,
       keys: { share: "x" },
     });
     expect(readPreferences(holding('{"keys":"x"}')).keys).toEqual({});

@@ -1,4 +1,4 @@
-/** The user's preferences: motion, shortcuts, size, notifications. They are stored in the browser; next-themes stores the theme. */
+/** The user's preferences: motion, shortcuts, size, notifications, history. They are stored in the browser; next-themes stores the theme. */
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
 
@@ -11,6 +11,8 @@ export interface Preferences {
   readonly shortcuts: boolean;
   /** Whether to show browser notifications while the page is hidden. */
   readonly notify: boolean;
+  /** Whether a table of version 3 keeps only its deduplication window, and not as much history as fits. */
+  readonly prune: boolean;
   /** Custom shortcut keys, by command id. */
   readonly keys: Readonly<Record<string, string>>;
   /** Ids of the hidden and the pinned columns, by the name of the data table. */
@@ -25,6 +27,7 @@ const DEFAULTS: Preferences = {
   motion: "system",
   shortcuts: true,
   notify: false,
+  prune: false,
   keys: {},
   columns: {},
   projector: false,
@@ -54,6 +57,7 @@ export function readPreferences(memory: Pick<Storage, "getItem"> | null): Prefer
       motion: MOTIONS.find((motion) => motion === kept?.motion) ?? DEFAULTS.motion,
       shortcuts: typeof kept?.shortcuts === "boolean" ? kept.shortcuts : DEFAULTS.shortcuts,
       notify: kept?.notify === true,
+      prune: kept?.prune === true,
       keys: keysIn(kept?.keys),
       columns: columnsIn(kept?.columns),
     };

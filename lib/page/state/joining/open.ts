@@ -1,6 +1,7 @@
 /** Opens a session of this page. Only this file uses the real window. */
 import { identityIn } from "@/lib/base/pasted";
-import { sessionMemory } from "@/lib/page/state/browser/storages";
+import { readPreferences } from "@/lib/page/state/browser/preferences";
+import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { SessionOptions } from "@/lib/validator/session/activeSession";
 import type { RoundtableApi } from "@/lib/validator/session/api";
@@ -29,6 +30,8 @@ export function openSession(
     ...about,
     platform: about.practice ? practising(platform) : platform,
     roomCode,
+    // The page may not have loaded its preferences yet.
+    keep: readPreferences(localMemory()).prune ? 0 : "fit",
     // The room page has already handled a damaged link.
     ...(readIdentity(identityIn(page.location.hash.slice(1))) ?? { networkId: null }),
   });

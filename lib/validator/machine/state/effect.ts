@@ -190,7 +190,7 @@ export type NodeInput =
   | { readonly type: "rouse" }
   | { readonly type: "forgot" }
   /** The disk has become almost full (`full` is true), or has free space again (`full` is false) (P22). */
-  | { readonly type: "storageFull"; readonly full: boolean };
+  | { readonly type: "storageFull"; readonly full: boolean; readonly prune?: true };
 
 /** The events that the machine reports to the trace, including those of the consensus core. */
 export type NodeNote =

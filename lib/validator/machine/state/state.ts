@@ -79,7 +79,7 @@ export interface NodeState {
   /** Where the stored history begins. This moves before the store does, when the node prunes or adopts an anchor (P22). */
   kept: Kept;
   /** How many of the newest log entries the node keeps at least; null if it never prunes (P22). */
-  readonly keep: number | null;
+  keep: number | null;
   /**
    * The state of the history fetcher, which downloads skipped blocks, damaged blocks and missing certificates (P22).
    */

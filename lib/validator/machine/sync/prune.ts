@@ -24,6 +24,13 @@ export function pumpPruning({ node, out }: Context): void {
   out.push({ type: "historyIo", io: { type: "findAnchor", from: kept.height, until: core.tip.height, logSizeMax } });
 }
 
+/** Storage is short, so the node keeps only the window until it restarts. */
+export function keepOnlyWindow({ node }: Context): void {
+  if (node.keep === 0) return;
+  node.keep = 0;
+  node.joining.pruneAtSize = 0;
+}
+
 /** Prunes everything before the block that the store has found. */
 export function onAnchorFound({ node, out }: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;

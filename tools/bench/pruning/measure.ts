@@ -1,0 +1,128 @@
+/** Runs `roundtable validator --keep` as the only seat of a table, and measures it at a given age of the table. */
+import { spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout } from "node:timers/promises";
+import { present } from "@/lib/base/assert";
+import { commandArgs } from "@/lib/cli/restarts";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { openSqliteSeat } from "@/lib/validator/headless/seats/sqliteSeat";
+
+export interface Table {
+  readonly origin: string;
+  readonly room: string;
+  readonly folder: string;
+  readonly window: number;
+}
+
+const TX_BYTES = 256;
+const LINES_AT_ONCE = 256;
+/** Pending transactions at most. This bounds the size of blocks, so that a window has many of them. */
+const AHEAD = 1_024;
+/** A validator that makes no transaction final for this long has failed. */
+const STALL_MS = 60_000;
+/** Pruning and the ID index finish their work in the background. */
+const SETTLE_MS = 1_000;
+
+/** Runs in the validator's process, and reports its memory. One collection can leave objects that only a second frees. */
+const PROBE = `
+process.on("message", () => (gc(), gc(), process.send(process.memoryUsage())));
+process.on("disconnect", () => process.exit());`;
+
+export async function createTable(origin: string, folder: string, window: number): Promise<Table> {
+  const response = await fetch(`${origin}/api/rooms`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ name: "pruning", seats: 1, preset: "fast", version: 3, params: { dedupWindow: window } }),
+  });
+  const { code, detail } = (await response.json()) as { readonly code: string; readonly detail?: string };
+  if (!response.ok) throw new Error(`The server did not create the table: ${detail}`);
+  const table = { origin, room: code, folder, window };
+  await withValidator(table, (validator) => validator.submit(1));
+  // A validator writes its disk reserve during its first minutes, which would count as growth.
+  const store = await openSqliteSeat(databaseOf(table), { reservePauseMs: 0 });
+  for (let i = 0; i < 2; i++) await store.usage();
+  store.close();
+  await store.closed();
+  return table;
+}
+
+/** Grows the log to `age` windows in one process. Resolves to the sizes at that moment, in bytes. */
+export async function measureAged(table: Table, age: number) {
+  const sizes = await withValidator(table, async (validator) => {
+    await validator.submit(age * table.window);
+    await setTimeout(SETTLE_MS);
+    const { heapUsed, arrayBuffers, rss } = await validator.memory();
+    const disk = ["", "-wal"].reduce((sum, ending) => sum + statSync(`${databaseOf(table)}${ending}`).size, 0);
+    return { disk, heap: heapUsed + arrayBuffers, resident: rss };
+  });
+  const store = await openSqliteSeat(databaseOf(table));
+  const { logIndex } = await store.kept();
+  store.close();
+  await store.closed();
+  if (logIndex === 0) throw new Error(`The validator pruned nothing in ${age} windows.`);
+  return sizes;
+}
+
+/** Milliseconds from the start of the process until a new transaction is final. */
+export function measureRestart(table: Table): Promise<number> {
+  const beganMs = performance.now();
+  return withValidator(table, (validator) => validator.submit(1).then(() => performance.now() - beganMs));
+}
+
+function databaseOf({ folder }: Table): string {
+  const file = readdirSync(folder, { recursive: true, encoding: "utf8" }).find((name) => name.endsWith(".db"));
+  return join(folder, present(file, "the validator's database"));
+}
+
+interface Validator {
+  /** Resolves when that many new transactions are final. */
+  submit(count: number): Promise<void>;
+  memory(): Promise<NodeJS.MemoryUsage>;
+}
+
+async function withValidator<T>(table: Table, use: (validator: Validator) => Promise<T>): Promise<T> {
+  const { origin, room, folder, window } = table;
+  const args = ["--server", origin, "--room", room, "--data", folder, "--keep", `${window}`, "--stdin", "--json"];
+  const probe = ["--expose-gc", "--import", `data:text/javascript,${encodeURIComponent(PROBE)}`];
+  const child = spawn(process.execPath, [...probe, ...commandArgs("validator"), ...args], {
+    env: { ...process.env, ROUNDTABLE_SUPERVISE: "0" },
+    stdio: ["pipe", "pipe", "inherit", "ipc"],
+  });
+  const closed = once(child, "close");
+  const lines = createInterface({ input: present(child.stdout, "a pipe") });
+  let final = 0;
+  let fault: string | null = null;
+  lines.on("line", (line) => {
+    const event = JSON.parse(line) as HeadlessEvent;
+    if (event.event === "block") final += event.txCount;
+    if (event.event === "failed" || event.event === "refused") fault = event.detail;
+  });
+
+  async function submit(count: number): Promise<void> {
+    let [sent, sentMs] = [0, performance.now()];
+    while (final < count) {
+      if (fault !== null || child.exitCode !== null || performance.now() - sentMs > STALL_MS)
+        throw new Error(`The validator stopped after ${final} transactions: ${fault ?? "no progress"}.`);
+      const more = Math.min(LINES_AT_ONCE, count - sent, final + AHEAD - sent);
+      for (let i = 0; i < more; i++) child.stdin?.write(`${randomBytes(TX_BYTES / 2).toString("hex")}\n`);
+      if (more > 0) [sent, sentMs] = [sent + more, performance.now()];
+      else await setTimeout(2);
+    }
+  }
+
+  async function memory(): Promise<NodeJS.MemoryUsage> {
+    child.send("memory");
+    return (await once(child, "message"))[0];
+  }
+
+  try {
+    return await use({ submit, memory });
+  } finally {
+    child.kill("SIGTERM");
+    await closed;
+  }
+}

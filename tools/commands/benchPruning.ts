@@ -1,0 +1,67 @@
+/** `npm run bench:pruning`: compares a pruning validator after ten times its window with one after two times. */
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { OptionSpec, Options } from "@/lib/cli/arguments";
+import { ROOT } from "@/lib/cli/tools";
+import { medianOf } from "@/tools/bench/measure";
+import { commandNow, originNow } from "@/tools/bench/origin";
+import { keepFigures } from "@/tools/bench/pages";
+import { createTable, measureAged, measureRestart } from "@/tools/bench/pruning/measure";
+import { type PruningRun, pruningTable } from "@/tools/bench/pruning/results";
+import { runWith } from "@/tools/help";
+
+const OPTIONS = {
+  window: { type: "integer", what: "the table's deduplication window", min: 1_024, max: 2 ** 22, default: 65_536 },
+  runs: { type: "integer", what: "tables of each age", min: 1, max: 99, default: 3 },
+  restarts: { type: "integer", what: "restarts of each table", min: 1, max: 99, default: 3 },
+  json: { type: "flag", what: "print the results as JSON" },
+  save: { type: "flag", what: "store the results in bench/ and update the docs" },
+} as const satisfies Record<string, OptionSpec>;
+
+/** The measurements at one age: sizes in bytes, and times in milliseconds. */
+interface Samples {
+  readonly age: number;
+  readonly sizes: Awaited<ReturnType<typeof measureAged>>[];
+  readonly restarts: number[];
+}
+
+async function benchPruning({ window, runs, restarts, json, save }: Options<typeof OPTIONS>): Promise<number> {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-pruning-"));
+  const server = fork(resolve(ROOT, "tools/bench/seats/server.ts"), [], { execArgv: ["--import", "tsx"] });
+  const young: Samples = { age: 2, sizes: [], restarts: [] };
+  const old: Samples = { age: 10, sizes: [], restarts: [] };
+  try {
+    const [{ port }] = await once(server, "message");
+    for (let run = 1; run <= runs; run++) {
+      const tables = [];
+      for (const samples of [young, old]) {
+        console.error(`… run ${run}, ${samples.age} windows`);
+        const table = await createTable(`http://127.0.0.1:${port}`, join(folder, `${run}-${samples.age}`), window);
+        samples.sizes.push(await measureAged(table, samples.age));
+        tables.push({ table, samples });
+      }
+      // The two ages take turns, so that a change in the machine's load affects both.
+      for (let i = 0; i < restarts; i++)
+        for (const { table, samples } of tables) samples.restarts.push(await measureRestart(table));
+    }
+  } finally {
+    server.kill();
+    rmSync(folder, { recursive: true });
+  }
+  const command = commandNow("bench:pruning");
+  const results = { ...originNow(), command, window, young: mediansOf(young), old: mediansOf(old) };
+  console.log(json ? JSON.stringify(results, null, 1) : pruningTable(results));
+  if (save) keepFigures("pruning", results);
+  return 0;
+}
+
+function mediansOf({ age, sizes, restarts }: Samples): PruningRun {
+  const median = (figures: readonly number[]) => Number(medianOf(figures.toSorted((a, b) => a - b)).toPrecision(3));
+  const mega = (name: keyof Samples["sizes"][number]) => median(sizes.map((size) => size[name] / 2 ** 20));
+  return { age, diskMb: mega("disk"), heapMb: mega("heap"), residentMb: mega("resident"), restartMs: median(restarts) };
+}
+
+process.exitCode = await runWith("bench:pruning", OPTIONS, benchPruning);
