@@ -1,0 +1,55 @@
+/** P19, P20, P22: the oracle of the runs about the window, checked against a log that is known to be wrong. */
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { windowsOf } from "@/lib/lab/simulator/faults/seatingSwarm";
+import { judgeExpired, judgeStore } from "@/lib/lab/simulator/oracle/pruning";
+import { judgeEntries } from "@/lib/lab/simulator/oracle/window";
+import { createWorld } from "@/lib/lab/simulator/world/build";
+import { calmDials } from "@/lib/lab/simulator/world/dials";
+import type { World } from "@/lib/lab/simulator/world/world";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { play } from "./run";
+
+const WINDOW = 4;
+const played = createWorld(1, {
+  ...calmDials(2, unboundedParams({ ...PRESETS.fast, awayMs: 0, dedupWindow: WINDOW })),
+  observers: 1,
+  chaosMs: 5_000,
+  window: { ...present(windowsOf(1).window, "the dials"), keep: [WINDOW], burstMax: 3, faultEveryMs: 1e9 },
+});
+play(played);
+
+const hostOf = ({ hosts }: World) => present(hosts[0], "a host");
+
+/** Lets the oracle judge a further block that repeats the entry of this age. */
+function repeat(age: number, isResubmitted: boolean): void {
+  const world = structuredClone(played);
+  const id = present(world.oracle.log.ids.at(-age), "an entry");
+  if (isResubmitted) world.oracle.log.repeatable.add(id);
+  judgeEntries(world, present(hostOf(world).disk.blocks.at(-1), "the tip").header, [id]);
+}
+
+test("a calm table passes its window several times, and prunes", () => {
+  expect(hostOf(played).disk.kept.logIndex).toBeGreaterThan(2 * WINDOW);
+});
+
+test("an ID may repeat only outside the window, and only after a resubmission", () => {
+  expect(() => repeat(WINDOW, true)).toThrow(/^S18/);
+  expect(() => repeat(WINDOW + 1, false)).toThrow(/^S8/);
+  expect(() => repeat(WINDOW + 1, true)).not.toThrow();
+});
+
+test("a store may lose the entry before the window, but not the window's oldest entry", () => {
+  const world = structuredClone(played);
+  const host = hostOf(world);
+  const judgeWithout = (age: number): void => {
+    host.disk.places.delete(present(host.disk.ids.at(-age), "an entry"));
+    judgeStore(world, host);
+  };
+  expect(() => judgeWithout(WINDOW + 1)).not.toThrow();
+  expect(() => judgeWithout(WINDOW)).toThrow(/^S19/);
+});
+
+test("a host that never fell behind must not report a transaction as expired", () => {
+  expect(() => judgeExpired(played, hostOf(played), played.oracle.log.ids)).toThrow(/^S20/);
+});
