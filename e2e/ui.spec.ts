@@ -21,7 +21,7 @@ test("from the landing page to a running table: links, one click each, and pract
   const ada = network.adopt(page);
   await expectRole(ada, "waiting");
   await expect(page.getByRole("heading", { name: "Tea" })).toBeVisible();
-  await expect(page.getByRole("status")).toContainText("1 of 4 seats");
+  await expect(page.getByRole("region", { name: "The table" }).getByRole("status")).toContainText("1 of 4 seats");
 
   const [opened] = await Promise.all([
     context.waitForEvent("page"),

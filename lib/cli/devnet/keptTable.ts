@@ -2,6 +2,7 @@
 import * as z from "zod/mini";
 import { err, ok, type Result } from "@/lib/base/result";
 import { networkField, parse, roomField, starterField } from "@/lib/network/signaling/fields";
+import { PRESETS } from "@/lib/protocol/chain/params";
 import { SEATS_MAX } from "./options";
 
 const DEVNET_VERSION = 1;
@@ -10,7 +11,7 @@ const keptSchema = z.object({
   code: roomField,
   networkId: networkField,
   seats: z.int().check(z.minimum(1), z.maximum(SEATS_MAX)),
-  preset: z.string(),
+  preset: z.enum(Object.keys(PRESETS)),
   /** The secret in the link, so that the link stays valid. */
   secret: starterField,
 });
@@ -25,7 +26,7 @@ export function readKept(text: string): Result<KeptTable, string> {
   const version = "version" in json ? json.version : undefined;
   if (version !== DEVNET_VERSION) return err(`got version ${JSON.stringify(version)}, want ${DEVNET_VERSION}`);
   const kept = parse(keptSchema, json);
-  return kept.ok ? ok(kept.value) : err(kept.error.detail);
+  return kept.ok ? ok(kept.value) : err(kept.error.detail.replace(/^body\./, ""));
 }
 
 /** Undefined if the text is not JSON. A byte order mark, which some editors add, is ignored. */

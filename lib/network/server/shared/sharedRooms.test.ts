@@ -112,6 +112,17 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect(await say(two, code, BENS, { type: "links", session: ben.session, seats: [] })).toEqual(["unknown-session"]);
   });
 
+  test("a joiner that one server admits has a seat at the other, and at a server that starts later", async () => {
+    const { code, starter } = await one.room({ seats: 3, byInvitation: true });
+    const [adas, bens] = [await people[0].presence(code, dated), await people[1].presence(code, dated)];
+    await two.join(code, ADAS, adas);
+    const seatKey = adas.seatKey ?? expect.fail("a seat key");
+    expect(await say(one, code, BENS, { type: "admit", starter, seatKey })).toEqual([]);
+    const late = await start();
+    expect((await late.join(code, BENS, bens)).status).toBe(200);
+    for (const server of [one, two, late]) expect((await look(server, code)).seats).toEqual([seatKey]);
+  });
+
   test("a table is sealed by acknowledgements to both", async () => {
     const { code } = await one.room({ seats: 2 });
     const [ada, ben] = people;

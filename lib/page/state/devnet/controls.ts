@@ -1,5 +1,6 @@
 /** Extends the fault controls and the lab from this page's validators to those of a devnet. */
 import { present } from "@/lib/base/assert";
+import { partition } from "@/lib/lab/scenarios/partition";
 import type { Stage } from "@/lib/page/state/lab/lab";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import { checkActiveFault, checkFault, parseSeat } from "@/lib/validator/session/arguments";
@@ -31,10 +32,13 @@ export function faultsWithDevnet(own: Faults, devnet: Devnet): Faults {
   };
 }
 
+const BRIDGED = "It needs a table without observers: at a devnet, this tab and the gateway connect the two sides.";
+
 /** @param own must inject and heal through {@link faultsWithDevnet} */
 export function stageWithDevnet(own: Stage, devnet: Devnet): Stage {
   return {
     rouse: own.rouse,
+    unfit: (scenario) => (scenario === partition && devnet.seats().length > 0 ? BRIDGED : null),
     sight() {
       const sight = own.sight();
       return (

@@ -45,14 +45,19 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
   let isClosed = false;
   let cancel = (): void => undefined;
 
-  const order = (asked: Order): Promise<Outcome> =>
-    inTurn(async () => {
-      const outcome = await send(fetch, secret, asked);
-      last = asked.type === "list" ? outcome : { ...outcome, views: last?.views };
-      record(last.faults, asked);
-      if (last.refused !== undefined) throw new NodeError(last.refused.code, last.refused.detail);
-      return last;
-    });
+  async function order(asked: Order): Promise<Outcome> {
+    // A submission changes no fault, so it need not wait for its turn.
+    const outcome = await (asked.type === "submit" ? send(fetch, secret, asked) : inTurn(() => exchange(asked)));
+    if (outcome.refused !== undefined) throw new NodeError(outcome.refused.code, outcome.refused.detail);
+    return outcome;
+  }
+
+  async function exchange(asked: Order): Promise<Outcome> {
+    const outcome = await send(fetch, secret, asked);
+    last = asked.type === "list" ? outcome : { ...outcome, views: last?.views };
+    record(outcome.faults, asked);
+    return outcome;
+  }
 
   function record(faults: readonly ActiveFault[], asked: Order): void {
     const { view, left } = host.store.getState();

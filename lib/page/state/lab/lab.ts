@@ -19,6 +19,8 @@ export interface Stage {
   perform(act: Act): Promise<Sent | null>;
   /** Ends idle mode, so that there are rounds to see (P14). */
   rouse(): void;
+  /** Why this stage cannot show a scenario although it has the validators for it, as a sentence; null if it can. */
+  unfit?(scenario: Scenario): string | null;
 }
 
 export interface LabState {
@@ -152,5 +154,5 @@ const NAME_MAX = 40;
 function unmetOn(stage: Stage, scenario: Scenario): string | null {
   const sight = stage.sight();
   if (sight === null) return NO_TABLE;
-  return unmet(scenario, sight.view, sight.cast, sight.liars);
+  return unmet(scenario, sight.view, sight.cast, sight.liars) ?? stage.unfit?.(scenario) ?? null;
 }
