@@ -13,8 +13,8 @@ const config: KnipConfig = {
     "public/stream.js",
   ],
   playwright: { config: ["playwright.config.ts", "playwright.chaos.config.ts"] },
-  // A test makes its certificates with it, and is skipped where it is missing.
-  ignoreBinaries: ["openssl"],
+  // The tests that run these programs are skipped where the program is missing.
+  ignoreBinaries: ["openssl", "docker-compose"],
   ignoreExportsUsedInFile: { interface: true, type: true },
 };
 

@@ -61,7 +61,8 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     const onRefused = (detail: string) =>
       restart === null ? take({ event: "failed", code: "proxy-refused", detail }) : undefined;
     const fetch = createServerFetch({ origin: wanted.origin, authorization: wanted.authorization, onRefused });
-    const opened = await openHeadless({ ...wanted, fetch });
+    const warn = (code: string, detail: string) => take({ event: "warning", code, detail });
+    const opened = await openHeadless({ ...wanted, warn, fetch });
     if (!opened.ok) {
       console.error(opened.error);
       return 1;

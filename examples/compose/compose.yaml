@@ -1,0 +1,102 @@
+# A development network: a web server, four validators and a gateway, each in its own container.
+#
+#   docker compose -f examples/compose/compose.yaml up --build --detach
+#
+# See docs/guides/compose.md. The tests read each `command`, `environment` and `volumes` of a service as JSON.
+name: roundtable
+
+x-service: &service
+  build: ../..
+  init: true
+  restart: unless-stopped
+  healthcheck:
+    test: ["CMD", "roundtable", "health"]
+    interval: 5s
+    timeout: 10s
+    start_period: 30s
+
+x-peer: &peer
+  <<: *service
+  depends_on:
+    table:
+      condition: service_completed_successfully
+
+services:
+  server:
+    <<: *service
+    command: ["roundtable", "start"]
+    environment: { "HOSTNAME": "0.0.0.0" }
+    ports: ["127.0.0.1:3000:3000", "127.0.0.1:3478:3478/udp"]
+    volumes: ["server:/data"]
+
+  # Creates the table on the first start, stores its room code in the volume `table`, prints its link, and exits.
+  table:
+    build: ../..
+    command: ["node", "/createTable.mjs", "http://server:3000", "/data/code"]
+    volumes: ["table:/data", "./createTable.mjs:/createTable.mjs:ro"]
+    healthcheck:
+      disable: true
+    depends_on:
+      server:
+        condition: service_healthy
+
+  ada:
+    <<: *peer
+    command:
+      [
+        "sh",
+        "-c",
+        "exec roundtable validator --room $$(cat /table/code) --server http://server:3000 --name ada --listen 0.0.0.0:7100 --peer ben:7100,cleo:7100,dan:7100",
+      ]
+    volumes: ["ada:/data", "table:/table:ro"]
+
+  ben:
+    <<: *peer
+    command:
+      [
+        "sh",
+        "-c",
+        "exec roundtable validator --room $$(cat /table/code) --server http://server:3000 --name ben --listen 0.0.0.0:7100 --peer ada:7100,cleo:7100,dan:7100",
+      ]
+    volumes: ["ben:/data", "table:/table:ro"]
+
+  cleo:
+    <<: *peer
+    command:
+      [
+        "sh",
+        "-c",
+        "exec roundtable validator --room $$(cat /table/code) --server http://server:3000 --name cleo --listen 0.0.0.0:7100 --peer ada:7100,ben:7100,dan:7100",
+      ]
+    volumes: ["cleo:/data", "table:/table:ro"]
+
+  dan:
+    <<: *peer
+    command:
+      [
+        "sh",
+        "-c",
+        "exec roundtable validator --room $$(cat /table/code) --server http://server:3000 --name dan --listen 0.0.0.0:7100 --peer ada:7100,ben:7100,cleo:7100",
+      ]
+    volumes: ["dan:/data", "table:/table:ro"]
+
+  gateway:
+    <<: *peer
+    command:
+      [
+        "sh",
+        "-c",
+        "exec roundtable gateway --room $$(cat /table/code) --server http://server:3000 --peer ada:7100,ben:7100,cleo:7100,dan:7100",
+      ]
+    environment: { "GATEWAY_HOST": "0.0.0.0" }
+    ports: ["127.0.0.1:3001:3001"]
+    volumes: ["gateway:/data", "table:/table:ro"]
+
+volumes:
+  server:
+  table:
+  ada:
+  ben:
+  cleo:
+  dan:
+  gateway:
