@@ -139,6 +139,7 @@ export const VALIDATOR_LAYERS = {
       "base",
       "protocol/crypto",
       "protocol/chain",
+      "protocol/lightClient",
       "trace",
       "port",
       "network/signaling",
@@ -148,6 +149,6 @@ export const VALIDATOR_LAYERS = {
       "validator/worker",
       "validator/session",
     ],
-    packages: ["@roamhq/wrtc", "libsql", "node:*"],
+    packages: ["zod", "@roamhq/wrtc", "libsql", "node:*"],
   },
 } as const satisfies Readonly<Record<string, Layer>>;

@@ -129,3 +129,12 @@ function readOption(
  */
 const integerIn = (text: string): number =>
   numberIn(text) ?? (/^\s*(\d{1,3}\.\d{3})?\s*$/.test(text) ? Number.NaN : Number(text));
+
+/** Runs Node's `parseArgs`, for a command with positional or repeated arguments. Its error becomes a message. */
+export function attemptParse<T>(parse: () => T): Result<T, string> {
+  try {
+    return ok(parse());
+  } catch (error) {
+    return err(error instanceof Error ? error.message : String(error));
+  }
+}

@@ -8,6 +8,7 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type {
   BlockDetail,
   InclusionBundle,
@@ -43,6 +44,8 @@ export type ToNode =
       readonly keep?: Keep | undefined;
       /** P19: the proof of an observer's submitter key, for this session. */
       readonly submitter?: SubmitterProof | undefined;
+      /** P36: the only genesis that this validator signs. */
+      readonly pinned?: PinnedGenesis | undefined;
       readonly wish: Wish;
       /** How this validator is called if it gets a seat at a table that has begun (P31). */
       readonly name?: string;

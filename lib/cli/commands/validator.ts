@@ -10,6 +10,7 @@ import { onUnread, runCommand } from "@/lib/cli/command";
 import { type Line, linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
 import { EARLIER_RUNS, IS_SUPERVISOR } from "@/lib/cli/supervise";
+import { readIdentity } from "@/lib/cli/validator/known";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/validator/options";
@@ -42,7 +43,15 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
     if (wanted.json) process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
     else log(levelOf(event), lineOf(event), event);
   };
-  const seat = IS_SUPERVISOR ? superviseSeat(write) : (await loadSeat()).runSeat(wanted, null, write);
+  const read = await readIdentity(wanted);
+  if (!read.ok) {
+    console.error(read.error);
+    return 1;
+  }
+  const identity = read.value;
+  const seat = IS_SUPERVISOR
+    ? superviseSeat(write, identity)
+    : (await loadSeat()).runSeat({ ...wanted, identity }, null, write);
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, seat.stop);
   onUnread(seat.stop);
   const leftOver = wanted.stdin ? readLines(seat, write, () => logSize) : () => null;
@@ -55,7 +64,7 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
 
 async function serve(wanted: Wanted): Promise<number> {
   const { runSeat } = await loadSeat();
-  return serveSupervisor((restart, tell) => runSeat(wanted, restart, tell));
+  return serveSupervisor((restart, tell, identity) => runSeat({ ...wanted, identity }, restart, tell));
 }
 
 /**

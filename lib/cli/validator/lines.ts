@@ -67,7 +67,7 @@ const WORDS: Readonly<Record<string, string>> = {
   "room-closed": "this table has closed: start another one",
   "room-full": "all seats are taken: joining as an observer",
   "room-sealed": "the table has started without this validator: joining as an observer",
-  "wrong-network": "this is not the table that the link refers to",
+  "wrong-network": "this is not the table that the link or the genesis file refers to",
   storage: "the seat's files cannot be read or written",
   "proxy-refused": "a proxy in front of the server refuses this client",
   "store-busy": "waiting until another process closes the store",

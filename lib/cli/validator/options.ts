@@ -3,16 +3,20 @@
 import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
+import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES } from "@/lib/cli/log";
 import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
 import { SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
-import { readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
+import { TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
+import { KNOWN_OPTIONS, readKnownTable } from "./known";
 import { MONITOR_VARIABLES } from "./monitorAddress";
 
 const OPTIONS = {
   ...TABLE_OPTIONS,
+  room: { type: "text", what: "room code or link of the table (required without --genesis)", default: "" },
+  ...KNOWN_OPTIONS,
   data: { type: "text", what: "folder for the validator's keys and blocks (default .data/<room>)", default: "" },
   name: { type: "text", what: "name shown to other participants (default: the host name)", default: "" },
   watch: { type: "flag", what: "join as an observer and never take a seat" },
@@ -28,17 +32,36 @@ const OPTIONS = {
   json: { type: "flag", what: "print each event as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
 
-export const USAGE = usage("validator", OPTIONS, [...MONITOR_VARIABLES, ...LOG_VARIABLES, SUPERVISE_VARIABLE]);
+export const USAGE = usage("validator", OPTIONS, [
+  ...PASSPHRASE_VARIABLES,
+  ...MONITOR_VARIABLES,
+  ...LOG_VARIABLES,
+  SUPERVISE_VARIABLE,
+]);
 
-export type Wanted = HeadlessOptions &
-  Pick<TableWanted, "authorization"> &
+export type Wanted = HeadlessOptions & { readonly keyPath?: string } & Pick<TableWanted, "authorization"> &
   Pick<Options<typeof OPTIONS>, "stdin" | "json">;
 
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
-  const { room, server, data, name, watch, listen, advertise, peer, keep, ...flags } = parsed.value;
-  const table = readTable({ room, server });
+  const {
+    room,
+    server,
+    genesis,
+    key,
+    "stand-in": standIn,
+    data,
+    name,
+    watch,
+    listen,
+    advertise,
+    peer,
+    keep,
+    ...flags
+  } = parsed.value;
+  if (watch && standIn) return err("got --watch and --stand-in, want at most one of them");
+  const table = readKnownTable(genesis, { room, server });
   if (!table.ok) return table;
   const { query, ...place } = table.value;
   const addresses = readPeerAddresses({ listen, advertise, peer });
@@ -53,6 +76,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     watch: watch || new URLSearchParams(query).has("watch"),
     addresses: addresses.value,
     keep: keep === 0 ? undefined : keep,
+    ...(key !== "" && { keyPath: key }),
+    ...(standIn && { standIn }),
     ...flags,
   });
 }

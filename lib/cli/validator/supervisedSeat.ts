@@ -1,9 +1,12 @@
 /**
  * Runs a validator (seat.ts) in a child process, and restarts it if it crashes. The supervisor owns standard input and
- * output, so a crash never truncates a line. An input line that has no result yet is submitted again.
+ * output, so a crash never truncates a line. An input line that has no result yet is submitted again. The supervisor
+ * also keeps the keys of a key file, and sends them to each child, so that a restart needs no passphrase.
  */
+
 import { EARLIER_RUNS, joinSupervisor, supervise } from "@/lib/cli/supervise";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 import { NodeError } from "@/lib/validator/session/node";
 import { createContinuity } from "./continuity";
 import type { Restart, Seat } from "./seat";
@@ -14,13 +17,16 @@ type Tell = (event: HeadlessEvent) => void;
 /** Lines submitted in the same task are sent as one message, so that a restart cannot fall between them. */
 type Submissions = (readonly [request: number, payload: Uint8Array, retryFrom: number | undefined])[];
 
+type ToSeat = Submissions | { readonly identity: KeyPair | undefined };
+
 type FromSeat =
+  | { readonly type: "ready" }
   | { readonly type: "event"; readonly event: HeadlessEvent }
   | { readonly type: "accepted"; readonly request: number; readonly accepted: Accepted }
   | { readonly type: "refused"; readonly request: number; readonly code: string; readonly detail: string };
 
 /** The supervisor's side. */
-export function superviseSeat(tell: Tell): Seat {
+export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
   const continuity = createContinuity(tell);
   const requests = new Map<number, { resolve(accepted: Accepted): void; reject(fault: NodeError): void }>();
   let unsent: Submissions = [];
@@ -29,6 +35,7 @@ export function superviseSeat(tell: Tell): Seat {
   let hasStopped = false;
 
   function onMessage(message: FromSeat): void {
+    if (message.type === "ready") return void supervisor.send({ identity });
     if (message.type === "event") {
       hasStopped ||= message.event.event === "stopped";
       return continuity.take(message.event);
@@ -46,7 +53,7 @@ export function superviseSeat(tell: Tell): Seat {
   }
 
   let hasCrashed = false;
-  const supervisor = supervise<FromSeat, Submissions>({
+  const supervisor = supervise<FromSeat, ToSeat>({
     command: "validator",
     env: () => ({ ROUNDTABLE_REPORTED_HEIGHT: String(continuity.height ?? "") }),
     onMessage,
@@ -78,27 +85,44 @@ export function superviseSeat(tell: Tell): Seat {
 }
 
 /** The child's side. Resolves to the exit code. */
-export async function serveSupervisor(run: (restart: Restart | null, tell: Tell) => Seat): Promise<number> {
+export async function serveSupervisor(
+  run: (restart: Restart | null, tell: Tell, identity?: KeyPair) => Seat,
+): Promise<number> {
   const height = process.env.ROUNDTABLE_REPORTED_HEIGHT ?? "";
   let sent = Promise.resolve();
   const send = (message: FromSeat): void => {
     sent = link.send(message);
   };
-  const link = joinSupervisor<FromSeat, Submissions>(
-    () => seat.stop(),
-    (submissions) => {
-      for (const [request, payload, retryFrom] of submissions)
-        seat.submit(payload, retryFrom).then(
-          (accepted) => send({ type: "accepted", request, accepted }),
-          (fault) => send({ type: "refused", request, ...refusalOf(fault) }),
-        );
-    },
-  );
-  const seat = run(EARLIER_RUNS === 0 ? null : { height: height === "" ? null : Number(height) }, (event) => {
-    if (event.event === "block") link.progressed();
-    send({ type: "event", event });
+  let seat: Seat | null = null;
+  let end = (_code: number | Promise<number>): void => undefined;
+  const ended = new Promise<number>((resolve) => {
+    end = resolve;
   });
-  const code = await seat.ended;
+  const link = joinSupervisor<FromSeat, ToSeat>(
+    () => (seat === null ? end(0) : seat.stop()),
+    (message) => ("identity" in message ? start(message.identity) : submitAll(message)),
+  );
+
+  function start(identity: KeyPair | undefined): void {
+    const restart = EARLIER_RUNS === 0 ? null : { height: height === "" ? null : Number(height) };
+    const tell: Tell = (event) => {
+      if (event.event === "block") link.progressed();
+      send({ type: "event", event });
+    };
+    seat = run(restart, tell, identity);
+    end(seat.ended);
+  }
+
+  function submitAll(submissions: Submissions): void {
+    for (const [request, payload, retryFrom] of submissions)
+      (seat?.submit(payload, retryFrom) ?? Promise.reject(notStarted())).then(
+        (accepted) => send({ type: "accepted", request, accepted }),
+        (fault) => send({ type: "refused", request, ...refusalOf(fault) }),
+      );
+  }
+
+  send({ type: "ready" });
+  const code = await ended;
   await sent;
   return code;
 }

@@ -44,7 +44,8 @@ export function enter(step: RoomStep, presence: Presence, reports: boolean, nowM
   });
   const departed = new Map(cleared.room.departed);
   departed.delete(presence.session);
-  const claimed = room.phase.type === "open" && !isUnadmitted(room, presence) ? presence.seatKey : null;
+  const isClaiming = room.phase.type === "open" && presence.role === "seat" && !isUnadmitted(room, presence);
+  const claimed = isClaiming ? presence.seatKey : null;
   const seats = seatsAfter(cleared.room, members, claimed, cleared.room.seats);
   const next = changed(cleared, { members, departed, seats, aliveMs: nowMs });
   return say(next, { type: "presence", presence, seats: [...seatKeys(next.room)] });
@@ -152,6 +153,8 @@ function networkFault({ phase }: Room, { networkId }: Presence): Fault | undefin
 function roleFault(room: Room, presence: Presence): Fault | undefined {
   if (presence.role === "observer") return undefined;
   if (presence.role === "seat") return seatFault(room, presence);
+  // The newcomer of a pinned table may arrive before the founders have sealed it.
+  if (room.pinned !== undefined) return undefined;
   const canChange =
     room.phase.type === "sealed" &&
     room.phase.records.some(({ record }) => record.genesis.version !== FIXED_SET_VERSION);
@@ -165,6 +168,12 @@ function seatFault(room: Room, { seatKey, vrfKey, networkId }: Presence): Fault 
     const validators = own.flatMap(({ record }) => record.genesis.validators);
     const seated = validators.some((seat) => seat.signingKey === seatKey && seat.vrfKey === vrfKey);
     return seated ? undefined : ["room-sealed", "got a seat whose keys are not in the genesis"];
+  }
+  const founders = room.pinned?.genesis.validators;
+  if (founders !== undefined) {
+    const isFounder = founders.some((seat) => seat.signingKey === seatKey && seat.vrfKey === vrfKey);
+    if (!isFounder) return ["room-full", "the seats are reserved for the keys in this table's genesis file"];
+    if (phase.type === "open") return undefined;
   }
   const others = Array.from(room.members.values(), ({ presence }) => presence).filter(
     (other) => other.seatKey !== null && other.seatKey !== seatKey,

@@ -121,13 +121,18 @@ export const snapshotSchema = z.strictObject({
 });
 export type RoomSnapshot = z.output<typeof snapshotSchema>;
 
+/** The content of a genesis file (P36). */
+export const pinnedSchema = z.strictObject({ genesis: genesisField, api: z.boolean() });
+
 /**
  * `POST /api/rooms/:code/join`. A sealed record, if the client has one, restores a room that the server has forgotten.
+ * A client with a genesis file and no record sends `pinned`, which creates the room if the client is a founder.
  */
 export const joinSchema = z.strictObject({
   stream: streamField,
   presence: presenceSchema,
   record: z.optional(recordField),
+  pinned: z.optional(pinnedSchema),
 });
 export type Join = z.output<typeof joinSchema>;
 

@@ -4,9 +4,11 @@
  * acknowledgements make the sealed record. A seat that leaves or does not answer is freed, and the next attempt has the
  * next number. Seats keep the promise of an acknowledgement in lib/validator.
  */
+
 import { type Genesis, genesisVersionOf, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
+import { attemptAfter } from "@/lib/protocol/chain/pinned";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { ProvenRecord } from "./checks";
 import { bytesOf, type SignatureHex } from "./fields";
@@ -124,7 +126,7 @@ function seal(step: RoomStep, { draft, networkId, signatures }: Sealing): RoomSt
 
 function draft(step: RoomStep, nowMs: number, dateMs: number): RoomStep {
   const { room } = step;
-  const genesis: Genesis = {
+  const genesis: Genesis = room.pinned?.genesis ?? {
     version: genesisVersionOf(room.params),
     roomCode: room.code,
     name: room.name,
@@ -133,13 +135,21 @@ function draft(step: RoomStep, nowMs: number, dateMs: number): RoomStep {
     validators: room.seats.map((key) => validatorOf(room, key)),
   };
   const networkId = networkIdOf(genesis);
-  const proposed = { attempt: room.attempt, genesis, deadlineMs: dateMs + SEALING_MS };
+  const attempt = nextAttempt(room);
+  const proposed = { attempt, genesis, deadlineMs: dateMs + SEALING_MS };
   const next = changed(step, {
-    attempt: room.attempt + 1,
+    attempt: attempt + 1,
     drafted: [...room.drafted, networkId].slice(-DRAFTED_MAX),
     phase: { type: "sealing", draft: proposed, untilMs: nowMs + SEALING_MS, networkId, signatures: new Map() },
   });
   return say(next, { type: "draft", draft: proposed });
+}
+
+/** P36: a founder signs only an attempt that is later than its store, which is older than its presence. */
+function nextAttempt({ attempt, pinned, members }: Room): number {
+  if (pinned === undefined) return attempt;
+  const times = Array.from(members.values(), ({ presence }) => (presence.role === "seat" ? presence.issuedAtMs : 0));
+  return Math.max(attempt, attemptAfter(pinned, Math.max(...times)));
 }
 
 function validatorOf(room: Room, key: PublicKey): Genesis["validators"][number] {
@@ -158,5 +168,6 @@ function makeRoom(room: Room, listed: readonly ProvenRecord[]): readonly ProvenR
 
 const validatorKeys = ({ validators }: Genesis): readonly PublicKey[] => validators.map(({ signingKey }) => signingKey);
 
-/** The whitepaper's delegation rule divides by n − 1 (P4). */
-const seatsMin = ({ params }: Room): number => (params.delegation === "whitepaper" ? 2 : 1);
+/** A pinned genesis needs all its founders. The whitepaper's delegation rule divides by n − 1 (P4). */
+const seatsMin = ({ params, pinned }: Room): number =>
+  pinned?.genesis.validators.length ?? (params.delegation === "whitepaper" ? 2 : 1);

@@ -21,7 +21,8 @@ async function enter(state: State): Promise<Result<Joined, Problem>> {
   const stream = await streamOf(state);
   const { presence, record } = state;
   const askedMs = state.deps.now();
-  const body = { presence, ...(record === undefined ? {} : { record }) };
+  const { pinned } = state.deps;
+  const body = { presence, ...(record === undefined ? pinned && { pinned } : { record }) };
   const answer =
     stream === null
       ? err(NO_STREAM)

@@ -2,9 +2,11 @@
  * The state of a room: its members, seats and sealing (P25), and the snapshot that clients get. All of it is immutable;
  * room.ts computes the next state.
  */
+
 import type { NetworkId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import type { Params } from "@/lib/protocol/chain/params";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { ProvenRecord } from "./checks";
 import type { RoomEvent } from "./events";
 import type { RoomCode, SessionId, SignatureHex } from "./fields";
@@ -37,6 +39,8 @@ export interface Room {
   readonly attempt: number;
   /** Networks that this server has drafted here: before sealing, records of others are refused. */
   readonly drafted: readonly NetworkId[];
+  /** P36: the only genesis that is drafted here. Absent if the server composes the genesis from the seats taken. */
+  readonly pinned?: PinnedGenesis | undefined;
   readonly phase: Phase;
 }
 

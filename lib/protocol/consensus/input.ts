@@ -68,6 +68,8 @@ export interface Seating {
   /** The own seat; null for an observer. */
   readonly seat: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;
+  /** P36: set if the store is marked as `forgot`. Says whether a newcomer that gets a seat here may have voted before. */
+  readonly memory?: "lost" | "complete";
 }
 
 export interface BuiltBlock {

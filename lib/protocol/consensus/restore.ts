@@ -28,12 +28,15 @@ export interface Durable {
   readonly poolWaiting: number;
   /** False if the chain was started by this process: then the seat votes at once, without listening first. */
   readonly restarted: boolean;
+  /** P36: the seat listens first, without a time limit, so that it votes only after an honest validator has started. */
+  readonly mustHearOthers?: boolean;
 }
 
 export function restore(durable: Durable, now: Instant, table: ChainConfig): StepResult {
   const height = durable.tip.height + 1;
   const own = durable.slots.filter((message) => message.height === height);
-  const listening = durable.restarted && durable.seat !== null && listenersNeeded(table) > 0;
+  const { mustHearOthers = false } = durable;
+  const listening = (durable.restarted || mustHearOthers) && durable.seat !== null && listenersNeeded(table) > 0;
   const state: State = {
     seat: durable.seat,
     mode: listening ? { type: "listening", heard: new Set() } : { type: "active" },
@@ -59,7 +62,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
   draftHeight(context).durable = new Set(durable.certificates.map(certificateKey));
   enterRound(context, roundToReenter(context.state), durable.restarted ? "restart" : "start");
   if (listening) {
-    schedule(context, "listen", table.params.roundMs);
+    if (!mustHearOthers) schedule(context, "listen", table.params.roundMs);
     note(context, { type: "listening", heard: 0, needed: listenersNeeded(table) });
   }
   return { state: context.state, effects: context.effects };

@@ -2,12 +2,14 @@
  * P28: another set of validators decides the next height. Seats are numbers, so whatever the core knows by seat is either
  * renumbered here or collected anew.
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import type { Seating } from "./input";
+import { enterAmnesia } from "./memory";
 import type { PeerState } from "./state";
 import { draftState, emit, note, type StepContext } from "./stepContext";
 
-export function changeSeats(context: StepContext, { seat, peers }: Seating): void {
+export function changeSeats(context: StepContext, { seat, peers, memory }: Seating): void {
   const { state } = context;
   const renumbered = new Map<PeerId, PeerState>();
   for (const [id, peer] of state.peers) renumbered.set(id, { ...peer, seat: peers.get(id) ?? null });
@@ -20,9 +22,12 @@ export function changeSeats(context: StepContext, { seat, peers }: Seating): voi
     if (state.mode.type !== "stopped") draftState(context).mode = { type: "active" };
     return;
   }
-  // A newcomer has never voted, so there is nothing that it could have forgotten.
+  // A newcomer has never voted, unless its keys come from a key file and had another store before (P36).
   if (state.seat === null) {
     if (state.mode.type !== "stopped") draftState(context).mode = { type: "active" };
+    if (memory === "lost" && state.mode.type !== "stopped") return enterAmnesia(context);
+    // Storing the floor clears the mark.
+    if (memory === "complete") emit(context, { type: "raiseFloor", voteFloor: state.voteFloor });
     return note(context, { type: "voting" });
   }
   // What others have said counts by seat, so it is asked for again (P17).

@@ -2,6 +2,7 @@
  * A validator without a browser: the same session as a tab's, on Node. It reports through events.ts; its command is
  * lib/cli/commands/validator.ts.
  */
+
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
@@ -11,6 +12,7 @@ import { createApi, type RoundtableApi } from "@/lib/validator/session/api";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { StorageError } from "@/lib/validator/storage/store";
 import { openFolder, type SeatFolder } from "./folder";
+import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
 import { loadWebRtc } from "./webrtc";
@@ -42,6 +44,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly identity?: KeyPair | undefined;
   /** P36: the only genesis to sign. `roomCode` and `networkId` must be those of this genesis. */
   readonly genesis?: PinnedGenesis | undefined;
+  /** Join as a newcomer (P31). A key that is not in `genesis` always does. */
+  readonly standIn?: boolean;
 }
 
 export interface Headless {
@@ -67,7 +71,7 @@ export async function openHeadless(
 ): Promise<Result<Headless, string>> {
   const rtc = await load();
   if (!rtc.ok) return rtc;
-  const folder = await enter(options.folder);
+  const folder = await enterAs(options);
   if (!folder.ok) return folder;
   const listening = await listen(options);
   if (!listening.ok) {
@@ -83,13 +87,20 @@ export async function openHeadless(
     networkId,
     checkpoint,
     name,
-    watch,
+    watch: watch && folder.value.memory.getItem(standInKey(roomCode)) === null,
     inOrder,
     keep: options.keep,
     submitterKey: watch ? options.identity?.secretKey : undefined,
+    pinned: options.genesis,
+    standIn: isNewcomer(options),
     another: false,
     practice: false,
   });
+  // An observer that its operator has made a newcomer must keep its seat when it restarts with the same options.
+  if (watch)
+    session.store.subscribe(({ self }) => {
+      if (self?.purpose === "seat") folder.value.memory.setItem(standInKey(roomCode), "true");
+    });
   return ok({
     session,
     api: createApi(session),
@@ -107,6 +118,21 @@ export async function openHeadless(
       await folder.value.release();
     },
   });
+}
+
+const standInKey = (roomCode: string): string => `roundtable/stand-in/${roomCode}`;
+
+function isNewcomer({ identity, genesis, standIn = false }: HeadlessOptions): boolean {
+  if (identity === undefined) return standIn;
+  return genesis?.genesis.validators.some(({ signingKey }) => signingKey === identity.signingKey) !== true;
+}
+
+async function enterAs(options: HeadlessOptions): Promise<Result<SeatFolder, string>> {
+  const opened = await enter(options.folder);
+  if (!opened.ok) return opened;
+  const bound = withKeyFile(opened.value, options);
+  if (!bound.ok) await opened.value.release();
+  return bound;
 }
 
 /** Whoever restarts a process may do so while the one before is still ending. */

@@ -46,6 +46,8 @@ export interface Boot {
   readonly keep?: number | null;
   /** True if the node has run before. False only for the first start, directly after the genesis was signed. */
   readonly restarted: boolean;
+  /** P36: true if the keys come from a key file, and so may outlive the store. */
+  readonly isOfKeyFile?: boolean;
 }
 
 /** Returns the validator set that the genesis defines. */
@@ -71,6 +73,7 @@ export function bootNode(
     submitter = null,
     keep = null,
     restarted,
+    isOfKeyFile = false,
   }: Boot,
   now: Instant,
 ): { node: NodeState; effects: NodeEffect[] } {
@@ -92,6 +95,7 @@ export function bootNode(
       // The mempool is not loaded yet. The `pool` input below reports its real size.
       poolWaiting: 0,
       restarted,
+      mustHearOthers: isOfKeyFile && tip === null,
     },
     now,
     table,
@@ -104,6 +108,7 @@ export function bootNode(
     now.monotonicMs,
   );
   node.submitter = submitter;
+  if (isOfKeyFile && !image.intact) node.seating.mayHaveVoted = true;
   // P19: the store returns pending transactions in the order in which they were accepted.
   for (const { id, tx } of pool) {
     submitToPool(node.pool, id, tx);

@@ -11,6 +11,7 @@ import { createSignalingClient, type SignalingClient } from "@/lib/network/signa
 import type { FromNode, Keep, Wish } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
 import { generateSigningKey, publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
@@ -40,6 +41,10 @@ export interface SessionOptions {
   readonly keep?: Keep | undefined;
   /** P19: the secret key with which an observer proves that it may submit. */
   readonly submitterKey?: Bytes | undefined;
+  /** P36: the content of a genesis file. */
+  readonly pinned?: PinnedGenesis | undefined;
+  /** Join as a newcomer (P31), not as a founder. */
+  readonly standIn?: boolean;
 }
 
 export interface ActiveSession {
@@ -58,6 +63,8 @@ export interface ActiveSession {
   networkId: NetworkId | null;
   /** It refused a draft of the genesis, and would refuse the next one too (P25). */
   hasRefused: boolean;
+  /** It has a genesis file, so a later draft may be acceptable after a refused one (P36). */
+  readonly isPinned: boolean;
   close(): void;
 }
 
@@ -84,12 +91,13 @@ export async function openActiveSession(
     inOrder: options.inOrder ?? false,
     keep: options.keep,
     submitter: options.submitterKey && submitterProof(options.submitterKey, sessionKey.publicKey),
+    pinned: options.pinned,
     wish,
     name: store.getState().name,
     mesh: port1,
   });
   const checks = createSignalChecks(platform.subtle);
-  const signaling = createSignaling(platform, checks);
+  const signaling = createSignaling(options, checks);
   const nameOf = () => store.getState().name;
   const maker = createPresenceMaker({ room: roomCode, session }, nameOf, sessionKey, node, () => Date.now());
   const verifier = createVerifier(platform.subtle);
@@ -117,8 +125,12 @@ export async function openActiveSession(
     session,
     networkId: null,
     hasRefused: false,
+    isPinned: options.pinned !== undefined,
     async presence() {
-      const presence = await maker.make({ ...opened, isStandIn: isStandIn(store, wish, opened) }, active.networkId);
+      const presence = await maker.make(
+        { ...opened, isStandIn: isStandIn(store, options.standIn ? { type: "standIn" } : wish, opened) },
+        active.networkId,
+      );
       links.announce(presence);
       return presence;
     },
@@ -195,8 +207,9 @@ function openNode(
   });
 }
 
-const createSignaling = (platform: TabPlatform, checks: SignalChecks): SignalingClient =>
+const createSignaling = ({ platform, pinned }: SessionOptions, checks: SignalChecks): SignalingClient =>
   createSignalingClient({
+    pinned,
     origin: platform.origin,
     fetch: platform.fetch,
     openStream: platform.openStream,

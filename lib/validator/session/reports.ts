@@ -29,7 +29,7 @@ export async function onReport(
     }
     case "refused": {
       // After a refused draft comes another one; a refused record belongs to another table.
-      if (report.what === "draft") active.hasRefused = true;
+      if (report.what === "draft" && !active.isPinned) active.hasRefused = true;
       const code = report.what === "sealed" ? "wrong-network" : report.code;
       return store.setState({ trouble: userErrorOf(code, report.detail) });
     }

@@ -172,10 +172,11 @@ function absent(hasLeft: boolean): never {
 }
 
 /** P17: the seat that this tab had, if any. A duplicated tab finds it in use and watches. */
-function wishOf({ platform, roomCode, watch, another, practice }: SessionOptions): Wish {
+function wishOf({ platform, roomCode, watch, another, practice, standIn }: SessionOptions): Wish {
   if (watch) return { type: "watch", why: "asked" };
   const remembered = rememberedSeat(platform.memory, roomCode);
   if (remembered !== null) return { type: "return", signingKey: remembered };
+  if (standIn) return { type: "standIn" };
   if (practice) return { type: "new", purpose: "practice" };
   return another ? { type: "new", purpose: "seat" } : { type: "join", lobbyOpen: true };
 }

@@ -9,6 +9,7 @@ import type { Asked, FromNode, ToNode } from "@/lib/port/port";
 import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, openChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId } from "@/lib/protocol/chain/ids";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { ascii } from "@/lib/protocol/crypto/hash";
@@ -20,6 +21,7 @@ import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import type { Clock } from "@/lib/validator/runtime/timers";
 import { answerTo } from "./answers";
 import { type Batches, createBatches } from "./batches";
+import { waitBeforeSigningMs } from "./founding";
 import { type Defer, gather } from "./gather";
 import { type IdentityPlatform, type Opened, openIdentity, publicKeysOf } from "./identity";
 import { createLinks, type Links, type OpenMesh } from "./links";
@@ -40,6 +42,7 @@ interface Host {
   readonly links: Links;
   readonly opened: Opened;
   readonly lobby: Lobby;
+  readonly pinned: PinnedGenesis | undefined;
   readonly supervisor: Supervisor;
   readonly answer: (answer: Answered) => void;
   /** Resolves when every sealed record received so far has been checked. */
@@ -76,6 +79,7 @@ export async function createHost(
     links,
     opened,
     lobby: createLobby(open, opened, verifier, wallMs),
+    pinned: open.pinned,
     supervisor: createSupervisor({
       opened,
       name: open.name ?? "",
@@ -176,7 +180,10 @@ async function answer({ supervisor, tracer, answer: send }: Host, { id, question
 }
 
 async function onGenesisDraft(host: Host, { genesis, attempt }: Extract<ToNode, { type: "draft" }>): Promise<void> {
-  const { platform, lobby, supervisor } = host;
+  const { platform, lobby, supervisor, pinned } = host;
+  const waitMs = pinned === undefined ? 0 : waitBeforeSigningMs(pinned, attempt, platform.clock.now().wallMs);
+  if (waitMs > 0) await new Promise<void>((resolve) => platform.clock.schedule(waitMs, resolve));
+  if (supervisor.isClosed) return;
   // A seat that has started refuses later drafts and answers with its sealed record (P25).
   if (supervisor.running !== null) return announce(host);
   const acknowledged = await lobby.acknowledge(genesis, attempt);

@@ -8,7 +8,7 @@ import type { Wish } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { type VrfKey, vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
-import { generateSigningKey, openSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
+import { generateSigningKey, openSigningKey, publicKeyOf, type SigningKey } from "@/lib/protocol/crypto/signer";
 import type { ObserverReason } from "@/lib/trace/trace";
 import { isKeyRefused } from "@/lib/validator/storage/keyRefusal";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
@@ -26,6 +26,8 @@ export interface Opened {
   readonly durable: boolean;
   /** The private key lies in the store as bytes that any script of the page's origin can read. */
   readonly isKeyReadable?: boolean;
+  /** The keys come from a key file, so they may have signed with another store before (P36). */
+  readonly isOfKeyFile?: boolean;
   /** Opens the same store again, after a failed write. */
   readonly reopen: () => Promise<{ readonly store: Store; readonly image: BootImage }>;
   readonly release: () => void;
@@ -68,6 +70,17 @@ export async function openIdentity(roomCode: string, wish: Wish, platform: Ident
 }
 
 async function openWished(wish: Wish, opening: Opening): Promise<Opened> {
+  const { seats, roomCode } = opening;
+  if (seats.keyFile !== undefined && wish.type !== "watch") {
+    const publicKey = publicKeyOf(seats.keyFile.secretKey);
+    const hasStore = (await seats.list(roomCode)).includes(seats.nameOf(roomCode, publicKey));
+    if (!hasStore) return createNew("seat", opening);
+    return openChosen({ type: "return", signingKey: toHex(publicKey) as PublicKey }, opening);
+  }
+  return openChosen(wish, opening);
+}
+
+async function openChosen(wish: Wish, opening: Opening): Promise<Opened> {
   switch (wish.type) {
     case "return": {
       const name = opening.seats.nameOf(opening.roomCode, fromHex(wish.signingKey));
@@ -163,7 +176,12 @@ const closingOnError = <T>({ store, release }: Held, attempt: () => Promise<T>):
   });
 
 async function withKeys({ name, store, image, release }: Held, platform: IdentityPlatform): Promise<Opened> {
-  const { signingKey, vrfSecret, purpose } = image.identity;
+  const { keyFile } = platform.seats;
+  const { purpose } = image.identity;
+  const { signingKey, vrfSecret }: Pick<Identity, "signingKey" | "vrfSecret"> =
+    keyFile === undefined
+      ? image.identity
+      : { signingKey: { type: "raw", secretKey: keyFile.secretKey }, vrfSecret: keyFile.vrfSecret };
   const signing = await openSigningKey(signingKey, platform.subtle);
   if (!signing.ok) throw new StorageError("failed", `the key in ${name} cannot be loaded: ${signing.error.detail}`);
   const keys = purpose === "observer" ? null : { signing: signing.value, vrf: vrfKey(vrfSecret) };
@@ -173,7 +191,8 @@ async function withKeys({ name, store, image, release }: Held, platform: Identit
     keys,
     why: keys === null ? "asked" : null,
     durable: true,
-    isKeyReadable: keys !== null && signingKey.type === "raw",
+    isKeyReadable: keys !== null && signingKey.type === "raw" && keyFile === undefined,
+    isOfKeyFile: keys !== null && keyFile !== undefined,
     reopen: () => boot(platform.seats, name),
     release,
     retire: async () => platform.seats.retire?.(name),
@@ -207,10 +226,12 @@ async function createWith(
     purpose,
     createdAtMs: opening.nowMs(),
   };
-  const name = seats.nameOf(roomCode, signing.publicKey);
+  const keyFile = purpose === "observer" ? undefined : seats.keyFile;
+  const publicKey = keyFile === undefined ? signing.publicKey : publicKeyOf(keyFile.secretKey);
+  const name = seats.nameOf(roomCode, publicKey);
   const release = (await seats.hold(name, 0)) ?? (() => {});
   try {
-    (await search.patiently(name, () => seats.create(identity, signing.publicKey))).close();
+    (await search.patiently(name, () => seats.create(identity, publicKey))).close();
   } catch (fault) {
     // An attempt that found the disk full may have created the store and only failed to open it.
     if (!(fault instanceof StorageError && fault.code === "conflict")) {

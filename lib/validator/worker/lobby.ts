@@ -1,8 +1,9 @@
 /**
  * P25, a validator's part in sealing. It acknowledges a draft that has its keys and a time near its own clock's, never
  * an attempt below one it acknowledged before. It accepts a sealed record only with all n signatures, and only of the
- * network that the link names.
+ * network that the link names. With a genesis file, founding.ts replaces the check of the time (P36).
  */
+
 import type { Bytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue } from "@/lib/base/serialQueue";
@@ -12,7 +13,9 @@ import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { acknowledgementBytes, openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
+import type { WriteBatch } from "@/lib/validator/records/writes";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
+import { pinnedDraftFault } from "./founding";
 import { type Opened, publicKeysOf } from "./identity";
 
 export interface Acknowledged {
@@ -37,7 +40,7 @@ export interface Lobby {
 export type Introducer = "page" | "peer" | "store";
 
 export function createLobby(
-  { roomCode, networkId: wanted }: Pick<Extract<ToNode, { type: "open" }>, "roomCode" | "networkId">,
+  { roomCode, networkId: wanted, pinned }: Pick<Extract<ToNode, { type: "open" }>, "roomCode" | "networkId" | "pinned">,
   opened: Opened,
   verifier: Verifier,
   wallMs: () => number,
@@ -47,7 +50,7 @@ export function createLobby(
   let promisedNetwork = opened.image.promisedNetwork;
   /** A sealed record is stored or being stored: no draft is acknowledged any more. */
   let begun = opened.image.sealed !== null;
-  const { store, keys } = opened;
+  const { store, keys, isOfKeyFile = false } = opened;
   const { signingKey, vrfKey } = publicKeysOf(opened);
   // One after another: else a table could begin between the check of a draft and its signature.
   const inTurn = createSerialQueue();
@@ -56,9 +59,12 @@ export function createLobby(
     const seat = signingKey === null ? null : seatOf(table, signingKey);
     if (genesis.roomCode !== roomCode) return `got a draft for room ${genesis.roomCode}, want ${roomCode}`;
     if (seat === null || genesis.validators[seat]?.vrfKey !== vrfKey) return "got a draft without this seat's keys";
-    const offMs = Math.abs(genesis.genesisTimeMs - wallMs());
-    if (offMs > genesis.params.maxDriftMs)
-      return `got a genesis time ${offMs} ms away from the local clock, want at most ${genesis.params.maxDriftMs}`;
+    const { createdAtMs } = opened.image.identity;
+    const fault =
+      pinned === undefined
+        ? composedDraftFault(genesis, opened, wallMs())
+        : pinnedDraftFault(pinned, table, attempt, { createdAtMs, nowMs: wallMs() });
+    if (fault !== undefined) return fault;
     if (begun) return `got a draft for attempt ${attempt}, but this validator has already started`;
     const isAgain = attempt === promised && table.networkId === promisedNetwork;
     if (attempt <= promised && !isAgain)
@@ -98,7 +104,10 @@ export function createLobby(
       return err(reject("bad-signature", "got a sealed record with a wrong signature"));
     const hadBegun = begun;
     begun = true;
-    if (await isStored(store, record)) return ok(opened.value.table);
+    // P36: only the store that acknowledged this very attempt knows that its keys have not voted yet.
+    const isFounding = attempt === promised && opened.value.table.networkId === promisedNetwork;
+    if (await isStored(store, { sealed: record, ...(isOfKeyFile && !isFounding && { forgot: true }) }))
+      return ok(opened.value.table);
     begun = hadBegun;
     return stale();
   }
@@ -108,6 +117,15 @@ export function createLobby(
     tableFault,
     take: (record, introducedBy) => inTurn(() => take(record, introducedBy)),
   };
+}
+
+/** Checks a draft that the server has composed. */
+function composedDraftFault({ genesisTimeMs, params }: Genesis, opened: Opened, nowMs: number): string | undefined {
+  if (opened.isOfKeyFile) return "got a draft, but a key file founds a table only together with a genesis file";
+  const offMs = Math.abs(genesisTimeMs - nowMs);
+  return offMs > params.maxDriftMs
+    ? `got a genesis time ${offMs} ms away from the local clock, want at most ${params.maxDriftMs}`
+    : undefined;
 }
 
 /** What a tab looks for. */
@@ -147,9 +165,9 @@ async function areValid(
 }
 
 /** False on a conflict: another tab of this seat has acknowledged a later draft, or stored another record. */
-async function isStored(store: Store, sealed: SignedGenesis): Promise<boolean> {
+async function isStored(store: Store, batch: Pick<WriteBatch, "sealed" | "forgot">): Promise<boolean> {
   try {
-    await store.write({ sealed });
+    await store.write(batch);
     return true;
   } catch (failure) {
     if (failure instanceof StorageError && failure.code === "conflict") return false;

@@ -13,6 +13,11 @@ export interface Seats {
    * memory takes the place of a store that does not open.
    */
   readonly isOfProcess?: true;
+  /**
+   * P36: the secret keys of a key file. The seat is named after them and signs with them. Its store holds unused random
+   * keys instead, so that the secrets never reach the data folder.
+   */
+  readonly keyFile?: { readonly secretKey: Bytes; readonly vrfSecret: Bytes };
   nameOf(roomCode: string, publicKey: Bytes): string;
   /** Names of the room's seats. */
   list(roomCode: string): Promise<readonly string[]>;

@@ -43,6 +43,7 @@ export interface StartDeps {
   readonly injector: FaultInjector;
   /** Its key may sign twice. */
   readonly practice: boolean;
+  readonly isOfKeyFile: boolean;
   readonly name: string;
   readonly checkpoint: Checkpoint | null;
   readonly inOrder: boolean;
@@ -68,6 +69,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     image,
     log,
     signingKey,
+    isOfKeyFile: deps.isOfKeyFile,
     submitter: deps.submitter,
     newcomer: newcomer as Validator | null,
   };

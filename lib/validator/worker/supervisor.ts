@@ -179,6 +179,7 @@ async function run(
     isPaused: () => supervisor.isPaused,
     onStop: (stop) => void onStopped(supervisor, stop, tip.height),
     injector: supervisor.injector,
+    isOfKeyFile: opened.isOfKeyFile ?? false,
     practice: image.identity.purpose === "practice",
     name: supervisor.deps.name,
     checkpoint: supervisor.deps.checkpoint,

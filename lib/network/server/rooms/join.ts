@@ -2,6 +2,7 @@
  * `POST /api/rooms/:code/join`: a session enters a room and is bound to its browser's stream. A client that has the
  * sealed record sends it along, and a server that has forgotten the room restores it from that (P25).
  */
+
 import { networkInterfaces } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Asked } from "@/lib/network/server/http/reach";
@@ -17,6 +18,7 @@ import { roomOfRecord, seatOfPresence, snapshotOf } from "@/lib/network/signalin
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { keyOf, newEntry } from "./entry";
 import { isMarkedOpen, listTables } from "./listing";
+import { pinRoom } from "./pin";
 import { unknownRoom } from "./rooms";
 
 /** Presences dated further ahead are refused, because the latest presence wins a seat. */
@@ -31,7 +33,7 @@ export interface Caller extends Asked {
 
 /**
  * Requires a presence that is signed for this room, at most {@link CLOCK_AHEAD_MAX_MS} ahead of the server's clock,
- * and, if the server does not know the room, its sealed record. Refuses with
+ * and, if the server does not know the room, its sealed record or its pinned genesis (pin.ts). Refuses with
  * - `malformed`, `clock-off`, `wrong-version`, `bad-key`, `bad-signature`: the presence is not valid here;
  * - `unknown-room`, `room-closed`: there is no such room and no record to restore it;
  * - `bad-record`, `wrong-network`, `records-full`: the record is not accepted;
@@ -45,7 +47,8 @@ export async function join(hub: Hub, code: string, body: Join, caller: Caller): 
   if (fault !== undefined) return err(fault);
   const presence = await hub.checks.presence(body.presence);
   if (!presence.ok) return presence;
-  const closed = await openRoom(hub, code, body);
+  const pinned = body.record === undefined ? body.pinned : undefined;
+  const closed = pinned === undefined ? await openRoom(hub, code, body) : await pinRoom(hub, presence.value, pinned);
   return closed === undefined ? enter(hub, presence.value, body, caller) : err(closed);
 }
 

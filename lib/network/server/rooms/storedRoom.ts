@@ -19,7 +19,13 @@ import {
   signatureField,
   starterField,
 } from "@/lib/network/signaling/fields";
-import { acknowledgementSchema, draftSchema, snapshotSchema, toJson } from "@/lib/network/signaling/messages";
+import {
+  acknowledgementSchema,
+  draftSchema,
+  pinnedSchema,
+  snapshotSchema,
+  toJson,
+} from "@/lib/network/signaling/messages";
 import { presenceSchema } from "@/lib/network/signaling/presence";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import type { EntryInput, RoomEntry, StreamKey } from "./entry";
@@ -59,6 +65,7 @@ const stored = z.object({
   starting: z.boolean(),
   attempt: attemptField,
   drafted: z.array(networkField),
+  pinned: z.optional(pinnedSchema),
   phase,
 });
 type Stored = z.output<typeof stored>;

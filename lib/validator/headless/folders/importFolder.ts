@@ -3,6 +3,7 @@
  * of the two can be opened as the seat: the folder is renamed when the copy is complete, and only then the copy gets its
  * name. An import that was cut off is done again or finished at the next start.
  */
+
 import { existsSync, readFileSync } from "node:fs";
 import * as fs from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -10,7 +11,8 @@ import type { Bytes } from "@/lib/base/bytes";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { acquireLock } from "@/lib/validator/headless/fileLock";
 import { type IdentityRecord, identityRecord } from "@/lib/validator/headless/seats/identityRecord";
-import { fillNew, identityPut, renameDurably, syncFolder } from "@/lib/validator/headless/seats/sqliteSeat";
+import { fillNew, identityPut, renameDurably } from "@/lib/validator/headless/seats/sqliteSeat";
+import { syncFolder } from "@/lib/validator/headless/syncFolder";
 import { unguard } from "@/lib/validator/storage/checksum";
 import { type Change, TABLES } from "@/lib/validator/storage/engine";
 import { readLog } from "./segments";

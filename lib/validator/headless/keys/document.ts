@@ -1,17 +1,23 @@
-/** Reads and creates the JSON files of operators: key files and genesis files. */
+/** Reads and creates the JSON files of this folder: key files, genesis files and bindings. */
+import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { parseSaved, textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { codeOf } from "@/lib/validator/headless/processes";
-import { syncFolder } from "@/lib/validator/headless/seats/sqliteSeat";
+import { syncFolder } from "@/lib/validator/headless/syncFolder";
 
 export const KEY_FORMAT = "roundtable-key/1";
 export const GENESIS_FORMAT = "roundtable-genesis/3";
-type Format = typeof KEY_FORMAT | typeof GENESIS_FORMAT;
+export const BINDING_FORMAT = "roundtable-binding/1";
+type Format = typeof KEY_FORMAT | typeof GENESIS_FORMAT | typeof BINDING_FORMAT;
 
-const KINDS: Readonly<Record<Format, string>> = { [KEY_FORMAT]: "a key file", [GENESIS_FORMAT]: "a genesis file" };
+const KINDS: Readonly<Record<Format, string>> = {
+  [KEY_FORMAT]: "a key file",
+  [GENESIS_FORMAT]: "a genesis file",
+  [BINDING_FORMAT]: "the binding of a data folder",
+};
 
 /** A genesis file with the most validators and submitters has about 50 KB. */
 const FILE_BYTES_MAX = 1024 * 1024;
@@ -23,12 +29,12 @@ export interface Document {
 }
 
 /** Reads a file and checks its field `format`. An error does not repeat the path, and never quotes a key file. */
-export async function readDocument(path: string, format: Format): Promise<Result<Document, string>> {
-  const read = await readStart(path);
+export function readDocument(path: string, format: Format): Result<Document, string> {
+  const read = readBounded(path);
   if (!read.ok) return read;
   const parsed = parseSaved(textOfFile(read.value.bytes), FILE_BYTES_MAX, KINDS[format]);
   // The message of JSON.parse may quote the text around the fault, which could be a secret key.
-  if (!parsed.ok) return err(parsed.error.replace(/^got invalid JSON \(.*?(line \d+ column \d+|$).*/s, damaged));
+  if (!parsed.ok) return err(parsed.error.replace(/^got invalid JSON \(.*?(position \d+|$).*/s, damaged));
   const json = parsed.value;
   const got = typeof json === "object" && json !== null && "format" in json ? json.format : undefined;
   if (got === format) return ok({ json, mode: read.value.mode });
@@ -40,15 +46,15 @@ export async function readDocument(path: string, format: Format): Promise<Result
 const damaged = (_message: string, place: string): string =>
   `the file is damaged or of another kind: got invalid JSON${place === "" ? "" : ` at ${place}`}`;
 
-async function readStart(path: string): Promise<Result<{ bytes: Uint8Array; mode: number }, string>> {
+function readBounded(path: string): Result<{ bytes: Uint8Array; mode: number }, string> {
   try {
-    const file = await open(path, "r");
+    const file = openSync(path, "r");
     try {
-      const { size, mode } = await file.stat();
+      const { size, mode } = fstatSync(file);
       if (size > FILE_BYTES_MAX) return err(`got a file of ${size} bytes, want at most ${FILE_BYTES_MAX}`);
-      return ok({ bytes: await file.readFile(), mode });
+      return ok({ bytes: readFileSync(file), mode });
     } finally {
-      await file.close();
+      closeSync(file);
     }
   } catch (fault) {
     return err(fileFault(fault));

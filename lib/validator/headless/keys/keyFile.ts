@@ -72,7 +72,7 @@ export async function createKeyFile(path: string, passphrase: string | null): Pr
 
 /** Reads the secret keys. An error is a sentence that names the file and the cause. */
 export async function readKeyFile(path: string, passphrase: PassphraseSource): Promise<Result<KeyPair, string>> {
-  const file = await readFields(path);
+  const file = readFields(path);
   if (!file.ok) return unusable(path, file.error);
   const { identity, content, mode } = file.value;
   // Windows has no such modes.
@@ -84,8 +84,8 @@ export async function readKeyFile(path: string, passphrase: PassphraseSource): P
 }
 
 /** Reads the public identity, which needs no passphrase. */
-export async function readPublicIdentity(path: string): Promise<Result<PublicIdentity, string>> {
-  const file = await readFields(path);
+export function readPublicIdentity(path: string): Result<PublicIdentity, string> {
+  const file = readFields(path);
   if (!file.ok) return unusable(path, file.error);
   const { identity, content } = file.value;
   const checked = typeof content === "string" ? matching(fromHex(content), identity) : ok(identity);
@@ -100,8 +100,8 @@ interface Fields {
   readonly mode: number;
 }
 
-async function readFields(path: string): Promise<Result<Fields, string>> {
-  const document = await readDocument(path, KEY_FORMAT);
+function readFields(path: string): Result<Fields, string> {
+  const document = readDocument(path, KEY_FORMAT);
   if (!document.ok) return document;
   const fields = parse(fileSchema, document.value.json);
   if (!fields.ok) return err(`the file is damaged: ${fields.error.detail.replace(/^body(\.|: )/, "")}`);

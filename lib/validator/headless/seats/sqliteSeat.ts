@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import * as fs from "node:fs/promises";
 import { dirname } from "node:path";
 import { makeFile } from "@/lib/validator/headless/privateFiles";
-import { codeOf } from "@/lib/validator/headless/processes";
+import { syncFolder } from "@/lib/validator/headless/syncFolder";
 import { FIRST_MARKS, retiredIdentity } from "@/lib/validator/storage/birth";
 import type { Birth } from "@/lib/validator/storage/boot";
 import { unflip } from "@/lib/validator/storage/checksum";
@@ -118,18 +118,4 @@ async function createDurably(path: string): Promise<void> {
 export async function renameDurably(from: string, to: string): Promise<void> {
   await fs.rename(from, to);
   await syncFolder(dirname(to));
-}
-
-export async function syncFolder(path: string): Promise<void> {
-  // Windows opens no folders, and keeps names in order by itself.
-  if (process.platform === "win32") return;
-  const folder = await fs.open(path, "r");
-  try {
-    await folder.sync();
-  } catch (fault) {
-    // Some network and virtual file systems cannot flush a folder.
-    if (codeOf(fault) !== "EINVAL" && codeOf(fault) !== "ENOTSUP") throw fault;
-  } finally {
-    await folder.close();
-  }
 }

@@ -37,6 +37,8 @@ export interface SeatingState {
   /** The rate limiter for this node's own seat requests. */
   readonly bucket: TokenBucket;
   timerScheduled: boolean;
+  /** P36: set if this node's keys may have voted with another store, so that a seat it gets may not be new to them. */
+  mayHaveVoted?: true;
 }
 
 export interface Ask {

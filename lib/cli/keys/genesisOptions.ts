@@ -1,0 +1,125 @@
+/** The options of `roundtable genesis`, and the genesis that they describe. */
+import { randomBytes } from "node:crypto";
+import { parseArgs } from "node:util";
+import { hashIn, numberIn } from "@/lib/base/pasted";
+import { err, ok, type Result } from "@/lib/base/result";
+import { attemptParse } from "@/lib/cli/arguments";
+import { helpText } from "@/lib/cli/help";
+import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { nameFault, tidyName } from "@/lib/protocol/chain/names";
+import { type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
+import type { Validator } from "@/lib/protocol/chain/validatorSet";
+import { readParams } from "@/lib/validator/headless/keys/genesisFile";
+import { parseIdentity } from "@/lib/validator/headless/keys/identityLine";
+
+export const USAGE = helpText("genesis", "FILE [options]", [
+  ["FILE", "the genesis file to write; an existing file is never overwritten"],
+  ["--validator <name=identity>", "a founder and its public identity; repeat for each seat, in seat order"],
+  ["--submitter <identity>", "a key that may submit; repeatable; none for validators only (default: every peer may)"],
+  ["--name <text>", "name of the table (default: Table and the room code)"],
+  ["--preset <name>", `timing (${Object.keys(PRESETS).join(", ")}; default live)`],
+  ["--param <name=value>", "replaces a parameter of the preset, such as dedupWindow=65536; repeatable"],
+  ["--api", "open the table to programs through the web server's gateway"],
+  ["--show", "check an existing FILE and print its summary, instead of writing it"],
+  ["--json", "print the file's content as one line of JSON"],
+]);
+
+export interface Wanted {
+  readonly path: string;
+  /** Null with --show. */
+  readonly pinned: PinnedGenesis | null;
+  readonly json: boolean;
+}
+
+const OPTIONS = {
+  validator: { type: "string", multiple: true },
+  submitter: { type: "string", multiple: true },
+  param: { type: "string", multiple: true },
+  name: { type: "string" },
+  preset: { type: "string" },
+  api: { type: "boolean" },
+  show: { type: "boolean" },
+  json: { type: "boolean" },
+} as const;
+
+/** Crockford's base32: no I, L, O, U. */
+const CODE_DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+
+export function readWanted(args: readonly string[]): Result<Wanted, string> {
+  const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true }));
+  if (!parsed.ok) return parsed;
+  const { positionals } = parsed.value;
+  const { show = false, json = false, ...values } = parsed.value.values;
+  const [path] = positionals;
+  if (path === undefined || positionals.length > 1) return err(`got ${positionals.length} files, want one`);
+  const [extra] = Object.keys(values);
+  if (show) return extra === undefined ? ok({ path, pinned: null, json }) : err(`got --${extra} with --show`);
+  const validators = readEach(values.validator ?? [], readValidator);
+  if (!validators.ok) return validators;
+  if (validators.value.length === 0) return err("missing required option --validator");
+  const params = paramsOf(values.preset ?? "live", values.param ?? [], values.submitter);
+  if (!params.ok) return params;
+  const roomCode = Array.from(randomBytes(8), (byte) => CODE_DIGITS[byte % 32]).join("");
+  const genesis: Genesis = {
+    version: UNBOUNDED_LOG_VERSION,
+    roomCode,
+    name: tidyName(values.name ?? "") || `Table ${roomCode}`,
+    params: params.value,
+    genesisTimeMs: Date.now(),
+    validators: validators.value,
+  };
+  const fault = genesisFault(genesis);
+  return fault === undefined ? ok({ path, pinned: { genesis, api: values.api ?? false }, json }) : err(fault);
+}
+
+/** Accepts a public identity, or the signing key alone as `seats list` prints it. */
+export function readSigningKey(text: string): Result<PublicKey, string> {
+  const key = hashIn(text);
+  if (key !== null) return ok(key as PublicKey);
+  const identity = parseIdentity(text);
+  return identity.ok ? ok(identity.value.signingKey) : identity;
+}
+
+function readValidator(text: string): Result<Validator, string> {
+  // A name may contain "=", and an identity cannot.
+  const at = text.lastIndexOf("=");
+  if (at < 0) return err(`got --validator ${text.slice(0, 20)}, want NAME=IDENTITY`);
+  const name = tidyName(text.slice(0, at));
+  const fault = nameFault(name);
+  if (fault !== undefined) return err(`--validator: ${fault}`);
+  const identity = parseIdentity(text.slice(at + 1));
+  return identity.ok ? ok({ ...identity.value, name }) : err(`--validator ${name}: ${identity.error}`);
+}
+
+function paramsOf(preset: string, given: readonly string[], submitters?: readonly string[]): Result<Params, string> {
+  const base = Object.entries(PRESETS).find(([name]) => name === preset)?.[1];
+  if (base === undefined) return err(`got --preset ${preset}, want one of ${Object.keys(PRESETS).join(", ")}`);
+  const { maxLogSize: _fixed, ...defaults } = unboundedParams(base);
+  const entries = readEach(given, readParameter);
+  if (!entries.ok) return entries;
+  const keys = readEach(submitters?.join() === "none" ? [] : (submitters ?? []), readSigningKey);
+  if (!keys.ok) return err(`--submitter: ${keys.error}`);
+  return readParams({
+    ...defaults,
+    ...Object.fromEntries(entries.value),
+    ...(submitters && { submitters: keys.value }),
+  });
+}
+
+function readParameter(text: string): Result<readonly [string, number | string], string> {
+  const [, name, value] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (name === undefined || value === undefined) return err(`got --param ${text}, want NAME=VALUE`);
+  return ok([name.trim(), numberIn(value) ?? value]);
+}
+
+function readEach<T>(texts: readonly string[], read: (text: string) => Result<T, string>): Result<T[], string> {
+  const values: T[] = [];
+  for (const text of texts) {
+    const value = read(text);
+    if (!value.ok) return value;
+    values.push(value.value);
+  }
+  return ok(values);
+}

@@ -1,0 +1,59 @@
+/** The options of a validator with a key file and a genesis file (P36), and the checks that they belong together. */
+import { err, ok, type Result } from "@/lib/base/result";
+import type { OptionSpec } from "@/lib/cli/arguments";
+import { readPassphrase } from "@/lib/cli/keys/passphrase";
+import { readTable, type TableWanted } from "@/lib/cli/tableOptions";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
+import type { HeadlessOptions } from "@/lib/validator/headless/headless";
+import { isBound } from "@/lib/validator/headless/keys/binding";
+import { readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
+import { identityLine } from "@/lib/validator/headless/keys/identityLine";
+import { type KeyPair, readKeyFile } from "@/lib/validator/headless/keys/keyFile";
+
+export const KNOWN_OPTIONS = {
+  genesis: { type: "text", what: "genesis file of the table; the validator signs no other genesis", default: "" },
+  key: { type: "text", what: "key file to use instead of keys in the data folder", default: "" },
+  "stand-in": { type: "flag", what: "join a running table as a newcomer that waits for a seat" },
+} as const satisfies Record<string, OptionSpec>;
+
+/** The table that --room or --genesis selects. With both, a link can add the server and a checkpoint. */
+export function readKnownTable(
+  path: string,
+  { room, server }: { readonly room: string; readonly server: string },
+): Result<TableWanted & { readonly genesis?: PinnedGenesis }, string> {
+  if (path === "")
+    return room === "" ? err("missing required option --room or --genesis") : readTable({ room, server });
+  const pinned = readGenesisFile(path);
+  if (!pinned.ok) return pinned;
+  const { genesis } = pinned.value;
+  const networkId = networkIdOf(genesis);
+  const table = readTable({ room: room === "" ? genesis.roomCode : room, server });
+  if (!table.ok) return table;
+  if (table.value.roomCode !== genesis.roomCode || (table.value.networkId ?? networkId) !== networkId)
+    return err(`got --room for another table than the genesis file ${path}, whose room code is ${genesis.roomCode}`);
+  return ok({ ...table.value, networkId, genesis: pinned.value });
+}
+
+/** Reads the key file, and refuses a key that would wait for a seat although its operator has not asked for that. */
+export async function readIdentity(
+  wanted: HeadlessOptions & { readonly keyPath?: string },
+): Promise<Result<KeyPair | undefined, string>> {
+  const { keyPath, genesis, watch, standIn, folder } = wanted;
+  if (keyPath === undefined)
+    return genesis === undefined || watch
+      ? ok(undefined)
+      : err("A validator with --genesis needs its key file: add --key FILE, or --watch to join as an observer.");
+  const keys = await readKeyFile(keyPath, () => readPassphrase(keyPath));
+  // A child process has no use for the passphrase.
+  delete process.env.ROUNDTABLE_PASSPHRASE;
+  // The key of a bound folder may have got its seat after the genesis. Opening the folder checks that it is this key.
+  if (!keys.ok || watch || standIn || isBound(folder)) return keys;
+  const line = identityLine(keys.value);
+  if (genesis?.genesis.validators.some((validator) => identityLine(validator) === line)) return keys;
+  return err(
+    genesis === undefined
+      ? "A key file founds a table only together with --genesis FILE. To join a running table as a newcomer, add --stand-in."
+      : `The key in ${keyPath} is not in the genesis file: its identity is ${line}. To join as a newcomer, or if this key got its seat after the genesis, add --stand-in.`,
+  );
+}

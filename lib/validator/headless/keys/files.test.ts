@@ -1,0 +1,140 @@
+/** Key files, genesis files and the binding of a data folder, on the samples of each format and on damaged copies. */
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { ok, type Result } from "@/lib/base/result";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+import { openFolder } from "@/lib/validator/headless/folder";
+import { openIdentity, publicKeysOf } from "@/lib/validator/worker/identity";
+import { type FolderUse, withKeyFile } from "./binding";
+import { createGenesisFile, readGenesisFile } from "./genesisFile";
+import { identityLine, parseIdentity } from "./identityLine";
+import { createKeyFile, generateKeyPair, readKeyFile, readPublicIdentity } from "./keyFile";
+
+const home = mkdtempSync(join(tmpdir(), "roundtable-keys-"));
+afterAll(() => rmSync(home, { recursive: true, force: true }));
+const IS_WINDOWS = process.platform === "win32";
+
+let files = 0;
+const newPath = (): string => join(home, `file-${files++}`);
+const sample = (name: string): string => readFileSync(join(import.meta.dirname, "samples", `${name}.json`), "utf8");
+const [PLAIN, ENCRYPTED, GENESIS] = [sample("plainKey"), sample("encryptedKey"), sample("genesis")];
+const given = (passphrase: string) => async () => ok(passphrase);
+const errorOf = (result: Result<unknown, string>): string => (result.ok ? "no error" : result.error);
+
+function fileWith(content: string | Buffer): string {
+  const path = newPath();
+  writeFileSync(path, content, { mode: 0o600 });
+  return path;
+}
+
+function valueOfResult<T>(result: Result<T, string>): T {
+  if (!result.ok) throw new Error(result.error);
+  return result.value;
+}
+
+describe("a key file", () => {
+  test.each([null, "secret"])("is read as it was written, with the passphrase %s", async (passphrase) => {
+    const path = newPath();
+    const keys = valueOfResult(await createKeyFile(path, passphrase));
+    expect(await readKeyFile(path, given("secret"))).toEqual(ok(keys));
+    expect(readPublicIdentity(path)).toEqual(ok({ signingKey: keys.signingKey, vrfKey: keys.vrfKey }));
+    expect(IS_WINDOWS || (statSync(path).mode & 0o777) === 0o600).toBe(true);
+  });
+
+  test("opens with its passphrase in either Unicode form, and not with another", async () => {
+    const path = fileWith(ENCRYPTED);
+    const keys = valueOfResult(await readKeyFile(path, given("sample pa\u0308ssphrase")));
+    expect(identityLine(keys)).toBe(JSON.parse(ENCRYPTED).identity);
+    expect(errorOf(await readKeyFile(path, given("wrong")))).toContain("the passphrase is wrong");
+  });
+
+  test("never overwrites a file", async () => {
+    const path = fileWith("precious");
+    expect(errorOf(await createKeyFile(path, null))).toContain("already exists");
+    expect(readFileSync(path, "utf8")).toBe("precious");
+  });
+
+  test.skipIf(IS_WINDOWS)("is refused if other users can read it", async () => {
+    const path = fileWith(PLAIN);
+    chmodSync(path, 0o644);
+    expect(errorOf(await readKeyFile(path, given("")))).toContain("other users have access to it (mode 644)");
+  });
+
+  const { secret } = JSON.parse(PLAIN);
+  test.each([
+    ["a genesis file", GENESIS, "got a genesis file, want a key file"],
+    ["a cut file", PLAIN.slice(0, -20), "damaged"],
+    ["a missing quote", PLAIN.replace(`"${secret}`, secret), "damaged"],
+    ["a short secret", PLAIN.replace(secret, secret.slice(0, -2)), "secret: want 64 bytes"],
+    ["another secret", PLAIN.replace(secret, `${secret.slice(64)}${secret.slice(0, 64)}`), "do not match"],
+    ["a later version", PLAIN.replace("key/1", "key/2"), 'want "roundtable-key/1"'],
+    ["an excessive cost", ENCRYPTED.replace("131072", "1073741824"), "encrypted.N"],
+  ])("%s is refused with the cause, and without the secret", async (_, content, cause) => {
+    const error = errorOf(await readKeyFile(fileWith(content), given("")));
+    expect(error).toContain(cause);
+    expect(error).not.toContain(secret.slice(0, 8));
+  });
+});
+
+test("an identity survives wrapping, and every mistyped character is noticed", () => {
+  const line: string = JSON.parse(PLAIN).identity;
+  expect(identityLine(valueOfResult(parseIdentity(`${line.slice(0, 70)}\r\n ${line.slice(70).toUpperCase()}`)))).toBe(
+    line,
+  );
+  const mistyped = Array.from(
+    line,
+    (digit, at) => line.slice(0, at) + (digit === "0" ? "1" : "0") + line.slice(at + 1),
+  );
+  expect(mistyped.filter((text) => parseIdentity(text).ok)).toEqual([]);
+});
+
+describe("a genesis file", () => {
+  test("has its network ID, is written again the same, and can be saved on Windows", async () => {
+    const pinned = valueOfResult(readGenesisFile(fileWith(GENESIS)));
+    expect(networkIdOf(pinned.genesis)).toBe(JSON.parse(GENESIS).networkId);
+    const path = newPath();
+    await createGenesisFile(path, pinned);
+    expect(JSON.parse(readFileSync(path, "utf8"))).toEqual(JSON.parse(GENESIS));
+    const windows = Buffer.from(`\ufeff${GENESIS.replaceAll("\n", "\r\n")}`, "utf16le");
+    expect(readGenesisFile(fileWith(windows))).toEqual(ok(pinned));
+  });
+
+  test.each([
+    ["a key file", PLAIN, "got a key file, want a genesis file"],
+    ["an unknown parameter", GENESIS.replace('"roundMs"', '"gasLimit": 1, "roundMs"'), 'unknown parameter "gasLimit"'],
+    ["an edited parameter", GENESIS.replace("2000", "3000"), "does not match its networkId"],
+    ["a parameter out of range", GENESIS.replace("2000", "1"), "got roundMs 1"],
+    ["a mistyped identity", GENESIS.replace("rt1b9", "rt19b"), "validator Ben: got an identity with a wrong checksum"],
+    ["a time without a zone", GENESIS.replace('Z",\n  "api"', '",\n  "api"'), "got genesisTime"],
+  ])("%s is refused with the cause", (_, content, cause) => {
+    expect(errorOf(readGenesisFile(fileWith(content)))).toContain(cause);
+  });
+});
+
+test("P36: a folder is bound to its key and its network, and holds no secret of the key file", async () => {
+  const identity = generateKeyPair();
+  const use: FolderUse = { folder: newPath(), roomCode: "R00MC0DE", networkId: "a".repeat(64) as NetworkId, identity };
+  const folder = await openFolder(use.folder);
+  const { seats } = valueOfResult(withKeyFile(folder, use));
+  const platform = { seats, subtle: undefined, nowMs: Date.now, warn: () => {}, pause: async () => {} };
+  for (const wish of [{ type: "join", lobbyOpen: true }, { type: "standIn" }] as const) {
+    const opened = await openIdentity(use.roomCode, wish, platform);
+    expect(publicKeysOf(opened)).toEqual({ signingKey: identity.signingKey, vrfKey: identity.vrfKey });
+    opened.store.close();
+  }
+  const refusal = (other: Partial<FolderUse>) => errorOf(withKeyFile(folder, { ...use, ...other }));
+  expect(refusal({})).toBe("no error");
+  expect(refusal({ identity: generateKeyPair() })).toContain("belongs to another key");
+  expect(refusal({ identity: undefined })).toContain("Name that file with --key");
+  expect(refusal({ networkId: "b".repeat(64) as NetworkId })).toContain("belongs to the network aaaa");
+  expect(refusal({ roomCode: "AAAAAAAA" })).toContain("belongs to the table R00MC0DE");
+  await folder.release();
+
+  const stored = Buffer.concat(readdirSync(use.folder).map((name) => readFileSync(join(use.folder, name))));
+  const holds = (bytes: Uint8Array): boolean => stored.includes(Buffer.from(bytes));
+  expect([identity.secretKey, identity.vrfSecret].map(holds)).toEqual([false, false]);
+  expect(holds(Buffer.from(use.roomCode))).toBe(true);
+});

@@ -1,0 +1,109 @@
+/**
+ * A genesis file states a table's genesis (P1) as readable JSON, for founders that agree on it in advance (P36). The file
+ * also states the network ID, which serves as its checksum.
+ */
+import * as z from "zod/mini";
+import { err, ok, type Result } from "@/lib/base/result";
+import { keyField, nameField, networkField, parse, roomField } from "@/lib/network/signaling/fields";
+import { type Genesis, genesisFault, networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
+import { type Params, unboundedParams } from "@/lib/protocol/chain/params";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
+import type { Validator } from "@/lib/protocol/chain/validatorSet";
+import { createDocument, GENESIS_FORMAT, readDocument } from "./document";
+import { identityLine, parseIdentity } from "./identityLine";
+
+/** A genesis file is public. */
+const FILE_MODE = 0o644;
+
+/** `genesisFault` checks the ranges. */
+const paramsSchema = z.strictObject({
+  roundMs: z.number(),
+  clearingMs: z.number(),
+  idleMs: z.number(),
+  maxDriftMs: z.number(),
+  maxTxBytes: z.number(),
+  maxBlockBytes: z.number(),
+  maxBlockTxs: z.number(),
+  delegation: z.enum(["fair", "whitepaper"]),
+  awayMs: z.number(),
+  dedupWindow: z.number(),
+  submitters: z.optional(z.array(keyField)),
+} as const satisfies Record<Exclude<keyof Params, "maxLogSize">, z.core.$ZodType>);
+
+/** The parameters that have a single value. */
+export const PARAMETERS = Object.keys(paramsSchema.shape).filter((name) => name !== "submitters");
+
+const fileSchema = z.strictObject({
+  format: z.literal(GENESIS_FORMAT),
+  networkId: networkField,
+  roomCode: roomField,
+  name: nameField,
+  genesisTime: z.string(),
+  api: z.boolean(),
+  validators: z.array(z.strictObject({ name: nameField, identity: z.string() })),
+  params: z.record(z.string(), z.unknown()),
+});
+
+/** Checks named parameters, and completes them to those of genesis version 3. */
+export function readParams(given: Readonly<Record<string, unknown>>): Result<Params, string> {
+  const unknown = Object.keys(given).find((name) => !Object.hasOwn(paramsSchema.shape, name));
+  if (unknown !== undefined)
+    return err(`got the unknown parameter ${JSON.stringify(unknown.slice(0, 40))}, want ${PARAMETERS.join(", ")}`);
+  const parsed = parse(paramsSchema, given);
+  if (!parsed.ok) return err(parsed.error.detail.replace(/^body\./, "parameter "));
+  return ok(unboundedParams({ ...parsed.value, maxLogSize: 0 }));
+}
+
+/** The content of the genesis file. @param pinned has a valid genesis of version 3 */
+export function genesisJson({ genesis, api }: PinnedGenesis) {
+  const { maxLogSize: _fixed, ...params } = genesis.params;
+  return {
+    format: GENESIS_FORMAT,
+    networkId: networkIdOf(genesis),
+    roomCode: genesis.roomCode,
+    name: genesis.name,
+    genesisTime: new Date(genesis.genesisTimeMs).toISOString(),
+    api,
+    validators: genesis.validators.map((validator) => ({ name: validator.name, identity: identityLine(validator) })),
+    params,
+  };
+}
+
+/** An existing file is never overwritten. */
+export async function createGenesisFile(path: string, pinned: PinnedGenesis): Promise<Result<null, string>> {
+  const created = await createDocument(path, genesisJson(pinned), FILE_MODE);
+  return created.ok ? created : err(`Cannot create the genesis file ${path}: ${created.error}.`);
+}
+
+/** An error is a sentence that names the file and the cause. */
+export function readGenesisFile(path: string): Result<PinnedGenesis, string> {
+  const document = readDocument(path, GENESIS_FORMAT);
+  const pinned = document.ok ? pinnedIn(document.value.json) : document;
+  return pinned.ok ? pinned : err(`Cannot use the genesis file ${path}: ${pinned.error}`);
+}
+
+function pinnedIn(json: unknown): Result<PinnedGenesis, string> {
+  const file = parse(fileSchema, json);
+  if (!file.ok) return err(file.error.detail.replace(/^body(\.|: )/, "").replace("a undefined", "nothing"));
+  const { networkId, roomCode, name, genesisTime, api } = file.value;
+  const params = readParams(file.value.params);
+  if (!params.ok) return params;
+  const validators: Validator[] = [];
+  for (const validator of file.value.validators) {
+    const identity = parseIdentity(validator.identity);
+    if (!identity.ok) return err(`validator ${validator.name}: ${identity.error}`);
+    validators.push({ ...identity.value, name: validator.name });
+  }
+  // Without a time zone, the same file would mean a different genesis on each machine.
+  const genesisTimeMs = /T.*(Z|[+-]\d\d:\d\d)$/.test(genesisTime) ? Date.parse(genesisTime) : Number.NaN;
+  if (Number.isNaN(genesisTimeMs))
+    return err(
+      `got genesisTime ${JSON.stringify(genesisTime.slice(0, 40))}, want a time like 2030-01-31T12:00:00.000Z`,
+    );
+  const version = UNBOUNDED_LOG_VERSION;
+  const genesis: Genesis = { version, roomCode, name, params: params.value, genesisTimeMs, validators };
+  const fault = genesisFault(genesis);
+  if (fault !== undefined) return err(fault);
+  if (networkIdOf(genesis) === networkId) return ok({ genesis, api });
+  return err("its content does not match its networkId, so the file was edited or damaged");
+}

@@ -1,0 +1,95 @@
+/** P36: what a validator with a key file signs, and when its empty store counts as lost memory. */
+import { expect, test } from "vitest";
+import { toHex } from "@/lib/base/bytes";
+import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { attemptAfter, type PinnedGenesis } from "@/lib/protocol/chain/pinned";
+import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
+import { generateSigningKey } from "@/lib/protocol/crypto/signer";
+import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { createMemoryStore } from "@/lib/validator/storage/memory";
+import { emptyTables } from "@/lib/validator/storage/tables";
+import { waitBeforeSigningMs } from "./founding";
+import { createLobby } from "./lobby";
+
+const WRITTEN_MS = 1_700_000_000_000;
+/** The founder starts five hours after the file was written. */
+const START_MS = WRITTEN_MS + 5 * 3_600_000;
+
+const keys = { signing: await generateSigningKey(), vrf: vrfKey(vrfKeygen()) };
+const [signingKey, vrf] = [toHex(keys.signing.publicKey) as PublicKey, toHex(keys.vrf.publicKey) as PublicKey];
+const genesis: Genesis = {
+  version: 3,
+  roomCode: "R00MC0DE",
+  name: "a table",
+  params: unboundedParams(PRESETS.live),
+  genesisTimeMs: WRITTEN_MS,
+  validators: [{ signingKey, vrfKey: vrf, name: "Ada" }],
+};
+const FILE: PinnedGenesis = { genesis, api: false };
+const FIRST = attemptAfter(FILE, START_MS);
+
+async function recordOf(attempt: number): Promise<SignedGenesis> {
+  const signature = await keys.signing.sign(acknowledgementBytes(networkIdOf(genesis), attempt));
+  return { genesis, attempt, acknowledgements: [signature] };
+}
+
+/** A validator with an empty store, two seconds after it has created the store. */
+async function startAt(createdAtMs: number, pinned: PinnedGenesis | null = FILE) {
+  const { roomCode } = genesis;
+  const { stored } = await generateSigningKey();
+  const tables = emptyTables({ roomCode, signingKey: stored, vrfSecret: vrfKeygen(), purpose: "seat", createdAtMs });
+  const store = createMemoryStore(tables);
+  const reopen = async () => ({ store, image: await store.boot() });
+  const opened = { ...(await reopen()), keys, why: null, durable: true, isOfKeyFile: true, reopen, release: () => {} };
+  const open = { roomCode, networkId: networkIdOf(genesis), pinned: pinned ?? undefined };
+  const lobby = createLobby(open, opened, createVerifier(crypto.subtle), () => createdAtMs + 2_000);
+  return { ...lobby, isIntact: async () => (await store.boot()).intact };
+}
+
+test("P36: the store that acknowledged the sealed attempt has lost nothing, and signs no later attempt", async () => {
+  const founder = await startAt(START_MS);
+  expect(await founder.acknowledge(genesis, FIRST)).toMatchObject({ ok: true });
+  expect(await founder.take(await recordOf(FIRST), "page")).toMatchObject({ ok: true });
+  expect(await founder.isIntact()).toBe(true);
+  expect(await founder.acknowledge(genesis, FIRST + 1)).toMatchObject({ ok: false });
+});
+
+test("P36: a replayed sealing does not make a restored key a founder, even a second later", async () => {
+  const restored = await startAt(START_MS + 1_000);
+  expect(await restored.acknowledge(genesis, FIRST)).toMatchObject({
+    error: { detail: expect.stringContaining("older than this validator's store") },
+  });
+  expect(await restored.take(await recordOf(FIRST), "page")).toMatchObject({ ok: true });
+  expect(await restored.isIntact()).toBe(false);
+});
+
+test("P36: acknowledging one attempt does not vouch for the record of another", async () => {
+  const founder = await startAt(START_MS);
+  await founder.acknowledge(genesis, FIRST);
+  await founder.take(await recordOf(FIRST + 1), "page");
+  expect(await founder.isIntact()).toBe(false);
+});
+
+test.each<readonly [string, Genesis, number, string]>([
+  ["another genesis", { ...genesis, name: "another" }, FIRST, "of the genesis file"],
+  ["an attempt in the future", genesis, FIRST + 60, "ahead of the local clock"],
+  ["an attempt that opens the table to programs", genesis, FIRST + 2 ** 30, '"api": false'],
+])("P36: %s is not signed", async (_, drafted, attempt, cause) => {
+  const founder = await startAt(START_MS);
+  expect(await founder.acknowledge(drafted, attempt)).toMatchObject({
+    error: { detail: expect.stringContaining(cause) },
+  });
+});
+
+test("P36: a key file signs nothing without a genesis file", async () => {
+  const founder = await startAt(WRITTEN_MS, null);
+  expect(await founder.acknowledge(genesis, 0)).toMatchObject({ ok: false });
+});
+
+test("P36: a founder waits for an attempt that is a few seconds ahead", () => {
+  const waits = [FIRST - 1, FIRST + 2, FIRST + 60].map((attempt) => waitBeforeSigningMs(FILE, attempt, START_MS));
+  expect(waits).toEqual([0, 3_010, 0]);
+});
