@@ -9,12 +9,12 @@ import { ROOT } from "@/lib/cli/tools";
 import { medianOf } from "@/tools/bench/measure";
 import { commandNow, originNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
-import { createTable, measureAged, measureRestart } from "@/tools/bench/pruning/measure";
+import { createTable, measureAged, measureMemory, measureRestart } from "@/tools/bench/pruning/measure";
 import { type PruningRun, pruningTable } from "@/tools/bench/pruning/results";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
-  window: { type: "integer", what: "the table's deduplication window", min: 1_024, max: 2 ** 22, default: 65_536 },
+  window: { type: "integer", what: "the table's deduplication window", min: 1_024, max: 2 ** 22, default: 32_768 },
   runs: { type: "integer", what: "tables of each age", min: 1, max: 99, default: 3 },
   restarts: { type: "integer", what: "restarts of each table", min: 1, max: 99, default: 3 },
   json: { type: "flag", what: "print the results as JSON" },
@@ -25,14 +25,15 @@ const OPTIONS = {
 interface Samples {
   readonly age: number;
   readonly sizes: Awaited<ReturnType<typeof measureAged>>[];
+  readonly memory: Awaited<ReturnType<typeof measureMemory>>;
   readonly restarts: number[];
 }
 
 async function benchPruning({ window, runs, restarts, json, save }: Options<typeof OPTIONS>): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-pruning-"));
   const server = fork(resolve(ROOT, "tools/bench/seats/server.ts"), [], { execArgv: ["--import", "tsx"] });
-  const young: Samples = { age: 2, sizes: [], restarts: [] };
-  const old: Samples = { age: 10, sizes: [], restarts: [] };
+  const young: Samples = { age: 2, sizes: [], memory: [], restarts: [] };
+  const old: Samples = { age: 10, sizes: [], memory: [], restarts: [] };
   try {
     const [{ port }] = await once(server, "message");
     for (let run = 1; run <= runs; run++) {
@@ -46,6 +47,7 @@ async function benchPruning({ window, runs, restarts, json, save }: Options<type
       // The two ages take turns, so that a change in the machine's load affects both.
       for (let i = 0; i < restarts; i++)
         for (const { table, samples } of tables) samples.restarts.push(await measureRestart(table));
+      for (const { table, samples } of tables) samples.memory.push(...(await measureMemory(table)));
     }
   } finally {
     server.kill();
@@ -58,10 +60,17 @@ async function benchPruning({ window, runs, restarts, json, save }: Options<type
   return 0;
 }
 
-function mediansOf({ age, sizes, restarts }: Samples): PruningRun {
+function mediansOf({ age, sizes, memory, restarts }: Samples): PruningRun {
   const median = (figures: readonly number[]) => Number(medianOf(figures.toSorted((a, b) => a - b)).toPrecision(3));
-  const mega = (name: keyof Samples["sizes"][number]) => median(sizes.map((size) => size[name] / 2 ** 20));
-  return { age, diskMb: mega("disk"), heapMb: mega("heap"), residentMb: mega("resident"), restartMs: median(restarts) };
+  const mega = (bytes: readonly number[]) => median(bytes.map((each) => each / 2 ** 20));
+  return {
+    age,
+    diskMb: mega(sizes.map(({ disk }) => disk)),
+    grownHeapMb: mega(sizes.map(({ grownHeap }) => grownHeap)),
+    heapMb: mega(memory.map(({ heap }) => heap)),
+    residentMb: mega(memory.map(({ resident }) => resident)),
+    restartMs: median(restarts),
+  };
 }
 
 process.exitCode = await runWith("bench:pruning", OPTIONS, benchPruning);

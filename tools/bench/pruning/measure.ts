@@ -55,9 +55,9 @@ export async function measureAged(table: Table, age: number) {
   const sizes = await withValidator(table, async (validator) => {
     await validator.submit(age * table.window);
     await setTimeout(SETTLE_MS);
-    const { heapUsed, arrayBuffers, rss } = await validator.memory();
+    const { heapUsed, arrayBuffers } = await validator.memory();
     const disk = ["", "-wal"].reduce((sum, ending) => sum + statSync(`${databaseOf(table)}${ending}`).size, 0);
-    return { disk, heap: heapUsed + arrayBuffers, resident: rss };
+    return { disk, grownHeap: heapUsed + arrayBuffers };
   });
   const store = await openSqliteSeat(databaseOf(table));
   const { logIndex } = await store.kept();
@@ -66,6 +66,18 @@ export async function measureAged(table: Table, age: number) {
   if (logIndex === 0) throw new Error(`The validator pruned nothing in ${age} windows.`);
   return sizes;
 }
+
+/** The memory of a new process, in bytes, after each quarter of one more window. Both ages do the same work here. */
+export const measureMemory = (table: Table) =>
+  withValidator(table, async (validator) => {
+    const samples = [];
+    for (let quarter = 0; quarter < 4; quarter++) {
+      await validator.submit(Math.ceil(table.window / 4));
+      const { heapUsed, arrayBuffers, rss } = await validator.memory();
+      samples.push({ heap: heapUsed + arrayBuffers, resident: rss });
+    }
+    return samples;
+  });
 
 /** Milliseconds from the start of the process until a new transaction is final. */
 export function measureRestart(table: Table): Promise<number> {
@@ -103,11 +115,12 @@ async function withValidator<T>(table: Table, use: (validator: Validator) => Pro
   });
 
   async function submit(count: number): Promise<void> {
-    let [sent, sentMs] = [0, performance.now()];
-    while (final < count) {
+    const until = final + count;
+    let [sent, sentMs] = [final, performance.now()];
+    while (final < until) {
       if (fault !== null || child.exitCode !== null || performance.now() - sentMs > STALL_MS)
         throw new Error(`The validator stopped after ${final} transactions: ${fault ?? "no progress"}.`);
-      const more = Math.min(LINES_AT_ONCE, count - sent, final + AHEAD - sent);
+      const more = Math.min(LINES_AT_ONCE, until - sent, final + AHEAD - sent);
       for (let i = 0; i < more; i++) child.stdin?.write(`${randomBytes(TX_BYTES / 2).toString("hex")}\n`);
       if (more > 0) [sent, sentMs] = [sent + more, performance.now()];
       else await setTimeout(2);
