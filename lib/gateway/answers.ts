@@ -197,12 +197,20 @@ export const stepsJson = (steps: readonly SeatStep[]) =>
     seats: toHex(validatorSetCodec.encode({ from: header.height + 1, seats: after })),
   }));
 
+/**
+ * The SDK of release 1.0.0 would report a genesis of version 3 as damaged bytes. Its requests look like those of any other
+ * client, so the gateway cannot refuse them. But its error quotes `sealed`, up to 38 characters.
+ */
+const UPGRADE_NOTICE = "genesis version 3: upgrade your SDK";
+
 /** What a table is, and how far it has come. */
 export async function table({ config, sealed, first, tip, ...archive }: TableArchive) {
   const [last] = tip.height === 0 ? [] : await archive.heads(tip.height, 1);
+  const signedGenesis = toHex(sealedRecordCodec.encode(sealed));
   return ok({
     ...tableViewOf(config),
-    sealed: toHex(sealedRecordCodec.encode(sealed)),
+    signedGenesis,
+    sealed: config.params.dedupWindow === undefined ? signedGenesis : UPGRADE_NOTICE,
     first,
     tip: { height: tip.height, id: last?.blockId ?? genesisBlockId(config.networkId) },
     final: tip.logSize,

@@ -7,6 +7,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { type Json, toJson } from "@/lib/protocol/lightClient/json";
+import { receiptFormatOf } from "@/lib/protocol/lightClient/receipt";
 import { planInclusion } from "@/lib/protocol/merkle/proof";
 import { prove } from "@/lib/validator/runtime/proofs";
 import { provenHeads, stepsJson } from "./answers";
@@ -26,7 +27,7 @@ export async function receiptOf(archive: TableArchive, id: TxId): Promise<Result
   const path = await prove(archive, planInclusion(place.index, header.logSize));
   if (tx === undefined || !path.ok) throw new Error(`the archive is damaged at height ${place.height}`);
   return ok({
-    format: "roundtable-receipt/2",
+    format: receiptFormatOf(archive.sealed),
     networkId: archive.config.networkId,
     txId: id,
     height: place.height,

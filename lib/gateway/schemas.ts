@@ -6,6 +6,7 @@
 import { z } from "@hono/zod-openapi";
 import { DATABASE_STATES } from "@/lib/network/server/shared/health";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT } from "@/lib/protocol/lightClient/receipt";
 
 export const HEIGHT_MAX = Number.MAX_SAFE_INTEGER;
 export const NAMESPACE_MAX = 2 ** 32 - 1;
@@ -157,7 +158,8 @@ export const tableSchema = z
     validators: z
       .array(z.object({ name: z.string(), signingKey: hash }))
       .describe("The initial validators, in seat order."),
-    sealed: anyHex.describe("The genesis with the signatures of all initial validators, in its binary encoding."),
+    signedGenesis: anyHex.describe("The genesis with the signatures of all initial validators, in its binary encoding."),
+    sealed: z.string().describe("The older name of `signedGenesis`. With genesis version 3, a notice that older SDKs print."),
     first: height.describe("The first height in the gateway's archive: 1, unless all peers had pruned older blocks."),
     tip: z.object({ height, id: hash }).describe("The newest final block in the gateway's archive."),
     final: count.describe("The number of final transactions in the log."),
@@ -166,7 +168,9 @@ export const tableSchema = z
 
 export const receiptSchema = z
   .object({
-    format: z.literal("roundtable-receipt/2").describe("The name and version of the format."),
+    format: z
+      .enum([RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT])
+      .describe("`roundtable-receipt/2`, or `roundtable-receipt/3` with genesis version 3."),
     networkId: hash.describe("The network ID of the table."),
     txId: hash.describe("The ID of the transaction."),
     height: height.describe("The height of the block that contains the transaction."),

@@ -39,10 +39,17 @@ export function read<T>(form: Form<T>, answer: unknown): T {
 const TXS_MAX = 40_000;
 export const LIST_MAX = 256;
 
-export const tableForm = fields<{ readonly sealed: SignedGenesis; readonly first: number | null }>({
-  sealed: sealedForm,
+const givenTable = fields<{ readonly signedGenesis: SignedGenesis | null; readonly first: number | null }>({
+  signedGenesis: orNull(sealedForm),
   first: orNull(height),
 });
+/** Gateways of release 1.0.0 send only `sealed`. */
+const olderTable = fields<{ readonly sealed: SignedGenesis }>({ sealed: sealedForm });
+
+export const tableForm: Form<{ readonly sealed: SignedGenesis; readonly first: number }> = (...given) => {
+  const { signedGenesis, first } = givenTable(...given);
+  return { sealed: signedGenesis ?? olderTable(...given).sealed, first: first ?? 1 };
+};
 
 /** Headers that each follow the one before, and the certificate of the last. */
 interface Ending {

@@ -194,7 +194,8 @@ export interface Client {
   /**
    * Submits one transaction. The call resolves when the gateway has stored the transaction on its disk, without waiting
    * for finality. Submitting the same payload to the same namespace again is safe, because it is the same transaction
-   * and is ordered only once.
+   * and is ordered only once. With genesis version 3 this holds within the deduplication window, and beyond the window
+   * if the gateway's archive has the first entry.
    *
    * @example
    * const { id, duplicate } = await client.submit("pay ben 3", 7);

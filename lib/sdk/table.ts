@@ -51,7 +51,7 @@ export async function openTable({ transport, verifier, store, wanted }: OpenDeps
   if (linked !== null) await lineage.pin(linked);
   const heads = createHeads({ transport, prover, lineage, table, linked, known, store });
   if (known !== null) await heads.advance();
-  return { transport, lineage, table, heads, first: first ?? 1 };
+  return { transport, lineage, table, heads, first };
 }
 
 /** P34: former validators could sign another chain, which their genesis alone does not tell from the right one. */

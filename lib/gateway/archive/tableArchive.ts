@@ -58,7 +58,7 @@ export class Gap extends Error {
   override readonly name = "Gap";
   constructor(from: Height, kept: Height) {
     super(
-      `the archive lacks blocks ${from} to ${kept - 1}, which no peer had when the observer caught up; restore a newer backup, or start with an empty archive`,
+      `the archive lacks blocks ${from} to ${kept - 1}, which the observer has skipped because no peer had them; restore a newer backup, or start with an empty archive`,
     );
   }
 }

@@ -22,6 +22,7 @@ import {
 import { hearAlive } from "@/lib/network/server/rooms/alive";
 import { createRoom, lookAt } from "@/lib/network/server/rooms/create";
 import { type Caller, join } from "@/lib/network/server/rooms/join";
+import { olderClientFault } from "@/lib/network/server/rooms/olderClients";
 import { unreached } from "@/lib/network/server/rooms/rooms";
 import { signal } from "@/lib/network/server/rooms/signal";
 import { countField, parse, type RoomCode, streamField } from "@/lib/network/signaling/fields";
@@ -35,6 +36,7 @@ import {
   toJson,
 } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
+import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
 import { GATEWAY_DOWN } from "./gatewayDoor";
@@ -105,11 +107,13 @@ async function lookHandler(hub: Hub, request: ApiRequest, code: RoomCode): Answe
   return snapshot.ok ? ok(jsonResponse(toJson(snapshotSchema, snapshot.value))) : snapshot;
 }
 
-/** `POST /api/rooms/:code/join`. Refusals: see join. */
+/** `POST /api/rooms/:code/join`. Refusals: see join and olderClientFault. */
 async function joinHandler(hub: Hub, request: ApiRequest, code: RoomCode): Answer {
   const body = await bodyOf(hub, request, ENDPOINT_COST.join);
   const asked = body.ok ? parse(joinSchema, body.value) : body;
   if (!asked.ok) return asked;
+  const tooOld = await olderClientFault(hub, code, request.headers.get(GENESIS_HEADER));
+  if (tooOld !== undefined) return err(tooOld);
   const joined = await join(hub, code, asked.value, callerOf(request));
   return joined.ok ? ok(jsonResponse(toJson(joinedSchema, joined.value))) : joined;
 }

@@ -30,6 +30,8 @@ import {
 import { type Refusal, refuse } from "./problem";
 
 export const SIGNAL_VERSION = 1;
+/** Header of a join: the newest genesis version that the client can read. Releases up to 1.0.0 neither send nor read it. */
+export const GENESIS_HEADER = "x-roundtable-genesis";
 
 /** `standin`: it has keys and no seat at a table that has begun, or got one later than the genesis (P31). */
 const ROLES = ["seat", "observer", "standin"] as const;

@@ -3,6 +3,7 @@
  * valid answer results in the problem `unreachable`, which is retryable.
  */
 import { err, ok, type Result } from "@/lib/base/result";
+import { UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { parse, type RoomCode } from "./fields";
 import { REPORTS_LINKS_HEADER } from "./links";
 import {
@@ -16,6 +17,7 @@ import {
   signalSchema,
   toJson,
 } from "./messages";
+import { GENESIS_HEADER } from "./presence";
 import { type Problem, problemOf, problemSchema, type Refusal, refuse } from "./problem";
 
 export interface SignalingCalls {
@@ -61,7 +63,10 @@ export function createCalls(origin: string, fetch: typeof globalThis.fetch): Sig
 
   return {
     async join(room, body, reportsLinks) {
-      const headers = reportsLinks ? { [REPORTS_LINKS_HEADER]: "1" } : {};
+      const headers = {
+        [GENESIS_HEADER]: String(UNBOUNDED_LOG_VERSION),
+        ...(reportsLinks && { [REPORTS_LINKS_HEADER]: "1" }),
+      };
       const answer = await call(room, "join", toJson(joinSchema, body), headers);
       return answer.ok ? understood(parse(joinedSchema, answer.value)) : answer;
     },
@@ -97,7 +102,12 @@ async function inTime<T>(request: (signal: AbortSignal) => Promise<T>): Promise<
   }
 }
 
-const understood = <T>(read: Result<T, Refusal>): Result<T, Problem> =>
-  read.ok ? read : unreachable(`got a response in an unexpected format: ${read.error.detail}`);
+function understood<T>(read: Result<T, Refusal>): Result<T, Problem> {
+  if (read.ok) return read;
+  // P1: a retry cannot help with a parameter of a later release.
+  const unknown = /\.params: got (".*"), want no such field$/.exec(read.error.detail)?.[1];
+  if (unknown === undefined) return unreachable(`got a response in an unexpected format: ${read.error.detail}`);
+  return err(problemOf(refuse("wrong-version", `unknown parameter ${unknown}: this table needs a later release`)));
+}
 
 const unreachable = (detail: string): Result<never, Problem> => err(problemOf(refuse("unreachable", detail)));

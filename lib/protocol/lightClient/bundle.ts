@@ -18,6 +18,8 @@ import { checkForm, checkSignatures, openRecord } from "./certificate";
 import { type CheckStep, fails, holds, runChecks } from "./steps";
 
 export const BUNDLE_FORMAT = "roundtable-proof/1";
+/** For genesis version 3. */
+export const WIDE_BUNDLE_FORMAT = "roundtable-proof/2";
 /** A path has at most 53 hashes; a transaction may be 256 KiB; 64 seats sign twice. */
 const BUNDLE_BYTES_MAX = 512 * 1024;
 
@@ -69,7 +71,8 @@ export async function verifyBundle(
 /** One line of JSON: the format's name and the canonical bytes in hexadecimal. */
 export function bundleToText(bundle: InclusionBundle): string {
   const seats = bundle.sealed.genesis.validators.length;
-  return JSON.stringify({ format: BUNDLE_FORMAT, seats, bytes: toHex(bundleCodec(seats).encode(bundle)) });
+  const format = bundle.sealed.genesis.params.dedupWindow === undefined ? BUNDLE_FORMAT : WIDE_BUNDLE_FORMAT;
+  return JSON.stringify({ format, seats, bytes: toHex(bundleCodec(seats).encode(bundle)) });
 }
 
 /** Quotation marks in a proof file: around three field names and two values, none of which contains any. */
@@ -98,7 +101,8 @@ export function bundleFromText(file: string): Result<InclusionBundle, string> {
     unknown
   >;
   if (format === undefined) return err(`got JSON without a format field, want ${BUNDLE_FORMAT}`);
-  if (format !== BUNDLE_FORMAT) return err(`got format ${String(format)}, want ${BUNDLE_FORMAT}`);
+  if (format !== BUNDLE_FORMAT && format !== WIDE_BUNDLE_FORMAT)
+    return err(`got format ${String(format)}, want ${BUNDLE_FORMAT} or ${WIDE_BUNDLE_FORMAT}`);
   if (typeof seats !== "number") return err(`got seats ${JSON.stringify(seats)}, want a number from 1 to ${SEATS_MAX}`);
   if (!Number.isInteger(seats) || seats < 1 || seats > SEATS_MAX)
     return err(`got ${seats} seats, want 1 to ${SEATS_MAX}`);

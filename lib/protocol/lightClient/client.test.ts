@@ -146,7 +146,7 @@ describe("P21: a proof that stands alone", () => {
     ['{"format":1,}', /invalid JSON \(.*position/],
     ['{"format":"roundtable-proof/1","seats":"4","bytes":"00"}', /got seats "4", want a number/],
     ["[]", /got JSON without a format field, want roundtable-proof\/1/],
-    ['{"format":"roundtable-proof/2"}', /got format roundtable-proof\/2, want roundtable-proof\/1/],
+    ['{"format":"roundtable-proof/3"}', /got format roundtable-proof\/3, want roundtable-proof\/1/],
     ['{"format":"roundtable-proof/1","seats":4}', /bytes field is missing/],
     ['{"format":"roundtable-proof/1","seats":1e9,"bytes":"00"}', /got 1000000000 seats, want 1 to 64/],
     ['{"format":"roundtable-proof/1","seats":4,"bytes":"00"}', /proof/],

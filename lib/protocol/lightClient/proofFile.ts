@@ -2,7 +2,7 @@
 import { err, type Result } from "@/lib/base/result";
 import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
-import { BUNDLE_FORMAT, bundleFromText, verifyBundle } from "./bundle";
+import { BUNDLE_FORMAT, bundleFromText, verifyBundle, WIDE_BUNDLE_FORMAT } from "./bundle";
 import { RECEIPT_BYTES_MAX, RECEIPT_FORMAT, receiptFromJson, receiptFromText, verifyReceipt } from "./receipt";
 import { parseSaved } from "./savedJson";
 import type { CheckStep } from "./steps";
@@ -18,7 +18,8 @@ const isReceipt = (proof: ProofFile): proof is Receipt => "headers" in proof;
 export function proofFromText(file: string): Result<ProofFile, string> {
   const { format, receipt } = fieldsOf(file);
   if (format === undefined && receipt !== undefined) return receiptInAnswer(file);
-  if (typeof format !== "string" || format === BUNDLE_FORMAT) return bundleFromText(file);
+  if (typeof format !== "string" || format === BUNDLE_FORMAT || format === WIDE_BUNDLE_FORMAT)
+    return bundleFromText(file);
   if (format.startsWith("roundtable-receipt/")) return receiptFromText(file);
   return err(`got format ${format.slice(0, 40)}, want ${RECEIPT_FORMAT} or ${BUNDLE_FORMAT}`);
 }

@@ -24,6 +24,10 @@ import { afterStep, checkDescent, decidingSet, firstSet, lastSet } from "./sets"
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 export const RECEIPT_FORMAT = "roundtable-receipt/2";
+/** For genesis version 3. The fields are the same; the name tells an older release why it cannot read the receipt. */
+export const WIDE_RECEIPT_FORMAT = "roundtable-receipt/3";
+export const receiptFormatOf = ({ genesis }: SignedGenesis) =>
+  genesis.params.dedupWindow === undefined ? RECEIPT_FORMAT : WIDE_RECEIPT_FORMAT;
 export const RECEIPT_BYTES_MAX = 1024 * 1024;
 /** The certified block and up to 15 before it. */
 const HEADERS_MAX = 16;
@@ -105,7 +109,7 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
 export const receiptToText = (receipt: Receipt): string => {
   const { networkId, txId, height, index, position, sealed, steps, tx, path, headers, certificate } = receipt;
   return JSON.stringify({
-    format: RECEIPT_FORMAT,
+    format: receiptFormatOf(sealed),
     networkId,
     txId,
     height,
@@ -135,7 +139,9 @@ export function receiptFromText(file: string): Result<Receipt, string> {
 
 export function receiptFromJson(json: unknown): Result<Receipt, string> {
   try {
-    const { format: _, ...receipt } = receiptForm(json, "", "refused");
+    const { format, ...receipt } = receiptForm(json, "", "refused");
+    const want = receiptFormatOf(receipt.sealed);
+    if (format !== want) return err(`got format ${format}, want ${want} for this table's genesis version`);
     return receipt.headers.length === 0 ? err("got no headers, want 1 to 16") : ok(receipt);
   } catch (fault) {
     if (fault instanceof Misformed) return err(fault.message);
@@ -172,7 +178,7 @@ const stepForm: Form<SeatStep> = (value, at, unknownFields) => {
 export const stepsForm = list(STEPS_MAX, stepForm);
 
 const receiptForm: Form<Receipt & { readonly format: string }> = fields<Receipt & { readonly format: string }>({
-  format: word(RECEIPT_FORMAT),
+  format: word(RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT),
   networkId: id<NetworkId>(),
   txId: id<TxId>(),
   height,

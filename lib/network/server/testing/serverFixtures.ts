@@ -17,7 +17,7 @@ import {
   signalMessageSchema,
   toJson,
 } from "@/lib/network/signaling/messages";
-import type { Presence } from "@/lib/network/signaling/presence";
+import { GENESIS_HEADER, type Presence } from "@/lib/network/signaling/presence";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 
 export const START_MS = 1_700_000_000_000;
@@ -103,7 +103,7 @@ export function clientOf(routes: ReturnType<typeof createRoutes>): ApiClient {
     },
     join(code, stream, presence, record) {
       const along = record === undefined ? {} : { record: toJson(recordField, record) };
-      return server.ask("join", { stream, presence, ...along }, { code });
+      return server.ask("join", { stream, presence, ...along }, { code, headers: { [GENESIS_HEADER]: "3" } });
     },
     signal: (code, stream, ...messages) =>
       server.ask("signal", { stream, messages: messages.map((m) => toJson(signalMessageSchema, m)) }, { code }),

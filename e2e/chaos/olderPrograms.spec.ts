@@ -1,0 +1,79 @@
+/**
+ * The SDK and the commands of release 1.0.0 against today's server, gateway and validator. ROUNDTABLE_RELEASE names the
+ * folder of a checkout of that release with its packages installed. No browser takes part, and no build is needed.
+ */
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test as base, expect } from "@playwright/test";
+import { programArgs } from "@/lib/cli/tools";
+import { startSite, type TestSite } from "@/lib/gateway/testing/testSite";
+import { createClient } from "@/lib/sdk/client";
+
+const older = process.env.ROUNDTABLE_RELEASE ?? "";
+const olderVersion: unknown = older && JSON.parse(readFileSync(join(older, "package.json"), "utf8")).version;
+const RUN_MS = 60_000;
+const WAITING_MS = 15_000;
+
+const test = base.extend<{ site: TestSite }>({
+  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the fixtures a fixture needs off its parameter.
+  async site({}, use, testInfo) {
+    testInfo.skip(olderVersion !== "1.0.0", "ROUNDTABLE_RELEASE names no checkout of release 1.0.0");
+    const site = await startSite();
+    await use(site);
+    await site.close();
+  },
+});
+
+/** Runs a command of the older release, whose `submit` and `follow` use its SDK. A command that hangs has no exit code. */
+function runOlder(command: string, args: readonly string[], input = "", timeout = RUN_MS) {
+  return new Promise<{ readonly code: number | null; readonly said: string }>((resolve) => {
+    const all = [...programArgs(`lib/cli/commands/${command}.ts`, older), ...args];
+    const options = { cwd: older, timeout, killSignal: "SIGKILL" } as const;
+    const child = execFile(process.execPath, all, options, (_, out, err) => {
+      console.log(command, child.exitCode, out + err);
+      resolve({ code: child.exitCode, said: out + err });
+    });
+    child.stdin?.end(input);
+  });
+}
+
+/** A running table of one seat with a final transaction. */
+async function openTable(site: TestSite, about: object) {
+  const gateway = await site.gateway();
+  const room = await site.room(about);
+  await site.validator(room);
+  await expect.poll(async () => (await gateway.ask(`/ready?table=${room}`)).http, { timeout: RUN_MS }).toBe(200);
+  const url = new URL(gateway.url).origin;
+  const client = createClient({ url, table: room });
+  const receipt = await client.waitForReceipt(await client.submit("from today"));
+  return { room, client, receipt, atGateway: ["--server", url, "--room", room] };
+}
+
+test("the older SDK and `verify` work with a table that is made by the same request as before", async ({ site }) => {
+  const { client, receipt, atGateway } = await openTable(site, {});
+  expect((await client.getHead()).header).not.toHaveProperty("version");
+  expect(await runOlder("submit", [...atGateway, "--wait"], "from 1.0.0\n")).toMatchObject({ code: 0 });
+  const followed = await runOlder("follow", [...atGateway, "--once"]);
+  expect(followed).toEqual({ code: 0, said: expect.stringMatching(/from today\n.*from 1\.0\.0\n/) });
+  expect(await runOlder("verify", ["-"], receipt.text)).toMatchObject({ code: 0 });
+});
+
+test("the older SDK, `verify` and validator stop at a table of version 3, and say why", async ({ site }) => {
+  const { room, receipt, atGateway } = await openTable(site, { version: 3 });
+  const refused = { code: 1, said: expect.stringMatching(/version 3/) };
+  expect.soft(await runOlder("submit", atGateway, "from 1.0.0\n")).toEqual(refused);
+  expect.soft(await runOlder("follow", atGateway)).toEqual(refused);
+  expect.soft(await runOlder("verify", ["-"], receipt.text)).toEqual({
+    code: 1,
+    said: expect.stringContaining('got format "roundtable-receipt/3", want roundtable-receipt/2'),
+  });
+  for (const code of [room, await site.room({ version: 3 })]) {
+    const args = ["--server", site.origin, "--room", code, "--data", join(site.home, `older-${code}`)];
+    expect.soft(await runOlder("validator", args)).toEqual(refused);
+  }
+  // With a network ID, the older validator takes no refusal of the server as final. It warns, and waits for peers.
+  const link = `${site.origin}/r/${room}#${receipt.networkId}`;
+  const waiting = await runOlder("validator", ["--room", link, "--data", join(site.home, "older")], "", WAITING_MS);
+  expect(waiting.said).toMatch(/version 3/);
+});

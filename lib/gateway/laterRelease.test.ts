@@ -1,0 +1,58 @@
+/** Programs that meet a table of a later release stop with the reason. */
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { toHex } from "@/lib/base/bytes";
+import { join } from "node:path";
+import { openHeadless } from "@/lib/validator/headless/headless";
+import { report } from "@/lib/validator/headless/events";
+import { createClient } from "@/lib/sdk/client";
+import { streamId } from "@/lib/network/server/testing/serverFixtures";
+import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { startSite } from "./testing/testSite";
+
+const [known, later] = ["dedupWindow", "futureParam"];
+const hexOf = (name: string): string => toHex(new TextEncoder().encode(name));
+const realFetch = globalThis.fetch;
+
+/** Renames the parameter in every JSON response, also within the encoded genesis. */
+const laterFetch: typeof fetch = async (...request) => {
+  const response = await realFetch(...request);
+  if (!response.headers.get("content-type")?.includes("json")) return response;
+  const text = (await response.text()).replaceAll(known, later).replaceAll(hexOf(known), hexOf(later));
+  return new Response(text, { status: response.status, headers: { "content-type": "application/json" } });
+};
+afterEach(() => void vi.unstubAllGlobals());
+
+test("the server refuses a join without the genesis header only at a table of version 3", async () => {
+  const site = await startSite();
+  onTestFinished(site.close);
+  const joinOf = async (code: string) => {
+    const body = { stream: streamId(1), presence: await (await createPerson("ada")).presence(code) };
+    return (await site.server.ask("join", body, { code })).json();
+  };
+  expect(await joinOf(await site.room({ api: false }))).toHaveProperty("room");
+  expect(await joinOf(await site.room({ api: false, version: 3 }))).toMatchObject({ code: "wrong-version" });
+});
+
+test("the SDK and a validator name the parameter that they do not know", async () => {
+  const site = await startSite();
+  onTestFinished(site.close);
+  const gateway = await site.gateway();
+  const roomCode = await site.room({ params: { dedupWindow: 1_024 } });
+  await site.validator(roomCode);
+  await expect.poll(async () => (await gateway.ask(`/tables/${roomCode}`)).http, { timeout: 30_000 }).toBe(200);
+
+  const about = { roomCode, networkId: null, origin: site.origin, name: "late", watch: true };
+  const opened = await openHeadless({ ...about, folder: join(site.home, "late"), fetch: laterFetch });
+  if (!opened.ok) throw new Error(opened.error);
+  onTestFinished(opened.value.close);
+  const events: object[] = [];
+  report(opened.value.session, (event) => void events.push(event));
+  void opened.value.session.start();
+  await expect
+    .poll(() => events, { timeout: 10_000 })
+    .toContainEqual(expect.objectContaining({ event: "failed", detail: expect.stringContaining(later) }));
+
+  vi.stubGlobal("fetch", laterFetch);
+  const client = createClient({ url: new URL(gateway.url).origin, table: roomCode });
+  await expect(client.getTable()).rejects.toThrow(`unknown parameter "${later}": this table needs a later release`);
+}, 60_000);
