@@ -1,12 +1,13 @@
 /** Programs that meet a table of a later release stop with the reason. */
+
+import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { toHex } from "@/lib/base/bytes";
-import { join } from "node:path";
-import { openHeadless } from "@/lib/validator/headless/headless";
-import { report } from "@/lib/validator/headless/events";
-import { createClient } from "@/lib/sdk/client";
 import { streamId } from "@/lib/network/server/testing/serverFixtures";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { createClient } from "@/lib/sdk/client";
+import { report } from "@/lib/validator/headless/events";
+import { openHeadless } from "@/lib/validator/headless/headless";
 import { startSite } from "./testing/testSite";
 
 const [known, later] = ["dedupWindow", "futureParam"];

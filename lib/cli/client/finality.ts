@@ -38,7 +38,8 @@ export async function followFinality(client: Client, onRetry: (error: Error) => 
   let wake = (): void => {};
 
   function note({ header: { height, logSize, txCount }, txIds }: Block): void {
-    for (const [i, id] of txIds.entries()) if (!places.has(id)) places.set(id, { height, index: logSize - txCount + i });
+    for (const [i, id] of txIds.entries())
+      if (!places.has(id)) places.set(id, { height, index: logSize - txCount + i });
     for (const id of places.keys()) {
       if (places.size <= PLACES_MAX) break;
       places.delete(id);

@@ -118,6 +118,9 @@ test("the page's checks, the older proof format and `roundtable verify` take a p
   const validators = chain.table.validators.with(0, present(chain.steps[0]?.seats[0], "a newcomer"));
   const table = { ...chain.table, validators, setHash: crossing.header.seatsAfter };
   expect(await verifyBlock(crossing, table, createVerifier(), Date.now, () => undefined)).toBe(true);
+  expect(await verifyBlock({ ...crossing, parent: null }, table, createVerifier(), Date.now, () => undefined)).toBe(
+    true,
+  );
   const verified = await run("verify", ["-", "--network", networkId], text);
   expect(verified).toMatchObject({ code: 0, out: expect.stringContaining("entry 4294967600 of 4294967601") });
 }, 60_000);

@@ -30,12 +30,16 @@ export function verifyBlock(
   tell: (step: CheckStep) => void,
 ): Promise<boolean> {
   const { header, blockId, certificate } = detail;
+  // P22: the oldest block of a pruned store has no parent. Its certificate still proves that the block is final.
+  const isOldest = header.version === 3 && header.height > 1 && detail.parent === null;
+  const withParent = (check: typeof checkParent) => (): Finding =>
+    isOldest ? holds("not checked, because the parent block is pruned") : check(detail, table);
   return runChecks(
     [
       ["block id", () => same(blockIdOf(header), blockId)],
-      ["parent link", () => checkParent(detail, table)],
-      ["vrf proof", () => checkProof(detail, table)],
-      ["proposer", () => checkDraw(detail, table)],
+      ["parent link", withParent(checkParent)],
+      ["vrf proof", withParent(checkProof)],
+      ["proposer", withParent(checkDraw)],
       [
         "certificate",
         () =>
@@ -87,10 +91,10 @@ const before = (parent: BlockDetail["parent"], table: ChainConfig): Tip =>
 /**
  * The transactions must be within the limits, and appending their ids must give the log root of the header (P20, P21).
  */
-function checkLog({ header, txIds, body, rangeBefore, parent }: BlockDetail, table: ChainConfig): Finding {
+function checkLog({ header, txIds, body, rangeBefore }: BlockDetail, table: ChainConfig): Finding {
   const fault = idsFault(header, txIds) ?? (body === null ? undefined : bodyFault(table, header, txIds, body));
   if (fault !== undefined) return fails(fault.detail);
-  const range = { size: before(parent, table).logSize, hashes: rangeBefore };
+  const range = { size: header.logSize - header.txCount, hashes: rangeBefore };
   if (!isRange(range))
     return fails(
       `got ${rangeBefore.length} hashes for a log of ${range.size} entries, want one hash for each set bit of that size`,
