@@ -149,7 +149,7 @@ function Header({ detail: { header, blockId }, facts }: { readonly detail: Block
         <Row name="Log size">{`${before.size} → ${after.size}`}</Row>
         <Row name="Log root">
           <span className="flex flex-wrap items-baseline gap-x-2">
-            <Hash hash={before.root} /> → <Hash hash={after.root} />
+            {before.root === null ? "pruned" : <Hash hash={before.root} />} → <Hash hash={after.root} />
             {before.root === after.root && <span className="text-muted">unchanged: the block is empty</span>}
           </span>
         </Row>

@@ -31,7 +31,6 @@ function runOlder(command: string, args: readonly string[], input = "", timeout 
     const all = [...programArgs(`lib/cli/commands/${command}.ts`, older), ...args];
     const options = { cwd: older, timeout, killSignal: "SIGKILL" } as const;
     const child = execFile(process.execPath, all, options, (_, out, err) => {
-      console.log(command, child.exitCode, out + err);
       resolve({ code: child.exitCode, said: out + err });
     });
     child.stdin?.end(input);

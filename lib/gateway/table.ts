@@ -118,6 +118,10 @@ export function createTable(deps: TableDeps): GatewayTable {
   table.grown.add(({ txIds }) => accepted?.forget(txIds));
   observer.on("expired", ({ ids }) => accepted?.forget(ids));
   observer.on("final", () => archiving.follower?.wake());
+  observer.on("pruned", ({ firstKept }) => {
+    const lacking = `${observer.view().tip.height + 1} to ${firstKept - 1}`;
+    warn("pruned", `the archive cannot grow, because all peers have pruned blocks ${lacking}`);
+  });
   observer.on("halted", () => halt(archiving));
   archiving.halts.add(() => accepted?.close());
   observer.onSealed((sealed) => void table.follow(sealed).then(() => archiving.follower?.wake()));

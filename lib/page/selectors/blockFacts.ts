@@ -42,7 +42,8 @@ export interface BlockFacts {
   readonly proof: string;
   readonly signers: readonly number[];
   readonly missing: readonly number[];
-  readonly before: { readonly size: number; readonly root: string };
+  /** `root` is null if the parent block is pruned. */
+  readonly before: { readonly size: number; readonly root: string | null };
   readonly after: { readonly size: number; readonly root: string };
 }
 
@@ -54,7 +55,10 @@ export function factsOf({ header, parent, certificate }: BlockDetail, table: Tab
     proof: toHex(header.commitmentProof),
     signers,
     missing: Array.from({ length: table.n }, (_, seat) => seat).filter((seat) => !signers.includes(seat)),
-    before: { size: parent?.logSize ?? 0, root: parent?.logRoot ?? EMPTY_LOG_ROOT },
+    before: {
+      size: header.logSize - header.txCount,
+      root: header.height === 1 ? EMPTY_LOG_ROOT : (parent?.logRoot ?? null),
+    },
     after: { size: header.logSize, root: header.logRoot },
   };
 }
