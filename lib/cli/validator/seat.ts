@@ -1,7 +1,10 @@
 /** Runs the validator of `npm run validator`, in the process that owns its store and its links. */
 
+import { fileFault } from "@/lib/base/fileFault";
 import { ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
+import { respondTo } from "@/lib/cli/control/seats";
+import { serveControl } from "@/lib/cli/control/socket";
 import { EARLIER_RUNS } from "@/lib/cli/supervise";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
@@ -76,8 +79,10 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
     report(session, take);
     const stopReporting = reportWaits(session.store, take);
+    const closeControl = await openControl(wanted, headless, take);
     void session.start();
     const code = await ending;
+    closeControl();
     stopReporting();
     const notFinal = await pending();
     await close();
@@ -97,6 +102,13 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     stop: () => end(0),
   };
 }
+
+/** Some file systems have no sockets. The validator then runs without `roundtable seats`. */
+const openControl = ({ folder, identity }: Wanted, headless: Headless, tell: (event: HeadlessEvent) => void) =>
+  serveControl(folder, (line) => respondTo(line, headless, identity !== undefined)).catch((fault) => {
+    tell({ event: "warning", code: "no-control", detail: `the seats command will not work: ${fileFault(fault)}` });
+    return (): void => undefined;
+  });
 
 async function monitorIfWanted(view: () => View): Promise<Result<Monitor | null, string>> {
   const address = readMonitorAddress(process.env);
