@@ -41,6 +41,11 @@ const FORMATS = [
     "validator/headless/seats/sqliteEngine.ts FORMAT",
     "The validator exits with code 1 and leaves the file unchanged.",
   ],
+  [
+    "`devnet.json` in the folder of a devnet",
+    "cli/devnet/keptTable.ts DEVNET_VERSION",
+    "The devnet exits with code 1 and leaves the file unchanged.",
+  ],
   ["Trace file of a tab", "trace/traceFile.ts FILE_VERSION", "The file is rejected, with the line and the reason."],
   [
     "Trace file of a simulation",
