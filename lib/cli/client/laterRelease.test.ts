@@ -3,12 +3,12 @@
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { toHex } from "@/lib/base/bytes";
+import { startSite } from "@/lib/gateway/testing/testSite";
 import { streamId } from "@/lib/network/server/testing/serverFixtures";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { createClient } from "@/lib/sdk/client";
 import { report } from "@/lib/validator/headless/events";
 import { openHeadless } from "@/lib/validator/headless/headless";
-import { startSite } from "./testing/testSite";
 
 const [known, later] = ["dedupWindow", "futureParam"];
 const hexOf = (name: string): string => toHex(new TextEncoder().encode(name));
