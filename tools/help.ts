@@ -21,6 +21,7 @@ export const ALL_SUMMARIES = {
   "bench:surface": "Measures an honest client's response times while the server is flooded with requests.",
   "bench:pruning": "Measures whether a pruning validator's disk, memory and restart time stay level as its table ages.",
   "bench:long": "Measures how a validator's storage, startup and sync scale with the length of the chain.",
+  "bench:joining": "Measures a newcomer's time until it votes, at two ages of a table with a deduplication window.",
   "bench:seats": "Measures how latency and traffic scale with the number of validators.",
   "bench:beside": "Compares four tabs with four CometBFT nodes under the same load. Requires Go.",
   "bench:least": "Measures the minimum CPU time per block, using a page that runs only the protocol's steps.",

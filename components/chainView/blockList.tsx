@@ -44,7 +44,8 @@ export function BlockList({ book, tip: newest, selected, onOpen }: BlockListProp
   const tip = useStill(newest, isHeld || isScrolled);
   const hrefOf = useBlockHref();
   const rowPx = useRowPx(ROW_PX);
-  const { heightPx, first, until, topPx } = useRowWindow(scroller, tip, rowPx);
+  const pruned = useView(({ firstKept = 1 }) => firstKept - 1);
+  const { heightPx, first, until, topPx } = useRowWindow(scroller, Math.max(0, tip - pruned), rowPx);
   const heights = Array.from({ length: until - first }, (_, i) => tip - first - i);
   function showNewest(): void {
     // The button disappears, so the list takes its focus.
@@ -79,6 +80,7 @@ export function BlockList({ book, tip: newest, selected, onOpen }: BlockListProp
             </div>
           ))}
         </div>
+        {pruned > 0 && <p className="px-4 py-3 text-muted text-sm">{`The blocks before #${pruned + 1} are pruned.`}</p>}
       </Scroller>
       {newest > tip && (
         <Button

@@ -36,8 +36,17 @@ export function BlockPage({ book, height, onTransaction }: BlockPageProps) {
   const { isSandbox } = useTab();
   const tip = useView((view) => view.tip.height);
   const isComing = useView((view) => isOnItsWay(view, height));
-  const asked = useBlock(book, height, height <= tip);
+  const firstKept = useView((view) => view.firstKept ?? 1);
+  const asked = useBlock(book, height, height <= tip && height >= firstKept);
   const table = useView((view) => view.table);
+  if (firstKept > 1 && height < firstKept)
+    return (
+      <div className="p-4">
+        <Missing>
+          {`Block ${height} is pruned. This tab has the blocks from ${firstKept} on. A gateway with a full archive has older blocks.`}
+        </Missing>
+      </div>
+    );
   if (height > tip)
     return (
       <div className="p-4">

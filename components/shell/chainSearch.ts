@@ -92,6 +92,7 @@ function sourceOf(session: Session): ChainSource {
   const { self, view } = session.store.getState();
   return {
     tip: view.tip.height,
+    firstKept: view.firstKept,
     blocks: async (from, count) => (await node.ask({ type: "blocks", from, count })).blocks,
     status: async (txId) => (await node.ask({ type: "transaction", txId })).status,
     texts: textsOf(self ?? session),

@@ -184,7 +184,7 @@ export type Question =
 
 export type Answer =
   | { readonly type: "submit"; readonly txId: TxId; readonly duplicate: boolean }
-  | { readonly type: "transaction"; readonly status: TxStatus }
+  | { readonly type: "transaction"; readonly status: TxStatus & { readonly first?: Height } }
   | { readonly type: "block"; readonly block: BlockDetail | null }
   | { readonly type: "blocks"; readonly blocks: readonly StoredBlock[] }
   /** Null if the store has every block from height 1. */
@@ -208,4 +208,5 @@ export type Answer =
   | { readonly type: "inject"; readonly active: ActiveFault }
   /** How many faults ended. */
   | { readonly type: "heal"; readonly healed: number }
-  | { readonly type: "error"; readonly code: string; readonly detail: string };
+  /** With the code `pruned`, `first` is the first height whose block the validator has. */
+  | { readonly type: "error"; readonly code: string; readonly detail: string; readonly first?: Height };

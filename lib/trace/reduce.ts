@@ -85,6 +85,10 @@ function apply(view: View, event: TraceEvent): View {
       return onBegan(view, event);
     case "sets":
       return { ...view, past: event.past, seatedFrom: event.from };
+    case "kept":
+      return { ...view, firstKept: event.height };
+    case "checkpoint":
+      return { ...view, checkpoint: { height: event.height, blockId: event.blockId } };
     case "seated":
       return changeSeats(view, event);
     case "standIns":

@@ -140,6 +140,10 @@ const CHAIN_EVENTS = {
   unserved: { by: whole },
   /** Every peer that is ahead has pruned the blocks before `firstKept`, and this node cannot skip them (P22). */
   pruned: { by: whole, firstKept: whole },
+  /** This node has dropped the blocks before this height (P22). */
+  kept: { height: whole },
+  /** Genesis version 3: the newest block that changed the validator set, which links name as their checkpoint (P34). */
+  checkpoint: { height: whole, blockId },
   /** So many blocks before the newest ones are still to come, which no vote depends on (P22). */
   missing: { blocks: whole },
 };

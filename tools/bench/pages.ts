@@ -2,10 +2,12 @@
  * Generates the tables of README.md and docs/internals from the stored results in bench/*.json. Each table stands between
  * two marker comments. Commands with `--save` call {@link keepFigures}; `npm run bench -- --tables` only regenerates.
  */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { assert } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
+import { joiningTable } from "@/tools/bench/joining/results";
 import { leastTable } from "@/tools/bench/least/results";
 import { browserTable } from "@/tools/bench/long/browserResults";
 import { longTable } from "@/tools/bench/long/results";
@@ -39,6 +41,7 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
       parts: captioned(partsTable, readFigures("results")),
     },
     "docs/internals/benchmarks-capacity.md": {
+      joining: captioned(joiningTable, readFigures("joining")),
       servers: captioned(serversTable, readFigures("servers")),
       long: captioned(longTable, readFigures("long")),
       pruning: captioned(pruningTable, readFigures("pruning")),

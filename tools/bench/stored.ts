@@ -1,8 +1,10 @@
 /** Reads and writes the stored results in bench/*.json, and lists those that predate the current rules. */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
 import { RULES_VERSION } from "@/lib/trace/rules";
+import type { JoiningResults } from "@/tools/bench/joining/results";
 import type { LeastResults } from "@/tools/bench/least/results";
 import type { BrowserResults } from "@/tools/bench/long/browserResults";
 import type { LongResults } from "@/tools/bench/long/results";
@@ -21,6 +23,7 @@ export interface Stored {
   readonly page: PageResults;
   readonly campaign: CampaignResults;
   readonly beside: BesideResults;
+  readonly joining: JoiningResults;
   readonly least: LeastResults;
   readonly long: LongResults;
   readonly longBrowser: BrowserResults;
@@ -60,6 +63,7 @@ export function storedResults(): readonly StoredResult[] {
       ...run,
       command: `npm run bench:seats -- --real ${run.seats} --seconds ${run.seconds}${run.links === "webrtc" ? " --webrtc" : ""}`,
     })),
+    joining: [readFigures("joining")],
     least: [readFigures("least")],
     page: [{ ...page, command: pageCommand(page) }],
     results: [readFigures("results")],

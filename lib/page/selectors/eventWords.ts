@@ -171,6 +171,10 @@ function otherWords(event: Other, name: (seat: number | null) => string): string
       return event.blocks === 0
         ? "All blocks are downloaded"
         : `${countOf(event.blocks, "older block")} left to download`;
+    case "kept":
+      return `The blocks before #${event.height} are not stored here`;
+    case "checkpoint":
+      return `Links now name block #${event.height} as their checkpoint`;
     case "pruned":
       return `Every peer has pruned the blocks before #${event.firstKept}`;
     case "unserved":

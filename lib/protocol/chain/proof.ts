@@ -15,7 +15,7 @@ export interface BlockDetail {
   /** Null when pruned here. */
   readonly body: readonly Transaction[] | null;
   readonly certificate: FinalityCertificate | null;
-  /** The block before it; null at height 1, where the genesis is. */
+  /** The block before it; null at height 1, where the genesis is, and if that block is pruned. */
   readonly parent: Header | null;
   /** The compact range of the log before this block (merkle/range.ts), from which the new root is computed (P21). */
   readonly rangeBefore: readonly Bytes[];

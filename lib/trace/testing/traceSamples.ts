@@ -81,6 +81,8 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
   ],
   behind: [{ type: "behind", by: 3 }],
   newest: [{ type: "newest", blocks: [block(8, { signers: null, finalRound: null }), block(9)] }],
+  kept: [{ type: "kept", height: 4 }],
+  checkpoint: [{ type: "checkpoint", height: 3, blockId: block(3).id }],
   pruned: [{ type: "pruned", by: 900, firstKept: 700 }],
   unserved: [{ type: "unserved", by: 1 }],
   missing: [{ type: "missing", blocks: 7 }],

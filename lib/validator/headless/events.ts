@@ -98,6 +98,7 @@ const REPORTED = [
   "accused",
   "storage",
   "missing",
+  "pruned",
   "expired",
   "unsendable",
   "halted",
@@ -168,6 +169,8 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
       };
     case "storage":
       return { event: event.full ? "disk-full" : "disk-room" };
+    case "pruned":
+      return { event: "warning", code: "pruned", detail: prunedDetail(event.firstKept) };
     case "missing":
       return { event: "blocks-missing", blocks: event.blocks };
     case "expired":
@@ -179,6 +182,9 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
       return null;
   }
 }
+
+const prunedDetail = (firstKept: Height): string =>
+  `cannot catch up: every connected peer has pruned the blocks before height ${firstKept}; connect a peer that has them`;
 
 const whose = (seat: Seat | null): string => (seat === null ? "an observer" : `seat ${seat}`);
 

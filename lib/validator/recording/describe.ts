@@ -1,4 +1,5 @@
 /** Translates the validator's notes and messages into the facts of the trace (lib/trace). */
+
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -23,6 +24,7 @@ import { PAST_SETS_MAX } from "@/lib/trace/view";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
+import type { ChainImage } from "@/lib/validator/records/image";
 import { readable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
 
@@ -194,6 +196,16 @@ export async function historyOf(store: Store, tipHeight: Height): Promise<BlockS
     height = (blocks.at(-1)?.header.height ?? height) + 1;
   }
   return summaries;
+}
+
+/** Genesis version 3: where the stored history begins, and the checkpoint for links. */
+export async function keptFacts(store: Store, { tip, kept, sets }: ChainImage): Promise<TraceFact[]> {
+  if (tip?.header.version !== 3) return [];
+  const facts: TraceFact[] = kept.height > 1 ? [{ type: "kept", height: kept.height }] : [];
+  const set = sets.at(-1);
+  // A damaged record must not prevent the validator from starting.
+  const change = set && (await store.block(set.from - 1).catch(() => null));
+  return change ? [...facts, { type: "checkpoint", height: change.header.height, blockId: change.blockId }] : facts;
 }
 
 function storedSummary({ header, blockId, txIds, certificate, certified }: FinalBlock): BlockSummary {

@@ -15,7 +15,7 @@ import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSENDABLE } from "@/lib/validator/machine/state/submitters";
-import { factOf, idsOf, messageFact } from "./describe";
+import { factOf, idsOf, messageFact, pastSetsOf } from "./describe";
 import type { Watch } from "./watch";
 
 /** Events kept for export and for pages that ask for them again: about 10 MB. */
@@ -87,6 +87,8 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       if (node === null) return;
       if (gathered.add(note)) tracer.onGathered?.();
       if (note.type !== "pooled") record(factOf(node, note, wallMs()));
+      // An anchor can skip several validator sets, and `seated` names only the newest.
+      if (note.type === "checkpoint") record({ type: "sets", from: node.table.from, past: pastSetsOf(node.sets) });
       for (const fact of followed(node, note)) record(fact);
     },
     message(passage) {

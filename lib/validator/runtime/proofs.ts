@@ -51,8 +51,9 @@ export async function consistencyProof(
 export async function blockDetail(store: Store, height: Height): Promise<BlockDetail | null> {
   const block = await store.block(height);
   if (block === null) return null;
+  // The parent of the first kept block is pruned (P22).
   const parent = height === 1 ? null : ((await store.block(height - 1))?.header ?? null);
-  const rangeBefore = await readNodes(store, coverage(0, parent?.logSize ?? 0));
+  const rangeBefore = await readNodes(store, coverage(0, block.header.logSize - block.header.txCount));
   const { header, blockId, txIds, body, certificate } = block;
   return { header, blockId, txIds, body, certificate, parent, rangeBefore };
 }

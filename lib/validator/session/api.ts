@@ -62,9 +62,11 @@ export interface RoundtableApi {
    * `final` (with `height` and the log `index`), or `refused` (with a `code`). The type is `unknown` until
    * this tab has received the transaction itself, even if a proposal lists its ID. The code is `log-full` if the log
    * has ended, `not-submitter` if this tab may no longer submit, or `expired` if this tab was away for too long to tell
-   * whether the transaction is final. Look an expired transaction up in an archive before you submit it again.
+   * whether the transaction is final. Look an expired transaction up in an archive before you submit it again. If
+   * this tab has pruned blocks, `unknown` comes with `first`, the first height that the tab has. The transaction may
+   * then be final below that height.
    */
-  transaction(id: string): Promise<TxStatus>;
+  transaction(id: string): Promise<TxStatus & { readonly first?: Height }>;
   /**
    * Returns a final block.
    *
@@ -73,6 +75,8 @@ export interface RoundtableApi {
    * @param height The height of the block. The first block has height 1.
    * @returns `{ header, blockId, txIds, body, certificate, parent, rangeBefore }`, or null if this tab has no final
    * block at that height.
+   * @throws `pruned` if this tab has pruned or skipped the block for good. The error's `first` is the first height
+   * that this tab has.
    */
   block(height: Height): Promise<BlockDetail | null>;
   /**
@@ -83,6 +87,8 @@ export interface RoundtableApi {
    * const file = await roundtable.receipt(id);
    * @param id The ID of the transaction: 64 hexadecimal digits.
    * @returns The receipt as JSON text, or null if the transaction is not final.
+   * @throws `pruned` if this tab has pruned blocks and the transaction is neither pending nor in a kept block. The
+   * error's `first` is the first height that this tab has.
    */
   receipt(id: string): Promise<string | null>;
   /**
@@ -93,6 +99,8 @@ export interface RoundtableApi {
    * const text = await roundtable.proof(id);
    * @param id The ID of the transaction: 64 hexadecimal digits.
    * @returns The proof as JSON text, or null if the transaction is not final.
+   * @throws `pruned` if this tab has pruned blocks and the transaction is neither pending nor in a kept block. The
+   * error's `first` is the first height that this tab has.
    */
   proof(id: string): Promise<string | null>;
   /**

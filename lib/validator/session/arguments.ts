@@ -117,6 +117,8 @@ const EVENT_TYPES: Readonly<Record<TraceEvent["type"], true>> = {
   tx: true,
   unserved: true,
   pruned: true,
+  kept: true,
+  checkpoint: true,
   missing: true,
   expired: true,
   unsendable: true,

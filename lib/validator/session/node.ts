@@ -16,9 +16,12 @@ export interface NodeClient {
 export class NodeError extends Error {
   override readonly name = "NodeError";
   readonly code: string;
-  constructor(code: string, detail: string) {
+  /** With the code `pruned`: the first height whose block the validator has. */
+  declare readonly first?: number;
+  constructor(code: string, detail: string, first?: number) {
     super(detail);
     this.code = code;
+    if (first !== undefined) this.first = first;
   }
 }
 
@@ -64,7 +67,7 @@ export function createNodeClient(worker: WorkerLike): NodeClient {
   function settle(id: number, answer: Answer): void {
     const waiting = asked.get(id);
     asked.delete(id);
-    if (answer.type === "error") waiting?.reject(new NodeError(answer.code, answer.detail));
+    if (answer.type === "error") waiting?.reject(new NodeError(answer.code, answer.detail, answer.first));
     else waiting?.resolve(answer);
   }
 

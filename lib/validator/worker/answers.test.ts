@@ -1,9 +1,13 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { err } from "@/lib/base/result";
-import { txOf } from "@/lib/validator/machine/testing/testChain";
+import type { Question } from "@/lib/port/port";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
 import { createTestNetwork, finalHeight, type TestHost } from "@/lib/validator/runtime/testing/testNetwork";
 import { StorageError } from "@/lib/validator/storage/store";
+import { emptyTables, writeTo } from "@/lib/validator/storage/tables";
 import { answerTo } from "./answers";
 
 const NO_FAULTS = { inject: () => err({ code: "no-seat", detail: "" } as const), heal: () => 0 };
@@ -36,4 +40,32 @@ test("P19: a transaction is unknown while only its ID has arrived, in a proposal
   const answer = await answerTo({ type: "transaction", txId }, { runner, tracer, injector: NO_FAULTS });
   network.stop();
   expect(answer).toEqual({ type: "transaction", status: { type: "unknown" } });
+});
+
+test("P22: a pruned block or proof is the error `pruned`, with the first height that is kept", async () => {
+  const network = await createTestNetwork(1, unboundedParams({ ...PRESETS.fast, dedupWindow: 1_024 }));
+  network.stop();
+  const [host] = network.hosts as [TestHost];
+  const chain = createAgedChain(network.table, [host.keys]);
+  host.tables = emptyTables(host.tables.identity);
+  for (let height = 1; height <= 8; height++) writeTo(host.tables, await chain.add(256));
+  host.options = { keep: 0 };
+  network.restart(0);
+  await network.until(() => host.tables.kept.height > 1);
+  const ask = (question: Question) => answerTo(question, { ...host, injector: NO_FAULTS });
+  const [old, kept] = [idIn(network.table, txOf("2 0")), idIn(network.table, txOf("3 0"))];
+  const questions: Question[] = [
+    { type: "block", height: 2 },
+    { type: "blocks", from: 1 },
+    { type: "consistency", first: 2, second: 8 },
+    { type: "proof", txId: old },
+    { type: "receipt", txId: old },
+  ];
+  for (const question of questions) expect(await ask(question)).toMatchObject({ code: "pruned", first: 3 });
+  expect(await ask({ type: "transaction", txId: old })).toMatchObject({ status: { type: "unknown", first: 3 } });
+  expect(await ask({ type: "block", height: 3 })).toMatchObject({ block: { parent: null, header: { height: 3 } } });
+  expect(await ask({ type: "receipt", txId: kept })).toMatchObject({ receipt: { index: 512 } });
+  expect(await ask({ type: "consistency", first: 3, second: 8 })).toMatchObject({ type: "consistency" });
+  network.stop();
+  expect(host.tracer.view.firstKept).toBe(3);
 });

@@ -35,13 +35,40 @@ const error = (code: string, detail: string): Answer => ({ type: "error", code, 
 /** @param answering null before the table is sealed */
 export async function answerTo(question: Question, answering: Answering | null): Promise<Answer> {
   if (answering === null) return error("not-started", "this call is not available before the table is sealed");
+  const { node } = answering.runner;
+  const { kept } = node;
   try {
-    return await answerFrom(question, answering);
+    if (lowestHeightOf(question) < kept.height) return pruned(node);
+    const answer = await answerFrom(question, answering);
+    return isLost(node, question, answer) ? pruned(node) : answer;
   } catch (fault) {
+    // P22: the validator may have pruned a record between two reads for this answer.
+    if (node.kept !== kept) return answerTo(question, answering);
     // A damaged record fails this answer only; the validator goes on.
     if (isUnreadable(fault)) return error("storage-failed", String(fault));
     throw fault;
   }
+}
+
+const pruned = ({ kept: { height } }: NodeState): Answer => ({
+  type: "error",
+  code: "pruned",
+  detail: `this validator has only the blocks from height ${height} on: ask a gateway with a full archive`,
+  first: height,
+});
+
+/** The lowest height whose block a question needs; infinity if it names none. Height 0 has no block. */
+function lowestHeightOf(question: Question): number {
+  if (question.type === "block") return question.height || Number.POSITIVE_INFINITY;
+  if (question.type === "blocks") return question.from || Number.POSITIVE_INFINITY;
+  if (question.type === "consistency") return question.first || question.second || Number.POSITIVE_INFINITY;
+  return Number.POSITIVE_INFINITY;
+}
+
+/** True if the validator has no proof of a transaction that is not pending, and so may be in a pruned block. */
+function isLost({ kept, pool }: NodeState, question: Question, answer: Answer): boolean {
+  const isEmpty = (answer.type === "proof" && !answer.proof) || (answer.type === "receipt" && !answer.receipt);
+  return isEmpty && kept.logIndex > 0 && "txId" in question && pooledTx(pool, question.txId) === undefined;
 }
 
 async function answerFrom(question: Question, answering: Answering): Promise<Answer> {
@@ -54,8 +81,15 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
       if (!answer.ok) return error(answer.rejection.code, answer.rejection.detail);
       return { type: "submit", txId: answer.id, duplicate: answer.duplicate };
     }
-    case "transaction":
-      return { type: "transaction", status: await statusOf(runner.node, store, question.txId) };
+    case "transaction": {
+      const status = await statusOf(runner.node, store, question.txId);
+      const { height, logIndex } = runner.node.kept;
+      // This is no error, because clients poll for transactions that have not arrived yet.
+      return {
+        type: "transaction",
+        status: status.type === "unknown" && logIndex > 0 ? { ...status, first: height } : status,
+      };
+    }
     case "block":
       return { type: "block", block: await blockDetail(store, question.height) };
     case "blocks":

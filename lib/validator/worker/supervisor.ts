@@ -13,7 +13,7 @@ import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { createFaultInjector, type FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { foundingSet, presentTable } from "@/lib/validator/machine/boot";
-import { haltedFact, historyOf, pastSetsOf, tableViewOf } from "@/lib/validator/recording/describe";
+import { haltedFact, historyOf, keptFacts, pastSetsOf, tableViewOf } from "@/lib/validator/recording/describe";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import type { Runner } from "@/lib/validator/runtime/runner";
@@ -162,6 +162,7 @@ async function run(
   });
   if (present.from > 1)
     tracer.record({ type: "sets", from: present.from, past: pastSetsOf([foundingSet(table), ...image.sets]) });
+  for (const fact of await keptFacts(store, image)) tracer.record(fact);
   const why = opened.why ?? (keys === null ? "no-seat" : hadSeat(image, signingKey) ? "replaced" : "standing-in");
   tracer.record({ type: "mode", mode: seat === null ? { type: "observing", why } : { type: "validating" } });
   const runner = await startValidator({

@@ -15,6 +15,8 @@ import { createSlices, type Slices } from "./slices";
 export interface ChainSource {
   /** Height of the newest final block. */
   readonly tip: number;
+  /** The first height that is not pruned. Default: 1. */
+  readonly firstKept?: number | undefined;
   /** Returns up to `count` final blocks starting at `from`, and at least one if it exists. */
   blocks(from: number, count: number): Promise<readonly StoredBlock[]>;
   status(txId: TxId): Promise<TxStatus>;
@@ -43,8 +45,9 @@ export async function* searchChain(
       return yield { type: "transaction", id: digits as TxId, height: known.height, line: null };
   }
   const slices = createSlices();
-  const read = createReader(source, above);
-  for (let height = source.tip; height > above && isWanted(height); height--) {
+  const floor = Math.max(above, (source.firstKept ?? 1) - 1);
+  const read = createReader(source, floor);
+  for (let height = source.tip; height > floor && isWanted(height); height--) {
     const searched = source.texts.block(height) ?? (await readBlock(height, read, source.texts, slices));
     if (searched === null) continue;
     if (digits !== null && searched.hashes.some((hash) => hash.startsWith(digits))) yield { type: "block", height };

@@ -17,8 +17,15 @@ export function inviteUrl(origin: string, code: string, identity: string | null,
   return `${origin}/r/${code}${query}${identity === null ? "" : `#${identity}`}`;
 }
 
-export const identityOf = (networkId: NetworkId, { seatedFrom, tip }: Pick<View, "seatedFrom" | "tip">): string =>
-  identityText({ networkId, checkpoint: seatedFrom > 1 ? { height: tip.height, blockId: tip.id } : null });
+/** In genesis version 3 the checkpoint is the newest validator set change, because validators never prune that block. */
+export const identityOf = (
+  networkId: NetworkId,
+  { seatedFrom, tip, checkpoint }: Pick<View, "seatedFrom" | "tip" | "checkpoint">,
+): string =>
+  identityText({
+    networkId,
+    checkpoint: checkpoint ?? (seatedFrom > 1 ? { height: tip.height, blockId: tip.id } : null),
+  });
 
 /**
  * Parses the query: `?watch` never takes a seat, and `?new` takes a new one. Trailing punctuation from a sentence

@@ -226,6 +226,10 @@ export type NodeNote =
    */
   | ({ readonly type: "newest" } & Pick<NewestBlocks, "headers" | "certificate">)
   | { readonly type: "unserved"; readonly by: number }
+  /** The node has dropped the blocks before this height, except for the validator set changes (P22). */
+  | { readonly type: "kept"; readonly height: Height }
+  /** Genesis version 3: the newest block that changed the validator set. Links name it as their checkpoint (P34). */
+  | { readonly type: "checkpoint"; readonly height: Height; readonly blockId: BlockId }
   /** Every peer that is ahead has pruned the next block, and this node cannot skip it. `firstKept` is unverified (P22). */
   | { readonly type: "pruned"; readonly by: number; readonly firstKept: Height }
   /** The number of blocks that sync skipped and that still have to be downloaded (P22). */

@@ -154,6 +154,7 @@ function settleFinal(
   for (const [i, block] of blocks.entries())
     settle(context, block, block.blockId === tip.id ? certificate : null, synced, i === 0 ? skipped : null);
   if (steps !== undefined) {
+    trace(context, { type: "kept", height: tip.height });
     expirePending(context);
     // `enterSet` below adds the newest set.
     node.sets.push(...steps.slice(0, -1).map(setOf));
@@ -182,6 +183,8 @@ function settleFinal(
     feed(context, pool);
     renewSeating(node, before, context.now.monotonicMs);
     trace(context, { type: "seated", from: set.from });
+    const { height, blockId } = steps?.at(-1)?.certificate ?? certificate;
+    if (node.table.params.dedupWindow !== undefined) trace(context, { type: "checkpoint", height, blockId });
   }
   reconsider(context);
 }

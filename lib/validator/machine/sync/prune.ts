@@ -2,7 +2,7 @@
  * P22: decides when a node with the option `keep` prunes, and how far (genesis version 3). The first block that stays
  * must be able to serve as an anchor, so the node asks the store for such a block before it prunes.
  */
-import type { Context } from "@/lib/validator/machine/state/context";
+import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
 
 /**
@@ -32,9 +32,11 @@ export function keepOnlyWindow({ node }: Context): void {
 }
 
 /** Prunes everything before the block that the store has found. */
-export function onAnchorFound({ node, out }: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
+export function onAnchorFound(context: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
+  const { node, out } = context;
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
+  trace(context, { type: "kept", height: header.height });
   // The store keeps the block that contains this position. If the anchor is empty, that is an earlier block.
   out.push({ type: "write", batch: { pruneBelow: header.logSize - 1 }, vote: null, purpose: { type: "nothing" } });
 }

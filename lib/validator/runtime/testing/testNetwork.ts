@@ -2,8 +2,9 @@
  * Test support: whole validators with real keys, signatures and clocks and stores in memory, in one process. Links
  * deliver bytes asynchronously, as message ports do.
  */
+
 import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import {
   type ChainConfig,
@@ -19,8 +20,10 @@ import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/s
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { openSigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { wireOf } from "@/lib/protocol/wire/codec";
+import type { WireMessage } from "@/lib/protocol/wire/message";
 import { emptyView } from "@/lib/trace/reduce";
-import { bootNode } from "@/lib/validator/machine/boot";
+import { type Boot, bootNode } from "@/lib/validator/machine/boot";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { openLog } from "@/lib/validator/machine/state/log";
 import { tilesOn } from "@/lib/validator/machine/testing/testNode";
@@ -40,6 +43,10 @@ export interface TestHost {
   readonly keys: SeatKeys;
   tables: MemoryTables;
   runner: Runner;
+  /** Options for the next start. */
+  options?: Pick<Boot, "keep" | "checkpoint" | "inOrder">;
+  /** Replaces each message that this host sends. Null drops the message. */
+  alter?: (message: WireMessage) => WireMessage | null;
   readonly notes: NodeNote[];
   /** Kept over restarts. */
   readonly tracer: Tracer;
@@ -146,13 +153,13 @@ const identity = {
   createdAtMs: 0,
 } as const;
 
-async function keysOf(seat: number): Promise<SeatKeys> {
+export async function keysOf(seat: number): Promise<SeatKeys> {
   const signing = await openSigningKey({ type: "raw", secretKey: new Uint8Array(32).fill(seat + 1) }, crypto.subtle);
   if (!signing.ok) throw new Error(signing.error.detail);
   return { signing: signing.value, vrf: vrfKey(new Uint8Array(32).fill(seat + 101)) };
 }
 
-async function sealTable(keys: readonly SeatKeys[], params: Partial<Params>) {
+export async function sealTable(keys: readonly SeatKeys[], params: Partial<Params>) {
   const genesis: Genesis = {
     version: genesisVersionOf(params),
     roomCode: identity.roomCode,
@@ -195,7 +202,10 @@ function begin(
   const log = present(openLog(size, tilesOn(tables, size)), "the log");
   const signingKey = toHex(keys.signing.publicKey) as PublicKey;
   const newcomer = { signingKey, vrfKey: toHex(keys.vrf.publicKey) as PublicKey, name: `host ${seat}` };
-  const { node, effects } = bootNode({ table, sealed, image, log, signingKey, newcomer, restarted }, realClock.now());
+  const { node, effects } = bootNode(
+    { table, sealed, image, log, signingKey, newcomer, restarted, ...host.options },
+    realClock.now(),
+  );
   host.recorder.renew();
   const runner = createRunner({
     node,
@@ -205,7 +215,9 @@ function begin(
     messageVerifier,
     clock: realClock,
     link: {
-      send: (to, priority, bytes) => {
+      send: (to, priority, sent) => {
+        const bytes = host.alter === undefined ? sent : altered(table, sent, host.alter);
+        if (bytes === null) return;
         for (const peer of to)
           queueMicrotask(() => {
             const [index, epoch] = peer.split("/").map(Number) as [number, number];
@@ -240,6 +252,13 @@ function begin(
   });
   runner.begin(effects);
   return runner;
+}
+
+function altered(table: ChainConfig, bytes: Bytes, alter: NonNullable<TestHost["alter"]>): Bytes | null {
+  const wire = wireOf(table);
+  const decoded = wire.decode(bytes);
+  const message = decoded.ok ? alter(decoded.value) : null;
+  return message && wire.encode(message);
 }
 
 /**

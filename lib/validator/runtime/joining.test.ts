@@ -1,0 +1,302 @@
+/**
+ * P22: whole validators join a table of genesis version 3 by anchor. Only two of the four seats have the chain, so the
+ * table finalizes another block only once the joining validator votes.
+ */
+import { describe, type TestContext, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { fromHex } from "@/lib/base/bytes";
+import { PRESETS, unboundedParams, windowStart } from "@/lib/protocol/chain/params";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { leafHashOf } from "@/lib/protocol/merkle/hasher";
+import { verifyInclusion } from "@/lib/protocol/merkle/verify";
+import type { Anchor, AnchorStart } from "@/lib/protocol/wire/message";
+import { hasWindow } from "@/lib/validator/machine/state/joinState";
+import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import type { WriteBatch } from "@/lib/validator/records/writes";
+import { blockIn, emptyTables, writeTo } from "@/lib/validator/storage/tables";
+import { blockDetail, seatSteps } from "./proofs";
+import { receiptOf } from "./receipt";
+import { type AgedChain, createAgedChain } from "./testing/agedChain";
+import { createTestNetwork, finalHeight, type TestHost } from "./testing/testNetwork";
+
+const WINDOW = 1_024;
+const PARAMS = unboundedParams({ ...PRESETS.fast, dedupWindow: WINDOW });
+/** Long enough for the ten seconds in which ordinary sync may still succeed, on a busy machine. */
+const TIMEOUT = { timeout: 60_000 };
+
+type Past = (chain: AgedChain, hosts: readonly TestHost[]) => (() => Promise<WriteBatch>)[];
+
+const blocks = (chain: AgedChain, count: number) => Array.from({ length: count }, () => () => chain.add(128));
+
+/** 32 blocks. The set changes at heights 3, 6 and 30, and ends with the hosts 0, 1, 6 and 4. The anchor is block 23. */
+const CHANGING: Past = (chain, hosts) => {
+  const replace = (seat: number, host: number) => () => chain.replace(seat, present(hosts[host], "a host").keys);
+  return [
+    ...blocks(chain, 2),
+    replace(3, 5),
+    ...blocks(chain, 2),
+    replace(3, 4),
+    ...blocks(chain, 23),
+    replace(2, 6),
+    ...blocks(chain, 2),
+  ];
+};
+const [TIP, ANCHOR] = [32, 23];
+
+/** Hosts 0 and 1 have the whole past and are running. The others are stopped and have empty stores. */
+async function aged({ onTestFinished }: TestContext, past: Past = CHANGING, keep: number | null = null) {
+  const network = await createTestNetwork(4, PARAMS, 3);
+  network.stop();
+  onTestFinished(network.stop);
+  const host = (at: number) => present(network.hosts[at], "a host");
+  const chain = createAgedChain(
+    network.table,
+    network.hosts.map(({ keys }) => keys),
+  );
+  const writes: WriteBatch[] = [];
+  for (const next of past(chain, network.hosts)) writes.push(await next());
+  const fill = (at: number, count: number): void => {
+    host(at).tables = emptyTables(host(at).tables.identity);
+    for (const batch of [{ sealed: network.sealed }, ...writes.slice(0, count)]) writeTo(host(at).tables, batch);
+  };
+  for (const { seat } of network.hosts) fill(seat, seat < 2 ? writes.length : 0);
+  for (const at of [0, 1]) {
+    host(at).options = { keep };
+    network.restart(at);
+  }
+  if (keep !== null) await network.until(() => [0, 1].every((at) => host(at).tables.kept.height > 1));
+  const tip = finalHeight(host(0));
+  return { network, host, fill, untilVoted: () => network.until(() => finalHeight(host(0)) > tip) };
+}
+
+const notes = ({ notes }: TestHost, type: string) => notes.filter((note) => note.type === type);
+
+describe.concurrent("P22: a newcomer", TIMEOUT, () => {
+  test("follows the set changes, starts before the window, votes, and can serve the next newcomer", async (context) => {
+    const { expect } = context;
+    const { network, host, untilVoted } = await aged(context);
+    network.restart(4);
+    await untilVoted();
+    const { tables, runner, tracer, blamed } = host(4);
+    expect([tables.kept.height, tables.missing, blockIn(tables, 10), blamed]).toEqual([ANCHOR, null, null, []]);
+    expect(runner.node.sets).toEqual(host(0).runner.node.sets);
+    expect(await seatSteps(runner.whole, runner.node.sets, 1)).toEqual(
+      await seatSteps(host(0).runner.whole, runner.node.sets, 1),
+    );
+    expect(await blockDetail(runner.whole, ANCHOR)).toEqual({
+      ...(await blockDetail(host(0).runner.whole, ANCHOR)),
+      parent: null,
+    });
+    expect(tracer.view).toMatchObject({ firstKept: ANCHOR, seat: 3, seatedFrom: 31, checkpoint: { height: 30 } });
+    expect(tracer.view.past.map(({ from }) => from)).toEqual([1, 4, 7]);
+    expect(await runner.submit(txOf("29 5"))).toMatchObject({ ok: true, duplicate: true });
+
+    for (const at of [0, 1]) host(at).runner.stop();
+    network.restart(4);
+    network.restart(6);
+    await network.until(() => finalHeight(host(6)) >= TIP);
+    expect([host(6).tables.kept.height, host(6).tables.sets.length, host(6).blamed]).toEqual([ANCHOR, 3, []]);
+  });
+
+  test("accepts no transaction before it has the window, and resumes after a crash", async (context) => {
+    const { expect } = context;
+    const { network, host, untilVoted } = await aged(context);
+    for (const at of [0, 1]) host(at).alter = (message) => (message.type === "range" || message.type === "outline" ? null : message);
+    network.restart(4);
+    await network.until(() => finalHeight(host(4)) === ANCHOR);
+    network.restart(4);
+    expect([finalHeight(host(4)), hasWindow(host(4).runner.node)]).toEqual([ANCHOR, false]);
+    expect(host(4).tables.sets.map(({ from }) => from)).toEqual([4, 7]);
+    // The transaction is final in the part of the window that the newcomer lacks.
+    const answer = host(4).runner.submit(txOf("29 5"));
+    for (const at of [0, 1]) {
+      delete host(at).alter;
+      network.cut(4, at);
+      network.link(4, at);
+    }
+    expect(await answer).toMatchObject({ ok: true, duplicate: true });
+    await untilVoted();
+    expect([host(4).tables.kept.height, host(4).stops]).toEqual([ANCHOR, []]);
+  });
+
+  const inStart = (alter: (start: AnchorStart) => Partial<AnchorStart>) => (anchor: Anchor) =>
+    anchor.start === null ? anchor : { ...anchor, start: { ...anchor.start, ...alter(anchor.start) } };
+  const unsigned = <T extends AnchorStart["head"]>(it: T): T => ({
+    ...it,
+    certificate: { ...it.certificate, signatures: it.certificate.signatures.toReversed() },
+  });
+  const LIES: Record<string, readonly [string, (anchor: Anchor, liar: TestHost) => Anchor]> = {
+    "another Merkle edge": ["bad-log", inStart(({ edge }) => ({ edge: edge.map((tile) => tile.map(() => 1)) }))],
+    "a short Merkle edge": ["bad-log", inStart(({ edge }) => ({ edge: edge.slice(1) }))],
+    "another body": [
+      "bad-namespaces",
+      inStart(({ block }) => ({ block: { ...block, body: block.body.toReversed() } })),
+    ],
+    "an unsigned head": ["bad-signature", inStart(({ head }) => ({ head: unsigned(head) }))],
+    "an unsigned change": ["bad-signature", (anchor) => ({ ...anchor, steps: anchor.steps.map(unsigned) })],
+    "other validators": [
+      "wrong-set",
+      (anchor) => ({ ...anchor, steps: anchor.steps.map((step) => ({ ...step, seats: step.seats.toReversed() })) }),
+    ],
+    "an anchor inside the window": [
+      "bad-log",
+      (anchor, { tables }) => {
+        const { header, certificate } = present(blockIn(tables, TIP - 1), "an older head");
+        return inStart(() => ({ head: { header, certificate: present(certificate, "its certificate") } }))(anchor);
+      },
+    ],
+  };
+
+  test.for(Object.entries(LIES))(
+    "blames a peer that sends %s, and joins through another",
+    async ([, [code, lie]], context) => {
+      const { expect } = context;
+      const { network, host, untilVoted } = await aged(context, CHANGING, WINDOW);
+      host(0).alter = (message) => (message.type === "anchor" ? lie(message, host(0)) : message);
+      network.restart(4);
+      network.cut(4, 1);
+      await network.until(() => host(4).blamed.length > 0);
+      expect([host(4).blamed[0]?.code, finalHeight(host(4))]).toEqual([code, 0]);
+      network.link(4, 1);
+      await untilVoted();
+      expect(host(4).tables.kept.height).toBe(ANCHOR);
+    },
+  );
+
+  test("joins although the first peer never answers", async (context) => {
+    const { network, host, untilVoted } = await aged(context, CHANGING, WINDOW);
+    const ignored = new Promise<void>((resolve) => {
+      host(0).alter = (message) => {
+        if (message.type !== "anchor") return message;
+        resolve();
+        return null;
+      };
+    });
+    network.restart(4);
+    network.cut(4, 1);
+    await ignored;
+    network.link(4, 1);
+    await untilVoted();
+    context.expect([host(4).tables.kept.height, host(4).blamed]).toEqual([ANCHOR, []]);
+  });
+
+  test("P34: adopts an anchor above its checkpoint only if the checkpoint is a set change of that chain", async (context) => {
+    const { expect } = context;
+    const { network, host, untilVoted, fill } = await aged(context);
+    const checkpointAt = (height: number) => ({
+      height,
+      blockId: present(blockIn(host(0).tables, height), "a block").blockId,
+    });
+    host(4).options = { checkpoint: { height: 6, blockId: hashOf("another chain") } };
+    network.restart(4);
+    await network.until(() => host(4).blamed.length > 0);
+    expect([host(4).blamed[0]?.code, host(4).tables.kept.height]).toEqual(["wrong-chain", 1]);
+    fill(4, 0);
+    host(4).options = { checkpoint: checkpointAt(6) };
+    host(6).options = { checkpoint: checkpointAt(10) };
+    network.restart(4);
+    await untilVoted();
+    network.restart(6);
+    await network.until(() => finalHeight(host(6)) >= TIP);
+    expect([host(4).tables.kept.height, host(6).tables.kept.height]).toEqual([ANCHOR, 1]);
+  });
+
+  test("joins a log that starts just below 2^32 entries, and proves a transaction beyond that position", async (context) => {
+    const { expect } = context;
+    const past: Past = (chain, hosts) => [
+      () => chain.startAt(5_000, 2 ** 32 - 1_291),
+      () => chain.replace(3, present(hosts[4], "a host").keys),
+      ...blocks(chain, 10),
+    ];
+    const { network, host, untilVoted } = await aged(context, past);
+    network.restart(4);
+    await untilVoted();
+    const { runner, tables } = host(4);
+    const txs = Array.from({ length: 20 }, (_, i) => txOf(`beyond ${i}`));
+    await Promise.all(txs.map((tx) => runner.submit(tx)));
+    const id = idIn(network.table, txOf("beyond 19"));
+    await network.until(() => tables.places.has(id));
+    const receipt = present(await receiptOf(runner.whole, network.messageVerifier, runner.node, id), "a receipt");
+    expect([tables.kept.height, receipt.index]).toEqual([5_004, 2 ** 32 + 10]);
+    const { logSize, logRoot } = present(receipt.headers.at(-1), "the header of its block");
+    expect(verifyInclusion(leafHashOf(id), receipt.index, logSize, receipt.path, fromHex(logRoot)).ok).toBe(true);
+  });
+});
+
+describe.concurrent("P22: a validator that was away for longer than the window", TIMEOUT, () => {
+  const pending = txOf("pending");
+
+  /** Host 4 stopped at height 8 with an own pending transaction. */
+  async function away(context: TestContext, keep: number | null) {
+    const table = await aged(context, CHANGING, keep);
+    const id = idIn(table.network.table, pending);
+    table.fill(4, 8);
+    writeTo(table.host(4).tables, { pool: [{ id, tx: pending }] });
+    return { ...table, id };
+  }
+
+  test("keeps its history and its pending transaction if one peer has the blocks, whatever another says", async (context) => {
+    const { network, host, id } = await away(context, null);
+    const anchorSent = new Promise<void>((resolve) => {
+      host(0).alter = (message) => {
+        if (message.type === "anchor" && message.start !== null) resolve();
+        const hasBlocks = message.type === "range" || message.type === "outline";
+        return hasBlocks ? { type: "range", from: message.from, blocks: [], prunedBelow: TIP } : message;
+      };
+    });
+    network.restart(4);
+    network.cut(4, 1);
+    // The honest peer connects only after the liar has sent a valid anchor.
+    await anchorSent;
+    network.link(4, 1);
+    await network.until(() => host(0).tables.places.has(id));
+    context.expect([host(4).tables.kept.height, notes(host(4), "expired")]).toEqual([1, []]);
+  });
+
+  test("adopts an anchor if every peer has pruned the blocks, and its pending transaction expires", async (context) => {
+    const { expect } = context;
+    const { network, host, id, untilVoted } = await away(context, WINDOW);
+    const { kept } = host(0).tables;
+    expect(kept.logIndex).toBeLessThan(windowStart(PARAMS, host(0).runner.node.log.range.size) - WINDOW / 4);
+    expect(kept.height).toBe(ANCHOR - 2);
+    network.restart(4);
+    await untilVoted();
+    expect([host(4).tables.kept.height, notes(host(4), "expired")]).toEqual([ANCHOR, [{ type: "expired", ids: [id] }]]);
+    expect([host(4).runner.node.pool.laneOf.size, host(0).runner.node.pool.laneOf.size]).toEqual([0, 0]);
+  });
+
+  test("reports that it is stuck if it must fetch every block and every peer has pruned the next one", async (context) => {
+    const { network, host } = await away(context, WINDOW);
+    host(4).options = { inOrder: true };
+    network.restart(4);
+    await network.until(() => notes(host(4), "pruned").length > 0);
+    context.expect(notes(host(4), "pruned")).toEqual([{ type: "pruned", by: TIP - 8, firstKept: ANCHOR - 2 }]);
+    context.expect([finalHeight(host(4)), host(4).tracer.view.unserved]).toEqual([8, true]);
+  });
+});
+
+describe.concurrent("P20: a synced range with a repeated transaction", TIMEOUT, () => {
+  const again = [txOf("again")];
+
+  test.for([
+    [WINDOW, []],
+    [WINDOW - 1, ["duplicate-transaction"]],
+  ] as const)("after %i other entries is blamed for %j", async ([between, codes], context) => {
+    // The first newcomer gets both occurrences in one range. The second has stored the first occurrence already.
+    const past: Past = (chain) => [() => chain.add(again), () => chain.add(between), () => chain.add(again)];
+    const { network, host, fill } = await aged(context, past);
+    fill(5, 1);
+    for (const at of [4, 5]) {
+      host(at).options = { inOrder: true };
+      network.restart(at);
+      await network.until(() => finalHeight(host(at)) === 3 || host(at).blamed.length > 0);
+      context
+        .expect(
+          host(at)
+            .blamed.slice(0, 1)
+            .map(({ code }) => code),
+        )
+        .toEqual(codes);
+    }
+  });
+});
