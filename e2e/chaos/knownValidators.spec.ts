@@ -40,6 +40,13 @@ test("four operators found a table, restore a key, replace a dead member and rot
     const refused = await command("validator", "--genesis", "table.json", "--key", "eve.key", "--data", "eve");
     expect(refused).toMatchObject({ code: 1, err: expect.stringContaining("is not in the genesis file") });
   });
+  await test.step("a validator with keys of its own does not get the seat that is still free", async () => {
+    const { roomCode } = JSON.parse(readFileSync(join(home, "table.json"), "utf8"));
+    const stranger = start("stranger", "--genesis", "", "--key", "", "--room", roomCode);
+    await expect.poll(() => stranger.of("joined")).toMatchObject([{ seatKey: null }]);
+    expect(stranger.of("warning")).toMatchObject([{ code: "room-full", detail: expect.stringContaining("reserved") }]);
+    await stranger.stop();
+  });
   let dan = start("dan");
   await expect.poll(() => Math.min(...[ada, ben, cleo, dan].map((it) => it.of("block").length))).toBeGreaterThan(2);
   expect([ada, ben, cleo, dan].flatMap((it) => it.modes())).not.toContain("amnesiac");

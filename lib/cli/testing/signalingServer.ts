@@ -11,6 +11,7 @@ import { createRoutes } from "@/lib/network/server/routes";
 import { type ApiClient, clientOf } from "@/lib/network/server/testing/serverFixtures";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
+import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 
 export interface SignalingServer extends Pick<ApiClient, "room"> {
   readonly url: string;
@@ -35,7 +36,13 @@ export async function serveSignaling(authorization: string): Promise<SignalingSe
     const gone = new AbortController();
     response.once("close", () => gone.abort());
     const method = request.method === "POST" ? "POST" : "GET";
-    const init = { method, signal: gone.signal, body: method === "POST" ? await text(request).catch(() => "") : null };
+    const headers = { [GENESIS_HEADER]: String(request.headers[GENESIS_HEADER] ?? "") };
+    const init = {
+      method,
+      headers,
+      signal: gone.signal,
+      body: method === "POST" ? await text(request).catch(() => "") : null,
+    };
     const answer = await routes[endpoint][method](new Request(url, init), { params: Promise.resolve({ code }) });
     response.writeHead(answer.status, Object.fromEntries(answer.headers));
     // A client leaves a stream in the middle.
