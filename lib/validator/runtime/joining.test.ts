@@ -101,7 +101,8 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
   test("accepts no transaction before it has the window, and resumes after a crash", async (context) => {
     const { expect } = context;
     const { network, host, untilVoted } = await aged(context);
-    for (const at of [0, 1]) host(at).alter = (message) => (message.type === "range" || message.type === "outline" ? null : message);
+    for (const at of [0, 1])
+      host(at).alter = (message) => (message.type === "range" || message.type === "outline" ? null : message);
     network.restart(4);
     await network.until(() => finalHeight(host(4)) === ANCHOR);
     network.restart(4);

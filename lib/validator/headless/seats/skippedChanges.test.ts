@@ -25,7 +25,13 @@ test("P22: a validator set change that an anchor skipped survives a restart, and
   const path = join(folder, "seat.db");
   const secret = new Uint8Array(32);
   const signingKey = { type: "raw", secretKey: secret } as const;
-  const identity = { roomCode: "7K3QX9AB", signingKey, vrfSecret: secret, purpose: "observer", createdAtMs: 0 } as const;
+  const identity = {
+    roomCode: "7K3QX9AB",
+    signingKey,
+    vrfSecret: secret,
+    purpose: "observer",
+    createdAtMs: 0,
+  } as const;
   const first = await createSqliteSeat(path, identity);
   await first.write({ sealed, final: { ...anchor, steps } });
   first.close();
