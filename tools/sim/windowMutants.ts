@@ -51,7 +51,16 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
     "grown?.root !== header.logRoot",
     "grown === undefined",
   ),
-  inMachine("anchor: too recent, so the node votes without the window", "sync/anchorCheck", "age < window", "age < 0"),
+  inMachine("anchor: a liar's too recent one is adopted", "sync/anchorCheck", "age < window", "age < 0"),
+  {
+    name: "anchor: the node votes before its window is complete",
+    edits: [
+      edit("validator/runtime/anchor", "windowStart(sets.table.params, ", "windowStart({ dedupWindow: 1 }, "),
+      edit("validator/machine/sync/anchorCheck", "age < window", "age < 0"),
+      edit("validator/machine/state/joinState", "kept.logIndex <= ", "0 * kept.logIndex <= "),
+    ],
+    hunt: "window",
+  },
   inMachine(
     "pruning: reaches into the window",
     "sync/prune",

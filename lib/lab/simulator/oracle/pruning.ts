@@ -30,6 +30,8 @@ export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<No
   const [tip, { height }] = [host.node?.core.tip.height ?? 0, block.header];
   if (idOfHeader(block.header) !== chain.get(height)?.blockId || block.txIds.join() !== chain.get(height)?.txIds.join())
     fail("S17", `host ${host.index} adopts an anchor at height ${height} that is not the final block`);
+  const age = log.ids.length - logSizeAt(world, height);
+  if (age < windowOf(world)) fail("S19", `host ${host.index} adopts an anchor that is only ${age} entries old`);
   const position = logSizeAt(world, height - 1);
   log.anchored.set(host.index, { position, behind: log.ids.length - logSizeAt(world, tip) });
   mark(world, "a host joined by an anchor");
