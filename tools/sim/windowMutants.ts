@@ -42,8 +42,8 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
   inMachine(
     "anchor: expired transactions are not reported",
     "mempool/window",
-    '  if (ids.length > 0) trace(context, { type: "expired", ids });\n',
-    "",
+    '"nothing" } });\n  if (ids.length > 0) trace(',
+    '"nothing" } });\n  if (ids.length < 0) trace(',
   ),
   inMachine(
     "anchor: tiles not checked against the log root",
