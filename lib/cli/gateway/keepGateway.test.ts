@@ -17,7 +17,7 @@ const keeper = keepGateway(
   async () => null,
 );
 afterAll(async () => {
-  keeper.end();
+  await keeper.end();
   await vi.waitFor(() => expect(keeper.pid).toBe(null), { timeout: PATIENCE_MS });
   rmSync(folder, { recursive: true });
 }, 60_000);
@@ -58,7 +58,7 @@ test.runIf(isWebRtcInstalled())(
     writeFileSync(file, "");
     const broken = keepGateway("http://127.0.0.1:49150", join(file, "gateway"), { keys: new Map() }, async () => null);
     const refusal = await broken.serve("7QK4MZ2X");
-    broken.end();
+    await broken.end();
     expect(refusal).toMatchObject({ code: "gateway-down", detail: expect.stringContaining("cannot start") });
     expect(complaints).toHaveBeenCalledWith("The gateway has ended (code 1). Restarting it in 1 s.");
   },
