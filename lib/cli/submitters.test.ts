@@ -1,0 +1,113 @@
+/** P19: on a table with `submitters`, real processes without a listed key get no transaction into the log. */
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { afterAll, describe, expect, test, vi } from "vitest";
+import { present } from "@/lib/base/assert";
+import { openHeadless } from "@/lib/validator/headless/headless";
+import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
+import { createServerFetch } from "@/lib/validator/headless/serverFetch";
+import { isWebRtcInstalled } from "./gateway/keepGateway";
+import { commandArgs, type RestartedCommand } from "./restarts";
+import { serveSignaling } from "./testing/signalingServer";
+
+// The observer in this process plays a modified node, which skips the local check. The child processes are unmodified.
+vi.mock("@/lib/validator/machine/state/submitters", async (original) => ({
+  ...(await original<object>()),
+  maySubmit: () => true,
+}));
+
+const PATIENCE = { timeout: 90_000, interval: 200 };
+const PASSWORD = `Basic ${btoa("ada:lemons")}`;
+const API_KEY = "made-up-for-this-test";
+
+const home = mkdtempSync(join(tmpdir(), "roundtable-submitters-"));
+const server = await serveSignaling(PASSWORD);
+const running: ChildProcessWithoutNullStreams[] = [];
+afterAll(() => {
+  for (const child of running) child.kill("SIGKILL");
+  server.stop();
+  rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+});
+
+function run(command: RestartedCommand, code: string, args: readonly string[], env: Record<string, string> = {}) {
+  const link = `${server.url.replace("//", "//ada:lemons@")}/r/${code}`;
+  const common = ["--room", link, "--data", join(home, `${command}-${running.length}`)];
+  const child = spawn(process.execPath, [...commandArgs(command), ...common, ...args], {
+    env: { ...process.env, DATABASE_URL: "", ROUNDTABLE_SUPERVISE: "0", GATEWAY_PORT: "0", ...env },
+  });
+  running.push(child);
+  const lines: string[] = [];
+  for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", (line) => lines.push(line));
+  const line = (pattern: RegExp): Promise<RegExpExecArray> =>
+    vi.waitFor(() => present(pattern.exec(lines.join("\n")), `${pattern} in:\n${lines.join("\n")}`), PATIENCE);
+  return { child, line, events: () => lines.filter((each) => each.startsWith("{")).map((each) => JSON.parse(each)) };
+}
+
+async function keyFile(name: string) {
+  const path = join(home, `${name}.key`);
+  const created = await createKeyFile(path, null);
+  if (!created.ok) throw new Error(created.error);
+  return { path, keys: created.value };
+}
+
+/** Posts a transaction once the gateway is ready to decide on it. */
+async function post(gateway: ReturnType<typeof run>, text: string, key?: string) {
+  const [, url] = await gateway.line(/The gateway is ready: (\S+)/);
+  await gateway.line(/the table is sealed/);
+  await vi.waitFor(async () => expect((await fetch(`${url}`)).status).toBe(200), PATIENCE);
+  const headers = { "content-type": "application/json", ...(key && { authorization: `Bearer ${key}` }) };
+  const response = await fetch(`${url}/transactions`, { method: "POST", headers, body: JSON.stringify({ text }) });
+  return { status: response.status, ...(await response.json()) };
+}
+
+describe.skipIf(!isWebRtcInstalled())("a table with submitters", { timeout: 4 * PATIENCE.timeout }, () => {
+  test("orders the transactions of listed keys, and no others", async () => {
+    const [listed, unlisted] = await Promise.all([keyFile("listed"), keyFile("unlisted")]);
+    const { code } = await server.room({ seats: 1, preset: "fast", params: { submitters: [listed.keys.signingKey] } });
+    const validator = run("validator", code, ["--json"]);
+    await validator.line(/"event":"block"/);
+
+    const fetch = createServerFetch({ origin: server.url, authorization: PASSWORD });
+    const where = { roomCode: code, networkId: null, origin: server.url, folder: join(home, "modified"), fetch };
+    const opened = await openHeadless({ ...where, name: "modified", watch: true, identity: unlisted.keys });
+    if (!opened.ok) throw new Error(opened.error);
+    const modified = opened.value;
+    try {
+      await modified.session.start();
+      await vi.waitFor(() => expect(modified.api.status().tip.height).toBeGreaterThan(0), PATIENCE);
+      await modified.api.submit("from a modified node");
+      const sent = expect.objectContaining({ type: "message", direction: "out", kind: "transactions", to: 0 });
+      await vi.waitFor(async () => expect(await modified.api.trace()).toContainEqual(sent), PATIENCE);
+
+      const stranger = run("validator", code, ["--watch", "--stdin", "--json"]);
+      stranger.child.stdin.write("no key\n");
+      await stranger.line(/"event":"refused","code":"not-submitter"/);
+      const strangeGateway = run("gateway", code, ["--key", unlisted.path]);
+      expect(await post(strangeGateway, "unlisted key")).toMatchObject({ status: 403, code: "not-submitter" });
+
+      const env = { GATEWAY_KEY_FILE: listed.path, API_WRITE: "keys", API_KEYS: `ops=${API_KEY}` };
+      const gateway = run("gateway", code, [], env);
+      expect(await post(gateway, "no API key")).toMatchObject({ status: 401 });
+      const posted = await post(gateway, "through the gateway", API_KEY);
+      await validator.line(new RegExp(posted.id));
+      const watcher = run("validator", code, ["--watch", "--stdin", "--json", "--key", listed.path]);
+      watcher.child.stdin.write("through an observer\n");
+      const [, watched = ""] = await watcher.line(/"event":"accepted","id":"(\w+)"/);
+      await validator.line(new RegExp(watched));
+
+      expect(validator.events().flatMap(({ txIds = [] }) => txIds)).toEqual([posted.id, watched]);
+    } finally {
+      await modified.close();
+    }
+  });
+
+  test("a gateway whose key file is missing names the file and exits", async () => {
+    const gateway = run("gateway", "7QK4MZ2X", ["--key", join(home, "missing.key")]);
+    expect((await once(gateway.child, "close"))[0]).toBe(1);
+    await gateway.line(/Cannot use the key file .*missing\.key/);
+  });
+});
