@@ -35,7 +35,7 @@ function followedBy(blocks: readonly BlockSummary[], later: readonly BlockSummar
 
 /** After one more final block, and those before it that were left for later. */
 export function closerBy(view: Behind & Pick<View, "tip">, { height }: BlockSummary): Behind {
-  const behindBy = Math.max(0, view.behindBy - (height - view.tip.height));
+  const behindBy = Math.max(0, view.behindBy - Math.max(0, height - view.tip.height));
   return {
     behindBy,
     behindSince: behindBy === 0 ? null : view.behindSince,
