@@ -10,7 +10,9 @@ import { withLog } from "@/lib/cli/log";
 const plan = process.env[PLAN_VARIABLE];
 
 // Exit explicitly, because WebRTC's threads and Next.js would keep the process alive.
-process.exit(await (plan === undefined ? runCommand({ usage: USAGE, read: readWanted, run: lead }) : validate(plan)));
+process.exit(
+  plan === undefined ? await runCommand({ usage: USAGE, read: readWanted, run: lead }) : await validate(plan),
+);
 
 /** Each process loads only its own code. */
 async function lead(wanted: Wanted): Promise<number> {

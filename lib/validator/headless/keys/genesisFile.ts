@@ -31,7 +31,7 @@ const paramsSchema = z.strictObject({
 } as const satisfies Record<Exclude<keyof Params, "maxLogSize">, z.core.$ZodType>);
 
 /** The parameters that have a single value. */
-export const PARAMETERS = Object.keys(paramsSchema.shape).filter((name) => name !== "submitters");
+const PARAMETERS = Object.keys(paramsSchema.shape).filter((name) => name !== "submitters");
 
 const fileSchema = z.strictObject({
   format: z.literal(GENESIS_FORMAT),
