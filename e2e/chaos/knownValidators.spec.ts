@@ -1,183 +1,241 @@
-/** The flow of docs/guides/known-validators.md with real processes and no browser (P36). */
-import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+/**
+ * The flow of docs/guides/known-validators.md from the installed package, under load (P36). The tests of the first group
+ * continue one table, whose log passes its deduplication window several times.
+ */
+import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
+import { setTimeout } from "node:timers/promises";
 import { expect as expectBriefly, test } from "@playwright/test";
-import { type SignalingServer, serveSignaling } from "@/lib/cli/testing/signalingServer";
-import { programArgs } from "@/lib/cli/tools";
-import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { freePorts } from "@/lib/cli/testing/peerProcesses";
+import { type Installation, install, type Service } from "./operators";
 
 const expect = expectBriefly.configure({ timeout: 120_000 });
-const ENV = { ...process.env, ROUNDTABLE_PASSPHRASE: "correct horse" };
+const WINDOW = 4_096;
 /** Too long for the path of a socket. */
 const LONG = "long-".repeat(24);
+const FOUNDERS = ["ada", "ben", "cleo", "dan"];
+/** In each tick of the load, the gateway gets one batch, and the validators of Ada and Ben get one line each. */
+const TICK_MS = 200;
+const BATCH = 36;
 
-let home: string;
-let server: SignalingServer;
-const running: ChildProcess[] = [];
+let installed: Installation;
+let ports: Record<"gateway" | "unlisted" | "metrics" | "unused", number>;
+let stopLoad: () => Promise<string[]>;
 const identities = new Map<string, string>();
+/** The newest process of each data folder, with the means to start it again. */
+const current = new Map<string, { readonly service: Service; restart(): Service }>();
+const started: Service[] = [];
 
+test.describe.configure({ mode: "serial" });
 test.beforeAll(async () => {
-  home = mkdtempSync(join(tmpdir(), "roundtable-known-"));
-  server = await serveSignaling(`Basic ${btoa("a:b")}`);
+  test.setTimeout(900_000);
+  installed = await install();
+  const [gateway = 0, unlisted = 0, metrics = 0, unused = 0] = await freePorts(4);
+  ports = { gateway, unlisted, metrics, unused };
 });
-test.afterAll(() => {
-  for (const child of running) child.kill("SIGKILL");
-  server.stop();
-  rmSync(home, { recursive: true, force: true, maxRetries: 10 });
-});
-
-test("four operators found a table, restore a key, replace a dead member and rotate a key under load", async () => {
-  test.setTimeout(600_000);
-  await writeFiles();
-  const [ada, ben, cleo] = [start("ada"), start("ben"), start("cleo")];
-  await expect.poll(() => [ada, ben, cleo].map((it) => it.of("joined").length)).toEqual([1, 1, 1]);
-
-  await test.step("a key that is not in the genesis is refused", async () => {
-    const refused = await command("validator", "--genesis", "table.json", "--key", "eve.key", "--data", "eve");
-    expect(refused).toMatchObject({ code: 1, err: expect.stringContaining("is not in the genesis file") });
-  });
-  await test.step("a validator with keys of its own does not get the seat that is still free", async () => {
-    const { roomCode } = JSON.parse(readFileSync(join(home, "table.json"), "utf8"));
-    const stranger = start("stranger", "--genesis", "", "--key", "", "--room", roomCode);
-    await expect.poll(() => stranger.of("joined")).toMatchObject([{ seatKey: null }]);
-    expect(stranger.of("warning")).toMatchObject([{ code: "room-full", detail: expect.stringContaining("reserved") }]);
-    await stranger.stop();
-  });
-  let dan = start("dan");
-  await expect.poll(() => Math.min(...[ada, ben, cleo, dan].map((it) => it.of("block").length))).toBeGreaterThan(2);
-  expect([ada, ben, cleo, dan].flatMap((it) => it.modes())).not.toContain("amnesiac");
-  const stopLoad = load([ada, ben]);
-
-  await test.step("a crashed child restarts with the encrypted key", async () => {
-    process.kill(Number.parseInt(readFileSync(join(home, "cleo", "lock"), "utf8"), 10), "SIGKILL");
-    await expect.poll(() => cleo.of("warning").map(({ code }) => code)).toContain("crash");
-    await expect.poll(() => seatOf("cleo")).toBe(2);
-  });
-
-  await test.step("a restored key with an empty folder takes the lost-memory path", async () => {
-    await dan.stop();
-    rmSync(join(home, "dan"), { recursive: true });
-    dan = start("dan");
-    await expect.poll(() => dan.modes()).toContain("amnesiac");
-    await votes(3, ada);
-  });
-
-  await dan.stop();
-  let eve = start("eve", "--watch");
-  await test.step("three operators give a dead member's seat to a newcomer", async () => {
-    await expect.poll(() => eve.of("block").length).toBeGreaterThan(0);
-    expect((await command("seats", "stand-in", "--data", "eve")).code).toBe(0);
-    for (const operator of ["ada", "ben", "cleo"]) await vouch(operator, "eve", "--seat", "3");
-    await expect.poll(() => seatOf("eve")).toBe(3);
-    await votes(3, ada);
-  });
-
-  await test.step("the newcomer restarts with the same command line, and survives the loss of its folder", async () => {
-    await eve.stop();
-    eve = start("eve", "--watch");
-    await expect.poll(() => seatOf("eve")).toBe(3);
-    await eve.stop();
-    rmSync(join(home, "eve"), { recursive: true });
-    eve = start("eve", "--stand-in");
-    await expect.poll(() => eve.modes()).toContain("amnesiac");
-    await votes(3, ada);
-  });
-
-  await test.step("an operator rotates a key, and the old key file stays as it was", async () => {
-    const before = readFileSync(join(home, "ben.key"), "utf8");
-    start(LONG, "--stand-in", "--name", "ben");
-    for (const operator of ["ada", "ben"]) await vouch(operator, LONG);
-    expect((await command("seats", "hand-over", "--data", "ben")).code).toBe(0);
-    await expect.poll(() => seatOf(LONG)).toBe(1);
-    await votes(1, ada);
-    expect(readFileSync(join(home, "ben.key"), "utf8")).toBe(before);
-    expect((await command("seats", "stand-in", "--data", "ben")).err).toContain("this key has lost its seat");
-  });
-
-  const lines = stopLoad();
-  const accepted = () => [ada, ben].flatMap((it) => it.of("accepted").map(({ id }) => id));
-  await expect.poll(() => accepted().length + ada.of("refused").length + ben.of("refused").length).toBe(lines);
-  const final = () => ada.of("block").flatMap(({ txIds }) => txIds);
-  await expect.poll(() => accepted().filter((id) => !final().includes(id))).toEqual([]);
-  expect(accepted().length).toBeGreaterThan(20);
-  expect(new Set(final()).size).toBe(final().length);
-  expect(ada.of("warning").map(({ code }) => code)).not.toContain("evidence");
-  expectNoSecretIn("ada");
-});
+test.afterAll(() => installed.remove());
 
 test("the only validator of a table rotates its key, although the table is too small for lost memory", async () => {
-  for (const name of ["old", "new"]) identities.set(name, (await command("keys", "new", `${name}.key`)).out.trim());
+  for (const name of ["old", "new"]) await createKey(name);
   await command("genesis", "small.json", "--validator", `old=${identities.get("old")}`, "--preset", "fast");
-  start("old", "--genesis", "small.json");
-  const successor = start("new", "--genesis", "small.json", "--stand-in");
+  validator("old", "--genesis", "small.json");
+  validator("new", "--genesis", "small.json", "--stand-in");
   await vouch("old", "new");
   await command("seats", "hand-over", "--data", "old");
   await expect.poll(() => seatOf("new")).toBe(0);
-  await successor.stop();
-  await votes(0, start("new", "--genesis", "small.json"));
+  await stop("new");
+  await votes(0, validator("new", "--genesis", "small.json"));
+  await Promise.all(["old", "new"].map(stop));
 });
 
-async function writeFiles(): Promise<void> {
-  for (const name of ["ada", "ben", "cleo", "dan", "eve", "gateway", LONG]) {
-    const { out } = await command("keys", "new", `${name}.key`, ...(name === "cleo" ? ["--encrypt"] : []));
-    identities.set(name, out.trim());
-  }
-  const founders = ["ada", "ben", "cleo", "dan"].flatMap((name) => ["--validator", `${name}=${identities.get(name)}`]);
-  expect(
-    await command("genesis", "table.json", ...founders, "--submitter", identities.get("gateway") ?? ""),
-  ).toMatchObject({ code: 0 });
-}
+test("four operators found a table that refuses a fifth validator", async () => {
+  await Promise.all([...FOUNDERS, "eve", "gateway", "unlisted", LONG].map(createKey));
+  const founders = FOUNDERS.flatMap((name) => ["--validator", `${name}=${identities.get(name)}`]);
+  const rules = ["--submitter", identities.get("gateway") ?? "", "--param", `dedupWindow=${WINDOW}`];
+  expect(await command("genesis", "table.json", ...founders, ...rules)).toMatchObject({ code: 0 });
+  const early = ["ada", "ben", "cleo"].map((name) => validator(name));
+  await expect.poll(() => early.map((it) => it.of("joined").length)).toEqual([1, 1, 1]);
+  expect((await askAda("/ready")).status).toBe(503);
 
-function command(name: string, ...args: readonly string[]): Promise<{ code: unknown; out: string; err: string }> {
-  const program = [...programArgs(`lib/cli/commands/${name}.ts`), ...args];
-  return new Promise((done) =>
-    execFile(process.execPath, program, { cwd: home, env: ENV }, (fault, out, err) =>
-      done({ code: fault?.code ?? 0, out, err }),
-    ),
-  );
-}
+  const refused = await command("validator", ...filesOf("eve"), "--server", installed.server.origin);
+  expect(refused).toMatchObject({ code: 1, err: expect.stringContaining("is not in the genesis file") });
+  const stranger = start("stranger", ["validator", "--room", roomCode(), "--data", "stranger", "--stdin"]);
+  await expect.poll(() => stranger.of("joined")).toMatchObject([{ seatKey: null }]);
+  expect(stranger.of("warning")).toMatchObject([{ code: "room-full", detail: expect.stringContaining("reserved") }]);
 
-type Validator = ReturnType<typeof start>;
+  validator("dan");
+  await expect.poll(() => Math.min(...FOUNDERS.map((name) => at(name).of("block").length))).toBeGreaterThan(2);
+  expect(FOUNDERS.flatMap((name) => at(name).modes())).not.toContain("amnesiac");
+  await expectAdaHealthy();
+});
 
-function start(name: string, ...flags: readonly string[]) {
-  const files = ["--genesis", "table.json", "--key", `${name}.key`, "--data", name];
-  const args = [...files, "--server", server.url.replace("//", "//a:b@"), "--json", "--stdin", ...flags];
-  const child = spawn(process.execPath, [...programArgs("lib/cli/commands/validator.ts"), ...args], {
-    cwd: home,
-    env: ENV,
-    stdio: ["pipe", "pipe", "inherit"],
+test("only the gateway with the listed key can submit", async () => {
+  gateway("gateway");
+  gateway("unlisted");
+  stopLoad = load();
+  await expect(clientOf("unlisted").submit("from an unlisted key")).rejects.toMatchObject({ code: "not-submitter" });
+  at("stranger").submit("from an observer");
+  await expect.poll(() => at("stranger").of("refused")).toMatchObject([{ code: "not-submitter" }]);
+  await Promise.all(["unlisted", "stranger"].map(stop));
+  await logReaches(BATCH);
+});
+
+test("a crashed child restarts with the encrypted key", async () => {
+  process.kill(Number.parseInt(read("cleo", "lock"), 10), "SIGKILL");
+  await expect.poll(() => at("cleo").warnings()).toContain("crash");
+  await expect.poll(() => seatOf("cleo")).toBe(2);
+});
+
+test("a restored key with an empty folder takes the lost-memory path, after its peers have pruned", async () => {
+  await logReaches(2 * WINDOW);
+  await loseFolder("dan");
+  const dan = validator("dan");
+  await expect.poll(() => dan.modes()).toContain("amnesiac");
+  await votes(3);
+});
+
+test("three operators give a dead member's seat to a newcomer", async () => {
+  await stop("dan");
+  const eve = validator("eve", "--watch");
+  await expect.poll(() => eve.of("block").length).toBeGreaterThan(0);
+  expect(eve.of("block")[0]?.logSize, "the newcomer skips the start of the log").toBeGreaterThan(WINDOW / 2);
+  expect((await command("seats", "stand-in", "--data", "eve")).code).toBe(0);
+  for (const operator of ["ada", "ben", "cleo"]) await vouch(operator, "eve", "--seat", "3");
+  await expect.poll(() => seatOf("eve")).toBe(3);
+  await votes(3);
+});
+
+test("the newcomer restarts with the same command line, and survives the loss of its folder", async () => {
+  await stop("eve");
+  validator("eve", "--watch");
+  await expect.poll(() => seatOf("eve")).toBe(3);
+  await loseFolder("eve");
+  const eve = validator("eve", "--stand-in");
+  await expect.poll(() => eve.modes()).toContain("amnesiac");
+  await votes(3);
+});
+
+test("an operator rotates a key, and the old key file stays as it was", async () => {
+  const before = read("ben.key");
+  validator(LONG, "--stand-in", "--name", "ben");
+  for (const operator of ["ada", "ben"]) await vouch(operator, LONG);
+  expect((await command("seats", "hand-over", "--data", "ben")).code).toBe(0);
+  await expect.poll(() => seatOf(LONG)).toBe(1);
+  await votes(1);
+  expect(read("ben.key")).toBe(before);
+  expect((await command("seats", "stand-in", "--data", "ben")).err).toContain("this key has lost its seat");
+  await stop("ben");
+});
+
+for (const signal of ["SIGKILL", "SIGTERM"] as const)
+  test(`all processes restart after ${signal} while the web server is off`, async () => {
+    await installed.server.stop();
+    const all = [...current.values()];
+    expect(all).toHaveLength(5);
+    const before = logSize();
+    await Promise.all(all.map(({ service }) => service.stop(signal)));
+    for (const { restart } of all) restart();
+    await logReaches(before + WINDOW / 2);
+    for (const seat of [0, 1, 2, 3]) await votes(seat);
+    await expectAdaHealthy();
   });
-  running.push(child);
-  const events: HeadlessEvent[] = [];
-  createInterface({ input: child.stdout }).on("line", (line) => events.push(JSON.parse(line)));
-  const of = <T extends HeadlessEvent["event"]>(type: T) =>
-    events.filter((event): event is Extract<HeadlessEvent, { event: T }> => event.event === type);
-  return {
-    of,
-    modes: () => of("mode").map(({ mode }) => mode),
-    submit: (line: string) => child.stdin.write(`${line}\n`),
-    async stop() {
-      child.kill("SIGTERM");
-      await once(child, "close");
-    },
+
+test("the gateway's archive has every accepted transaction exactly once", async () => {
+  const throughGateway = await stopLoad();
+  const throughValidators = started.flatMap((it) => it.of("accepted").map(({ id }) => id));
+  expect(throughGateway.length).toBeGreaterThan(3 * WINDOW);
+  expect(throughValidators.length).toBeGreaterThan(100);
+  const client = clientOf("gateway");
+  const final: string[] = [];
+  let from = 1;
+  const missing = async (): Promise<string[]> => {
+    for (let blocks = await client.getBlocks({ from }); blocks.length > 0; blocks = await client.getBlocks({ from })) {
+      final.push(...blocks.flatMap(({ txIds }) => txIds));
+      from += blocks.length;
+    }
+    const known = new Set(final);
+    return [...throughGateway, ...throughValidators].filter((id) => !known.has(id));
+  };
+  await expect.poll(missing).toEqual([]);
+  expect(new Set(final).size).toBe(final.length);
+  expect(await client.submit("batch 0, entry 0"), "a repeat from below the window").toMatchObject({ duplicate: true });
+  expect(started.flatMap((it) => it.warnings())).not.toContain("evidence");
+  expectNoSecretIn("ada");
+});
+
+const command = (...args: readonly string[]) => installed.run(args);
+const read = (...path: readonly string[]): string => readFileSync(join(installed.home, ...path), "utf8");
+const roomCode = (): string => JSON.parse(read("table.json")).roomCode;
+const tablePath = (): string => `/r/${roomCode()}#${JSON.parse(read("table.json")).networkId}`;
+const filesOf = (name: string): string[] => ["--genesis", "table.json", "--key", `${name}.key`, "--data", name];
+
+async function createKey(name: string): Promise<void> {
+  const { out } = await command("keys", "new", `${name}.key`, ...(name === "cleo" ? ["--encrypt"] : []));
+  identities.set(name, out.trim());
+}
+
+function start(folder: string, args: readonly string[], variables: Record<string, string> = {}): Service {
+  const service = installed.start(args, variables);
+  current.set(folder, { service, restart: () => start(folder, args, variables) });
+  started.push(service);
+  return service;
+}
+
+function validator(name: string, ...flags: readonly string[]): Service {
+  const args = ["validator", ...filesOf(name), "--keep", `${WINDOW}`, "--json", "--stdin", ...flags];
+  return start(name, args, name === "ada" ? { METRICS_PORT: `${ports.metrics}` } : {});
+}
+
+function gateway(name: "gateway" | "unlisted"): void {
+  const args = ["gateway", "--room", installed.server.origin + tablePath(), "--key", `${name}.key`, "--data", name];
+  start(name, args, { GATEWAY_PORT: `${ports[name]}` });
+}
+
+function clientOf(name: "gateway" | "unlisted") {
+  const link = `http://127.0.0.1:${ports[name]}${tablePath()}`;
+  return installed.createClient({ url: link, table: link, timeoutMs: 120_000 });
+}
+
+function at(folder: string): Service {
+  const service = current.get(folder)?.service;
+  if (service === undefined) throw new Error(`no process runs in ${folder}`);
+  return service;
+}
+
+async function stop(folder: string): Promise<void> {
+  const service = at(folder);
+  current.delete(folder);
+  await service.stop();
+}
+
+async function loseFolder(folder: string): Promise<void> {
+  await stop(folder);
+  rmSync(join(installed.home, folder), { recursive: true });
+}
+
+/** The returned function stops the load, and resolves to the IDs that the gateway has accepted. */
+function load(): () => Promise<string[]> {
+  const client = clientOf("gateway");
+  const accepted: string[] = [];
+  let isRunning = true;
+  const done = (async () => {
+    for (let tick = 0; isRunning; tick++) {
+      for (const name of ["ada", "ben"]) current.get(name)?.service.submit(`line ${tick} of ${name}`);
+      const batch = Array.from({ length: BATCH }, (_, entry) => `batch ${tick}, entry ${entry}`);
+      const [results] = await Promise.all([client.submitBatch(batch), setTimeout(TICK_MS)]);
+      expect(results.filter((result) => !("id" in result))).toEqual([]);
+      accepted.push(...results.flatMap((result) => ("id" in result ? result.id : [])));
+    }
+  })();
+  return async () => {
+    isRunning = false;
+    await done;
+    return accepted;
   };
 }
 
-/** Slow enough that a block's event lists all its transactions. The returned function stops and counts the lines. */
-function load(validators: readonly Validator[]): () => number {
-  let lines = 0;
-  const timer = setInterval(() => {
-    for (const { submit } of validators) submit(`pay ${lines++}`);
-  }, 1_000).unref();
-  return () => {
-    clearInterval(timer);
-    return lines;
-  };
-}
+const logSize = (): number => at("ada").of("block").at(-1)?.logSize ?? 0;
+const logReaches = (size: number): Promise<void> => expect.poll(logSize).toBeGreaterThanOrEqual(size);
 
 const seatOf = async (folder: string): Promise<unknown> =>
   JSON.parse((await command("seats", "list", "--data", folder, "--json")).out).self?.seat;
@@ -189,15 +247,26 @@ const vouch = (operator: string, newcomer: string, ...flags: readonly string[]):
     .toMatchObject({ code: 0 });
 
 /** Waits until the witness finalizes a new block with a vote of this seat. */
-function votes(seat: number, witness: Validator): Promise<void> {
+function votes(seat: number, witness = at("ada")): Promise<void> {
   const seen = witness.of("block").length;
-  const signers = () => witness.of("block").flatMap((block, at) => (at < seen ? [] : (block.signers ?? [])));
+  const signers = () => witness.of("block").flatMap((block, index) => (index < seen ? [] : (block.signers ?? [])));
   return expect.poll(signers).toContain(seat);
 }
 
+const askAda = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${ports.metrics}${path}`);
+
+async function expectAdaHealthy(): Promise<void> {
+  await expect.poll(async () => (await askAda("/ready")).status).toBe(200);
+  await expect
+    .poll(async () => (await askAda("/metrics")).text())
+    .toMatch(/^roundtable_validator_connected_seats.* 4$/m);
+  const variables = { PORT: `${ports.unused}`, GATEWAY_PORT: `${ports.unused}`, METRICS_PORT: `${ports.metrics}` };
+  expect(await installed.run(["health"], variables)).toMatchObject({ code: 0 });
+}
+
 function expectNoSecretIn(name: string): void {
-  const { secret } = JSON.parse(readFileSync(join(home, `${name}.key`), "utf8"));
-  const paths = readdirSync(join(home, name)).map((file) => join(home, name, file));
+  const { secret } = JSON.parse(read(`${name}.key`));
+  const paths = readdirSync(join(installed.home, name)).map((file) => join(installed.home, name, file));
   const stored = Buffer.concat(paths.filter((path) => statSync(path).isFile()).map((path) => readFileSync(path)));
   for (const half of [secret.slice(0, 64), secret.slice(64)])
     expect([stored.includes(half), stored.includes(Buffer.from(half, "hex"))]).toEqual([false, false]);
