@@ -53,6 +53,7 @@ import {
 } from "@/lib/validator/machine/mempool/spreading";
 import { onSubmitterProved, proveSubmitter, reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import {
+  answerSubmissions,
   onSubmissionNotWritten,
   onSubmit,
   onSubmitLookedUp,
@@ -318,7 +319,7 @@ function onWritten(
       return onFinal(context, purpose.tip, purpose.certificate);
     case "kept":
       context.node.unstored.writes--;
-      return;
+      return answerSubmissions(context);
     case "submitted":
       return onSubmitted(context, purpose.request, purpose.id, purpose.duplicate);
     case "floor":
@@ -348,7 +349,7 @@ function onLookedUp(
   }
   switch (purpose.type) {
     case "submit":
-      return onSubmitLookedUp(context, purpose.request, withinWindow(context.node, places)[0] ?? null);
+      return onSubmitLookedUp(context, purpose.request, places[0] ?? null);
     case "deliver":
       return onDelivered(context, purpose, ids, withinWindow(context.node, places));
     case "announce":

@@ -19,7 +19,7 @@ import { type NodeState, proposable } from "@/lib/validator/machine/state/state"
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { scheduleFlush, sendBodies } from "./spreading";
 import { submitterRefusal } from "./submitters";
-import { forgetExpired, isStale } from "./window";
+import { forgetExpired, isInStoredWindow, isStale, withinWindow } from "./window";
 
 /**
  * The maximum size of a response to a `want` message, equal to the largest possible block. Without a limit, a small
@@ -45,7 +45,7 @@ export function onSubmit(context: Context, request: RequestId, tx: Transaction, 
       : undefined);
   if (fault !== undefined) return answer(context, request, null, fault);
   const id = txIdOf(node.table.networkId, tx);
-  node.submitting.set(request, { id, tx, retryFrom, isLookedUp: false, isFinal: false });
+  node.submitting.set(request, { id, tx, retryFrom, isLookedUp: false, oldIndex: -1, isFinal: false });
   out.push({ type: "lookUp", ids: [id], purpose: { type: "submit", request, tip: tip.height } });
 }
 
@@ -57,7 +57,8 @@ export function onSubmitLookedUp(context: Context, request: RequestId, place: Tx
   const { submitting } = context.node;
   const submission = present(submitting.get(request), "a submission that was looked up");
   submission.isLookedUp = true;
-  submission.isFinal ||= place !== null;
+  if (withinWindow(context.node, [place])[0] !== null) submission.isFinal = true;
+  else if (place !== null) submission.oldIndex = place.index;
   answerSubmissions(context);
 }
 
@@ -65,8 +66,9 @@ export function onSubmitLookedUp(context: Context, request: RequestId, place: Tx
 export function answerSubmissions(context: Context): void {
   const { submitting, holdUntilMs } = context.node;
   if (holdUntilMs !== null) return;
-  for (const [next, { id, tx, retryFrom, isLookedUp, isFinal }] of submitting) {
-    if (!isLookedUp) return;
+  for (const [next, { id, tx, retryFrom, isLookedUp, oldIndex, isFinal }] of submitting) {
+    // A store ignores a submission that is final within the store's own window, so the store must catch up first.
+    if (!isLookedUp || (!isFinal && isInStoredWindow(context.node, oldIndex))) return;
     submitting.delete(next);
     if (isFinal) context.out.push({ type: "answer", request: next, answer: { ok: true, id, duplicate: true } });
     else if (isLateRetry(context.node, id, retryFrom)) answer(context, next, id, LATE_RETRY);
@@ -104,10 +106,12 @@ export function storeSubmission(context: Context, request: RequestId, id: TxId, 
   const added = refusal ?? logRefusal(node, request, id) ?? submitToPool(node.pool, id, tx);
   if (typeof added === "object") return answer(context, request, id, added);
   // Write the transaction even if the mempool already holds it. The client's response must wait until the transaction
-  // is on disk, and the write for the earlier submission may not have finished. Writing twice is harmless.
+  // is on disk, and the write for the earlier submission may not have finished. If that write has finished and the log
+  // has a window, write nothing: a block or an anchor can overtake this write, which would then store the entry again.
+  const isStored = node.table.params.dedupWindow !== undefined && !node.pool.unwritten.has(id);
   out.push({
     type: "write",
-    batch: { pool: [{ id, tx }] },
+    batch: { pool: isStored ? [] : [{ id, tx }] },
     vote: null,
     purpose: { type: "submitted", request, id, duplicate: added === "duplicate" },
   });

@@ -132,6 +132,24 @@ describe("a submission", () => {
     expect(pooled(node)).toEqual([]);
   });
 
+  test("that has left the window only by an unstored block is accepted after that block is stored, and durably", () => {
+    const node = linked();
+    const unstored = decide(node, childOf(TIP, [A]));
+    expect(effectsOf(submit(node, EDGE), "answer")).toEqual([]);
+    expect(firstOf(node.settle(unstored), "answer").answer).toMatchObject({ ok: true, duplicate: false });
+    expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, EDGE)]);
+  });
+
+  test("that repeats a stored one is not stored again, so a crash after its late write brings nothing back", () => {
+    const node = linked();
+    submit(node, A);
+    const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, tx: A }), "lookUp");
+    const write = firstOf(node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result")), "write");
+    node.settle(decide(node, largeBlock(A)));
+    answerTo(write, table, node.tables);
+    expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([]);
+  });
+
   test("whose write is overtaken by its block does not come back after a restart", () => {
     const node = linked();
     const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, tx: A }), "lookUp");

@@ -12,6 +12,7 @@ import { got } from "@/lib/protocol/gossip/fetcher";
 import { isOwn, removeFromPool } from "@/lib/protocol/mempool/pool";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import { storedLogSize } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { EXPIRED_MAX } from "@/lib/validator/records/expired";
 
@@ -23,6 +24,10 @@ export function withinWindow(
   const start = windowStart(table.params, log.range.size);
   return start === 0 ? places : places.map((place) => (place !== null && place.index >= start ? place : null));
 }
+
+/** True if the store's window, which lags by the final blocks that are not stored yet, may include this log position. */
+export const isInStoredWindow = ({ table, log, unstored }: NodeState, index: number): boolean =>
+  index >= windowStart(table.params, storedLogSize(unstored, log.range.size));
 
 /**
  * True if transactions that were pending at log size `pendingAt` may since have become final below this node's window,

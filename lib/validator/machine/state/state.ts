@@ -153,6 +153,8 @@ interface Submission {
   /** For a retry of a submission that got no answer: the log size before the first attempt. */
   readonly retryFrom: number | undefined;
   isLookedUp: boolean;
+  /** The position of the transaction's newest log entry if that entry is below the window; otherwise -1. */
+  oldIndex: number;
   isFinal: boolean;
 }
 

@@ -38,6 +38,10 @@ export function noteUnstored({ latest }: Unstored, { header, position }: Assembl
   if (latest.length > UNSTORED_MAX) latest.shift();
 }
 
+/** The log size that the store is known to have reached, if the node's log has `logSize` entries. */
+export const storedLogSize = ({ writes, latest }: Unstored, logSize: number): number =>
+  writes === 0 ? logSize : (latest.at(-writes)?.first ?? 0);
+
 /**
  * Corrects the result of a store lookup by adding the transactions of final blocks that had not been written yet. If an
  * ID is in the log more than once, the newest place wins (P20).
