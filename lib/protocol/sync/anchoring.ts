@@ -5,7 +5,7 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
-import { OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
+import { OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 
 export interface Anchoring {
   /** The first height that a peer still has, as the peer reported it. Unverified. */
@@ -21,6 +21,8 @@ interface Trial {
   readonly tip: Position;
   readonly anchorHeight: Height;
   readonly untilMs: number;
+  /** The bytes of the transactions that ordinary sync has delivered since then. */
+  bytes: number;
 }
 
 interface Turn {
@@ -85,5 +87,5 @@ export function noteProgress(anchoring: Anchoring, { height, logSize }: Position
   const { trial } = anchoring;
   if (trial === null) return;
   const isFar = height - trial.tip.height >= RANGE_BLOCKS_MAX || logSize - trial.tip.logSize >= OUTLINE_IDS_MAX / 2;
-  if (isFar || height >= trial.anchorHeight) anchoring.trial = null;
+  if (isFar || trial.bytes >= RANGE_BYTES / 2 || height >= trial.anchorHeight) anchoring.trial = null;
 }

@@ -9,7 +9,7 @@ import { PRESETS, unboundedParams, windowStart } from "@/lib/protocol/chain/para
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { leafHashOf } from "@/lib/protocol/merkle/hasher";
 import { verifyInclusion } from "@/lib/protocol/merkle/verify";
-import type { Anchor, AnchorStart } from "@/lib/protocol/wire/message";
+import type { Anchor, AnchorStart, WireMessage } from "@/lib/protocol/wire/message";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
 import type { WriteBatch } from "@/lib/validator/records/writes";
@@ -252,6 +252,54 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     network.link(4, 1);
     await network.until(() => host(0).tables.places.has(id));
     context.expect([host(4).tables.kept.height, notes(host(4), "expired")]).toEqual([1, []]);
+  });
+
+  test("keeps both if only one validator reports pruned blocks, while another is slow for a whole trial", async (context) => {
+    const { network, host } = await away(context, null);
+    const isBlocks = (message: WireMessage) => message.type === "range" || message.type === "outline";
+    let lateAnchors = 0;
+    host(0).alter = (message) => {
+      const untilMs = host(4).runner.node.joining.trial?.untilMs ?? Number.POSITIVE_INFINITY;
+      if (message.type === "anchor" && message.start !== null && performance.now() >= untilMs) lateAnchors++;
+      return isBlocks(message) ? { type: "range", from: message.from, blocks: [], prunedBelow: TIP } : message;
+    };
+    host(1).alter = (message) => (isBlocks(message) || message.type === "anchor" ? null : message);
+    network.restart(4);
+    await context.expect
+      .poll(() => lateAnchors > 0 && host(4).runner.node.joining.attempt === null, TIMEOUT)
+      .toBe(true);
+    delete host(1).alter;
+    network.cut(4, 1);
+    network.link(4, 1);
+    await network.until(() => finalHeight(host(4)) >= TIP);
+    context.expect([host(4).tables.kept.height, notes(host(4), "expired")]).toEqual([1, []]);
+  });
+
+  test("ends a trial when it has synced one full range of large transactions", async (context) => {
+    const large = (at: number) => Array.from({ length: 15 }, (_, i) => txOf(`${at} ${i}`.padEnd(60_000)));
+    const past: Past = (chain) => [...blocks(chain, 1), () => chain.add(large(0)), ...blocks(chain, 20)];
+    const { network, host, fill } = await aged(context, past);
+    fill(3, 1);
+    writeTo(host(3).tables, { pool: [{ id: idIn(network.table, pending), tx: pending }] });
+    for (const at of [0, 1])
+      host(at).alter = (message) => {
+        if (message.type !== "range") return message.type === "anchor" ? null : message;
+        return message.from === 2 ? { ...message, blocks: message.blocks.slice(0, 1) } : null;
+      };
+    network.restart(3);
+    const { joining, core } = host(3).runner.node;
+    joining.trial = { tip: core.tip, anchorHeight: 12, untilMs: Number.POSITIVE_INFINITY, bytes: 0 };
+    await network.until(() => finalHeight(host(3)) === 2);
+    context.expect(joining.trial).toBeNull();
+  });
+
+  test("does not report that it is stuck while a linked validator has reported nothing", async (context) => {
+    const { network, host } = await away(context, WINDOW);
+    host(4).options = { inOrder: true };
+    host(1).alter = (message) => (message.type === "hello" ? message : null);
+    network.restart(4);
+    await context.expect.poll(() => host(4).runner.node.joining.prunedBelow.size, TIMEOUT).toBe(1);
+    context.expect(notes(host(4), "pruned")).toEqual([]);
   });
 
   test("adopts an anchor if every peer has pruned the blocks, and its pending transaction expires", async (context) => {

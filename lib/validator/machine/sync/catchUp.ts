@@ -271,6 +271,8 @@ function finish(context: Context): void {
     // verified, so `writeFinal` stores the rest as unverified.
     if (certificate?.blockId === blockId) certificates.set(blockId, certificate);
   }
+  const { trial } = node.joining;
+  if (trial !== null) for (const { body } of blocks) for (const tx of body) trial.bytes += encodedTxBytes(tx);
   const last = certificates.get((blocks.at(-1) as Assembled).blockId) as FinalityCertificate;
   writeFinal(context, { skipped, blocks, grown, synced: true, set }, last, certificates);
 }

@@ -13,7 +13,7 @@ import { IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { ban } from "@/lib/protocol/sync/sync";
 import { ANCHOR_STEPS_MAX } from "@/lib/protocol/wire/limits";
 import type { Anchor } from "@/lib/protocol/wire/message";
-import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
+import { type Context, seatedPeers, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { Attempt, OpenedAnchor } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { checkAnchor, checkSteps, setOf } from "./anchorCheck";
@@ -23,6 +23,11 @@ import { writeFinal } from "./finalize";
 export const ANCHOR_CHECK: Height = 0;
 /** How long a newcomer waits for its first anchor before it also requests blocks, which the anchor would discard. */
 const HOLD_MS = 2_000;
+/**
+ * A trial lasts this much longer if only faulty peers may have reported pruned blocks. That is twice the longest request
+ * timeout, so a slow validator can still deliver the blocks. A silent validator delays the node by no more than this.
+ */
+const UNCONFIRMED_MS = 160_000;
 
 /** Runs after every input: ends a turn that has timed out, adopts a verified anchor, or asks the next peer. */
 export function pumpJoin(context: Context): void {
@@ -82,6 +87,14 @@ function wantedFrom({ node, now }: Context): number | null {
   return isPruned && now.monotonicMs >= (joining.trial?.untilMs ?? 0) ? core.tip.logSize : eagerFrom(node);
 }
 
+/** True if every linked validator, or more than f of them, has reported that it has pruned the next block. */
+function isPruningConfirmed(context: Context): boolean {
+  const { joining, core, table } = context.node;
+  const validators = seatedPeers(context);
+  const reports = validators.filter((peer) => hasPruned(joining, peer, core.tip.height + 1)).length;
+  return reports === validators.length || reports > table.f;
+}
+
 /** An archive may begin late if no peer has the oldest blocks, but must not have a gap. */
 const needsEveryBlock = ({ sync, core }: NodeState): boolean => sync.wholeUntil === IN_ORDER && core.tip.height > 0;
 
@@ -91,6 +104,8 @@ function tellIfPruned(context: Context): void {
   const next = core.tip.height + 1;
   const peers = [...sync.heads.keys()];
   if (joining.toldPruned === next || !peers.every((peer) => hasPruned(joining, peer, next))) return;
+  // If the node is level with the table, the only peers that seem to be ahead are faulty.
+  if (!isPruningConfirmed(context)) return;
   joining.toldPruned = next;
   const firstKept = Math.min(...peers.map((peer) => joining.prunedBelow.get(peer) ?? next));
   trace(context, { type: "pruned", by: Math.max(...sync.heads.values()) - core.tip.height, firstKept });
@@ -144,8 +159,8 @@ function adopt(context: Context, attempt: Attempt, { block, certificate, grown }
   const isSkipped = tip.height < checkpoint && checkpoint < height;
   if (isSkipped && !attempt.steps.some(({ header }) => header.height === checkpoint)) return;
   if (logSize < (eagerFrom(node) ?? Number.POSITIVE_INFINITY)) {
-    node.joining.trial ??= { tip, anchorHeight: height, untilMs: now.monotonicMs + 2 * node.sync.timeoutMs };
-    if (now.monotonicMs < node.joining.trial.untilMs) return;
+    node.joining.trial ??= { tip, anchorHeight: height, untilMs: now.monotonicMs + 2 * node.sync.timeoutMs, bytes: 0 };
+    if (now.monotonicMs < node.joining.trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height > tip.height && header.height <= height);
   const last = steps.at(-1);

@@ -226,7 +226,10 @@ function begin(
           });
       },
       consumed: () => undefined,
-      fault: (_peer, rejection) => void host.blamed.push(rejection),
+      fault(_peer, rejection) {
+        host.blamed.push(rejection);
+        for (const look of [...waiting]) look();
+      },
     },
     watch: {
       ...host.tracer,
