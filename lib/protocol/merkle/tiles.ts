@@ -23,7 +23,7 @@ export interface TileId {
 }
 
 const TILE_LEVELS = 8;
-const TILE_ENTRIES_MAX = 2 ** TILE_LEVELS;
+export const TILE_ENTRIES_MAX = 2 ** TILE_LEVELS;
 const STORED_ROWS: readonly number[] = [0, 2, 4, 6];
 
 /** How many tiers have a node in a log of this size: at most 7. */

@@ -13,7 +13,8 @@ import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { signedBytes } from "@/lib/protocol/chain/votes";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
-import { readNode, tileOf } from "@/lib/protocol/merkle/tiles";
+import { coverage, EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
+import { appendToTiles, readNode, TILE_ENTRIES_MAX, tileKey, tileOf } from "@/lib/protocol/merkle/tiles";
 import { unflip } from "./checksum";
 import type { Put, Reader, TableName } from "./engine";
 import { idsRecord, unpackIds } from "./idsRecord";
@@ -46,6 +47,8 @@ async function isConfirmed(reader: Reader, record: Put, bytes: Bytes): Promise<b
       );
       return decoded.value.every(({ id }, i) => id === ids[i]);
     }
+    case "tiles":
+      return isTileOfLog(reader, record.key, bytes);
     case "bodies":
       return isFinalBody(reader, record);
     case "blocks":
@@ -56,6 +59,28 @@ async function isConfirmed(reader: Reader, record: Put, bytes: Bytes): Promise<b
     default:
       return false;
   }
+}
+
+/**
+ * Whether the tile's upper rows follow from its entries, and the log's right edge leads to the root in the newest header.
+ * That root confirms the entries that have no parent yet. A pruned store lacks the IDs to rebuild such a tile from.
+ */
+async function isTileOfLog(reader: Reader, key: string, bytes: Bytes): Promise<boolean> {
+  const entries = Array.from({ length: TILE_ENTRIES_MAX }, (_, index) => readNode(bytes, { level: 0, index }) ?? []);
+  const again = appendToTiles(EMPTY_RANGE, entries.flat(), new Map()).tiles.get(tileKey({ tier: 0, column: 0 }));
+  const tipKey = (await reader.lastKey("blocks", EVERYTHING)) ?? "";
+  const tip = open("blocks", tipKey, blockRecord, await reader.get("blocks", tipKey));
+  if (again === undefined || !equalBytes(again, bytes) || typeof tip !== "object") return false;
+  const { logSize: size, logRoot } = tip.header;
+  const hashes: Bytes[] = [];
+  for (const node of coverage(0, size)) {
+    const at = tileRecordKey(tileOf(node).tier, tileOf(node).column);
+    const tile = at === key ? bytes : open("tiles", at, plainRecord, await reader.get("tiles", at));
+    const hash = typeof tile === "object" ? readNode(tile, node) : undefined;
+    if (hash === undefined) return false;
+    hashes.push(hash);
+  }
+  return equalBytes(rootOf({ size, hashes }), fromHex(logRoot));
 }
 
 function isSignedGenesis(bytes: Bytes): boolean {

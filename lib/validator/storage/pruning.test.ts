@@ -3,13 +3,18 @@ import "fake-indexeddb/auto";
 import { openDB } from "idb";
 import { beforeEach, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
+import type { LogRoot } from "@/lib/protocol/chain/ids";
+import { leafHashOf } from "@/lib/protocol/merkle/hasher";
+import { EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
+import { appendToTiles } from "@/lib/protocol/merkle/tiles";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { pruned, sealedWithWindow, setAfter, unboundedBlock } from "./contract/prunedSamples";
 import { lastOf, sampleIdentity, samplePublicKey } from "./contract/samples";
 import { flipBits } from "./contract/subjects";
 import type { DurableStore } from "./durable";
 import { TABLES } from "./engine";
-import { numberKey } from "./keys";
+import { numberKey, tileRecordKey } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";
 
 const options = { shape: { runIds: 8, bucketIds: 4, levels: 5 } };
@@ -83,6 +88,20 @@ test("a damaged mark of the kept history is rebuilt", async () => {
   const kept = await store.kept();
   await flipBits(database, "marks", "kept");
   expect([kept, (await (await openSeat(database, options)).boot()).kept]).toEqual([{ height: 7, logIndex: 11 }, kept]);
+});
+
+test("one flipped bit in a tile above pruned IDs is corrected, and heavier damage is reported", async () => {
+  const names = Array.from({ length: 5 * 256 }, (_, i) => `${i}`);
+  const first = unboundedBlock(undefined, names);
+  const { range, tiles } = appendToTiles(EMPTY_RANGE, first.txIds.map(leafHashOf), new Map());
+  const bytes = present(tiles.get("1/0"), "the tile above the five full ones");
+  const empty = unboundedBlock(first, []);
+  const anchor = { ...empty, header: { ...empty.header, logRoot: toHex(rootOf(range)) as LogRoot } };
+  await store.write({ final: { anchor: true, blocks: [anchor], tiles: [{ tier: 1, column: 0, bytes }] } });
+  await flipBits(database, "tiles", tileRecordKey(1, 0), 0b1);
+  expect(await store.tile(1, 0)).toEqual(bytes);
+  await flipBits(database, "tiles", tileRecordKey(1, 0));
+  await expect(store.tile(1, 0)).rejects.toMatchObject({ code: "failed" });
 });
 
 test("a damaged block does not stop pruning", async () => {

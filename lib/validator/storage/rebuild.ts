@@ -10,7 +10,7 @@ import type { Filled } from "@/lib/protocol/chain/logPart";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
 import { leafHash, nodeHash } from "@/lib/protocol/merkle/hasher";
 import { EMPTY_RANGE } from "@/lib/protocol/merkle/range";
-import { appendToTiles, readNode, tileKey } from "@/lib/protocol/merkle/tiles";
+import { appendToTiles, readNode, TILE_ENTRIES_MAX, tileKey } from "@/lib/protocol/merkle/tiles";
 import { corrected } from "./corrections";
 import type { Engine, Put, Reader, TableName } from "./engine";
 import { idsRecord, recordOf } from "./idsRecord";
@@ -146,15 +146,12 @@ async function lastBlockIn(reader: Reader, range: KeyRange): Promise<BlockRecord
 const openBlock = (key: string, value: Bytes | undefined): BlockRecord =>
   present(openWhole("blocks", key, blockRecord, value), "a block under its key");
 
-/** Entries of a full tile (lib/protocol/merkle/tiles.ts). */
-const TILE_ENTRIES = 256;
-
 /** Every tile has the format of the first tile of a log whose leaves are its entries. */
 async function tileAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const [tier = 0, column = 0] = key.split("/").map(numberOf);
   const logSize = (await lastBlockIn(reader, EVERYTHING))?.header.logSize ?? 0;
-  const from = column * TILE_ENTRIES;
-  const until = Math.min(from + TILE_ENTRIES, Math.floor(logSize / TILE_ENTRIES ** tier));
+  const from = column * TILE_ENTRIES_MAX;
+  const until = Math.min(from + TILE_ENTRIES_MAX, Math.floor(logSize / TILE_ENTRIES_MAX ** tier));
   const entries = await (tier === 0 ? leavesAt(reader, from, until) : rootsAt(reader, tier - 1, from, until));
   if (entries.length !== until - from) return undefined;
   const bytes = appendToTiles(EMPTY_RANGE, entries, new Map()).tiles.get(tileKey({ tier: 0, column: 0 }));
@@ -166,7 +163,7 @@ const leavesAt = async (reader: Reader, from: number, until: number): Promise<re
 
 /** The roots above the full tiles of these columns, up to the first tile that is missing. */
 async function rootsAt(reader: Reader, tier: number, from: number, until: number): Promise<readonly Bytes[]> {
-  const topRow = Math.log2(TILE_ENTRIES) - 1;
+  const topRow = Math.log2(TILE_ENTRIES_MAX) - 1;
   const roots: Bytes[] = [];
   for (let column = from; column < until; column++) {
     const key = tileRecordKey(tier, column);
