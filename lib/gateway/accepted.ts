@@ -8,6 +8,7 @@ export interface Accepted {
   add(networkId: NetworkId, id: TxId): Promise<void>;
   /** Call when transactions are final or have expired. */
   forget(ids: readonly TxId[]): void;
+  /** Forgets all transactions, and stops renewing the list until the next {@link add}. */
   close(): void;
 }
 
@@ -43,6 +44,7 @@ export function trackAccepted(list: PendingList): Accepted {
     close() {
       waiting.clear();
       clearTimeout(timer);
+      timer = undefined;
     },
   };
 }

@@ -14,8 +14,8 @@ import type { Observer } from "./observer";
 import { type ApiRefusal, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
 
-/** The transaction's ID if the archive has it, or null if the observer may decide. */
-type Found = Result<TxId | null, ApiRefusal>;
+/** The transaction's ID if the archive has it. Otherwise the log size up to which the archive lacks the transaction. */
+type Found = Result<{ readonly id: TxId } | { readonly searched: number }, ApiRefusal>;
 
 interface Table {
   readonly archive: TableArchive | null;
@@ -35,20 +35,20 @@ async function lookUp(table: Table, txs: readonly GivenTransaction[]): Promise<r
   if (archive === null) return all(err(BEHIND));
   const { networkId, params } = archive.config;
   const windowFrom = (): number => windowStart(params, Math.max(observer.view().final, archive.tip.logSize));
-  if (windowFrom() === 0) return all(ok(null));
+  if (windowFrom() === 0) return all(ok({ searched: 0 }));
   const ids = txs.map((tx) => txIdOf(networkId, { version: TRANSACTION_VERSION, ...tx }));
   try {
     // Entries between the archive's tip and the observer's window would be checked by neither.
     if (archive.tip.logSize < windowFrom()) await table.archived(observer.view().tip.height);
     const searched = archive.tip.logSize;
     const archived = await archive.among(ids);
-    return ids.map((id) => (archived.has(id) ? ok(id) : searched < windowFrom() ? err(BEHIND) : ok(null)));
+    return ids.map((id) => (archived.has(id) ? ok({ id }) : searched < windowFrom() ? err(BEHIND) : ok({ searched })));
   } catch (fault) {
     if (fault instanceof DatabaseFault) return all(err(databaseRefusal(fault.trouble)));
     throw fault;
   }
 }
 
-const BEHIND = refuse("not-ready", "the archive is too far behind to check for a duplicate; try again later", {
+export const BEHIND = refuse("not-ready", "the archive is too far behind to check for a duplicate; try again later", {
   retryAfterMs: 1_000,
 });

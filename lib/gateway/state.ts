@@ -3,6 +3,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { Json } from "@/lib/protocol/lightClient/json";
+import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import { STRANDED } from "@/lib/validator/machine/state/logRoom";
 import { prunedRefusal } from "./answers";
 import type { TableArchive } from "./archive/archive";
@@ -40,7 +41,7 @@ async function observedState(table: GatewayTable, archive: TableArchive, id: TxI
       const isWhole = archive.first === 1 && archive.tip.height >= height;
       return (await finalState(table, archive, id)) ?? ok(isWhole ? { id, type: "unknown" } : { id, ...status });
     }
-    return ok({ id, ...status });
+    return ok({ id, ...(status.type === "pooled" && table.isCutOff() ? EXPIRED : status) });
   } catch (fault) {
     return err(refusalOf(fault));
   }

@@ -7,10 +7,11 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { NodeError } from "@/lib/validator/session/node";
 import { trackAccepted } from "./accepted";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
 import { type ArchivingDeps, catchUp, createArchiving, halt, startArchiving, untilArchived } from "./archiving";
-import { createDuplicateCheck } from "./duplicates";
+import { BEHIND, createDuplicateCheck } from "./duplicates";
 import { NO_OBSERVER, OBSERVER_DOWN, type Observer } from "./observer";
 import { type ApiRefusal, isApiCode, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
@@ -32,6 +33,11 @@ export interface GatewayTable {
   submit(tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>>;
   /** Whether another gateway on the same database has accepted a transaction. */
   isPendingElsewhere(id: TxId): Promise<boolean>;
+  /**
+   * True if all peers have pruned the observer's next block. Validators then ignore the observer's transactions (P19), and
+   * the observer cannot find out whether they are final.
+   */
+  isCutOff(): boolean;
   /** What is wrong with this table at present. */
   faults(): Readonly<Record<TableFault, boolean>>;
   /** Opens the archive of a verified record, if none is open. Resolves after the first try; later ones follow. */
@@ -65,6 +71,7 @@ export function createTable(deps: TableDeps): GatewayTable {
   const accepted = pending && trackAccepted(pending);
   let networkId: NetworkId | null = null;
   let isUnbounded = false;
+  let cutOffAt: Height | null = null;
   let opening: Promise<void> | undefined;
 
   const table: GatewayTable = {
@@ -88,6 +95,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     opened: async () => opening,
     archived: (height) => untilArchived(archiving, height),
     catchUp: () => catchUp(archiving),
+    isCutOff: () => cutOffAt !== null && cutOffAt === observer.view().tip.height,
     faults: () => ({
       halted: archiving.isHalted,
       observer: observer.fault() !== null,
@@ -111,16 +119,19 @@ export function createTable(deps: TableDeps): GatewayTable {
   };
   const findDuplicate = createDuplicateCheck(table);
   async function submitOnce(tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>> {
-    const found = isUnbounded ? await findDuplicate(tx) : ok(null);
+    if (!isUnbounded) return submitTo(observer, tx);
+    const found = await findDuplicate(tx);
     if (!found.ok) return found;
-    return found.value === null ? submitTo(observer, tx) : ok({ id: found.value, duplicate: true });
+    if ("id" in found.value) return ok({ id: found.value.id, duplicate: true });
+    return table.isCutOff() ? err(CUT_OFF) : submitTo(observer, tx, found.value.searched);
   }
   table.grown.add(({ txIds }) => accepted?.forget(txIds));
   observer.on("expired", ({ ids }) => accepted?.forget(ids));
   observer.on("final", () => archiving.follower?.wake());
   observer.on("pruned", ({ firstKept }) => {
-    const lacking = `${observer.view().tip.height + 1} to ${firstKept - 1}`;
-    warn("pruned", `the archive cannot grow, because all peers have pruned blocks ${lacking}`);
+    cutOffAt = observer.view().tip.height;
+    accepted?.close();
+    warn("pruned", `the archive cannot grow, because all peers have pruned blocks ${cutOffAt + 1} to ${firstKept - 1}`);
   });
   observer.on("halted", () => halt(archiving));
   archiving.halts.add(() => accepted?.close());
@@ -154,18 +165,30 @@ export function readyFault({ room, archive, observer }: GatewayTable): string | 
   return undefined;
 }
 
-/** Accepted once the observer has stored it durably: it brings it to the seats, after a crash too. */
-async function submitTo(observer: Observer, tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>> {
+/**
+ * A transaction is accepted once the observer has stored it durably. The observer forwards it, also after a crash.
+ * @param retryFrom the log size up to which the archive lacks the transaction. The observer refuses the transaction if its
+ * window has moved past that size since the lookup.
+ */
+async function submitTo(
+  observer: Observer,
+  tx: GivenTransaction,
+  retryFrom?: number,
+): Promise<Result<Submitted, ApiRefusal>> {
   if (!observer.isDurable()) return err(NOT_KEPT);
   try {
-    const { txId, duplicate } = await observer.ask({ type: "submit", ...tx });
+    const { txId, duplicate } = await observer.ask({ type: "submit", ...tx, retryFrom });
     return ok({ id: txId, duplicate });
   } catch (fault) {
-    return err(refusalOf(fault));
+    return err(fault instanceof NodeError && fault.code === "expired" ? BEHIND : refusalOf(fault));
   }
 }
 
 const NOT_KEPT = refuse("storage-full", "the gateway could not store the transaction on its disk");
+
+const CUT_OFF = refuse("not-ready", "all peers have pruned blocks that this gateway lacks; use another gateway", {
+  retryAfterMs: 5_000,
+});
 
 /** After about a block's time there may be room again. */
 const RETRY_AFTER_MS = 1_000;

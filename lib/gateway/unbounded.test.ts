@@ -42,6 +42,16 @@ test("P20: an ID that is ordered again is archived twice, found at its first pla
   expect(metrics).not.toMatch(/^roundtable_log_used_ratio/m);
 });
 
+test("P20: a submission must be retried if the window passes the archive's tip after the lookup", async () => {
+  const chain = await lateChain(0, 0);
+  await chain.add([txOf("a")]);
+  const { ask, observed } = await serve(chain, 1);
+  observed.windowFrom = 1;
+  expect(await ask("/transactions", { text: "b" })).toMatchObject({ status: 503, code: "not-ready", retryable: true });
+  observed.windowFrom = 0;
+  expect(await ask("/transactions", { text: "b" })).toMatchObject({ duplicate: false });
+});
+
 test.each([
   ["a full archive decides that it is not final", 1, { type: "unknown" }],
   ["an archive that starts at an anchor cannot tell", 2, { type: "refused", code: "expired" }],

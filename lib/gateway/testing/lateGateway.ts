@@ -22,6 +22,7 @@ import { wideLog } from "@/lib/protocol/merkle/testing/wideLog";
 import { openTiles } from "@/lib/protocol/merkle/tiles";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { TxStatus } from "@/lib/trace/trace";
+import { NodeError } from "@/lib/validator/session/node";
 
 export interface LateGateway {
   /** The server's origin. */
@@ -35,6 +36,8 @@ export interface LateGateway {
 interface Observed {
   /** The first height that the observer has. */
   first: number;
+  /** Where the observer's window starts by the time that a submission reaches the observer. */
+  windowFrom: number;
   /** What the observer says about every transaction. */
   status: TxStatus;
   /** The IDs that reached the observer. */
@@ -47,7 +50,7 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
   const archive = await openArchive(folder, process.env.ROUNDTABLE_POSTGRES);
   const warnings: string[] = [];
   const warn = (code: string, detail: string) => void warnings.push(`${code}: ${detail}`);
-  const observed: Observed = { first, status: { type: "unknown" }, submitted: [] };
+  const observed: Observed = { first, windowFrom: 0, status: { type: "unknown" }, submitted: [] };
   const observer = observerOf(chain, observed);
   const room = chain.table.genesis.roomCode;
   const table = createTable({ room, observer, archive, isShared: false, wasHalted: false, warn });
@@ -102,6 +105,8 @@ function observerOf(chain: GrowingChain, observed: Observed): Observer {
       case "transaction":
         return { type: "transaction", status: observed.status };
       case "submit": {
+        if ((question.retryFrom ?? Number.POSITIVE_INFINITY) < observed.windowFrom)
+          throw new NodeError("expired", "the transaction may be final below the window");
         const txId = txIdOf(chain.table.networkId, { ...question, version: 1 });
         observed.submitted.push(txId);
         return { type: "submit", txId, duplicate: false };
