@@ -56,6 +56,9 @@ export function acknowledge(step: RoomStep, acknowledgement: Verified<SignedAckn
  * Takes a verified record from a member. Before sealing, only a network that this server drafted is accepted: some seat
  * has started with it and refuses later drafts. After sealing, another network under the same code is listed, never
  * merged.
+ *
+ * A pinned room gives way to any record (P36). Every peer can pin a code that the server has lost, and must not be able
+ * to keep that code's running table out.
  */
 export function listRecord(step: RoomStep, proven: Verified<ProvenRecord>): RoomStep {
   const { room } = step;
@@ -65,12 +68,15 @@ export function listRecord(step: RoomStep, proven: Verified<ProvenRecord>): Room
   const listed = room.phase.type === "sealed" ? room.phase.records : [];
   if (listed.some((known) => known.networkId === networkId)) return step;
   const forgotten = room.phase.type === "closed";
-  if (listed.length === 0 && !forgotten && !room.drafted.includes(networkId))
+  const isForeign = listed.length === 0 && !forgotten && !room.drafted.includes(networkId);
+  if (isForeign && room.pinned === undefined)
     return refusing(step, "wrong-network", `got a record of network ${networkId}, which was never drafted here`);
+  const { name, params, validators } = record.genesis;
+  const restored = isForeign && { name, params, seatsMax: validators.length, pinned: undefined, drafted: [] };
   const kept = makeRoom(room, listed);
   if (kept === undefined) return refusing(step, "records-full", `the room already lists ${listed.length} networks`);
   const [first = proven, ...rest] = [...kept, proven];
-  return say(changed(step, { seats: [], phase: { type: "sealed", records: [first, ...rest] } }), {
+  return say(changed(step, { ...restored, seats: [], phase: { type: "sealed", records: [first, ...rest] } }), {
     type: "sealed",
     record,
   });

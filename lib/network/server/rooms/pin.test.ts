@@ -73,3 +73,12 @@ test("P36: a founder reopens a room that was empty for a day", async () => {
   expect(server.hub.rooms.get(CODE)?.room.phase.type).not.toBe("open");
   expect([await pin(2), entry().room.phase.type]).toEqual([undefined, "open"]);
 });
+
+test("P36: a genesis that is pinned under the code of a running table does not keep that table out", async () => {
+  const { server, entry } = await pinned();
+  const running = { ...genesis, name: "the running table" };
+  expect(await server.hub.rooms.apply(CODE, recordOf({ genesis: running, attempt: 0 }))).toMatchObject({ ok: true });
+  expect(entry().room).toMatchObject({ name: running.name, pinned: undefined, phase: { type: "sealed" } });
+  // The pinned genesis was open to programs, and the running table does not inherit that.
+  expect(listTables(entry())).toMatchObject([{ access: "unknown" }]);
+});

@@ -45,7 +45,10 @@ function conflictWith({ room }: RoomEntry, networkId: NetworkId, { api }: Pinned
   const { phase, pinned, drafted, code } = room;
   const networks = phase.type === "sealed" ? phase.records.map((record) => record.networkId) : pinned ? drafted : [];
   if (!networks.includes(networkId))
-    return refuse("wrong-network", `room ${code} on this server belongs to another table than the genesis file`);
+    return refuse(
+      "wrong-network",
+      `room ${code} on this server belongs to another table than the genesis file: use another server, or write a new genesis file if the table has not started`,
+    );
   return phase.type === "sealed" || pinned?.api === api
     ? undefined
     : refuse("wrong-network", `got a genesis file with "api": ${api}, but another founder's file has ${!api}`);
