@@ -36,8 +36,8 @@ async function recordOf(attempt: number): Promise<SignedGenesis> {
   return { genesis, attempt, acknowledgements: [signature] };
 }
 
-/** A validator with an empty store, two seconds after it has created the store. */
-async function startAt(createdAtMs: number, pinned: PinnedGenesis | null = FILE) {
+/** A validator with an empty store, two seconds after it has opened the store. */
+async function startAt(createdAtMs: number, pinned: PinnedGenesis | null = FILE, openedAtMs = createdAtMs) {
   const { roomCode } = genesis;
   const { stored } = await generateSigningKey();
   const tables = emptyTables({ roomCode, signingKey: stored, vrfSecret: vrfKeygen(), purpose: "seat", createdAtMs });
@@ -45,7 +45,9 @@ async function startAt(createdAtMs: number, pinned: PinnedGenesis | null = FILE)
   const reopen = async () => ({ store, image: await store.boot() });
   const opened = { ...(await reopen()), keys, why: null, durable: true, isOfKeyFile: true, reopen, release: () => {} };
   const open = { roomCode, networkId: networkIdOf(genesis), pinned: pinned ?? undefined };
-  const lobby = createLobby(open, opened, createVerifier(crypto.subtle), () => createdAtMs + 2_000);
+  let nowMs = openedAtMs;
+  const lobby = createLobby(open, opened, createVerifier(crypto.subtle), () => nowMs);
+  nowMs += 2_000;
   return { ...lobby, isIntact: async () => (await store.boot()).intact };
 }
 
@@ -92,4 +94,17 @@ test("P36: a key file signs nothing without a genesis file", async () => {
 test("P36: a founder waits for an attempt that is a few seconds ahead", () => {
   const waits = [FIRST - 1, FIRST + 2, FIRST + 60].map((attempt) => waitBeforeSigningMs(FILE, attempt, START_MS));
   expect(waits).toEqual([0, 3_010, 0]);
+});
+
+test("P36: a store that was created while the clock was a year ahead founds the table once the clock is correct", async () => {
+  const founder = await startAt(START_MS + 365 * 86_400_000, FILE, START_MS);
+  expect(await founder.acknowledge(genesis, FIRST - 1)).toMatchObject({ ok: false });
+  expect(await founder.acknowledge(genesis, FIRST)).toMatchObject({ ok: true });
+});
+
+test("P36: a founder names a genesis file from the future as the cause", async () => {
+  const founder = await startAt(WRITTEN_MS - 3_600_000);
+  expect(await founder.acknowledge(genesis, 0)).toMatchObject({
+    error: { detail: expect.stringContaining("write a new genesis file") },
+  });
 });

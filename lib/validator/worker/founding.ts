@@ -30,6 +30,8 @@ export function pinnedDraftFault(
   const timeMs = timeOfAttempt(pinned, attempt);
   if (timeMs === null) return `got attempt ${attempt}, which contradicts "api": ${pinned.api} in the genesis file`;
   if (timeMs <= createdAtMs) return `got attempt ${attempt}, which is older than this validator's store`;
+  if (pinned.genesis.genesisTimeMs > nowMs)
+    return `got a genesis file dated ${pinned.genesis.genesisTimeMs - nowMs} ms ahead of the local clock: check this clock, or write a new genesis file on a machine with a correct clock`;
   if (timeMs > nowMs) return `got an attempt ${timeMs - nowMs} ms ahead of the local clock: check the founders' clocks`;
   return undefined;
 }

@@ -52,6 +52,8 @@ export function createLobby(
   let begun = opened.image.sealed !== null;
   const { store, keys, isOfKeyFile = false } = opened;
   const { signingKey, vrfKey } = publicKeysOf(opened);
+  // P36: a store that is dated in the future was created while the clock was ahead. It existed by now at the latest.
+  const createdAtMs = Math.min(opened.image.identity.createdAtMs, wallMs());
   // One after another: else a table could begin between the check of a draft and its signature.
   const inTurn = createSerialQueue();
 
@@ -59,7 +61,6 @@ export function createLobby(
     const seat = signingKey === null ? null : seatOf(table, signingKey);
     if (genesis.roomCode !== roomCode) return `got a draft for room ${genesis.roomCode}, want ${roomCode}`;
     if (seat === null || genesis.validators[seat]?.vrfKey !== vrfKey) return "got a draft without this seat's keys";
-    const { createdAtMs } = opened.image.identity;
     const fault =
       pinned === undefined
         ? composedDraftFault(genesis, opened, wallMs())
