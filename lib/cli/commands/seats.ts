@@ -29,10 +29,11 @@ interface Wanted {
 
 const OPTIONS = { data: { type: "string" }, seat: { type: "string" }, json: { type: "boolean" } } as const;
 
+const REPEAT = "If it restarts before the change is final, repeat this command.";
 const CONFIRMATIONS: Readonly<Record<Exclude<SeatsRequest["action"], "list">, string>> = {
   "stand-in": "This process now waits for a seat.",
-  vouch: "This validator now vouches for the newcomer.",
-  "hand-over": "This validator now offers its seat. Keep it running until the list no longer shows it.",
+  vouch: `This validator now vouches for the newcomer. ${REPEAT}`,
+  "hand-over": `This validator now offers its seat. Keep it running until the list no longer shows it. ${REPEAT}`,
 };
 
 /** The seats API words these errors for a tab. */

@@ -12,6 +12,7 @@ export function lineOf(event: HeadlessEvent): string {
     case "table":
       return `${event.seat === null ? "watching" : `seat ${event.seat} of`} ${event.validators.join(", ")}`;
     case "mode":
+      if (event.why === "memory-lost") return `${event.mode}: ${event.why}: ${MEMORY_LOST}`;
       return event.why === undefined ? event.mode : `${event.mode}: ${event.why}`;
     case "block": {
       const votes = event.signers === null ? "by sync" : countOf(event.signers.length, "finality vote");
@@ -76,6 +77,10 @@ const WORDS: Readonly<Record<string, string>> = {
   "seat-lost":
     "the key is missing from the seat's file, so this seat cannot be used again: choose another folder with --data",
 };
+
+/** P17: an empty store starts in the genesis set, so a table that has grown since then also gives this reason. */
+const MEMORY_LOST =
+  "this key may have voted with a lost data folder, and a table of three or fewer seats cannot recover from that. If the table has four or more seats by now, restart this validator after it has caught up";
 
 function whyOf({ code, detail }: { readonly code: string; readonly detail: string }): string {
   const words = WORDS[code];
