@@ -68,8 +68,8 @@ export interface Seating {
   /** The own seat; null for an observer. */
   readonly seat: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;
-  /** P36: set if the store is marked as `forgot`. Says whether a newcomer that gets a seat here may have voted before. */
-  readonly memory?: "lost" | "complete";
+  /** P36: true if a newcomer that gets its seat here may have voted with another store. */
+  readonly mayHaveVoted?: boolean | undefined;
 }
 
 export interface BuiltBlock {

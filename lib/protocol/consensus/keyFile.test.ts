@@ -1,7 +1,6 @@
 /** P36: the consensus core's part for a validator whose keys may outlive its store. */
 import { expect, test } from "vitest";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
-import type { Seating } from "./input";
 import { block, finalized, peerOf, status, tipAfter } from "./testing/testMessages";
 import { createTestSeat } from "./testing/testSeat";
 
@@ -15,21 +14,44 @@ test("P36: a founder listens without a time limit until f + 1 others have starte
   expect(seat.state.mode.type).toBe("active");
 });
 
-test.each<readonly [NonNullable<Seating["memory"]>, string, string]>([
-  ["lost", "amnesiac", "forgot"],
-  ["complete", "active", "raiseFloor"],
-])("P36: a newcomer whose memory is %s is %s in its new seat", (memory, mode, effect) => {
+/** Finalizes block 1, which changes the set, and gives seat 1 of the new set to this validator. */
+function changeSet(seat: ReturnType<typeof createTestSeat>, mayHaveVoted = false) {
   const made = block(sampleTable(4, { clearingMs: 0 }), 3, { round: 0 });
-  const seat = createTestSeat({ seat: null });
   const certificate = finalized(made.blockId, [0, 2, 3], { round: 0 });
   seat.hear(2, certificate);
   const peers = new Map([0, 2, 3].map((other) => [peerOf(other), other]));
-  const effects = seat.dispatch({
-    type: "decided",
-    tip: tipAfter(made),
-    certificate,
-    seating: { seat: 1, peers, memory },
-  });
+  const seating = { seat: 1, peers, mayHaveVoted };
+  return seat.dispatch({ type: "decided", tip: tipAfter(made), certificate, seating });
+}
+
+test.each([
+  [true, "amnesiac"],
+  [false, "active"],
+])("P36: a newcomer with mayHaveVoted %s is %s in its new seat", (mayHaveVoted, mode) => {
+  const seat = createTestSeat({ seat: null });
+  changeSet(seat, mayHaveVoted);
   expect(seat.state.mode.type).toBe(mode);
-  expect(effects.map(({ type }) => type)).toContain(effect);
+});
+
+/** A restored key that has heard from three founders, which are all still at the genesis. */
+function raisingFloor() {
+  const seat = createTestSeat({ seat: 1 });
+  seat.dispatch({ type: "forgot" });
+  for (const other of [0, 2, 3]) seat.hear(other, status({ height: 1, tipId: seat.state.tip.id }));
+  return seat;
+}
+
+test("P17: a floor from the validators of an earlier set does not count in the next set", () => {
+  const seat = raisingFloor();
+  seat.dispatch({ type: "floorRaised", voteFloor: 4 });
+  expect(seat.state.mode.type).toBe("active");
+  expect(changeSet(seat)).toContainEqual({ type: "forgot" });
+  expect(seat.state.mode.type).toBe("amnesiac");
+});
+
+test("P17: such a floor does not end the recovery if the set changes during its write", () => {
+  const seat = raisingFloor();
+  changeSet(seat);
+  seat.dispatch({ type: "floorRaised", voteFloor: 4 });
+  expect(seat.state.mode.type).toBe("amnesiac");
 });

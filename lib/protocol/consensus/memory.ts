@@ -6,6 +6,7 @@
  */
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { type SlotMessage, sameValue, slotOf } from "@/lib/protocol/chain/votes";
+import type { State } from "./state";
 import { broadcastStatus } from "./status";
 import { draftState, emit, note, type StepContext } from "./stepContext";
 
@@ -43,12 +44,22 @@ function observe(context: StepContext): void {
   state.mode = { type: "active" };
 }
 
-/** P17: own votes may have been lost. With n ≤ 3 there are not q others to recover from, so the seat only observes. */
+/** P17: false for a table of at most three seats, where there are not q others to recover from. */
+export const canRecover = (n: number): boolean => n > 3;
+
+/**
+ * P17: true if the seat has raised its floor and is still well below it. The floor covers only the set that reported the
+ * heights, because a later set can decide without those validators. If the set changes now, the seat must recover again.
+ */
+export const isAwaitingFloor = ({ seat, voteFloor, current }: State, table: StepContext["table"]): boolean =>
+  seat !== null && voteFloor > current.height + 1 && canRecover(table.n);
+
+/** P17: own votes may have been lost. A seat that cannot recover only observes. */
 export function enterAmnesia(context: StepContext): void {
   const { n, q } = context.table;
   if (context.state.mode.type === "amnesiac" || context.state.seat === null) return;
   emit(context, { type: "forgot" });
-  if (n - 1 < q) {
+  if (!canRecover(n)) {
     observe(context);
     emit(context, { type: "standDown", reason: "memory-lost" });
     return;
@@ -93,16 +104,18 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
   const raising = heights.size >= q;
   draftState(context).mode = { type: "amnesiac", heights, raising };
   note(context, { type: "amnesia", heard: heights.size, needed: q });
-  if (raising)
-    emit(context, {
-      type: "raiseFloor",
-      voteFloor: Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS,
-    });
+  if (!raising) return;
+  const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;
+  // Set before the write completes, so that `isAwaitingFloor` holds for a change of the set that is written meanwhile.
+  draftState(context).voteFloor = voteFloor;
+  emit(context, { type: "raiseFloor", voteFloor });
 }
 
 export function onFloorRaised(context: StepContext, voteFloor: Height): void {
   draftState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
-  if (context.state.mode.type !== "amnesiac") return;
+  const { mode } = context.state;
+  // If the set has changed during the write, the seat is collecting heights again.
+  if (mode.type !== "amnesiac" || !mode.raising) return;
   draftState(context).mode = { type: "active" };
   note(context, { type: "voting" });
 }

@@ -5,11 +5,11 @@
 
 import type { PeerId } from "@/lib/base/peer";
 import type { Seating } from "./input";
-import { enterAmnesia } from "./memory";
+import { enterAmnesia, isAwaitingFloor } from "./memory";
 import type { PeerState } from "./state";
 import { draftState, emit, note, type StepContext } from "./stepContext";
 
-export function changeSeats(context: StepContext, { seat, peers, memory }: Seating): void {
+export function changeSeats(context: StepContext, { seat, peers, mayHaveVoted }: Seating): void {
   const { state } = context;
   const renumbered = new Map<PeerId, PeerState>();
   for (const [id, peer] of state.peers) renumbered.set(id, { ...peer, seat: peers.get(id) ?? null });
@@ -25,12 +25,12 @@ export function changeSeats(context: StepContext, { seat, peers, memory }: Seati
   // A newcomer has never voted, unless its keys come from a key file and had another store before (P36).
   if (state.seat === null) {
     if (state.mode.type !== "stopped") draftState(context).mode = { type: "active" };
-    if (memory === "lost" && state.mode.type !== "stopped") return enterAmnesia(context);
-    // Storing the floor clears the mark.
-    if (memory === "complete") emit(context, { type: "raiseFloor", voteFloor: state.voteFloor });
+    if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);
     return note(context, { type: "voting" });
   }
   // What others have said counts by seat, so it is asked for again (P17).
   if (state.mode.type === "listening") draftState(context).mode = { type: "listening", heard: new Set() };
-  if (state.mode.type === "amnesiac") draftState(context).mode = { ...state.mode, heights: new Map() };
+  if (state.mode.type === "amnesiac")
+    draftState(context).mode = { type: "amnesiac", heights: new Map(), raising: false };
+  else if (state.mode.type !== "stopped" && isAwaitingFloor(state, context.table)) enterAmnesia(context);
 }

@@ -12,7 +12,7 @@ import { assembled } from "@/lib/protocol/gossip/assembly";
 import { noteHead } from "@/lib/protocol/sync/sync";
 import { fetchBlock } from "@/lib/validator/machine/blocks/blocks";
 import { gatherBlock } from "@/lib/validator/machine/blocks/gather";
-import { hear } from "@/lib/validator/machine/membership/absence";
+import { hear, noteVoter } from "@/lib/validator/machine/membership/absence";
 import { onRoundBegan } from "@/lib/validator/machine/mempool/spreading";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { decideBlock } from "@/lib/validator/machine/sync/finalize";
@@ -68,7 +68,8 @@ function translate(context: Context, effect: Effect): void {
     }
     case "raiseFloor": {
       const { voteFloor } = effect;
-      const batch = { voteFloor, forgot: false };
+      // P17: the mark stays if a change of the set is being written, because the recovery starts again in the new set.
+      const batch = { voteFloor, forgot: (node.writing?.set ?? null) !== null };
       out.push({ type: "write", batch, vote: null, purpose: { type: "floor", voteFloor } });
       return;
     }
@@ -78,6 +79,7 @@ function translate(context: Context, effect: Effect): void {
     case "roundBegan":
       return onRoundBegan(context);
     case "heard":
+      noteVoter(node, effect.seat);
       return hear(node, effect.seat, context.now.monotonicMs);
     case "note":
       return trace(context, effect.note);

@@ -165,10 +165,12 @@ function apply(context: Context, input: NodeInput): void {
  * may have changed since the link opened.
  */
 function neighbourOf(
-  { table, peers }: NodeState,
+  { table, peers, seating }: NodeState,
   { seat, key, session = null }: Extract<NodeInput, { type: "peerUp" }>,
 ): Neighbour {
   const own = key ?? (seat === null ? null : (table.validators[seat]?.signingKey ?? null));
+  // P31: the peer may have returned with an empty store.
+  if (own !== null) seating.voters.delete(own);
   return {
     seat: own === null ? null : seatOf(table, own),
     key: own,

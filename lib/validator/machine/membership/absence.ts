@@ -3,6 +3,7 @@
  * finalized but no vote or Status message arrives from it. Time during which the local validator was suspended, or was
  * not connected to a quorum, does not count.
  */
+import { present } from "@/lib/base/assert";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -24,6 +25,25 @@ export function presentSeats({ core, peers }: NodeState): ReadonlySet<Seat> {
   const here = new Set<Seat>(core.seat === null ? [] : [core.seat]);
   for (const { seat, network } of peers.values()) if (seat !== null && network === "ours") here.add(seat);
   return here;
+}
+
+/** Records that this node has counted a vote of this seat, alone or in a finality certificate. */
+export function noteVoter({ table, seating }: NodeState, seat: Seat): void {
+  const key = table.validators[seat]?.signingKey;
+  if (key !== undefined) seating.voters.add(key);
+}
+
+/**
+ * P31: the online seats on which a new validator set can rely. A validator with a key file skips three heights after it
+ * gets its seat or a new store (P36). If the new set needed its vote for those heights, the table would stop for good.
+ */
+export function votingSeats(node: NodeState): readonly Seat[] {
+  const { table, core, seating } = node;
+  const isVoting = (seat: Seat): boolean =>
+    seat === core.seat
+      ? core.voteFloor <= core.current.height
+      : seating.voters.has(present(table.validators[seat], "a validator").signingKey);
+  return [...presentSeats(node)].filter((seat) => table.params.dedupWindow === undefined || isVoting(seat));
 }
 
 /**
@@ -59,6 +79,7 @@ export function welcome({ seating, table }: NodeState, before: ChainConfig, nowM
   const isIn = ({ validators }: ChainConfig, key: PublicKey): boolean =>
     validators.some(({ signingKey }) => signingKey === key);
   for (const key of seating.heardMs.keys()) if (!isIn(table, key)) seating.heardMs.delete(key);
+  for (const key of seating.voters) if (!isIn(table, key)) seating.voters.delete(key);
   for (const { signingKey } of table.validators) if (!isIn(before, signingKey)) seating.heardMs.set(signingKey, nowMs);
 }
 

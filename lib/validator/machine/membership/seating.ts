@@ -26,7 +26,7 @@ import type { SeatingPurpose } from "@/lib/validator/machine/state/effect";
 import { isStranded } from "@/lib/validator/machine/state/logRoom";
 import { ASK_HEIGHTS_MAX, ASKS_MAX, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { isAway, LOOK_MS, minds, presentSeats, silentSince, welcome } from "./absence";
+import { isAway, LOOK_MS, minds, silentSince, votingSeats, welcome } from "./absence";
 import { isAskedBy, keepAsk, keysOf, linkedNewcomers } from "./asks";
 import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
 
@@ -183,7 +183,7 @@ function isPossible(node: NodeState, change: SeatChange): boolean {
   const next = core.tip.height + 1;
   if (changeFault(table, change, next) !== undefined || change.until > core.tip.height + ASK_HEIGHTS_MAX) return false;
   const n = table.n + (change.type === "add" ? 1 : change.type === "remove" ? -1 : 0);
-  const staying = [...presentSeats(node)].filter((seat) => change.type === "add" || seat !== change.seat).length;
+  const staying = votingSeats(node).filter((seat) => change.type === "add" || seat !== change.seat).length;
   // A quorum of the new validator set must be online. If the new set has four or more seats, count only the current
   // validators that stay in it. With fewer seats, a quorum needs every seat, so count the newcomer too.
   if (staying + (change.type !== "remove" && n < 4 ? 1 : 0) < quorum(n)) return false;

@@ -19,6 +19,7 @@ import {
   vouchersNeeded,
 } from "@/lib/protocol/chain/seatChange";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
+import { canRecover } from "@/lib/protocol/consensus/memory";
 import { pooledTx } from "@/lib/protocol/mempool/pool";
 import { NO_REQUEST, storeSubmission } from "@/lib/validator/machine/mempool/transactions";
 import type { Context } from "@/lib/validator/machine/state/context";
@@ -170,7 +171,18 @@ export function gather(context: Context, id: ChangeId, { change, consent, approv
   const tx = changeTransaction({ change, consent, approvals: bySeat }, Uint8Array.of(own.submissions & 0xff));
   own.submissions++;
   own.txId = txIdOf(node.table.networkId, tx);
+  if (node.seating.mayHaveVoted && change.type !== "remove") clearMarkIfSmall(context, change);
   storeSubmission(context, NO_REQUEST, own.txId, tx);
+}
+
+/**
+ * P36: a table that is too small for the recovery of P17 tolerates no faulty validator. There, fresh approvals prove
+ * that the key has had no seat. The write precedes the change, so a newcomer that restarts keeps this proof.
+ */
+function clearMarkIfSmall({ node, out }: Context, { type }: SeatChange): void {
+  if (canRecover(node.table.n + (type === "add" ? 1 : 0))) return;
+  node.seating.mayHaveVoted = false;
+  out.push({ type: "write", batch: { forgot: false }, vote: null, purpose: { type: "nothing" } });
 }
 
 const wordsFirst = (a: Approval, b: Approval): number => Number(b.vouched) - Number(a.vouched) || a.seat - b.seat;

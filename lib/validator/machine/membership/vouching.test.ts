@@ -8,14 +8,20 @@ import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
+import { carrying, nullifyVote, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
 import { keysOf } from "./asks";
 
 const NEWCOMER = "newcomer" as PeerId;
+
+// Derive real keys. The sample keys are not points on the curve, so a validator set with them would not be approved.
+const keyOf = (i: number) => toHex(vrfKey(new Uint8Array(32).fill(i)).publicKey) as PublicKey;
+const validatorOf = (i: number) => ({ signingKey: keyOf(2 * i), vrfKey: keyOf(2 * i + 1), name: `seat ${i}` });
 
 /**
  * Sets up a validator that receives a newcomer's seat request through another peer. The person running the validator
@@ -56,9 +62,6 @@ test("a validator that hands over its own seat stops inviting the newcomer to an
 test("a validator that has approved a takeover approves it again when its user vouches", () => {
   const own = createTestNode({ params: { awayMs: 120_000 } });
   const { node } = own;
-  // Derive real keys. The sample keys are not points on the curve, so a validator set with them would not be approved.
-  const keyOf = (i: number) => toHex(vrfKey(new Uint8Array(32).fill(i)).publicKey) as PublicKey;
-  const validatorOf = (i: number) => ({ signingKey: keyOf(2 * i), vrfKey: keyOf(2 * i + 1), name: `seat ${i}` });
   node.table = withSet(node.table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
   const newcomer = validatorOf(4);
   for (const seat of [0, 2]) own.link(seat);
@@ -81,4 +84,26 @@ test("a validator that has approved a takeover approves it again when its user v
   expect([look(), look()]).toEqual([[false], []]);
   expect(sign(own.dispatch({ type: "vouch", key: newcomer.signingKey, seat: null }))).toEqual([true]);
   expect(look()).toEqual([]);
+});
+
+test("P31: in version 3, a connected validator counts towards the new set's quorum only after it has voted", () => {
+  const own = createTestNode({ params: unboundedParams({ ...PRESETS.live, awayMs: 0 }) });
+  const { node } = own;
+  node.table = withSet(node.table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
+  const newcomer = validatorOf(4);
+  for (const seat of [0, 2]) own.link(seat);
+  own.dispatch({ type: "peerUp", peer: NEWCOMER, seat: null, key: newcomer.signingKey });
+  own.hear(NEWCOMER, { type: "hello", sealed: own.sealed });
+  node.seating.knownSince.set(keysOf(newcomer), -3);
+  const about = { before: present(node.table.setHash, "a set hash"), until: 100, seat: 3, newcomer };
+  own.hear(NEWCOMER, { type: "ask", change: { type: "replace", ...about }, consent: NO_CONSENT });
+  const approves = (): boolean =>
+    effectsOf(own.dispatch({ type: "vouch", key: newcomer.signingKey, seat: 3 }), "signSeating").length > 0;
+  own.hear(0, carrying(nullifyVote(0, { round: 0 })));
+  expect(approves()).toBe(false);
+  own.hear(2, carrying(nullifyVote(2, { round: 0 })));
+  expect(approves()).toBe(true);
+  own.dispatch({ type: "peerDown", peer: peerOf(2) });
+  own.link(2);
+  expect(approves()).toBe(false);
 });

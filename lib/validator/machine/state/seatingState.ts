@@ -22,6 +22,8 @@ export interface SeatingState {
   isLeaving: boolean;
   /** The monotonic time at which each validator's last vote or Status message arrived, keyed by signing key. */
   readonly heardMs: Map<PublicKey, number>;
+  /** The signing keys of the validators that have voted since their link to this node opened. */
+  readonly voters: Set<PublicKey>;
   /**
    * The time since which this node has been watching for absent validators. The watch restarts when the node connects
    * to a quorum or resumes after a suspension. Null while the node is not connected to a quorum.
@@ -38,7 +40,7 @@ export interface SeatingState {
   readonly bucket: TokenBucket;
   timerScheduled: boolean;
   /** P36: set if this node's keys may have voted with another store, so that a seat it gets may not be new to them. */
-  mayHaveVoted?: true;
+  mayHaveVoted?: boolean;
 }
 
 export interface Ask {
@@ -85,6 +87,7 @@ export const createSeatingState = (nowMs: number): SeatingState => ({
   words: new Map(),
   isLeaving: false,
   heardMs: new Map(),
+  voters: new Set(),
   attentiveMs: nowMs,
   decidedMs: nowMs,
   awakeMs: nowMs,

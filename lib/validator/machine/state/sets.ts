@@ -73,8 +73,6 @@ export function enterSet(node: NodeState, set: ValidatorSet): Seating {
   // when the validator set changes, because the change removes neither risk.
   const hadSeat = node.signingKey !== null && seatOf(node.table, node.signingKey) !== null;
   const hasStoodDown = hadSeat && node.core.seat === null;
-  const { own, mayHaveVoted } = node.seating;
-  const hasSubmitted = own !== null && own.txId !== null && own.before === node.table.setHash;
   node.table = withSet(node.table, set);
   node.sets.push(set);
   node.changes.clear();
@@ -84,12 +82,7 @@ export function enterSet(node: NodeState, set: ValidatorSet): Seating {
     peer.seat = seatIn(peer.key);
     peers.set(id, peer.seat);
   }
-  const seating = { seat: hasStoodDown ? null : seatIn(node.signingKey), peers };
-  if (mayHaveVoted === undefined) return seating;
-  // P36: a table that is too small for the recovery of P17 tolerates no faulty validator. There, approvals that this
-  // process has just collected prove that the seat is new.
-  const isNew = hasSubmitted && node.table.n - 1 < node.table.q;
-  return { ...seating, memory: isNew ? "complete" : "lost" };
+  return { seat: hasStoodDown ? null : seatIn(node.signingKey), peers, mayHaveVoted: node.seating.mayHaveVoted };
 }
 
 /**

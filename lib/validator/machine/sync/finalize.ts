@@ -13,11 +13,13 @@ import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Tip, tipOf } from "@/lib/protocol/chain/validity";
+import { isAwaitingFloor } from "@/lib/protocol/consensus/memory";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { forgetNeeded, got } from "@/lib/protocol/gossip/fetcher";
 import { resolve } from "@/lib/protocol/mempool/early";
 import { removeFromPool } from "@/lib/protocol/mempool/pool";
 import { ageGoal } from "@/lib/protocol/sync/sync";
+import { noteVoter } from "@/lib/validator/machine/membership/absence";
 import { renewSeating } from "@/lib/validator/machine/membership/seating";
 import { releaseEarly } from "@/lib/validator/machine/mempool/arrivals";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/transactions";
@@ -104,6 +106,8 @@ function push(
         ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
       ...(steps === undefined ? {} : { expired: expiredAtAnchor(node) }),
+      // P17: in the same write as the change, so that a crash cannot skip the second recovery.
+      ...(set !== null && isAwaitingFloor(node.core, node.table) ? { forgot: true } : {}),
       voteFloor: isReplacedByAny ? NEVER : last.header.height + 1,
     },
     vote: null,
@@ -163,6 +167,7 @@ function settleFinal(
   if (!synced) {
     adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs);
     node.settledHeight = tip.height;
+    for (const seat of certificate.signers) noteVoter(node, seat);
   }
   node.isBacklogged = proposable(node) > 0;
   forgetHeight(context);
