@@ -4,6 +4,7 @@
  */
 
 import { HISTORY_MUTANTS } from "./historyMutants";
+import { KEY_FILE_MUTANTS } from "./keyFileMutants";
 import { LIVENESS_MUTANTS } from "./livenessMutants";
 import { edit, type Mutant } from "./mutant";
 import { SEAT_MUTANTS } from "./seatMutants";
@@ -278,4 +279,5 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...SEAT_MUTANTS,
   ...LIVENESS_MUTANTS,
   ...WINDOW_MUTANTS,
+  ...KEY_FILE_MUTANTS,
 ];

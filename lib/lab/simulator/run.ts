@@ -8,7 +8,7 @@ import type { FaultName } from "@/lib/lab/simulator/faults/faultNames";
 import { swarmOf } from "@/lib/lab/simulator/faults/seatingSwarm";
 import type { Mark } from "@/lib/lab/simulator/oracle/marks";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";
-import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
+import { faultyMax, quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { correctBlocksAbove, type Demand } from "@/lib/lab/simulator/oracle/progress";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { fail, Violation } from "@/lib/lab/simulator/oracle/state";
@@ -117,8 +117,9 @@ export function play(world: World): void {
   const height = Math.max(0, ...world.oracle.chain.keys());
   world.oracle.healedAt = { atMs: world.nowMs, height, round: highestRound(world, height + 1) };
   const limitMs = world.nowMs + HEALED_ROUNDS * 16 * dials.params.roundMs;
-  if (!advance(world, limitMs, () => isDone(world, height + (dials.script === null ? 2 : 1))))
+  if (!advance(world, limitMs, () => isDone(world, height + (dials.script === null ? 2 : 1)) || lacksVoters(world)))
     fail(isFirstOfSet(world) ? "L3" : "L1", unfinished(world, height, limitMs));
+  if (lacksVoters(world)) return count(world, "tables that lost a validator while a newcomer skipped heights");
   world.oracle.isOver = true;
   if (dials.history !== undefined) for (const untilMs of probeHistory(world)) advance(world, untilMs, () => false);
   // Delivers the messages that are still in flight.
@@ -148,6 +149,18 @@ const highestRound = ({ hosts }: World, height: number): number =>
 /** Whether the last final block changed the validator set, so that the new set has not decided a block yet. */
 const isFirstOfSet = ({ oracle }: World): boolean =>
   oracle.sets.length > 1 && latestSet(oracle).from === oracle.chain.size + 1;
+
+/**
+ * P36: whether a validator has left or lost its store, and the rest are no quorum because a newcomer with a key file is
+ * still skipping heights. That is one fault too many, so only safety is required. Changes alone must never cause this.
+ */
+function lacksVoters({ dials, oracle, hosts }: World): boolean {
+  if (dials.keyFiles === undefined) return false;
+  const { keys } = latestSet(oracle);
+  const seated = hosts.filter(({ key }) => key !== null && keys.includes(key));
+  const unable = seated.filter(({ gone, disk }) => gone || disk.forgot || disk.voteFloor > oracle.chain.size + 1);
+  return unable.some(({ gone, damaged }) => gone || damaged) && keys.length - unable.length < quorumOf(keys.length);
+}
 
 /** Whether all present hosts except liars have reached the height, and no accepted transaction is pending. */
 function isDone(world: World, height: number): boolean {

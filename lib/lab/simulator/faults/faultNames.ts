@@ -47,6 +47,7 @@ export const FAULT_NAMES = [
   "failed write",
   "full disk",
   "wipe",
+  "restore from a key file",
   "rollback",
   "relaxed tail lost",
   "corrupt record",

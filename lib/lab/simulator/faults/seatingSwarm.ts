@@ -12,7 +12,7 @@ import { historyDials } from "./historySwarm";
 import { lateRoundsOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
 import { dialsOf } from "./swarm";
-import { sometimesVersion3, windowDials } from "./windowSwarm";
+import { sometimesVersion3, version3, windowDials } from "./windowSwarm";
 
 /** The share of the swarm's tables whose validator set changes, and the maximum size of those tables. */
 const SHARE = 0.4;
@@ -21,6 +21,8 @@ const SEATS_MAX = 7;
 const HISTORY_EVERY = 12;
 /** One seed in this many is a run about illegal proposals in later rounds. */
 const LATE_ROUNDS_EVERY = 24;
+/** In one run about changes in this many, the keys are in key files. */
+const KEY_FILES_EVERY = 4;
 /** Table sizes in campaigns about changes. They are small, because a block costs n² messages. */
 const SIZES = [1, 2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 4, 4, 4, 5, 5, 5, 6, 7] as const;
 /** Sizes at which the table keeps deciding without one validator, so the others can detect its silence. */
@@ -75,7 +77,19 @@ export function changesOf(seed: number, seats?: number): Dials {
     load: { transactions: integer(random, 0, 8), sizeMax: 40 },
     weak: chance(random, 0.5) ? [] : dials.weak,
   };
-  return sometimesVersion3(seed, withProbe(seed, withPeople(random, calmer, awayMs)));
+  const changing = sometimesVersion3(seed, withProbe(seed, withPeople(random, calmer, awayMs)));
+  return seed % KEY_FILES_EVERY === KEY_FILES_EVERY - 1 ? withKeyFiles(seed, changing) : changing;
+}
+
+/** P36: all keys are in key files. At a table that tolerates a fault, the only faulty seat loses its store. */
+function withKeyFiles(seed: number, dials: Dials): Dials {
+  const random = randomStream(seed, "key files");
+  const { seats, seating, chaosMs } = dials;
+  const known: Dials = { ...dials, params: version3(dials.params), keyFiles: true };
+  if (seats < 4) return known;
+  const seat = integer(random, 0, seats + (seating?.newcomers ?? 0) - 1);
+  const atMs = integer(random, 0, chaosMs - 1);
+  return { ...known, weak: [{ seat, kind: "restore", atMs, forMs: 0 }] };
 }
 
 /** The dials of a run about old blocks (historySwarm.ts). In some of these runs the validator set changes as well. */

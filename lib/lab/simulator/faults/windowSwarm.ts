@@ -19,7 +19,7 @@ const WINDOWS = [4, 5, 8, 8, 16, 16, 33, 64] as const;
 export const sometimesVersion3 = (seed: number, dials: Dials): Dials =>
   chance(randomStream(seed, "version"), VERSION_3_SHARE) ? { ...dials, params: version3(dials.params) } : dials;
 
-const version3 = (params: Params): Params =>
+export const version3 = (params: Params): Params =>
   unboundedParams({ ...params, awayMs: params.awayMs ?? 0, maxTxBytes: Math.max(CHANGE_BYTES_MIN, params.maxTxBytes) });
 
 export function windowDials(seed: number, seats?: number): Dials {

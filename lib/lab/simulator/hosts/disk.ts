@@ -51,6 +51,9 @@ export const emptyDisk = (roomCode: string): MemoryTables => {
 /** A store learns the window from its sealed genesis. */
 export const sealedDisk = ({ sealed }: World): MemoryTables => ({ ...emptyDisk(sealed.genesis.roomCode), sealed });
 
+/** P36: the store of a key file that took no part in the sealing. The lobby sets this mark. */
+export const markedDisk = (world: World): MemoryTables => ({ ...sealedDisk(world), forgot: true });
+
 export function carryThrough(world: World, host: Host, write: Write): WriteOutcome {
   if (!world.healed && host.fullUntilMs > world.nowMs) return { type: "quota" };
   if (host.failNext) {
@@ -110,7 +113,7 @@ export function loseWrites(world: World, host: Host): void {
 }
 
 const weaknessOf = ({ dials }: World, host: Host): Weakness | undefined =>
-  host.role === "seat" ? dials.weak.find(({ seat }) => seat === host.index) : undefined;
+  host.role === "seat" || host.role === "newcomer" ? dials.weak.find(({ seat }) => seat === host.index) : undefined;
 
 function copyForLater(world: World, host: Host): void {
   const weakness = weaknessOf(world, host);
@@ -132,6 +135,13 @@ export function tamper(world: World, host: Host): void {
       host.key = null;
       host.seat = null;
       return mark(world, "a seat without its key went on watching");
+    case "restore":
+      if (!injectFault(world, "restore from a key file", name)) return;
+      host.lostHeight = Math.max(
+        host.disk.blocks.length,
+        ...Array.from(host.disk.slots.values(), ({ height }) => height),
+      );
+      return replaceDisk(world, host, markedDisk(world));
     case "rollback": {
       const copy = host.copies.findLast(({ atMs }) => atMs <= world.nowMs - forMs) ?? host.copies[0];
       if (copy !== undefined && injectFault(world, "rollback", name)) replaceDisk(world, host, copy.disk);

@@ -61,8 +61,9 @@ export function boot(world: World, host: Host): void {
   const newcomer = host.key === null ? null : identityOf(host.key, `host ${host.index}`);
   const signingKey = newcomer?.signingKey ?? null;
   const settings = { signingKey, newcomer, keep: keepOf(world, host), submitter: submitterProofOf(world, host) };
+  const isOfKeyFile = world.dials.keyFiles === true && signingKey !== null;
   const booted = bootNode(
-    { table, sealed, image, log: present(log, "the log of a tip on disk"), ...settings, restarted },
+    { table, sealed, image, log: present(log, "the log of a tip on disk"), ...settings, restarted, isOfKeyFile },
     instantOf(world, host),
   );
   host.node = booted.node;

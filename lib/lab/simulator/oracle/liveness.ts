@@ -69,8 +69,9 @@ function noteEntry(world: World, host: Host, { height, round, deadlineMs }: Ente
   const { rounds } = heightBook(world.oracle, height);
   const entries = rounds.get(round)?.entries ?? new Map();
   const mode = host.node?.core.mode.type ?? "active";
+  const voting = mode === "active" && (host.node?.core.voteFloor ?? 0) <= height;
   const endsAtMs = world.nowMs + deadlineMs / host.clock.rate;
-  entries.set(host.index, { atMs: world.nowMs, endsAtMs, idleExtraMs, voting: mode === "active" });
+  entries.set(host.index, { atMs: world.nowMs, endsAtMs, idleExtraMs, voting });
   rounds.set(round, { entries });
 }
 

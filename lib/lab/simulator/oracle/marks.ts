@@ -43,6 +43,7 @@ export const MARKS = [
   "a seat noticed that its memory was lost",
   "a seat regained its vote",
   "a tampered seat was shown its own forgotten vote",
+  "a restored key voted again",
   "a second signer was recognised",
   "a small table was over",
   "a seat without its key went on watching",

@@ -26,7 +26,15 @@ import { judgeApproval, noteVoice } from "./seating";
 import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
 import { fail, freshHostBook, hostBook } from "./state";
-import { judgeForgetful, judgeIntent, judgeMemory, judgeSent, judgeStored, onProposalSeen } from "./votes";
+import {
+  judgeForgetful,
+  judgeIntent,
+  judgeMemory,
+  judgeRestored,
+  judgeSent,
+  judgeStored,
+  onProposalSeen,
+} from "./votes";
 import { judgeRefusal, markStaleGossip, noteSubmission } from "./window";
 
 /**
@@ -120,7 +128,9 @@ export const observe = {
 
   /** A slot is durable with this message. */
   stored(world: World, host: Host, message: SlotMessage): void {
-    if (world.oracle.judging && isCorrect(host)) judgeStored(world, host, message);
+    if (!world.oracle.judging) return;
+    if (isCorrect(host)) judgeStored(world, host, message);
+    else judgeRestored(world, host, message);
   },
 
   /** A write is durable. */

@@ -150,6 +150,14 @@ export function judgeStored(world: World, host: Host, message: SlotMessage): voi
   book.votes.set(what, (book.votes.get(what) ?? 0) | (1 << seat));
 }
 
+/** S5, P36: a key that was restored with an empty store signs only above every height that its lost store had reached. */
+export function judgeRestored(world: World, { index, lostHeight }: Host, { height }: SlotMessage): void {
+  if (lostHeight === null) return;
+  if (height <= lostHeight)
+    fail("S5", `host ${index} signs at height ${height} with a restored key, whose lost store was at ${lostHeight}`);
+  mark(world, "a restored key voted again");
+}
+
 /** S5: checks a message that a host sends. */
 export function judgeSent(world: World, host: Host, message: WireMessage): void {
   if (message.type === "proposal") onProposalSeen(world, message.bundle);

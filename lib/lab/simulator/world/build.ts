@@ -5,7 +5,7 @@ import type { FaultName } from "@/lib/lab/simulator/faults/faultNames";
 import { scheduleAttack } from "@/lib/lab/simulator/faults/faultyObservers";
 import { scheduleHistoryFault } from "@/lib/lab/simulator/faults/historyFaults";
 import { startWindowFaults } from "@/lib/lab/simulator/faults/windowFaults";
-import { sealedDisk } from "@/lib/lab/simulator/hosts/disk";
+import { markedDisk, sealedDisk } from "@/lib/lab/simulator/hosts/disk";
 import { boot } from "@/lib/lab/simulator/hosts/host";
 import { startPeople } from "@/lib/lab/simulator/hosts/people";
 import { connect } from "@/lib/lab/simulator/network/links";
@@ -117,7 +117,8 @@ function createHost(world: World, index: number, key: number | null, role: Host[
     tampering: null,
     liar: weakness?.kind === "liar" || weakness?.kind === "twin",
     damaged: false,
-    disk: sealedDisk(world),
+    lostHeight: null,
+    disk: role === "newcomer" && world.dials.keyFiles ? markedDisk(world) : sealedDisk(world),
     unreadable: new Set(),
     startHeight: 0,
     copies: [],

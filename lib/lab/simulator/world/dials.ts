@@ -30,6 +30,8 @@ export interface Dials {
   readonly weak: readonly Weakness[];
   /** How the validator set changes; requires `awayMs` in the parameters. Absent if the validator set is fixed. */
   readonly seating?: SeatingDials;
+  /** P36: every host with keys has them in a key file. Absent: the keys are in the stores. */
+  readonly keyFiles?: true;
   /** Faulty observers, and the probe of progress after healing (probe.ts). Absent: the run has neither. */
   readonly probe?: ProbeDials;
   /** Which hosts are connected in each round of the first heights; null if that is random. */
@@ -165,9 +167,10 @@ export type Weakness =
 /**
  * `wipe`: the store is lost, including the key. `rollback`: the store is replaced by a copy from `forMs` ago.
  * `relaxed`: a crash loses the last writes, although the disk had confirmed them. `corrupt`: a vote slot fails its
- * checksum. `secondTab`: a second validator uses the same store for `forMs`.
+ * checksum. `secondTab`: a second validator uses the same store for `forMs`. `restore`: the store is lost, and the
+ * validator starts again from its key file (P36).
  */
-export type MemoryFault = "wipe" | "rollback" | "relaxed" | "corrupt" | "secondTab";
+export type MemoryFault = "wipe" | "restore" | "rollback" | "relaxed" | "corrupt" | "secondTab";
 
 /**
  * A network that is partitioned by rounds. A message of a given height and round reaches only the sender's group in

@@ -85,6 +85,8 @@ export interface Host {
   readonly liar: boolean;
   /** The host's stored state was tampered with, so its seat counts as faulty. */
   damaged: boolean;
+  /** P36: the highest height at which the host's lost store may have voted; null if the host has its first store. */
+  lostHeight: number | null;
   disk: MemoryTables;
   /** The heights whose block record on the disk is damaged. */
   readonly unreadable: Set<number>;
