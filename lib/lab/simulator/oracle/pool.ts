@@ -25,9 +25,19 @@ export function judgeAnswer(
   if (answer.duplicate) mark(world, "a submission was a duplicate");
   noteRenewal(world, host, request, answer.id);
   if (oracle.accepted.has(answer.id) || oracle.isOver) return;
+  if (answer.duplicate && isInUnstoredBlock(oracle, host, answer.id)) return;
   oracle.accepted.set(answer.id, host.index);
   if (!oracle.final.has(answer.id)) oracle.waiting++;
   judgeKept(world, host, answer.id);
+}
+
+/**
+ * P12: whether the host has finalized the transaction's block, but is still writing that block. A quorum has stored the
+ * block, so the transaction stays final even if this host crashes.
+ */
+function isInUnstoredBlock({ final }: Oracle, { disk, node }: Host, id: TxId): boolean {
+  const height = final.get(id) ?? 0;
+  return height > disk.blocks.length && height <= (node?.core.tip.height ?? 0);
 }
 
 /** S21: only a host without the listed key may refuse to submit, and at a table that never changes no validator may. */

@@ -1,0 +1,35 @@
+/** S8: what the oracle demands of a host's disk when the host answers a submission. */
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { play } from "@/lib/lab/simulator/run";
+import { createWorld } from "@/lib/lab/simulator/world/build";
+import { calmDials } from "@/lib/lab/simulator/world/dials";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { judgeAnswer } from "./pool";
+
+const played = createWorld(1, { ...calmDials(2, PRESETS.fast), chaosMs: 1_000 });
+play(played);
+
+/** A host that is still writing its newest block accepts a transaction that is final, but not on the host's disk. */
+function accept(blocksAboveTip: number, duplicate: boolean): void {
+  const world = structuredClone(played);
+  const host = present(world.hosts[0], "a host");
+  const { height } = present(host.node, "a running host").core.tip;
+  const id = hashOf<TxId>("a transaction");
+  world.oracle.isOver = false;
+  world.oracle.final.set(id, height + blocksAboveTip);
+  host.disk.blocks.length = height - 1;
+  judgeAnswer(world, host, { type: "answer", request: 0, answer: { ok: true, id, duplicate } });
+}
+
+test("P12: a host may answer `duplicate` from a final block that it is still writing", () => {
+  expect(() => accept(0, true)).not.toThrow();
+});
+
+test("any other accepted transaction must be on the host's disk", () => {
+  expect(() => accept(0, false)).toThrow(/^S8/);
+  expect(() => accept(1, true)).toThrow(/^S8/);
+  expect(() => accept(-1, true)).toThrow(/^S8/);
+});
