@@ -1,11 +1,13 @@
 /** Tests the deduplication window on a single validator: block validity (P20) and exactly-once ordering (P19). */
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { changeTransaction, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { carrying, peerOf, proposal } from "@/lib/protocol/consensus/testing/testMessages";
 import { ownIds } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { Predecessor, WireMessage } from "@/lib/protocol/wire/message";
+import { giveUp } from "@/lib/validator/machine/membership/standIn";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { writeFinal } from "@/lib/validator/machine/sync/finalize";
 import { chainOf, idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
@@ -21,6 +23,7 @@ import {
 } from "@/lib/validator/machine/testing/testNode";
 import { handle } from "@/lib/validator/machine/validator";
 import { bootImageOf } from "@/lib/validator/storage/tables";
+import { NO_REQUEST, storeSubmission } from "./transactions";
 import { expirePending } from "./window";
 
 const WINDOW = 1_024;
@@ -234,6 +237,19 @@ describe("at an anchor", () => {
     all(node, node.hear(0, gossip([txOf("held")], SIZE, idIn(table, txOf("lost")))));
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
     expect([pooled(node), node.node.early.size, [...node.node.expired]]).toEqual([[], 0, [idIn(table, A)]]);
+  });
+
+  test("the node's own change of the validator set expires like any other own transaction", () => {
+    const node = linked();
+    const out: NodeEffect[] = [];
+    const context = { node: node.node, now: NOW, out, queue: [] };
+    const { change } = present(giveUp(node.node, 2), "the request");
+    const tx = changeTransaction({ change, consent: NO_CONSENT, approvals: [] }, Uint8Array.of(0));
+    const id = idIn(table, tx);
+    present(node.node.seating.own, "the own change").txId = id;
+    storeSubmission(context, NO_REQUEST, id, tx);
+    node.settle(out);
+    expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [id] }]);
   });
 
   test("the store keeps the expired IDs, even after a crash at once, until they are final or submitted again", () => {

@@ -54,7 +54,7 @@ export function expirePending(context: Context): void {
   const { node, out } = context;
   const { pool, expired } = node;
   const dropped = [...pool.laneOf.keys()].filter((id) => !pool.unwritten.has(id));
-  const ids = dropped.filter((id) => isOwn(pool, id) && id !== node.seating.own?.txId);
+  const ids = dropped.filter((id) => isOwn(pool, id));
   removeFromPool(pool, dropped);
   // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.
   for (const [id, unwritten] of pool.unwritten) pool.unwritten.set(id, { ...unwritten, before: null });
