@@ -11,7 +11,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { chainOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
 import { hear } from "./absence";
-import { consentedAsk, onInvite, pursue, TURN_MS } from "./standIn";
+import { consentedAsk, gather, onInvite, pursue, TURN_MS } from "./standIn";
 
 const OBSERVER = 9;
 
@@ -85,11 +85,27 @@ test("P29: a seat request is not sent if the validator set changed while it was 
   expect(consent()).toBeNull();
 });
 
+test.each([
+  [3, [false, undefined]],
+  [4, [undefined]],
+])("P36: only at a small table, a newcomer clears its mark before it stores its change (%i seats)", (n, marks) => {
+  const node = newcomer(n);
+  node.seating.mayHaveVoted = true;
+  const [wanted] = asked(node).flatMap(({ purpose }) => (purpose.type === "consent" ? [purpose.change] : []));
+  const signature = new Uint8Array(64);
+  const ask = present(consentedAsk(node, present(wanted, "a change"), signature), "a request");
+  const approvals = new Map([0, 1, 2].map((seat) => [seat, { seat, vouched: true, signature }]));
+  const context: Context = { node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out: [], queue: [] };
+  gather(context, present(node.seating.own?.id, "the change's ID"), { ...ask, approvals });
+  expect(effectsOf(context.out, "write").map(({ batch }) => batch.forgot)).toEqual(marks);
+  expect(node.seating.mayHaveVoted).toBe(n === 4);
+});
+
 /** Creates the state of a newcomer at a table that has finalized two blocks. */
-function newcomer(): NodeState {
+function newcomer(n = 4): NodeState {
   const params = { awayMs: 0 };
-  const { table } = createTestNode({ params });
-  const { node, link } = createTestNode({ params, seat: null, chain: chainOf(table, [["a"], ["b"]]) });
+  const { table } = createTestNode({ n, params });
+  const { node, link } = createTestNode({ n, params, seat: null, chain: chainOf(table, [["a"], ["b"]]) });
   for (const peer of [0, 1, 2, OBSERVER]) link(peer);
   const founder = present(table.validators[0], "a founder");
   return Object.assign(node, { newcomer: { ...founder, signingKey: "ab".repeat(32), name: "eve" } });
