@@ -3,9 +3,10 @@
 import { useEffect, useState } from "react";
 import { useChainSearch } from "@/components/shell/chainSearch";
 import { Button } from "@/components/ui/button";
+import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
-import { useView } from "@/lib/page/state/useTab";
+import { useLiveView, useView } from "@/lib/page/state/useTab";
 
 export interface BeginningPageProps {
   readonly digits: string;
@@ -14,6 +15,7 @@ export interface BeginningPageProps {
 
 export function BeginningPage({ digits, onOpen }: BeginningPageProps) {
   const tip = useView((view) => view.tip.height);
+  const pruned = useLiveView(prunedHistoryWords);
   const [last, search] = useState({ from: tip, above: 0 });
   const { found, isDone, goOn, tip: searched } = useChainSearch(digits, last);
   // The digits may also occur in a payload.
@@ -30,6 +32,7 @@ export function BeginningPage({ digits, onOpen }: BeginningPageProps) {
       <p role="status" className="text-muted">
         {!isDone ? "Searching the chain …" : all.length === 0 ? "No matching transaction was found." : "Choose one."}
       </p>
+      {isDone && pruned !== null && <p className="max-w-prose text-muted text-sm">{pruned}</p>}
       <ul className="flex flex-col gap-1">
         {all.map(({ id, line }) => (
           <li key={id}>

@@ -80,7 +80,6 @@ export function BlockList({ book, tip: newest, selected, onOpen }: BlockListProp
             </div>
           ))}
         </div>
-        {pruned > 0 && <p className="px-4 py-3 text-muted text-sm">{`The blocks before #${pruned + 1} are pruned.`}</p>}
       </Scroller>
       {newest > tip && (
         <Button

@@ -12,6 +12,7 @@ import { Tabs } from "@/components/ui/tabs";
 import { countOf } from "@/lib/base/words";
 import { type BlockFacts, factsOf } from "@/lib/page/selectors/blockFacts";
 import { isOnItsWay } from "@/lib/page/selectors/catchUp";
+import { prunedBlockWords } from "@/lib/page/selectors/pruned";
 import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useTab, useView } from "@/lib/page/state/useTab";
@@ -36,15 +37,13 @@ export function BlockPage({ book, height, onTransaction }: BlockPageProps) {
   const { isSandbox } = useTab();
   const tip = useView((view) => view.tip.height);
   const isComing = useView((view) => isOnItsWay(view, height));
-  const firstKept = useView((view) => view.firstKept ?? 1);
-  const asked = useBlock(book, height, height <= tip && height >= firstKept);
+  const pruned = useView((view) => prunedBlockWords(view, height));
+  const asked = useBlock(book, height, height <= tip && pruned === null);
   const table = useView((view) => view.table);
-  if (firstKept > 1 && height < firstKept)
+  if (pruned !== null)
     return (
       <div className="p-4">
-        <Missing>
-          {`Block ${height} is pruned. This tab has the blocks from ${firstKept} on. A gateway with a full archive has older blocks.`}
-        </Missing>
+        <Missing>{pruned}</Missing>
       </div>
     );
   if (height > tip)

@@ -54,6 +54,7 @@ export function ChainView() {
           </Button>
         </div>
         <Missing />
+        <Pruned />
         <BlockList book={book} tip={tip} selected={height} onOpen={(at) => open({ type: "block", height: at })} />
       </div>
       <div
@@ -89,6 +90,14 @@ function Missing() {
     <p className="border-line border-b px-4 py-2 text-muted text-xs">
       {`${countOf(missing, "older block is", "older blocks are")} still downloading. A block that you open is fetched first.`}
     </p>
+  );
+}
+
+function Pruned() {
+  const firstKept = useView((view) => view.firstKept ?? 1);
+  if (firstKept === 1) return null;
+  return (
+    <p className="border-line border-b px-4 py-2 text-muted text-xs">{`The blocks before #${firstKept} are pruned.`}</p>
   );
 }
 

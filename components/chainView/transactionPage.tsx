@@ -1,4 +1,5 @@
 "use client";
+/** The page of one transaction: its payload, its way into the chain, its place in the order, and its proof. */
 import { ArrowLeft } from "lucide-react";
 import { payloadIn, useTransaction } from "@/components/chain/useTransaction";
 import { Missing } from "@/components/inspect/missing";
@@ -7,14 +8,14 @@ import { Row, Rows, Section } from "@/components/inspect/rows";
 import { AsTyped } from "@/components/inspect/transactionDetails";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
-/** The page of one transaction: its payload, its way into the chain, its place in the order, and its proof. */
 import { Scroller } from "@/components/ui/scroller";
 import { countOf } from "@/lib/base/words";
 import { shortHash } from "@/lib/page/selectors/hashes";
-import { statusWords } from "@/lib/page/selectors/txWords";
+import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
+import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
-import { useDisplayed } from "@/lib/page/state/useTab";
+import { useDisplayed, useLiveView } from "@/lib/page/state/useTab";
 import { Neighbours } from "./neighbours";
 import { PlaceLink } from "./placeLink";
 import { ProofSection } from "./proofSection";
@@ -28,6 +29,7 @@ export interface TransactionPageProps {
 export function TransactionPage({ id, onOpen }: TransactionPageProps) {
   const { status, submission, block } = useTransaction(id);
   const held = useDisplayed((displayed) => displayed.held);
+  const pruned = useLiveView(prunedHistoryWords);
   const payload = payloadIn(block, id);
   const tx = block?.body?.[block.txIds.indexOf(id)];
   const height = status?.type === "final" ? status.height : null;
@@ -65,7 +67,7 @@ export function TransactionPage({ id, onOpen }: TransactionPageProps) {
         )}
         <Section title="Current state">
           <Rows>
-            <Row name="Status" from={status === null || status.type === "unknown" ? "unknown" : "verified"}>
+            <Row name="Status" from={isUncertain(status) ? "unknown" : "verified"}>
               {status === null ? (held ? "unknown for this point in time" : "asking…") : statusWords(status)}
             </Row>
             {tx !== undefined && (
@@ -77,12 +79,12 @@ export function TransactionPage({ id, onOpen }: TransactionPageProps) {
           </Rows>
           {status?.type === "unknown" && (
             <p className="mt-2 max-w-prose text-muted text-sm">
-              This transaction is not in any block that this tab has. It will appear here once it is ordered.
+              {`This transaction is not in any block that this tab has. ${pruned ?? "It will appear here once it is ordered."}`}
             </p>
           )}
         </Section>
         {block !== null && <Neighbours id={id} block={block} onOpen={onOpen} />}
-        {status !== null && status.type !== "unknown" && <Stages id={id} block={block} submission={submission} />}
+        {!isUncertain(status) && <Stages id={id} block={block} submission={submission} />}
         {height !== null && <ProofSection id={id} />}
       </div>
     </Scroller>

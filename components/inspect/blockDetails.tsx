@@ -10,6 +10,7 @@ import { countOf } from "@/lib/base/words";
 import { isOnItsWay } from "@/lib/page/selectors/catchUp";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import { asOf } from "@/lib/page/selectors/pastSeats";
+import { prunedBlockWords } from "@/lib/page/selectors/pruned";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import { useWholeView } from "@/lib/page/state/useTab";
 import type { BlockSummary } from "@/lib/trace/trace";
@@ -20,6 +21,8 @@ import { Row, Rows, Section } from "./rows";
 export function BlockDetails({ height }: { readonly height: number }) {
   const view = asOf(useWholeView(), height);
   const block = [...view.blocks, ...view.newest].find((it) => it.height === height);
+  const pruned = prunedBlockWords(view, height);
+  if (block === undefined && pruned !== null) return <Missing>{pruned}</Missing>;
   if (block === undefined && height <= view.tip.height) return <OlderBlock height={height} />;
   if (block === undefined)
     return (

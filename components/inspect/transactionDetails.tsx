@@ -6,9 +6,11 @@ import { payloadIn, useTransaction } from "@/components/chain/useTransaction";
 import { Steps } from "@/components/live/tracker";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
-import { statusWords } from "@/lib/page/selectors/txWords";
+import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
+import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
-import { useDisplayed } from "@/lib/page/state/useTab";
+import { useDisplayed, useLiveView } from "@/lib/page/state/useTab";
+import { Missing } from "./missing";
 import { Payload } from "./payload";
 import { Row, Rows, Section } from "./rows";
 
@@ -17,6 +19,7 @@ export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
   const held = useDisplayed((displayed) => displayed.held);
   const openBlock = useOpenBlock();
   const [, openInChain] = useChainPage();
+  const pruned = useLiveView(prunedHistoryWords);
   const payload = payloadIn(block, id);
   return (
     <>
@@ -27,7 +30,7 @@ export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
             <CopyButton variant="ghost" size="icon" text={id} label="Copy the id" />
           </span>
         </Row>
-        <Row name="Status" from={status === null ? "unknown" : "verified"}>
+        <Row name="Status" from={isUncertain(status) ? "unknown" : "verified"}>
           {status === null ? (held ? "unknown for this point in time" : "asking…") : statusWords(status)}
         </Row>
         {status?.type === "final" && (
@@ -42,6 +45,7 @@ export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
           </Row>
         )}
       </Rows>
+      {status?.type === "unknown" && pruned !== null && <Missing>{pruned}</Missing>}
       {status?.type === "final" && (
         <Button size="sm" className="mt-3" onClick={() => openInChain({ type: "transaction", id })}>
           <ShieldCheck /> Proof
@@ -54,7 +58,7 @@ export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
       ) : (
         submission?.text != null && <AsTyped text={submission.text} />
       )}
-      {submission !== null && (
+      {submission !== null && submission.status.type !== "refused" && (
         <Section title="In progress">
           <Steps submission={submission} />
         </Section>

@@ -6,7 +6,7 @@ import { ArrowUp } from "lucide-react";
 import { type FormEvent, type KeyboardEvent, useRef, useState } from "react";
 import { toast } from "sonner";
 import { Button } from "@/components/ui/button";
-import { takesDrafts } from "@/lib/page/state/transactions/draft";
+import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
 /** Visible lines; more are scrolled. */
@@ -21,7 +21,8 @@ export interface ComposerProps {
 export function Composer({ id, onSubmitted, autoFocus = false }: ComposerProps) {
   const { submit } = useTab();
   const [text, setText] = useState("");
-  const isOff = !useTabState(takesDrafts);
+  const refusal = useTabState(draftRefusal);
+  const isOff = refusal !== null;
   // A space alone is mostly meant for the view, which it freezes.
   const isBlank = text.trim() === "";
   const isSending = useRef(false);
@@ -67,14 +68,14 @@ export function Composer({ id, onSubmitted, autoFocus = false }: ComposerProps) 
         rows={Math.min(LINES_SHOWN_MAX, text.split("\n").length)}
         wrap="off"
         spellCheck={false}
-        placeholder={isOff ? "Your validator is not accepting transactions" : "A transaction: any text"}
+        placeholder={refusal ?? "A transaction: any text"}
         aria-label="A transaction"
         autoComplete="off"
         // biome-ignore lint/a11y/noAutofocus: Only where somebody has just asked for a place to type.
         autoFocus={autoFocus}
         disabled={isOff}
         enterKeyHint="send"
-        className="min-h-10 w-full pointer-coarse:min-h-11 min-w-0 resize-none rounded-md border border-edge/70 bg-page px-3 py-2 text-ink leading-normal transition-colors [scrollbar-width:none] placeholder:text-faint hover:border-edge disabled:opacity-45"
+        className="min-h-10 w-full pointer-coarse:min-h-11 min-w-0 resize-none rounded-md border border-edge/70 bg-page px-3 py-2 text-ink leading-normal transition-colors [scrollbar-width:none] placeholder:text-faint hover:border-edge disabled:border-line disabled:bg-transparent"
       />
       <Button type="submit" variant="primary" disabled={isOff || isBlank} className="h-10">
         <ArrowUp /> Submit

@@ -1,10 +1,10 @@
 "use client";
+/** The progress of the newest own transaction, with the time of each step since it was submitted. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
 import { useSelection } from "@/components/shell/address";
 import { cn } from "@/components/ui/cn";
 import { shortHash } from "@/lib/page/selectors/hashes";
-/** The progress of the newest own transaction, with the time of each step since it was submitted. */
 import { statusWords } from "@/lib/page/selectors/txWords";
 import { type Submission, stepReached, TX_STEPS, type TxStep } from "@/lib/page/state/transactions/submissions";
 import { useOwnTransactions, useView } from "@/lib/page/state/useTab";
@@ -21,10 +21,13 @@ export function Tracker() {
   const submissions = useOwnTransactions();
   const [newest] = submissions;
   const [, select] = useSelection();
+  const isRestricted = useView(({ table, seat }) => table?.params.submitters !== undefined && seat === null);
   if (newest === undefined)
     return (
-      <p className="flex h-12 items-center text-muted text-sm low:md:hidden">
-        Submit a transaction and follow it: stored, sent to peers, proposed, attested, final.
+      <p className={cn("flex h-12 items-center text-muted text-sm", !isRestricted && "low:md:hidden")}>
+        {isRestricted
+          ? "This table takes transactions only from its validators and its listed submitters."
+          : "Submit a transaction and follow it: stored, sent to peers, proposed, attested, final."}
       </p>
     );
   const more = submissions.slice(1).filter(({ status }) => status.type !== "final" && status.type !== "refused").length;

@@ -11,12 +11,12 @@ import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import {
   draftOf,
+  draftRefusal,
   FORMATS,
   type Format,
   freshSalt,
   payloadOf,
   sendDraft,
-  takesDrafts,
 } from "@/lib/page/state/transactions/draft";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 
@@ -34,7 +34,8 @@ export function Compose() {
   const [typed, setTyped] = useState("");
   const [namespace, setNamespace] = useState("0");
   const [salt, setSalt] = useState(freshSalt);
-  const { networkId, maxBytes, isOff } = useTaking();
+  const { networkId, maxBytes, refusal } = useTaking();
+  const isOff = refusal !== null;
   const payload = payloadOf(format, typed);
   const written = numberIn(namespace);
   const number = written !== null && written <= NAMESPACE_MAX ? written : null;
@@ -73,7 +74,7 @@ export function Compose() {
         <Payload
           value={typed}
           onChange={setTyped}
-          placeholder={isOff ? "Your validator is not accepting transactions" : PLACEHOLDERS[format]}
+          placeholder={refusal ?? PLACEHOLDERS[format]}
           fault={isLarge ? `${countOf(draft.bytes, "byte")}; this table's limit is ${maxBytes}.` : fault}
           isOff={isOff}
         />
@@ -108,8 +109,8 @@ export function Compose() {
 function useTaking() {
   const networkId = useLiveView(({ table }) => table?.networkId ?? null);
   const maxBytes = useLiveView(({ table }) => table?.params.maxTxBytes ?? 0);
-  const isOff = !useTabState(takesDrafts);
-  return { networkId, maxBytes, isOff };
+  const refusal = useTabState(draftRefusal);
+  return { networkId, maxBytes, refusal };
 }
 
 interface PayloadProps {
@@ -137,7 +138,7 @@ function Payload({ value, onChange, placeholder, fault, isOff }: PayloadProps) {
         aria-invalid={fault !== undefined}
         aria-describedby={`${id}-fault`}
         onChange={(event) => onChange(event.target.value)}
-        className="w-full rounded-md border border-edge/70 bg-page p-3 font-mono text-sm placeholder:text-faint aria-invalid:border-fail disabled:opacity-45"
+        className="w-full rounded-md border border-edge/70 bg-page p-3 font-mono text-sm placeholder:text-faint aria-invalid:border-fail disabled:border-line disabled:bg-transparent"
       />
       <p id={`${id}-fault`} className="min-h-4 text-fail text-xs">
         {fault}

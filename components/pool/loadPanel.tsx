@@ -9,7 +9,7 @@ import { Section } from "@/components/inspect/rows";
 import { Countdown } from "@/components/motion/passing";
 import { Button } from "@/components/ui/button";
 import { BURST, LOAD_MS, type LoadState, RATE_MAX, RATE_MIN } from "@/lib/page/state/lab/load";
-import { takesDrafts } from "@/lib/page/state/transactions/draft";
+import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { useLoad, useTab, useTabState } from "@/lib/page/state/useTab";
 
 /** Steps of the slider: fifty per decade. */
@@ -23,7 +23,7 @@ export function LoadPanel() {
   const { load } = useTab();
   const state = useLoad();
   const id = useId();
-  const isOff = !useTabState(takesDrafts);
+  const isOff = useTabState(draftRefusal) !== null;
   return (
     <Section title="Load generator">
       <label htmlFor={id} className="flex items-baseline justify-between text-sm">

@@ -44,7 +44,7 @@ export function DisplayDialog() {
         <Setting label="Projector size">
           <OnOff label="Projector" isOn={projector} onChange={(isOn) => set({ projector: isOn })} />
         </Setting>
-        <Setting label="Stored history, after a reload">
+        <Setting label="Stored history">
           <Segmented
             label="Stored history"
             value={prune ? "recent" : "fit"}
@@ -54,6 +54,10 @@ export function DisplayDialog() {
               { value: "recent", label: "Recent only" },
             ]}
           />
+          <p className="text-muted text-sm sm:col-span-2">
+            From the next reload, “Recent only” permanently deletes old blocks from this browser. Your validator keeps
+            voting, but cannot show or prove their transactions. Tables of genesis version 1 or 2 keep every block.
+          </p>
         </Setting>
       </div>
     </Dialog>

@@ -11,7 +11,9 @@ import { useFocusReturn } from "@/components/ui/focusReturn";
 import { Kbd } from "@/components/ui/kbd";
 import { keyOf, type SearchResult } from "@/lib/page/selectors/finds";
 import { shortHash } from "@/lib/page/selectors/hashes";
+import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import { folded } from "@/lib/page/selectors/textMatch";
+import { useLiveView } from "@/lib/page/state/useTab";
 import { type Command, groupsOf, useCommands } from "./commands";
 import { takeTyped } from "./earlyTyping";
 import { useShell } from "./shellState";
@@ -82,9 +84,7 @@ export function Palette() {
               className="h-12 w-full border-line border-b bg-transparent px-4 text-lg outline-none placeholder:text-faint"
             />
             <Cmdk.List className="max-h-[50vh] overflow-y-auto p-2">
-              <Cmdk.Empty className="p-4 text-muted">
-                {isDone ? "No matching action, and no match in the chain." : "Searching the chain …"}
-              </Cmdk.Empty>
+              <NoMatch isDone={isDone} />
               {isBlock && results}
               {groups.map(([group, commands]) => (
                 <Group key={group} heading={group}>
@@ -167,3 +167,13 @@ const Item = (props: ItemProps) => (
     {...props}
   />
 );
+
+function NoMatch({ isDone }: { readonly isDone: boolean }) {
+  const pruned = useLiveView(prunedHistoryWords);
+  return (
+    <Cmdk.Empty className="p-4 text-muted">
+      {isDone ? "No matching action, and no match in the chain." : "Searching the chain …"}
+      {isDone && pruned !== null && <p className="mt-2 text-sm">{pruned}</p>}
+    </Cmdk.Empty>
+  );
+}

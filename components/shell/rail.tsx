@@ -30,7 +30,7 @@ export function Rail() {
         </RailButton>
       ))}
       <span className="mt-auto" />
-      <RailButton label="Display" hint="Motion and shortcuts" onClick={() => open("display")}>
+      <RailButton label="Display" hint="Motion, shortcuts and stored history" onClick={() => open("display")}>
         <Settings2 className="size-5" />
       </RailButton>
       <RailButton label="Help" hint={`Shortcuts (${own.help ?? "?"})`} onClick={() => open("help")}>

@@ -14,6 +14,9 @@ export function finalIn({ blocks }: View, id: TxId): TxStatus | null {
 /** An expired transaction has the type `refused`, but unlike other refused transactions it may be final (P19). */
 export const isExpired = (status: TxStatus): boolean => status.type === "refused" && status.code === "expired";
 
+const EXPIRED_WORDS =
+  "expired while this tab was away, but may be final. Look it up at a gateway before you submit it again.";
+
 export function statusWords(status: TxStatus): string {
   switch (status.type) {
     case "unknown":
@@ -27,6 +30,10 @@ export function statusWords(status: TxStatus): string {
     case "final":
       return `final, position ${status.index} in the log`;
     case "refused":
-      return `${isExpired(status) ? "expired" : "refused"}: ${status.detail}`;
+      return isExpired(status) ? EXPIRED_WORDS : `refused: ${status.detail}`;
   }
 }
+
+/** True if this tab cannot tell whether the transaction is final. */
+export const isUncertain = (status: TxStatus | null): boolean =>
+  status === null || status.type === "unknown" || isExpired(status);

@@ -2,6 +2,7 @@
  * Verifies blocks and proofs in this page, on the bytes that the validator or a file provides, without trusting either.
  * It starts from the signed genesis, whose n signatures it verifies first (P25).
  */
+
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import type { Tab } from "@/lib/page/state/tab";
@@ -18,6 +19,7 @@ import { receiptToText } from "@/lib/protocol/lightClient/receipt";
 import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { afterStep, decidingSet, firstSet, type KnownSets, lastSet } from "@/lib/protocol/lightClient/sets";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "@/lib/protocol/lightClient/steps";
+import { NodeError } from "@/lib/validator/session/node";
 
 /** Re-exported for components, which only pass these values to a check. */
 export type { BlockDetail, InclusionBundle, ProofFile, Receipt };
@@ -111,6 +113,8 @@ export async function askReceipt({ session }: Tab, txId: string): Promise<Result
       ? err("This transaction is not final in this tab, or its block's bodies were pruned.")
       : ok(receipt);
   } catch (error) {
+    if (error instanceof NodeError && error.code === "pruned")
+      return err("This tab has pruned the transaction's block. A gateway with a full archive can create the proof.");
     return err(error instanceof Error ? error.message : String(error));
   }
 }

@@ -121,9 +121,19 @@ const ALL_TAKEN = [
   "Your tab still verifies every block. You can stand in for a validator that leaves.",
 ] as const;
 
-function observingNotice({ table }: View, why: Extract<Mode, { type: "observing" }>["why"]): Notice | null {
+/** P19: the validators may no longer take the transactions that a former validator has accepted. */
+const REPLACED_WITH_REFUSED = [
+  "Your seat has a new owner",
+  "This tab cannot send some of the transactions that you submitted. The Pool view lists them.",
+] as const;
+
+function observingNotice(
+  { table, transactions }: View,
+  why: Extract<Mode, { type: "observing" }>["why"],
+): Notice | null {
   const canStandIn = table?.params.awayMs !== undefined && (why === "no-seat" || why === "replaced");
-  const words = canStandIn && why === "no-seat" ? ALL_TAKEN : OBSERVING[why];
+  const hasRefused = why === "replaced" && transactions.some(({ status }) => status.type === "refused");
+  const words = hasRefused ? REPLACED_WITH_REFUSED : canStandIn && why === "no-seat" ? ALL_TAKEN : OBSERVING[why];
   return words === null
     ? null
     : {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
-import type { BlockId } from "@/lib/protocol/chain/ids";
+import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import { entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
@@ -30,6 +30,14 @@ const inMode = (mode: Mode, n = 4) => ({ view: viewOf([...everybody, { type: "mo
 
 describe("notices", () => {
   test("there are none when all is well", () => expect(kinds({})).toEqual([]));
+
+  test("a replaced validator is not told that nothing is lost if it cannot send a transaction", () => {
+    const { view } = inMode({ type: "observing", why: "replaced" });
+    const status = { type: "refused", code: "not-submitter", detail: "" } as const;
+    const transactions = [{ id: "ab".repeat(32) as TxId, status, at: 0, finalAt: null }];
+    expect(noticesOf(stateOf({ view }))[0]?.text).toContain("Nothing that you submitted is lost");
+    expect(noticesOf(stateOf({ view: { ...view, transactions } }))[0]?.text).toContain("cannot send");
+  });
 
   test.each<[Partial<TabState>, readonly NoticeKind[]]>([
     [{ left: true, trouble: userErrorOf("crash", ""), online: false }, ["left"]],

@@ -59,9 +59,13 @@ export function draftOf(
   return { tx, id: txIdOf(networkId, tx), bytes: encodedTxBytes(tx) };
 }
 
-/** Whether this tab accepts transactions: not while its validator is paused or stopped, and not after it has left. */
-export const takesDrafts = ({ view: { mode }, left }: TabState): boolean =>
-  !left && mode.type !== "paused" && mode.type !== "halted" && mode.type !== "stopped";
+/** Why this tab accepts no transactions, short enough for a field on a phone. Null if the tab accepts them. */
+export function draftRefusal({ view: { mode, table, seat }, left }: TabState): string | null {
+  if (left || mode.type === "paused" || mode.type === "halted" || mode.type === "stopped")
+    return "Your validator is not accepting transactions";
+  // P19: a tab has no listed key, so it may submit to a table with `submitters` only while it has a seat.
+  return table?.params.submitters !== undefined && seat === null ? "You need a seat to submit here" : null;
+}
 
 /**
  * Resolves when the validator has stored the transaction. The page tracks it from then on.
