@@ -9,6 +9,7 @@ import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import type { PoolEntry } from "@/lib/validator/records/writes";
+import { corrected } from "./corrections";
 import type { Change, Reader } from "./engine";
 import { isInWindow } from "./kept";
 import { only } from "./keys";
@@ -85,9 +86,8 @@ export function createPoolWrites(pool: PoolIndex, submitted: Submitted): PoolWri
     removals: (reader) =>
       Promise.all(
         [...pool.countsWithout(leaving)].map(async ([key, count]): Promise<Change> => {
-          const record = count === 0 ? undefined : open("pool", key, poolRecord, await reader.get("pool", key));
-          // A damaged record goes too: a restart could correct it, and would then find the entries that left.
-          if (record === undefined || record === "damaged") return { type: "remove", table: "pool", range: only(key) };
+          const record = count === 0 ? undefined : await readEntries(reader, key);
+          if (record === undefined) return { type: "remove", table: "pool", range: only(key) };
           const rest = record.filter(({ id }) => stays(id));
           return put("pool", key, poolRecord, rest);
         }),
@@ -97,4 +97,12 @@ export function createPoolWrites(pool: PoolIndex, submitted: Submitted): PoolWri
       for (const [key, ids] of records) pool.add(key, ids);
     },
   };
+}
+
+/** The entries of a record, or undefined if the record is damaged beyond correction. */
+async function readEntries(reader: Reader, key: string): Promise<readonly PoolEntry[] | undefined> {
+  const stored = open("pool", key, poolRecord, await reader.get("pool", key));
+  if (stored !== "damaged") return stored;
+  const repaired = open("pool", key, poolRecord, (await corrected(reader, "pool", key))?.value);
+  return repaired === "damaged" ? undefined : repaired;
 }

@@ -4,13 +4,15 @@ import { openDB } from "idb";
 import { beforeEach, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { LogRoot } from "@/lib/protocol/chain/ids";
+import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { leafHashOf } from "@/lib/protocol/merkle/hasher";
 import { EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
 import { appendToTiles } from "@/lib/protocol/merkle/tiles";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { pruned, sealedWithWindow, setAfter, unboundedBlock } from "./contract/prunedSamples";
-import { lastOf, sampleIdentity, samplePublicKey } from "./contract/samples";
+import { lastOf, sampleIdentity, samplePoolEntry, samplePublicKey } from "./contract/samples";
 import { flipBits } from "./contract/subjects";
 import type { DurableStore } from "./durable";
 import { TABLES } from "./engine";
@@ -102,6 +104,19 @@ test("one flipped bit in a tile above pruned IDs is corrected, and heavier damag
   expect(await store.tile(1, 0)).toEqual(bytes);
   await flipBits(database, "tiles", tileRecordKey(1, 0));
   await expect(store.tile(1, 0)).rejects.toMatchObject({ code: "failed" });
+});
+
+test("P19: a pool record with a flipped bit keeps its other entries when one entry becomes final", async () => {
+  const networkId = networkIdOf(sealedWithWindow(8).genesis);
+  const pool = ["final", "pending"].map(samplePoolEntry).map(({ tx }) => ({ id: txIdOf(networkId, tx), tx }));
+  await store.write({ pool });
+  const connection = await openDB(database);
+  const [key] = await connection.getAllKeys("pool");
+  connection.close();
+  await flipBits(database, "pool", String(key), 0b1);
+  const block = { ...unboundedBlock(undefined, ["final"]), txIds: pool.slice(0, 1).map(({ id }) => id) };
+  await store.write({ final: { blocks: [block], tiles: [] } });
+  expect((await (await openSeat(database, options)).boot()).pool).toEqual(pool.slice(1));
 });
 
 test("a damaged block does not stop pruning", async () => {
