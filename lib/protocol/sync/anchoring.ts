@@ -19,7 +19,8 @@ export interface Anchoring {
 interface Trial {
   /** The tip when the trial began. */
   readonly tip: Position;
-  readonly anchorHeight: Height;
+  /** The height of the newest verified anchor. */
+  anchorHeight: Height;
   readonly untilMs: number;
   /** The bytes of the transactions that ordinary sync has delivered since then. */
   bytes: number;

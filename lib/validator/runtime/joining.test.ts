@@ -71,6 +71,9 @@ async function aged({ onTestFinished }: TestContext, past: Past = CHANGING, keep
 
 const notes = ({ notes }: TestHost, type: string) => notes.filter((note) => note.type === type);
 
+const isTrialOver = ({ runner }: TestHost): boolean =>
+  performance.now() >= (runner.node.joining.trial?.untilMs ?? Number.POSITIVE_INFINITY);
+
 describe.concurrent("P22: a newcomer", TIMEOUT, () => {
   test("follows the set changes, starts before the window, votes, and can serve the next newcomer", async (context) => {
     const { expect } = context;
@@ -181,6 +184,26 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     context.expect([host(4).tables.kept.height, host(4).blamed]).toEqual([ANCHOR, []]);
   });
 
+  test("that can adopt only one anchor does not take an old one, whose next blocks are pruned", async (context) => {
+    const { network, host, fill } = await aged(context, CHANGING, WINDOW);
+    let [honestAnchors, lateAnchors] = [0, 0];
+    const isAnchor = (message: WireMessage) => message.type === "anchor" && message.start !== null;
+    network.cut(0, 1);
+    fill(0, 16);
+    host(0).options = {};
+    host(0).alter = (message) => {
+      if (isAnchor(message) && isTrialOver(host(4))) lateAnchors++;
+      return message.type === "range" ? { ...message, blocks: [], prunedBelow: 2 } : message;
+    };
+    // The honest peer takes part in the trial, but the faulty peer sends the first anchor after the trial.
+    host(1).alter = (message) =>
+      isAnchor(message) && lateAnchors === 0 && honestAnchors++ > 0 ? { ...message, start: null } : message;
+    host(4).options = { inOrder: true };
+    for (const at of [0, 4]) network.restart(at);
+    await network.until(() => finalHeight(host(4)) > 0);
+    context.expect(host(4).tables.kept.height).toBe(ANCHOR);
+  });
+
   test("P34: adopts an anchor above its checkpoint only if the checkpoint is a set change of that chain", async (context) => {
     const { expect } = context;
     const { network, host, untilVoted, fill } = await aged(context);
@@ -259,8 +282,7 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     const isBlocks = (message: WireMessage) => message.type === "range" || message.type === "outline";
     let lateAnchors = 0;
     host(0).alter = (message) => {
-      const untilMs = host(4).runner.node.joining.trial?.untilMs ?? Number.POSITIVE_INFINITY;
-      if (message.type === "anchor" && message.start !== null && performance.now() >= untilMs) lateAnchors++;
+      if (message.type === "anchor" && message.start !== null && isTrialOver(host(4))) lateAnchors++;
       return isBlocks(message) ? { type: "range", from: message.from, blocks: [], prunedBelow: TIP } : message;
     };
     host(1).alter = (message) => (isBlocks(message) || message.type === "anchor" ? null : message);

@@ -84,7 +84,9 @@ function wantedFrom({ node, now }: Context): number | null {
   const { joining, core } = node;
   if (needsEveryBlock(node)) return null;
   const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
-  return isPruned && now.monotonicMs >= (joining.trial?.untilMs ?? 0) ? core.tip.logSize : eagerFrom(node);
+  // A gateway also asks during its trial, to compare the anchors of all peers.
+  const isDue = node.sync.wholeUntil === IN_ORDER || now.monotonicMs >= (joining.trial?.untilMs ?? 0);
+  return isPruned && isDue ? core.tip.logSize : eagerFrom(node);
 }
 
 /** True if every linked validator, or more than f of them, has reported that it has pruned the next block. */
@@ -160,7 +162,11 @@ function adopt(context: Context, attempt: Attempt, { block, certificate, grown }
   if (isSkipped && !attempt.steps.some(({ header }) => header.height === checkpoint)) return;
   if (logSize < (eagerFrom(node) ?? Number.POSITIVE_INFINITY)) {
     node.joining.trial ??= { tip, anchorHeight: height, untilMs: now.monotonicMs + 2 * node.sync.timeoutMs, bytes: 0 };
-    if (now.monotonicMs < node.joining.trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
+    const { trial } = node.joining;
+    trial.anchorHeight = Math.max(trial.anchorHeight, height);
+    if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
+    // A gateway adopts only one anchor. After an old anchor, only the faulty peer that sent it may have the next block.
+    if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
   const steps = attempt.steps.filter(({ header }) => header.height > tip.height && header.height <= height);
   const last = steps.at(-1);
