@@ -49,7 +49,7 @@ test.concurrent("if the validator has the blocks, each transaction is final once
   expect(await submit("both")).toMatchObject({ duplicate: true });
   const last = await submit("last");
   await expect.poll(() => stateOf(last.id), WAIT).toMatchObject({ type: "final" });
-  expect(api.view().final).toBe(OTHERS + 3);
+  await expect.poll(() => api.view().final, WAIT).toBe(OTHERS + 3);
 }, 120_000);
 
 test.concurrent("if the validator has pruned, the gateway warns, reports `expired` and accepts nothing", async (context) => {
