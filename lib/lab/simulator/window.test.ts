@@ -50,6 +50,16 @@ test("a store may lose the entry before the window, but not the window's oldest 
   expect(() => judgeWithout(WINDOW)).toThrow(/^S19/);
 });
 
+test("a host without `keep` may lose history only to a pruning tab on the same store", () => {
+  const copy = structuredClone(played);
+  const window = { ...present(copy.dials.window, "the dials"), keep: [null, WINDOW] };
+  const world = { ...copy, dials: { ...copy.dials, window } };
+  const host = hostOf(world);
+  expect(() => judgeStore(world, host)).toThrow(/^S19.*want all/);
+  present(world.hosts[1], "a pruning host").disk = host.disk;
+  expect(() => judgeStore(world, host)).not.toThrow();
+});
+
 test("a host that never fell behind must not report a transaction as expired", () => {
   expect(() => judgeExpired(played, hostOf(played), played.oracle.log.ids)).toThrow(/^S20/);
 });

@@ -66,11 +66,11 @@ export interface WriteBatch {
   /** Replaces the list of own transactions that expired (P19). At most `EXPIRED_MAX` IDs. */
   readonly expired?: readonly TxId[];
   /**
-   * Version 3 only: drops the blocks before the last stored block that begins at or below this log position, with their
+   * Version 3 only: drops the blocks before the last stored block at or below this height, with their
    * IDs and tiles. Blocks that change the validator set stay. This is not part of the transaction: a durable store
    * prunes afterwards in small steps, so `kept` follows later, and after a crash only at the next request.
    */
-  readonly pruneBelow?: number;
+  readonly pruneBefore?: Height;
   /** The first proof for a seat and height is kept, at most 16 for each seat (P18). */
   readonly evidence?: readonly Evidence[];
   /** Raised, never lowered: the highest attempt acknowledged; a genesis of a lower one is refused (P25). */

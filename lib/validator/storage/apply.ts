@@ -57,8 +57,8 @@ export interface Tables {
   skip(part: LogPart, until: Height): void;
   /** Drops the pool, and the history except the blocks that change the set. The log continues with `part` at `kept`. */
   restart(kept: Kept, part: LogPart): void;
-  /** See `WriteBatch.pruneBelow`. */
-  pruneBelow(logIndex: number): void;
+  /** See `WriteBatch.pruneBefore`. */
+  pruneBefore(height: Height): void;
   /** Drops candidates and certificates up to this height, and the bodies of candidates that lost. */
   forgetThrough(height: Height): void;
   keepSet(set: ValidatorSet): void;
@@ -99,7 +99,7 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
     if (final.set !== undefined) tables.keepSet(final.set);
     tables.forgetThrough(tipHeight(tables));
   }
-  if (batch.pruneBelow !== undefined && isPrunable(tables.tip?.header)) tables.pruneBelow(batch.pruneBelow);
+  if (batch.pruneBefore !== undefined && isPrunable(tables.tip?.header)) tables.pruneBefore(batch.pruneBefore);
   return { slots };
 }
 

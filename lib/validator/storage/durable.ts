@@ -192,7 +192,7 @@ function remember(memory: Memory, { tables, pool, logged, anchors, prunes }: Wri
   for (const { logIndex } of anchors) memory.index.dropBelow(logIndex);
   for (const { first, part } of logged) memory.index.add(first, part);
   memory.tip = tables.tip;
-  for (const logIndex of prunes) memory.pruner.request(logIndex);
+  for (const height of prunes) memory.pruner.request(height);
 }
 
 /** In version 3 a submission that became final while it waited for its write must not be stored (poolWrites.ts). */

@@ -54,7 +54,7 @@ test("every table has as many records after ten times the kept log as after two 
   for (let age = 1; age <= 10; age++) {
     for (let part = 0; part < 4; part++) {
       await decide(2, 16);
-      await store.write({ pruneBelow: lastOf(chain).header.logSize - 128 });
+      await store.write({ pruneBefore: chain.length - 7 });
       await pruned(store);
     }
     counts.push(await countRecords());
@@ -65,7 +65,7 @@ test("every table has as many records after ten times the kept log as after two 
 
 test("a store that is closed between two steps opens whole, and a new request finishes the pruning", async () => {
   await decide(400, 1);
-  await store.write({ pruneBelow: 390 });
+  await store.write({ pruneBefore: 391 });
   const { height } = await store.kept();
   store.close();
   store = await openSeat(database, options);
@@ -74,7 +74,7 @@ test("a store that is closed between two steps opens whole, and a new request fi
   const rest = chain.slice(kept.height - 1);
   expect([await store.block(kept.height - 1), await store.blocks(kept.height, 400, 1e9)]).toEqual([null, rest]);
   expect(await store.find(rest.flatMap(({ txIds }) => txIds))).not.toContain(null);
-  await store.write({ pruneBelow: 390 });
+  await store.write({ pruneBefore: 391 });
   await pruned(store);
   expect([await store.kept(), (await countRecords()).blocks]).toEqual([{ height: 391, logIndex: 390 }, 10]);
 });
@@ -85,7 +85,7 @@ test("a damaged mark of the kept history is rebuilt", async () => {
   chain.push(change);
   await store.write({ final: { blocks: [change], tiles: [], set: setAfter(change) } });
   await decide(10, 2);
-  await store.write({ pruneBelow: 12 });
+  await store.write({ pruneBefore: 7 });
   await pruned(store);
   const kept = await store.kept();
   await flipBits(database, "marks", "kept");
@@ -122,7 +122,7 @@ test("P19: a pool record with a flipped bit keeps its other entries when one ent
 test("a damaged block does not stop pruning", async () => {
   await decide(10, 2);
   await flipBits(database, "blocks", numberKey(3));
-  await store.write({ pruneBelow: 12 });
+  await store.write({ pruneBefore: 7 });
   await pruned(store);
   expect(await store.blocks(7, 1, 1e9)).toEqual([present(chain[6], "block 7")]);
   expect((await countRecords()).blocks).toBe(4);

@@ -2,6 +2,7 @@
  * P22: drops old history from a durable store. Pruning runs in steps beside the validator's writes. Each step is one
  * transaction that deletes records and moves the mark `kept`, so a crash between two steps leaves a consistent store.
  */
+import type { Height } from "@/lib/protocol/chain/ids";
 import type { Kept, Span } from "@/lib/validator/records/blocks";
 import type { Change, Engine, Reader, TableName } from "./engine";
 import { firstKeptColumn, keptFrom, missingFrom } from "./kept";
@@ -20,8 +21,8 @@ const STEP_BYTES = 2 * 2 ** 20;
 const TIERS = 7;
 
 export interface Pruner {
-  /** See `WriteBatch.pruneBelow`. After a storage error, pruning continues at the next request. */
-  request(logIndex: number): void;
+  /** See `WriteBatch.pruneBefore`. After a storage error, pruning continues at the next request. */
+  request(height: Height): void;
   /** Resolves when no step is left. */
   settled(): Promise<void>;
 }
@@ -33,9 +34,9 @@ export function createPruner(engine: Engine, onPruned: (kept: Kept) => void): Pr
   async function run(): Promise<void> {
     try {
       for (let reached = -1; reached < goal; ) {
-        const logIndex = goal;
-        const kept = await rebuilding(engine, () => step(engine, logIndex));
-        if (kept === null) reached = logIndex;
+        const height = goal;
+        const kept = await rebuilding(engine, () => step(engine, height));
+        if (kept === null) reached = height;
         else onPruned(kept);
       }
     } catch (fault) {
@@ -46,8 +47,8 @@ export function createPruner(engine: Engine, onPruned: (kept: Kept) => void): Pr
   }
 
   return {
-    request(logIndex) {
-      goal = Math.max(goal, logIndex);
+    request(height) {
+      goal = Math.max(goal, height);
       running ??= run();
     },
     settled: async () => void (await running),
@@ -55,10 +56,10 @@ export function createPruner(engine: Engine, onPruned: (kept: Kept) => void): Pr
 }
 
 /** Resolves to the new start of the history, or to null if there is nothing to drop. */
-const step = (engine: Engine, logIndex: number): Promise<Kept | null> =>
+const step = (engine: Engine, height: Height): Promise<Kept | null> =>
   engine.write(["marks", "blocks", "bodies", "ids", "tiles"], "relaxed", async (reader) => {
     const before = await readKept(reader);
-    const kept = logIndex > before.logIndex ? await nextKept(reader, before, logIndex) : null;
+    const kept = height > before.height ? await nextKept(reader, before, height) : null;
     if (kept === null) return { changes: [], value: null };
     // A record of skipped IDs may begin before the first kept block. Such a record goes with a later step.
     const recordAt = async (at: number) => numberOf((await reader.lastKey("ids", below(at + 1))) ?? numberKey(0));
@@ -70,7 +71,7 @@ const step = (engine: Engine, logIndex: number): Promise<Kept | null> =>
     return { changes, value: kept };
   });
 
-async function nextKept(reader: Reader, before: Kept, logIndex: number): Promise<Kept | null> {
+async function nextKept(reader: Reader, before: Kept, height: Height): Promise<Kept | null> {
   const entries = await reader.entries("blocks", onwards(before.height + 1), STEP_BLOCKS_MAX);
   const last = entries.at(-1);
   if (last === undefined) return null;
@@ -81,7 +82,7 @@ async function nextKept(reader: Reader, before: Kept, logIndex: number): Promise
     // A damaged block is dropped with the blocks around it.
     if (typeof block !== "object") continue;
     const next = keptFrom(block.header);
-    if (next.logIndex > logIndex) break;
+    if (next.height > height) break;
     kept = next;
     if (bodyBytes(pieces.filter((piece) => piece < key)) >= STEP_BYTES) break;
   }

@@ -207,11 +207,8 @@ function keepFrom(tables: MemoryTables, kept: Kept): void {
   tables.kept = kept;
 }
 
-function pruneBelow(tables: MemoryTables, logIndex: number): void {
-  if (logIndex <= tables.kept.logIndex) return;
-  const first = held(tables.blocks.slice(tables.kept.height)).findLast(
-    ({ header }) => keptFrom(header).logIndex <= logIndex,
-  );
+function pruneBefore(tables: MemoryTables, height: Height): void {
+  const first = held(tables.blocks.slice(tables.kept.height, height)).at(-1);
   if (first !== undefined) keepFrom(tables, keptFrom(first.header));
 }
 
@@ -273,7 +270,7 @@ function actOn(tables: MemoryTables): Tables {
       pool.clear();
       enterSkipped(tables, part, kept.height);
     },
-    pruneBelow: (logIndex) => pruneBelow(tables, logIndex),
+    pruneBefore: (height) => pruneBefore(tables, height),
     forgetThrough(height) {
       for (const [key, certificate] of certificates) if (certificate.height <= height) certificates.delete(key);
       for (const [key, { header }] of candidates) if (header.height <= height) candidates.delete(key);

@@ -61,7 +61,7 @@ export interface WriteSet {
   /** Where the history restarts, for each anchor. */
   readonly anchors: readonly Kept[];
   /** The requests to prune, which follow the transaction. */
-  readonly prunes: readonly number[];
+  readonly prunes: readonly Height[];
 }
 
 export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolWrites): WriteSet {
@@ -90,7 +90,7 @@ interface OpenWriteSet {
   readonly changes: Change[];
   readonly logged: { readonly first: number; readonly part: LogPart }[];
   readonly anchors: Kept[];
-  readonly prunes: number[];
+  readonly prunes: Height[];
   readonly setChanges: SetChange[];
   readonly pool: PoolWrites;
   voteFloor: Height | "damaged";
@@ -155,7 +155,7 @@ function tablesOf(writes: OpenWriteSet): Tables {
     append: (block) => append(writes, block),
     skip: (part, until) => skip(writes, part, until),
     restart: (kept, part) => restart(writes, kept, part),
-    pruneBelow: (logIndex) => writes.prunes.push(logIndex),
+    pruneBefore: (height) => writes.prunes.push(height),
     forgetThrough(height) {
       forget(changes, "certificates", certificates, height);
       forget(changes, "candidates", candidates, height);

@@ -67,9 +67,9 @@ export function crashSome(world: World, number: number): void {
 }
 
 /** Lets the host crash soon after it has requested a write that prunes or adopts an anchor. */
-export function crashAroundWrite(world: World, host: Host, { final, pruneBelow }: WriteBatch): void {
+export function crashAroundWrite(world: World, host: Host, { final, pruneBefore }: WriteBatch): void {
   const { window } = world.dials;
-  if (window === undefined || world.healed || (!final?.anchor && pruneBelow === undefined)) return;
+  if (window === undefined || world.healed || (!final?.anchor && pruneBefore === undefined)) return;
   const random = streamOf(world, "crash at write");
   // A host prunes far more often than it adopts an anchor.
   if (!chance(random, final?.anchor ? window.crashAtWrite : window.crashAtWrite / 20)) return;

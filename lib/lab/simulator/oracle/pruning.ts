@@ -73,9 +73,11 @@ export function judgeStore(world: World, host: Host): void {
   // The oracle learns of a synced block only after its write.
   if (world.dials.window === undefined || disk.blocks.length > chain.size) return;
   const size = logSizeAt(world, disk.blocks.length);
+  // Two tabs share one store, and either tab may prune it or adopt an anchor.
+  const tabs = world.hosts.filter((tab) => tab.disk === disk);
+  const anchors = tabs.flatMap((tab) => world.oracle.log.anchored.get(tab.index) ?? []);
   // Catch-up sync completes the window after an anchor.
-  const anchor = world.oracle.log.anchored.get(index)?.position ?? 0;
-  const lacking = lackingIn(world, host, size, (position) => position < anchor);
+  const lacking = lackingIn(world, host, size, (position) => anchors.some((anchor) => position < anchor.position));
   if (lacking !== null)
     fail("S19", `host ${index} lacks entry ${lacking} of its log of ${size}, which is in the window`);
   for (const { from } of sets.slice(1)) {
@@ -85,8 +87,9 @@ export function judgeStore(world: World, host: Host): void {
       fail("S19", `host ${index} lacks block ${from - 1}, which changes the validator set`);
     if (from < disk.kept.height) mark(world, "a host pruned the blocks around a set change");
   }
-  const keep = keepOf(world, host);
-  if (disk.kept.logIndex === 0 || world.oracle.log.anchored.has(index)) return;
+  if (disk.kept.logIndex === 0 || anchors.length > 0) return;
+  const keeps = tabs.flatMap((tab) => keepOf(world, tab) ?? []);
+  const keep = keeps.length === 0 ? null : Math.min(...keeps);
   if (keep === null || disk.ids.length < keep)
     fail("S19", `host ${index} has pruned its log to ${disk.ids.length} entries, want ${keep ?? "all"}`);
   mark(world, "a host pruned");

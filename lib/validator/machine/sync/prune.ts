@@ -37,6 +37,5 @@ export function onAnchorFound(context: Context, { header }: HistoryResult & { ty
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
   trace(context, { type: "kept", height: header.height });
-  // The store keeps the block that contains this position. If the anchor is empty, that is an earlier block.
-  out.push({ type: "write", batch: { pruneBelow: header.logSize - 1 }, vote: null, purpose: { type: "nothing" } });
+  out.push({ type: "write", batch: { pruneBefore: header.height }, vote: null, purpose: { type: "nothing" } });
 }

@@ -88,9 +88,10 @@ async function followPruned({ store: first, crash }: Place, seed: number): Promi
       model.skipped.delete(block.header.height);
     }
     if (draw(2) === 0) {
-      const pruneBelow = lastOf(model.chain).header.logSize - WINDOW - draw(60);
-      await store.write({ pruneBelow });
-      pruneModel(model, pruneBelow);
+      const logSizeMax = lastOf(model.chain).header.logSize - WINDOW - draw(60);
+      const pruneBefore = model.chain.findLast((block) => firstPosition(block) <= logSizeMax)?.header.height ?? 0;
+      await store.write({ pruneBefore });
+      pruneModel(model, pruneBefore);
     }
     await pruned(store);
     if (draw(3) === 0) store = await crash();
@@ -109,10 +110,28 @@ const prunedHistories = (count: number) =>
 export const prunedChecks = [
   check("prunes nothing and takes no anchor before version 3", async ({ store }) => {
     const chain = sampleChain(9, (i) => [`${i}`]).map(finalOf);
-    await store.write({ final: final(...chain.slice(0, 5)), pruneBelow: 4 });
+    await store.write({ final: final(...chain.slice(0, 5)), pruneBefore: 4 });
     await rejects(store.write({ final: { ...final(lastOf(chain)), anchor: true } }), "conflict", "the anchor");
     await pruned(store);
     same([await store.kept(), await store.blocks(1, 9, 1e9)], [ALL_KEPT, chain.slice(0, 5)], "the history");
+  }),
+
+  check("prunes up to an empty block that follows skipped blocks", async ({ store, crash }) => {
+    const first = unboundedBlock(undefined, ["a"]);
+    const skipped = unboundedBlock(first, ["b", "c"]);
+    const empty = unboundedBlock(skipped, []);
+    const last = unboundedBlock(empty, [..."defghijk"]);
+    await store.write({ sealed: sealedWithWindow(WINDOW), final: final(first) });
+    const part = { filled: [{ height: 2, count: 2 }], ids: skipped.txIds };
+    await store.write({ final: { ...final(empty, last), skipped: part }, pruneBefore: 3 });
+    await pruned(store);
+    await beforeAndAfterCrash(store, crash, async (reader) =>
+      same(
+        [await reader.kept(), await reader.block(1), await reader.blocks(3, 2, 1e9)],
+        [{ height: 3, logIndex: 3 }, null, [empty, last]],
+        "the history",
+      ),
+    );
   }),
 
   check("refuses an anchor that is not above its tip", async ({ store }) => {
@@ -143,7 +162,7 @@ export const prunedChecks = [
     await store.write({ sealed: sealedWithWindow(WINDOW), pool: [early, pending] });
     await store.write({ final: final(first) });
     await store.write({ pool: [late] });
-    await store.write({ final: final(second), pruneBelow: 2 });
+    await store.write({ final: final(second), pruneBefore: 2 });
     await pruned(store);
     await beforeAndAfterCrash(store, crash, async (reader) =>
       same([await reader.find([early.id]), (await reader.boot()).pool], [[null], [pending]], "the pool"),

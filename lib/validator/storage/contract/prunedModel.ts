@@ -44,11 +44,10 @@ export function appendTo(model: PrunedModel, blocks: readonly FinalBlock[]): voi
   model.pool = model.pool.filter(({ id }) => blocks.every(({ txIds }) => !txIds.includes(id)));
 }
 
-export function pruneModel(model: PrunedModel, logIndex: number): void {
-  if (logIndex <= model.kept.logIndex) return;
+export function pruneModel(model: PrunedModel, before: number): void {
   for (const block of model.chain) {
     const { height } = block.header;
-    if (height > model.kept.height && !model.skipped.has(height) && firstPosition(block) <= logIndex)
+    if (height > model.kept.height && !model.skipped.has(height) && height <= before)
       model.kept = { height, logIndex: firstPosition(block) };
   }
 }
