@@ -58,5 +58,5 @@ test.concurrent("if the validator has pruned, the gateway warns, reports `expire
   await expect.poll(() => gateway.log, WAIT).toContain(`${roomCode} pruned`);
   for (const { id } of [both, own]) expect.soft(await stateOf(id)).toMatchObject({ type: "refused", code: "expired" });
   expect(await submit("new")).toMatchObject({ http: 503, code: "not-ready" });
-  expect(api.view().final).toBe(OTHERS + 1);
+  await expect.poll(() => api.view().final, WAIT).toBe(OTHERS + 1);
 }, 120_000);

@@ -21,7 +21,7 @@ export function hear({ table, seating }: NodeState, seat: Seat, nowMs: number): 
 }
 
 /** Returns the seats known to be online: this validator's own seat and the seats of its connected peers. */
-export function presentSeats({ core, peers }: NodeState): ReadonlySet<Seat> {
+function presentSeats({ core, peers }: NodeState): ReadonlySet<Seat> {
   const here = new Set<Seat>(core.seat === null ? [] : [core.seat]);
   for (const { seat, network } of peers.values()) if (seat !== null && network === "ours") here.add(seat);
   return here;
