@@ -54,6 +54,8 @@ export const answerHistoryIo = (world: World, host: Host, io: HistoryIo): Histor
 export function readAsClient(world: World, host: Host, height: Height): void {
   const { node, disk } = host;
   if (node === null || height > node.core.tip.height || height < node.kept.height) return;
+  // Another tab may have pruned the shared store.
+  if (height < disk.kept.height) return;
   if (host.unreadable.has(height)) return tell(world, host, { type: "damaged", height });
   if (finalIn(host, height) === null) {
     const until = present(disk.missing, "the span of a skipped block").until;

@@ -103,7 +103,10 @@ export function judgeSizes(world: World): void {
     const [keep, { disk, index }] = [keepOf(world, host), host];
     if (keep === null || host.node === null || !isCorrect(host)) continue;
     // A host prunes in steps, and only whole blocks.
-    const bound = 2 * Math.max(keep, windowOf(world)) + 2 * largest;
+    // The first kept block must be a stored one, so the blocks that sync skipped after it are dropped all at once.
+    const next = disk.blocks.slice(disk.kept.height).find((block) => block)?.header.height ?? disk.kept.height + 1;
+    const skipped = logSizeAt(world, next - 1) - logSizeAt(world, disk.kept.height);
+    const bound = 2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped;
     if (disk.ids.length > bound || disk.places.size > bound)
       fail("S19", `host ${index} stores ${disk.ids.length} log entries, want at most ${bound}`);
     const old = disk.blocks.slice(0, disk.kept.height - 1).filter((block) => block).length;
