@@ -154,11 +154,13 @@ export const haltedRefusal = ({ room, faults }: GatewayTable): ApiRefusal | unde
 
 /** Why a table is not ready, as a sentence; undefined if it is. */
 export function readyFault({ room, archive, observer }: GatewayTable): string | undefined {
-  const { tip, peers, behindBy } = observer.view();
+  const { tip, peers, behindBy, checked } = observer.view();
   if (archive === null) return `table ${room} has not started`;
   if (!observer.isInRoom()) return `table ${room} has no validator online, or the gateway has no free observer`;
   if (!peers.some(({ state }) => state === "connected"))
     return `the gateway is not connected to any validator of ${room}`;
+  // Until a peer's Status is verified, the observer cannot know that it is behind.
+  if (checked.messages === 0) return `the observer of ${room} has not yet learned the height of its peers`;
   if (behindBy > 0) return `the observer of ${room} is ${behindBy} blocks behind its peers`;
   if (archive.tip.height < tip.height)
     return `the archive of ${room} is at height ${archive.tip.height} of ${tip.height}`;
