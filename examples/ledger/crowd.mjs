@@ -84,6 +84,7 @@ function transfer() {
   return JSON.stringify({ ...payment, signature });
 }
 
+/** The last 32 bytes of the DER form are the key. Node 20 can deadlock when it exports a new key as JWK. */
 function keyOf({ publicKey }) {
-  return Buffer.from(publicKey.export({ format: "jwk" }).x, "base64url").toString("hex");
+  return publicKey.export({ format: "der", type: "spki" }).subarray(-32).toString("hex");
 }

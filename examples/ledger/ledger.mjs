@@ -22,7 +22,7 @@ const saved = readState();
 const state = saved?.networkId === networkId ? saved : emptyState(networkId);
 
 const key = openKey();
-const own = Buffer.from(createPublicKey(key).export({ format: "jwk" }).x, "base64url").toString("hex");
+const own = createPublicKey(key).export({ format: "der", type: "spki" }).subarray(-32).toString("hex");
 await followTo((await client.getHead()).header.height);
 if (to !== undefined) {
   const { sent } = accountOf(state, own);

@@ -82,7 +82,8 @@ async function ask(ports: readonly number[], path: string, address: string, body
 const makeKey: MakeKey = async () => {
   const { publicKey, privateKey } = await promisify(generateKeyPair)("ed25519", {});
   return {
-    publicKey: Uint8Array.from(Buffer.from(publicKey.export({ format: "jwk" }).x ?? "", "base64url")),
+    // Node 20 can deadlock when it exports a new key as JWK.
+    publicKey: Uint8Array.from(publicKey.export({ format: "der", type: "spki" }).subarray(-32)),
     sign: async (message) => Uint8Array.from(sign(null, message, privateKey)),
   };
 };
