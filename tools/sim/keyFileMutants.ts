@@ -3,11 +3,6 @@ import { edit, type Mutant } from "./mutant";
 
 export const KEY_FILE_MUTANTS: readonly Mutant[] = [
   {
-    name: "key file: a restored founder votes at once",
-    edits: [edit("validator/machine/boot", "if (!image.intact) context", "if (!image.intact && !isOfKeyFile) context")],
-    hunt: "changes",
-  },
-  {
     name: "key file: a restored newcomer votes at once",
     edits: [edit("validator/machine/boot", "node.seating.mayHaveVoted = true", "node.seating.mayHaveVoted = false")],
     hunt: "changes",

@@ -51,6 +51,7 @@ export interface TestNodeOptions {
   /** Finalized blocks that are in the store at the start. */
   readonly chain?: readonly TestBlock[];
   readonly restarted?: boolean;
+  readonly isOfKeyFile?: boolean;
   readonly tables?: MemoryTables;
   readonly checkpoint?: Checkpoint;
 }
@@ -62,6 +63,7 @@ export function createTestNode({
   params = {},
   chain = [],
   restarted = false,
+  isOfKeyFile = false,
   tables = emptyDisk(),
   checkpoint,
 }: TestNodeOptions = {}): TestNode {
@@ -78,7 +80,7 @@ export function createTestNode({
     "the log",
   );
   const { node, effects } = bootNode(
-    { table, sealed, image, log, signingKey, checkpoint: checkpoint ?? null, restarted },
+    { table, sealed, image, log, signingKey, checkpoint: checkpoint ?? null, restarted, isOfKeyFile },
     instant(),
   );
   const dispatch = (input: NodeInput): NodeEffect[] => handle(node, input, instant());
