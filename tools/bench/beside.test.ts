@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { type BesideRun, besideTable, withRuns } from "./beside";
+import { parseSettings, settingNamesIn } from "./cometbft";
 import { keysIn } from "./cometbftLoad";
+import { headlineLines } from "./results";
+import { readFigures } from "./stored";
 
 const run = (rate: number, ours: number, theirs: number, visible = false): BesideRun => ({
   commit: "1234567",
@@ -11,26 +14,41 @@ const run = (rate: number, ours: number, theirs: number, visible = false): Besid
   theirs: { tps: 2 * rate, lost: 0, finalityMs: { p50: theirs, p99: theirs } },
 });
 
-test("the median of the runs' ratios counts, and not the ratio of the medians", () => {
-  const runs = [run(50, 100, 400), run(50, 100, 50), run(50, 300, 600)];
-  const [, , line] = besideTable({ runs }).split("\n");
-  expect(line?.split("|").map((cell) => cell.trim())).toEqual([
-    "",
-    "50",
-    "3",
-    "0.50",
-    "1.00",
-    "0.50",
-    "3",
-    "50",
-    "2 (outdated)",
-    "",
+const apiRun = (rate: number, ours: number, tps = rate): BesideRun => ({
+  ...run(rate, ours, 40),
+  way: "api",
+  ours: { tps, sent: rate, refused: 7, lost: 0, duplicated: 0, finalityMs: { p50: ours, p99: ours } },
+});
+
+test("each way has its own row, with the median of the runs' ratios and not the ratio of the medians", () => {
+  const runs = [apiRun(50, 20), run(50, 100, 400), run(50, 100, 50), run(50, 300, 600)];
+  expect(besideTable({ runs }).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
+    "| tabs | 50 | 3 | 100 / 400 | 0.50 | 200 / 400 | 1.00 | 50 / 100 | 0.50 | 3 | 50 | | 2 (outdated) |",
+    "| api | 50 | 1 | 20 / 40 | 0.50 | 20 / 40 | 0.50 | 50 / 100 | 0.50 | | | 7 | 2 (outdated) |",
   ]);
 });
 
-test("new runs replace those of the same load, and stand where they belong", () => {
-  const [old, shown, busy, fresh] = [run(50, 1, 1), run(50, 1, 1, true), run(500, 1, 1), run(50, 2, 1)];
-  expect(withRuns([old, busy, shown], [fresh])).toEqual([fresh, busy, shown]);
+test("new runs replace those of the same way and load, and a stored run without a way is a run of the tabs", () => {
+  const [old, shown, busy, api] = [run(50, 1, 1), run(50, 1, 1, true), run(500, 1, 1), apiRun(50, 1)];
+  const fresh: BesideRun = { ...old, way: "tabs", ours: { ...old.theirs, roundsNullified: 0, longestTaskMs: 0 } };
+  expect(withRuns([api, old, busy, shown], [fresh])).toEqual([fresh, busy, shown, api]);
+});
+
+test("the README's headline gives the API's figures if they are stored, and the tabs' figures in any case", () => {
+  const headline = (...runs: BesideRun[]) => headlineLines(readFigures("demo"), { runs }, readFigures("page"));
+  const [latency, throughput, ...rest] = headline(apiRun(8_000, 900, 3_000), apiRun(4_000, 300), apiRun(50, 20)).split(
+    "\n",
+  );
+  expect(latency).toMatch(/API: \*\*20 ms\*\* .* at 50 transactions .* CometBFT: 40 ms/);
+  expect(throughput).toMatch(/API: \*\*4,000\*\* .* 4,000 offered .* CometBFT: 8,000/);
+  expect(rest.join("\n")).toBe(headline(run(50, 1, 1)));
+  expect(rest[0]).toMatch(/^- In tabs: /);
+});
+
+test("an override of a CometBFT setting is a name and a value, and the name includes the section", () => {
+  expect(parseSettings(["a.b=1", "c=x=y"])).toEqual({ ok: true, value: { "a.b": "1", c: "x=y" } });
+  expect(parseSettings(["a.b"]).ok).toBe(false);
+  expect(settingNamesIn('c = "x"\n# d = 1\n[a]\nb = 2\n')).toEqual(["c", "a.b"]);
 });
 
 test("a node's report of a block names the transactions in it, its answers name none", () => {

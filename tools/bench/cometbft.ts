@@ -6,12 +6,13 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
+import { err, ok, type Result } from "@/lib/base/result";
 import { endWithUs } from "@/lib/cli/children";
 import { ROOT } from "@/lib/cli/tools";
 
@@ -51,11 +52,36 @@ export interface CometBft {
   stop(): Promise<void>;
 }
 
+/** Values by the name of their setting, such as `consensus.timeout_commit`. */
+export type Settings = Readonly<Record<string, string>>;
+
+/** Parses entries of the form `name=value`. */
+export function parseSettings(entries: readonly string[]): Result<Settings, string> {
+  const settings: Record<string, string> = {};
+  for (const entry of entries) {
+    const [, name, value] = /^([\w.]+)=(.+)$/.exec(entry) ?? [];
+    if (name === undefined || value === undefined) return err(`Invalid setting ${entry}: expected name=value.`);
+    settings[name] = value;
+  }
+  return ok(settings);
+}
+
+/** The names of all settings in the text of a config.toml. */
+export function settingNamesIn(config: string): readonly string[] {
+  let section = "";
+  return config.split("\n").flatMap((line) => {
+    const [, heading, name] = /^(?:\[(\w+)\]|(\w+) =)/.exec(line) ?? [];
+    if (heading !== undefined) section = `${heading}.`;
+    return name === undefined ? [] : [section + name];
+  });
+}
+
 /**
  * Resolves when the first block is final.
- * @throws Error if no block is finalized before the timeout
+ * @param overrides replace or extend {@link SETTINGS}
+ * @throws Error if an override names no setting, or no block is finalized before the timeout
  */
-export async function startCometBft(program: string): Promise<CometBft> {
+export async function startCometBft(program: string, overrides: Settings): Promise<CometBft> {
   const folder = await mkdtemp(join(tmpdir(), "roundtable-cometbft-"));
   const nodes: ChildProcess[] = [];
   const stop = async (): Promise<void> => {
@@ -65,6 +91,10 @@ export async function startCometBft(program: string): Promise<CometBft> {
   try {
     await execute(program, ["testnet", "--v", String(NODES), "--o", folder, "--populate-persistent-peers=false"]);
     const homes = Array.from({ length: NODES }, (_, i) => join(folder, `node${i}`));
+    // CometBFT ignores an environment variable that names no setting, so a misspelled override would have no effect.
+    const known = settingNamesIn(await readFile(join(folder, "node0", "config", "config.toml"), "utf8"));
+    const unknown = Object.keys(overrides).filter((name) => !known.includes(name));
+    if (unknown.length > 0) throw new Error(`CometBFT has no setting named ${unknown.join(" or ")}.`);
     const ids = await Promise.all(
       homes.map(async (home) => (await execute(program, ["show-node-id", "--home", home])).stdout.trim()),
     );
@@ -73,7 +103,12 @@ export async function startCometBft(program: string): Promise<CometBft> {
     const p2p = (i: number): string => `127.0.0.1:${ports[NODES + i]}`;
     for (const [i, home] of homes.entries()) {
       const others = ids.flatMap((id, other) => (other === i ? [] : [`${id}@${p2p(other)}`]));
-      const env = settingsOf({ ...SETTINGS, "rpc.laddr": `tcp://${rpc(i)}`, "p2p.laddr": `tcp://${p2p(i)}` });
+      const env = settingsOf({
+        ...SETTINGS,
+        ...overrides,
+        "rpc.laddr": `tcp://${rpc(i)}`,
+        "p2p.laddr": `tcp://${p2p(i)}`,
+      });
       const args = ["node", "--home", home, "--proxy_app", "kvstore", "--p2p.persistent_peers", others.join(",")];
       nodes.push(endWithUs(spawn(program, args, { env: { ...process.env, ...env }, stdio: "ignore" }), "SIGKILL"));
     }
@@ -106,7 +141,7 @@ const SETTINGS = {
 };
 
 /** CometBFT also accepts every setting of its configuration file as an environment variable. */
-const settingsOf = (settings: Readonly<Record<string, string>>): Record<string, string> =>
+const settingsOf = (settings: Settings): Record<string, string> =>
   Object.fromEntries(
     Object.entries(settings).map(([key, value]) => [`CMT_${key.replace(".", "_").toUpperCase()}`, value]),
   );

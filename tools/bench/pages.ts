@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { assert } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
+import { apiTable } from "@/tools/bench/api/results";
 import { joiningTable } from "@/tools/bench/joining/results";
 import { leastTable } from "@/tools/bench/least/results";
 import { browserTable } from "@/tools/bench/long/browserResults";
@@ -27,11 +28,13 @@ export function keepFigures<K extends keyof Stored>(name: K, figures: Stored[K])
 
 /** The generated tables, by the path of their page and then by the name in their marker. */
 export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string, string>>>> {
+  const api = readFigures("api");
   return {
-    "README.md": { headline: headlineLines(readFigures("demo"), readFigures("page")) },
+    "README.md": { headline: headlineLines(readFigures("demo"), readFigures("beside"), readFigures("page")) },
     "docs/internals/benchmarks.md": {
       demo: captioned(demoTable, readFigures("demo")),
       beside: captioned(besideTable, readFigures("beside")),
+      api: api.runs.length === 0 ? "No results are stored." : captioned(apiTable, api),
       seats: captioned(seatsTable, readFigures("seats")),
       seatsReal: captioned(realSeatsTable, readFigures("seatsReal")),
     },

@@ -1,5 +1,6 @@
 /** The stored results of `bench`, `demo`, `bench:ui` and the test campaign, and their tables in the docs. */
 import { present } from "@/lib/base/assert";
+import { apiLoadsOf, type BesideResults } from "./beside";
 import { isMoreBetter, type Measured, reaches } from "./measure";
 import { isStale, type Machine, type Origin, rulesLabel, type Source } from "./origin";
 import { figure, markdownTable } from "./table";
@@ -135,8 +136,8 @@ export function campaignTable({ machine, runs }: CampaignResults): string {
   return `${markdownTable([["test", "command", "result", "rules version"], ...rows], true)}\n\nMeasured on ${machine}.`;
 }
 
-/** The README's figures: latency at a low rate with one tab visible, the highest throughput, and idle CPU use. */
-export function headlineLines({ runs }: DemoResults, page: PageResults): string {
+/** The README's figures: the latency at a low rate and the highest throughput of both ways, and idle CPU use. */
+export function headlineLines({ runs }: DemoResults, beside: Pick<BesideResults, "runs">, page: PageResults): string {
   const calm = present(
     runs.find(({ command }) => command.includes("--hidden")),
     "a run of the demo with one visible tab",
@@ -145,10 +146,24 @@ export function headlineLines({ runs }: DemoResults, page: PageResults): string 
   const waitSeconds = (
     present(most.finalityMs.p50, "the latency of the run with the highest throughput") / 1_000
   ).toFixed(1);
-  const mark = (source: Source): string => (isStale(source) ? "; measured with older rules" : "");
   return [
-    `- **${calm.finalityMs.p50} ms** median latency from submission to finality at ${calm.tps} transactions per second (preset \`fast\`, one tab visible${mark(calm)})`,
-    `- **${figure(most.tps)}** transactions finalized per second under overload, with a median latency of **${waitSeconds} s** and none lost or duplicated (preset \`fast\`${mark(most)})`,
+    ...apiLines(beside),
+    `- In tabs: **${calm.finalityMs.p50} ms** median latency from submission to finality at ${calm.tps} transactions per second (preset \`fast\`, one tab visible${mark(calm)})`,
+    `- In tabs: **${figure(most.tps)}** transactions finalized per second under overload, with a median latency of **${waitSeconds} s** and none lost or duplicated (preset \`fast\`${mark(most)})`,
     `- **${page.idle.resting.frontPercent} %** of one CPU for the visible tab of a table in idle mode (preset \`live\`, reduced motion${mark(page)})`,
   ].join("\n");
 }
+
+/** Returns no lines if no run of the way `api` is stored. */
+function apiLines({ runs }: Pick<BesideResults, "runs">): readonly string[] {
+  const loads = apiLoadsOf(runs);
+  const [calm] = loads;
+  if (calm === undefined) return [];
+  const most = loads.reduce((best, each) => (each.tps.ours > best.tps.ours ? each : best));
+  return [
+    `- Over the HTTP API: **${figure(calm.p50.ours)} ms** median latency from sending to the final block in the event stream at ${figure(calm.load.rate)} transactions per second (preset \`fast\`; CometBFT: ${figure(calm.p50.theirs)} ms${mark(calm.load)})`,
+    `- Over the HTTP API: **${figure(most.tps.ours)}** transactions finalized per second with ${figure(most.load.rate)} offered (preset \`fast\`; CometBFT: ${figure(most.tps.theirs)}${mark(most.load)})`,
+  ];
+}
+
+const mark = (source: Source): string => (isStale(source) ? "; measured with older rules" : "");

@@ -6,12 +6,13 @@ import { expect, test } from "vitest";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import { isStale, originNow, rulesLabel } from "./origin";
-import { staleText, storedResults } from "./stored";
+import { readFigures, staleText, storedResults } from "./stored";
 
 test("every file in bench/ is covered, and every result has a commit and a rules version that exists", () => {
   const results = storedResults();
   const files = readdirSync(resolve(ROOT, "bench")).map((name) => `bench/${name}`);
-  expect(new Set(results.map(({ file }) => file))).toEqual(new Set(files));
+  const empty = readFigures("api").runs.length === 0 ? ["bench/api.json"] : [];
+  expect(new Set([...results.map(({ file }) => file), ...empty])).toEqual(new Set(files));
   const versions = [null, ...Array.from({ length: RULES_VERSION }, (_, i) => i + 1)];
   for (const { command, commit, rulesVersion } of results) {
     expect(commit, command).toMatch(/^[0-9a-f]{7}/);

@@ -4,13 +4,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
 import { RULES_VERSION } from "@/lib/trace/rules";
+import type { ApiResults } from "@/tools/bench/api/results";
 import type { JoiningResults } from "@/tools/bench/joining/results";
 import type { LeastResults } from "@/tools/bench/least/results";
 import type { BrowserResults } from "@/tools/bench/long/browserResults";
 import type { LongResults } from "@/tools/bench/long/results";
 import type { PruningResults } from "@/tools/bench/pruning/results";
 import type { RealSeatsResults, SeatsResults } from "@/tools/bench/seats/results";
-import { type BesideResults, loadsOf } from "./beside";
+import { type BesideResults, loadsOf, wayOf } from "./beside";
 import type { Source } from "./origin";
 import { type CampaignResults, type DemoResults, type PageResults, type PartResults, pageCommand } from "./results";
 import type { ServersResults } from "./servers";
@@ -23,6 +24,7 @@ export interface Stored {
   readonly page: PageResults;
   readonly campaign: CampaignResults;
   readonly beside: BesideResults;
+  readonly api: ApiResults;
   readonly joining: JoiningResults;
   readonly least: LeastResults;
   readonly long: LongResults;
@@ -56,8 +58,11 @@ export function storedResults(): readonly StoredResult[] {
     demo: readFigures("demo").runs,
     beside: loadsOf(readFigures("beside").runs).map((run) => ({
       ...run,
-      command: `npm run bench:beside -- --rates ${run.rate}${run.visible ? " --visible" : ""}`,
+      command: `npm run bench:beside -- --ways ${wayOf(run)} --rates ${run.rate}${run.visible ? " --visible" : ""}`,
     })),
+    api: readFigures("api").runs.filter(
+      (run, i, runs) => runs.findIndex(({ command }) => command === run.command) === i,
+    ),
     seats: [readFigures("seats")],
     seatsReal: readFigures("seatsReal").runs.map((run) => ({
       ...run,

@@ -1,11 +1,14 @@
 /**
- * `npm run bench:beside`: alternates between four tabs and four CometBFT nodes on the same machine, under the same
- * load. Prints the tabs' results divided by those of the nodes.
+ * `npm run bench:beside`: alternates between four CometBFT nodes, four tabs, and four headless validators behind a
+ * gateway, on the same machine and under the same load. Prints Roundtable's results next to those of CometBFT.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
-import { type BesideRun, besideTable, withRuns } from "@/tools/bench/beside";
-import { buildCometBft, startCometBft } from "@/tools/bench/cometbft";
+import { parseNames, parseRates } from "@/tools/bench/api/options";
+import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";
+import { measurePath, TX_BYTES } from "@/tools/bench/api/paths";
+import { type BesideRun, besideTable, type Ours, WAYS, withRuns } from "@/tools/bench/beside";
+import { buildCometBft, parseSettings, type Settings, startCometBft } from "@/tools/bench/cometbft";
 import { type LoadFigures, loadCometBft } from "@/tools/bench/cometbftLoad";
 import { machineNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
@@ -15,6 +18,7 @@ import { runDemo } from "@/tools/demo/run";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
+  ways: { type: "text", what: "comma-separated list of the ways to submit", default: WAYS.join(",") },
   rates: {
     type: "text",
     what: "comma-separated list of rates, in transactions per second",
@@ -26,52 +30,67 @@ const OPTIONS = {
     type: "flag",
     what: "make all four tabs visible; by default, three are in the background",
   },
+  peer: { type: "list", what: "CometBFT settings to override, such as consensus.create_empty_blocks=false" },
+  package: { ...PACKAGE_OPTION, what: `for the way api: ${PACKAGE_OPTION.what}` },
   json: { type: "flag", what: "print the results as JSON" },
   save: { type: "flag", what: "store the results in bench/beside.json and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
-const BYTES = 250;
-
 process.exitCode = await runWith("bench:beside", OPTIONS, benchBeside);
 
 async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
-  const rates = options.rates.split(",").map(Number);
-  if (!rates.every((rate) => Number.isInteger(rate) && rate > 0)) {
-    console.error(`Invalid --rates ${options.rates}: expected positive integers, such as 50,500.`);
-    return EXIT_USAGE;
-  }
-  const say = (line: string): void => console.error(line);
-  let program: string;
-  try {
-    program = await buildCometBft(say);
-  } catch (fault) {
-    say(fault instanceof Error ? fault.message : String(fault));
-    return EXIT_UNAVAILABLE;
-  }
+  const { seconds } = options;
+  const [ways, rates] = [parseNames("ways", options.ways, WAYS), parseRates(options.rates)];
+  const peer = parseSettings(options.peer);
+  if (!ways.ok) return giveUp(ways.error, EXIT_USAGE);
+  if (!rates.ok) return giveUp(rates.error, EXIT_USAGE);
+  if (!peer.ok) return giveUp(peer.error, EXIT_USAGE);
+  if (options.save && (options.peer.length > 0 || options.package !== ""))
+    return giveUp("--save stores results of the documented setup, so it excludes --peer and --package.", EXIT_USAGE);
+  const program = await buildCometBft(console.error).catch((fault: Error) => fault);
+  if (program instanceof Error) return giveUp(program.message, EXIT_UNAVAILABLE);
+  const folder = ways.value.includes("api") ? await findPackage(options.package).catch((fault: Error) => fault) : "";
+  if (folder instanceof Error) return giveUp(folder.message, EXIT_UNAVAILABLE);
   const runs: BesideRun[] = [];
-  for (const rate of rates)
+  for (const rate of rates.value)
     for (let time = 0; time < options.times; time++) {
-      const theirs = await runNodes(program, rate, options.seconds);
-      const ours = await runTabs(rate, options);
-      runs.push({ ...sourceNow(), rate, visible: options.visible, ours, theirs });
-      say(`… ${rate} tx/s: p50 ${ours.finalityMs.p50} ms in the tabs, ${theirs.finalityMs.p50} ms in CometBFT`);
+      const theirs = await runNodes(program, peer.value, rate, seconds);
+      for (const way of ways.value) {
+        const half: Ours =
+          way === "tabs"
+            ? await runTabs(rate, options)
+            : { way, ours: await measurePath(folder, "gateway", { rate, seconds }) };
+        runs.push({ ...sourceNow(), rate, visible: way === "tabs" && options.visible, ...half, theirs });
+        console.error(`… ${rate} tx/s, ${way}: ${summaryOf(half.ours)}; CometBFT: ${summaryOf(theirs)}`);
+      }
     }
   console.log(options.json ? JSON.stringify(runs, null, 1) : besideTable({ runs }));
   if (options.save) keepFigures("beside", { ...machineNow(), runs: withRuns(readFigures("beside").runs, runs) });
-  return runs.every(({ ours }) => ours.lost === 0) ? 0 : 1;
+  return runs.every((run) => run.ours.lost === 0 && (run.way !== "api" || run.ours.duplicated === 0)) ? 0 : 1;
 }
 
-async function runNodes(program: string, rate: number, seconds: number): Promise<LoadFigures> {
-  const network = await startCometBft(program);
+async function runNodes(program: string, overrides: Settings, rate: number, seconds: number): Promise<LoadFigures> {
+  const network = await startCometBft(program, overrides);
   try {
-    return await loadCometBft(network.urls, { rate, seconds, bytes: BYTES });
+    return await loadCometBft(network.urls, { rate, seconds, bytes: TX_BYTES });
   } finally {
     await network.stop();
   }
 }
 
-async function runTabs(rate: number, { seconds, visible }: Options<typeof OPTIONS>): Promise<BesideRun["ours"]> {
-  const figures = await runDemo({ validators: 4, rate, seconds, bytes: BYTES, visible });
+async function runTabs(rate: number, { seconds, visible }: Options<typeof OPTIONS>): Promise<Ours> {
+  const figures = await runDemo({ validators: 4, rate, seconds, bytes: TX_BYTES, visible });
   const { tps, lost, finalityMs, roundsNullified, longestTaskMs } = figures;
-  return { tps, lost, finalityMs, roundsNullified, longestTaskMs };
+  return { way: "tabs", ours: { tps, lost, finalityMs, roundsNullified, longestTaskMs } };
+}
+
+function summaryOf(figures: LoadFigures & { readonly duplicated?: number }): string {
+  const { finalityMs, tps, lost, duplicated } = figures;
+  const repeats = duplicated === undefined ? "" : `, ${duplicated} duplicated`;
+  return `p50 ${finalityMs.p50} ms, p99 ${finalityMs.p99} ms, ${tps} tx/s, ${lost} lost${repeats}`;
+}
+
+function giveUp(reason: string, exitCode: number): number {
+  console.error(reason);
+  return exitCode;
 }

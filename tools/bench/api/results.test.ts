@@ -1,0 +1,59 @@
+import { expect, test } from "vitest";
+import { parseNames } from "./options";
+import type { ReadersFigures } from "./readers";
+import { type ApiRun, apiTable, isExact, type Measurement, PARTS, withParts } from "./results";
+
+const figures = (p50: number, change: Partial<ReadersFigures> = {}): ReadersFigures => ({
+  tps: 200,
+  sent: 600,
+  refused: 0,
+  lost: 0,
+  duplicated: 0,
+  dropped: 0,
+  finalityMs: { p50, p99: 2 * p50 },
+  ...change,
+});
+const run = (measurement: Measurement): ApiRun => ({
+  ...measurement,
+  commit: "1234567",
+  rulesVersion: 2,
+  command: "npm run bench:api",
+});
+const readers = (change: Partial<ReadersFigures>): ApiRun =>
+  run({ part: "readers", rate: 50, readers: 1_000, turns: [{ one: figures(10), many: figures(30, change) }] });
+const large = run({ part: "large", bytes: 65_500, turns: [figures(1)] });
+const rowsOf = (...runs: ApiRun[]): string[] =>
+  apiTable({ runs })
+    .split("\n")
+    .slice(4)
+    .map((line) => line.replace(/ +/g, " "));
+
+test("each path shows the median of its ratios to the gateway's port, and the sum of its faults", () => {
+  const turns = [
+    { gateway: figures(100), webServer: figures(110), sdk: figures(400, { refused: 2 }) },
+    { gateway: figures(50), webServer: figures(100), sdk: figures(60, { lost: 1 }) },
+    { gateway: figures(10), webServer: figures(12), sdk: figures(13, { refused: 3 }) },
+  ];
+  expect(rowsOf(run({ part: "paths", rate: 50, turns }), large)).toEqual([
+    "| 50 tx/s at the gateway's port | p50 50 ms | | 0 / 0 / 0 | 2 (outdated) |",
+    "| 50 tx/s through the web server | p50 100 ms, ratio 1.20 | ratio ≤ 1.5 | 0 / 0 / 0 | 2 (outdated) |",
+    "| 50 tx/s through the SDK, verified | p50 60 ms, ratio 1.30 | ratio ≤ 1.5 | 5 / 1 / 0 | 2 (outdated) |",
+    "| 64 KiB transactions, finalized | 13.1 MB/s | | 0 / 0 / 0 | 2 (outdated) |",
+  ]);
+});
+
+test("a loss, a duplicate or a dropped reader fails a run, but a refusal does not", () => {
+  const changes = [{ lost: 1 }, { duplicated: 1 }, { dropped: 1 }, { refused: 1 }];
+  expect(changes.map(readers).map(isExact)).toEqual([false, false, false, true]);
+  expect(rowsOf(readers({ dropped: 4 }))[1]).toContain("p50 30 ms, ratio 3.00, dropped readers: 4 | ratio ≤ 2");
+});
+
+test("new runs replace only the stored runs of their part", () => {
+  const fresh = readers({ refused: 1 });
+  expect(withParts([readers({}), large], [fresh])).toEqual([large, fresh]);
+});
+
+test("a list of parts is refused if it names an unknown part", () => {
+  expect(parseNames("parts", "readers,paths,paths", PARTS)).toEqual({ ok: true, value: ["paths", "readers"] });
+  for (const text of ["", "paths,other"]) expect(parseNames("parts", text, PARTS).ok).toBe(false);
+});

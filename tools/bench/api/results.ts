@@ -1,0 +1,132 @@
+/** The results of `npm run bench:api`, and their table. */
+import { unreachable } from "@/lib/base/assert";
+import { medianOf } from "@/tools/bench/measure";
+import { type Machine, rulesLabel, type Source } from "@/tools/bench/origin";
+import { figure, markdownTable } from "@/tools/bench/table";
+import type { CatchUpFigures, OverloadFigures } from "./capacity";
+import type { ApiFigures } from "./ledger";
+import type { Path } from "./paths";
+import type { ReadersFigures } from "./readers";
+
+export const PARTS = ["paths", "large", "readers", "catchup", "overload"] as const;
+
+export type Part = (typeof PARTS)[number];
+
+/** The measurements of one turn follow each other directly, so their ratio is not affected by the machine's drift. */
+export type Measurement =
+  | { readonly part: "paths"; readonly rate: number; readonly turns: readonly Readonly<Record<Path, ApiFigures>>[] }
+  | { readonly part: "large"; readonly bytes: number; readonly turns: readonly ApiFigures[] }
+  | {
+      readonly part: "readers";
+      readonly rate: number;
+      readonly readers: number;
+      readonly turns: readonly Readonly<Record<"one" | "many", ReadersFigures>>[];
+    }
+  | ({ readonly part: "catchup" } & CatchUpFigures)
+  | ({ readonly part: "overload" } & OverloadFigures);
+
+export type ApiRun = Measurement & Source & { readonly command: string };
+
+export interface ApiResults extends Machine {
+  readonly runs: readonly ApiRun[];
+}
+
+/** New runs replace all stored runs of the same part. */
+export const withParts = (kept: readonly ApiRun[], runs: readonly ApiRun[]): readonly ApiRun[] =>
+  [...kept.filter((old) => !runs.some(({ part }) => part === old.part)), ...runs].sort(
+    (a, b) => PARTS.indexOf(a.part) - PARTS.indexOf(b.part),
+  );
+
+/** True if every reader saw every accepted transaction exactly once. */
+export const isExact = (measurement: Measurement): boolean =>
+  rowsOf(measurement).every(({ of }) =>
+    of.every(({ lost, duplicated, dropped = 0 }) => lost + duplicated + dropped === 0),
+  );
+
+export function apiTable({ runs }: Pick<ApiResults, "runs">): string {
+  const rows = runs.flatMap((run) =>
+    rowsOf(run).map(({ what, result, required = "", of }) => {
+      const counts = (["refused", "lost", "duplicated"] as const).map((name) => figure(sum(of, name)));
+      return [what, result, required, counts.join(" / "), rulesLabel(run)];
+    }),
+  );
+  const head = ["measurement", "result", "required", "refused / lost / duplicated", "rules version"];
+  const commands = [...new Set(runs.map(({ command }) => `\`${command}\``))];
+  return `${commands.join(", ")}:\n\n${markdownTable([head, ...rows])}`;
+}
+
+type Counts = Pick<ApiFigures, "lost" | "duplicated"> & Partial<Pick<ReadersFigures, "refused" | "dropped">>;
+
+interface Row {
+  readonly what: string;
+  readonly result: string;
+  readonly required?: string;
+  /** The runs behind the result. */
+  readonly of: readonly Counts[];
+}
+
+function rowsOf(measured: Measurement): readonly Row[] {
+  switch (measured.part) {
+    case "paths": {
+      const load = `${figure(measured.rate)} tx/s`;
+      const on = (path: Path) => measured.turns.map((turn) => turn[path]);
+      return [
+        latencyRow(`${load} at the gateway's port`, on("gateway")),
+        ratioRow(`${load} through the web server`, on("webServer"), on("gateway"), 1.5),
+        ratioRow(`${load} through the SDK, verified`, on("sdk"), on("gateway"), 1.5),
+      ];
+    }
+    case "large": {
+      const megabytes = (median(measured.turns.map(({ tps }) => tps)) * measured.bytes) / 1e6;
+      return [{ what: "64 KiB transactions, finalized", result: `${megabytes.toFixed(1)} MB/s`, of: measured.turns }];
+    }
+    case "readers": {
+      const load = `${figure(measured.rate)} tx/s`;
+      const [one, many] = [measured.turns.map((turn) => turn.one), measured.turns.map((turn) => turn.many)];
+      const row = ratioRow(`${load} with ${figure(measured.readers)} stream readers`, many, one, 2);
+      const dropped = sum(many, "dropped");
+      return [
+        latencyRow(`${load} with 1 stream reader`, one),
+        dropped === 0 ? row : { ...row, result: `${row.result}, dropped readers: ${figure(dropped)}` },
+      ];
+    }
+    case "catchup": {
+      const what = `a follower verifies ${figure(measured.transactions)} transactions`;
+      return [{ what, result: `${figure(measured.tps)} tx/s`, of: [measured] }];
+    }
+    case "overload": {
+      const times = [1, 2, 3].map((third) => Math.round((measured.seconds * third) / 3)).join(" / ");
+      const memoryRow = (name: string, mib: readonly number[]): Row => ({
+        what: `overload: RSS of ${name} after ${times} s`,
+        result: `${mib.map(figure).join(" / ")} MiB`,
+        required: "level",
+        of: [measured],
+      });
+      return [
+        { what: "overload: finalized", result: `${figure(measured.tps)} tx/s`, of: [measured] },
+        memoryRow("the gateway", measured.gatewayMib),
+        memoryRow("a validator", measured.validatorMib),
+      ];
+    }
+    default:
+      return unreachable(measured);
+  }
+}
+
+const latencyRow = (what: string, of: readonly ApiFigures[]): Row => ({
+  what,
+  result: `p50 ${figure(Math.round(median(of.map(p50))))} ms`,
+  of,
+});
+
+/** @param baseline the runs of the same turns as `of`, in the same order */
+function ratioRow(what: string, of: readonly ApiFigures[], baseline: readonly ApiFigures[], ratioMax: number): Row {
+  const ratio = median(of.map((run, turn) => p50(run) / p50(baseline[turn])));
+  const result = `${latencyRow(what, of).result}, ratio ${ratio.toFixed(2)}`;
+  return { what, result, required: `ratio ≤ ${ratioMax}`, of };
+}
+
+const p50 = (run: ApiFigures | undefined): number => run?.finalityMs.p50 ?? Number.POSITIVE_INFINITY;
+const median = (values: readonly number[]): number => medianOf(values.toSorted((a, b) => a - b));
+const sum = (runs: readonly Counts[], name: keyof Counts): number =>
+  runs.reduce((total, run) => total + (run[name] ?? 0), 0);
