@@ -17,6 +17,7 @@ import type {
   SeatStep,
   StoredBlock,
 } from "@/lib/protocol/chain/proof";
+import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
@@ -150,16 +151,24 @@ export type FailureCode = "storage" | "seat-lost" | "crash" | "no-worker";
 /** Events in one `trace` answer; after a full answer there may be more to ask for. */
 export const EVENTS_PER_ANSWER_MAX = 5_000;
 
+export interface Submission {
+  readonly payload: Bytes;
+  readonly namespace: number;
+  readonly salt: Bytes;
+  /** For a retry of a submission that got no answer: the log size before the first attempt (P19). */
+  readonly retryFrom?: number | undefined;
+}
+
+/** `ok` means that the transaction is stored durably on this node. It does not mean that the transaction is final (P19). */
+export type SubmitAnswer =
+  | { readonly ok: true; readonly id: TxId; readonly duplicate: boolean }
+  | { readonly ok: false; readonly id: TxId | null; readonly rejection: Rejection };
+
 /** Requests of the page; each is answered by the Answer of the same type, or by `error`. */
 export type Question =
-  | {
-      readonly type: "submit";
-      readonly payload: Bytes;
-      readonly namespace: number;
-      readonly salt: Bytes;
-      /** For a retry of a submission that got no answer: the log size before the first attempt (P19). */
-      readonly retryFrom?: number | undefined;
-    }
+  | ({ readonly type: "submit" } & Submission)
+  /** Submits in order, and answers when every transaction is accepted or refused. */
+  | { readonly type: "submitAll"; readonly txs: readonly Submission[] }
   | { readonly type: "transaction"; readonly txId: TxId }
   | { readonly type: "block"; readonly height: Height }
   /** Consecutive final blocks: at most 256, or `count`, and about 1.5 MiB, none beyond the last. */
@@ -184,6 +193,7 @@ export type Question =
 
 export type Answer =
   | { readonly type: "submit"; readonly txId: TxId; readonly duplicate: boolean }
+  | { readonly type: "submitAll"; readonly results: readonly SubmitAnswer[] }
   | { readonly type: "transaction"; readonly status: TxStatus & { readonly first?: Height } }
   | { readonly type: "block"; readonly block: BlockDetail | null }
   | { readonly type: "blocks"; readonly blocks: readonly StoredBlock[] }
