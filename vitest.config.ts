@@ -30,6 +30,7 @@ export default defineConfig({
     // Property tests with many runs and programs that tests start share the processors.
     testTimeout: 60_000,
     hookTimeout: 60_000,
+    tags: [{ name: "long", description: "Runs in `npm test -- long`, and not in `npm test`." }],
     projects: [
       {
         extends: true,

@@ -126,10 +126,9 @@ test("the printed curl line works, a tab pauses a validator, and Ctrl+C leaves n
   expect(readdirSync(home)).toEqual([]);
 });
 
-test("--data resumes the same table after a kill, and refuses a second devnet and other options", async ({
-  start,
-  home,
-}) => {
+test("--data resumes the same table after a kill, and refuses a second devnet and other options", {
+  tag: "@long",
+}, async ({ start, home }) => {
   const submit = async ({ api }: Announcement, text: string): Promise<unknown> =>
     (await fetch(`${api}/transactions?wait=final`, { method: "POST", body: JSON.stringify({ text }) })).json();
   const refusalOf = async ({ exited, output }: Devnet) => [(await exited)[0], output.stdout, output.stderr];

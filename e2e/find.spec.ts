@@ -58,9 +58,9 @@ test("somebody finds their transaction by its text, and a friend sees it by its 
   await elsewhere.close();
 });
 
-test("a block's address takes no seat, a cut id is completed, one page follows another, and sees what arrived there", async ({
-  network,
-}) => {
+test("a block's address takes no seat, a cut id is completed, one page follows another, and sees what arrived there", {
+  tag: "@long",
+}, async ({ network }) => {
   const room = await network.room({ seats: 2 });
   const early = await network.tab(room, "/block/1");
   const [ada, ben] = [await network.tab(room, "?new"), await network.tab(room, "?new")];

@@ -23,7 +23,11 @@ const test = network.extend<{ firefox: FirefoxBrowser }>({
 });
 
 // Four seats need three votes: every block here is signed in both browsers.
-test("two tabs of Firefox and two of Chromium are one table", async ({ firefox, network, baseURL }) => {
+test("two tabs of Firefox and two of Chromium are one table", { tag: "@long" }, async ({
+  firefox,
+  network,
+  baseURL,
+}) => {
   const code = await network.room({ seats: 4 });
   const url = `${baseURL}/r/${code}?new`;
   const [fay, gus] = [await firefox.open(url), await firefox.open(url)];

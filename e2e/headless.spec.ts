@@ -29,10 +29,9 @@ const test = network.extend<{ start: (room: string, name: string) => HeadlessAct
   },
 });
 
-test("four processes finalise typed transactions, and one that is killed comes back to its seat", async ({
-  network: { room },
-  start,
-}) => {
+test("four processes finalise typed transactions, and one that is killed comes back to its seat", {
+  tag: "@long",
+}, async ({ network: { room }, start }) => {
   const code = await room({ seats: 4 });
   const [ada, ben, cai, dee] = [start(code, "ada"), start(code, "ben"), start(code, "cai"), start(code, "dee")];
   await Promise.all([ada, ben, cai, dee].map(expectValidating));

@@ -17,7 +17,7 @@ test("who watches a table that still wants somebody may take the seat", async ({
   expect([(await guest.status()).seat, (await witness.status()).seat]).toEqual([2, null]);
 });
 
-test("who sits alone for a while is offered the sandbox beside the seat", async ({ network }) => {
+test("who sits alone for a while is offered the sandbox beside the seat", { tag: "@long" }, async ({ network }) => {
   const code = await network.room({ seats: 2 });
   const ada = await network.tab(code, "?new");
   const offer = ada.page.getByRole("link", { name: "sandbox" });
@@ -29,7 +29,7 @@ test("who sits alone for a while is offered the sandbox beside the seat", async 
   await expect(offer).toBeHidden();
 });
 
-test("tabs that cannot reach each other are told so, and their table begins when they can", async ({
+test("tabs that cannot reach each other are told so, and their table begins when they can", { tag: "@long" }, async ({
   network,
   context,
 }) => {
@@ -50,7 +50,10 @@ test("tabs that cannot reach each other are told so, and their table begins when
   for (const tab of tabs) await expectRole(tab, "validating");
 });
 
-test("two tabs that WebRTC does not connect are linked through a third", async ({ network, context }) => {
+test("two tabs that WebRTC does not connect are linked through a third", { tag: "@long" }, async ({
+  network,
+  context,
+}) => {
   await context.addInitScript(partTwo);
   const tabs = await network.open(3);
   const [ada, ben] = tabs as [Actor, Actor, Actor];

@@ -6,7 +6,10 @@ import { runInPage } from "./pageProgram";
 /** More than a newcomer may ask for at once (P22). */
 const BLOCKS = 2_500;
 
-test("a newcomer at a long chain is shown its newest blocks first, and how far it is", async ({ network, baseURL }) => {
+test("a newcomer at a long chain is shown its newest blocks first, and how far it is", { tag: "@long" }, async ({
+  network,
+  baseURL,
+}) => {
   const page = await network.context.newPage();
   await page.goto(`${baseURL}/no-table-here`);
   await runInPage(page, "tools/bench/long/store.page.ts");

@@ -82,7 +82,7 @@ test("a recorded table looks as it is known, in every view that draws it", async
   }
 });
 
-test("on a phone held sideways no validator lies on another", async ({ page }) => {
+test("on a phone held sideways no validator lies on another", { tag: "@long" }, async ({ page }) => {
   await openTrace(page, "live");
   for (const size of [{ width: 844, height: 390 }, PHONE]) {
     await page.setViewportSize(size);
@@ -129,7 +129,7 @@ test("on a phone held sideways, and at four times its size, a view has most of t
   }
 });
 
-test("on a narrow page no button lies on the name of the topmost seat", async ({ page }) => {
+test("on a narrow page no button lies on the name of the topmost seat", { tag: "@long" }, async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 568 });
   await page.goto("/sandbox?preset=fast");
   const name = await page.getByText("seat 0", { exact: true }).first().boundingBox();
@@ -141,7 +141,7 @@ test("on a narrow page no button lies on the name of the topmost seat", async ({
   }
 });
 
-test("nothing lies on the table that Live can be read as", async ({ page }) => {
+test("nothing lies on the table that Live can be read as", { tag: "@long" }, async ({ page }) => {
   await openTrace(page, "live");
   await page.getByRole("button", { name: "Table view" }).click();
   for (const size of [WIDE, { width: 390, height: 844 }]) {
@@ -233,9 +233,9 @@ test("by keyboard alone the events are gone through, also where the details lie 
   await expect(page.getByRole("dialog")).toHaveCount(0);
 });
 
-test("the events show the moment that is held, wherever it is stepped to, and live again their end", async ({
-  page,
-}) => {
+test("the events show the moment that is held, wherever it is stepped to, and live again their end", {
+  tag: "@long",
+}, async ({ page }) => {
   await openTrace(page, "events");
   const held = page.locator(`#event-${HELD_SEQ}`);
   await expect(held).toBeInViewport();
@@ -253,7 +253,7 @@ test("the events show the moment that is held, wherever it is stepped to, and li
   await expect(held).not.toBeInViewport();
 });
 
-test("another theme, a missing panel and an empty ring are seen", async ({ page }) => {
+test("another theme, a missing panel and an empty ring are seen", { tag: "@long" }, async ({ page }) => {
   await openTrace(page, "live");
   await page.setViewportSize(WIDE);
   await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });

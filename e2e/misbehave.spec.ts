@@ -55,7 +55,10 @@ test("a click on a link cuts it, another mends it; a split says what follows and
   await expect(chips(page)).toBeHidden();
 });
 
-test("delay and loss are dragged, of one seat and of all links, and stand in the link", async ({ page, context }) => {
+test("delay and loss are dragged, of one seat and of all links, and stand in the link", { tag: "@long" }, async ({
+  page,
+  context,
+}) => {
   await openSandbox(page);
   await page
     .getByRole("navigation", { name: "Views" })

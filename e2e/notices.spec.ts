@@ -100,7 +100,7 @@ function report(view: View): void {
   window.hear?.call(validator, new MessageEvent("message", { data: { type: "batch", snapshot: view, events: [] } }));
 }
 
-test("who cannot be reached is told from who is not there", async ({ network, context }) => {
+test("who cannot be reached is told from who is not there", { tag: "@long" }, async ({ network, context }) => {
   await context.addInitScript(keepLinks);
   const [ada, ben, cai, dee] = (await network.open(4)) as [Actor, Actor, Actor, Actor];
   await cut(ben);
@@ -116,9 +116,9 @@ test("who cannot be reached is told from who is not there", async ({ network, co
   await expectRole(dee, "validating");
 });
 
-test("who loads a page again whose practice validators the table needs is told that they are gone", async ({
-  network,
-}) => {
+test("who loads a page again whose practice validators the table needs is told that they are gone", {
+  tag: "@long",
+}, async ({ network }) => {
   const ada = await network.tab(await network.room({ seats: 2 }), "?new");
   await ada.page.getByRole("button", { name: "Fill with 1 practice validator" }).click();
   await expectBlocks(ada, 1);
@@ -126,7 +126,9 @@ test("who loads a page again whose practice validators the table needs is told t
   await expectNotice(ada.page, "1 online, 2 needed: rounds will fail", "start a new table", "To the start page");
 });
 
-test("without its server a table goes on; a tab without links as well is offline", async ({ context }) => {
+test("without its server a table goes on; a tab without links as well is offline", { tag: "@long" }, async ({
+  context,
+}) => {
   await context.addInitScript(keepLinks);
   const served = await serveBundle();
   try {

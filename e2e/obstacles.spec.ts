@@ -16,7 +16,10 @@ test("a browser without WebRTC is told so, and takes no seat", async ({ network,
   await without.close();
 });
 
-test("a page that an extension changed before it began works all the same", async ({ network, page }) => {
+test("a page that an extension changed before it began works all the same", { tag: "@long" }, async ({
+  network,
+  page,
+}) => {
   await page.emulateMedia({ colorScheme: "dark" });
   await page.addInitScript(() => {
     const change = new MutationObserver(() => {
@@ -96,7 +99,9 @@ test("a new name stands at one's own seat, and a link to another table joins non
   await elsewhere.close();
 });
 
-test("a page says how many practice validators it can bear, and offers no more", async ({ network }) => {
+test("a page says how many practice validators it can bear, and offers no more", { tag: "@long" }, async ({
+  network,
+}) => {
   const ada = await network.tab(await network.room({ seats: 16 }), "?new");
   await expectRole(ada, "waiting");
   await expect(ada.page.getByRole("button", { name: "Seat 7 practice validators" })).toBeEnabled();

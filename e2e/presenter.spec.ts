@@ -58,10 +58,9 @@ test("a presenter's phone says what happens on the wall, and its button moves th
   await phones.close();
 });
 
-test("the phone notices a screen that closes in the middle of a step, even if its last request is lost", async ({
-  network,
-  browser,
-}) => {
+test("the phone notices a screen that closes in the middle of a step, even if its last request is lost", {
+  tag: "@long",
+}, async ({ network, browser }) => {
   const { page } = network.adopt(await network.context.newPage());
   const link = await present(page);
   const phones = await browser.newContext({ viewport: { width: 390, height: 844 }, reducedMotion: "reduce" });

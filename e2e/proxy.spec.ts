@@ -12,53 +12,55 @@ test.use({ ignoreHTTPSErrors: true });
 
 const node = (path: string): string => [process.execPath, ...programArgs(path)].map((part) => `"${part}"`).join(" ");
 
-test("tabs finalize transactions through nginx, and programs submit, follow and verify through it", async ({
-  context,
-}, testInfo) => {
-  const shell = openShell(ROOT);
-  const server = await shell.serve(
-    `TRUST_PROXY=1 GATEWAY_PORT=0 ICE_SERVERS='[]' ${node("lib/cli/commands/start.ts")}`,
-  );
-  const nginx = await startNginx(new URL(server.origin).port).catch(async (fault: unknown) => {
-    await server.stop();
-    throw fault;
-  });
-  try {
-    const data = { seats: 4, preset: "fast", params: { roundMs: 3_000, idleMs: 2_000 }, api: true };
-    // By the plain address: the redirect must keep the method and the body.
-    const created = await context.request.post(`${nginx.plainOrigin}/api/rooms`, { data });
-    expect(created.status()).toBe(201);
-    const { code } = await created.json();
-    const network = createNetwork(context, nginx.origin);
-    const tabs: Actor[] = [];
-    while (tabs.length < data.seats) tabs.push(await network.tab(code, "?new"));
-    for (const tab of tabs) await expectRole(tab, "validating");
-    const [ada, ben] = tabs as [Actor, Actor];
-    const { id } = await ada.submit("from a tab");
-    await expectFinal(ben, id);
-
-    const link = `${nginx.origin}/r/${code}#${(await ada.status()).networkId}`;
-    const trusting = `NODE_EXTRA_CA_CERTS="${nginx.certificate}"`;
-    const follow = shell.start(`${trusting} exec ${node("lib/cli/commands/follow.ts")} --room '${link}'`);
-    await expect.poll(follow.said, { timeout: 120_000 }).toContain("from a tab");
-    const lines = testInfo.outputPath("lines.txt");
-    writeFileSync(lines, "from a command\n");
-    await must(shell, `${trusting} ${node("lib/cli/commands/submit.ts")} --room '${link}' --wait < "${lines}"`);
-    // The stream was open before: nginx does not hold its events back.
-    await expect.poll(follow.said, { timeout: 60_000 }).toContain("from a command");
-    await follow.end("SIGTERM");
-
-    const said = await must(shell, `${trusting} ${node("e2e/proxy.program.ts")} '${link}' ${id}`);
-    expect(JSON.parse(said)).toEqual({
-      verified: "from a tab",
-      accepted: 12,
-      waited: "final",
-      tooLarge: "body-too-large",
+test(
+  "tabs finalize transactions through nginx, and programs submit, follow and verify through it",
+  { tag: "@long" },
+  async ({ context }, testInfo) => {
+    const shell = openShell(ROOT);
+    const server = await shell.serve(
+      `TRUST_PROXY=1 GATEWAY_PORT=0 ICE_SERVERS='[]' ${node("lib/cli/commands/start.ts")}`,
+    );
+    const nginx = await startNginx(new URL(server.origin).port).catch(async (fault: unknown) => {
+      await server.stop();
+      throw fault;
     });
-    expect(nginx.log()).not.toContain("too large body");
-    expect(network.mishaps, "errors in the tabs' consoles").toEqual([]);
-  } finally {
-    await nginx.stop();
-    await server.stop();
-  }
-});
+    try {
+      const data = { seats: 4, preset: "fast", params: { roundMs: 3_000, idleMs: 2_000 }, api: true };
+      // By the plain address: the redirect must keep the method and the body.
+      const created = await context.request.post(`${nginx.plainOrigin}/api/rooms`, { data });
+      expect(created.status()).toBe(201);
+      const { code } = await created.json();
+      const network = createNetwork(context, nginx.origin);
+      const tabs: Actor[] = [];
+      while (tabs.length < data.seats) tabs.push(await network.tab(code, "?new"));
+      for (const tab of tabs) await expectRole(tab, "validating");
+      const [ada, ben] = tabs as [Actor, Actor];
+      const { id } = await ada.submit("from a tab");
+      await expectFinal(ben, id);
+
+      const link = `${nginx.origin}/r/${code}#${(await ada.status()).networkId}`;
+      const trusting = `NODE_EXTRA_CA_CERTS="${nginx.certificate}"`;
+      const follow = shell.start(`${trusting} exec ${node("lib/cli/commands/follow.ts")} --room '${link}'`);
+      await expect.poll(follow.said, { timeout: 120_000 }).toContain("from a tab");
+      const lines = testInfo.outputPath("lines.txt");
+      writeFileSync(lines, "from a command\n");
+      await must(shell, `${trusting} ${node("lib/cli/commands/submit.ts")} --room '${link}' --wait < "${lines}"`);
+      // The stream was open before: nginx does not hold its events back.
+      await expect.poll(follow.said, { timeout: 60_000 }).toContain("from a command");
+      await follow.end("SIGTERM");
+
+      const said = await must(shell, `${trusting} ${node("e2e/proxy.program.ts")} '${link}' ${id}`);
+      expect(JSON.parse(said)).toEqual({
+        verified: "from a tab",
+        accepted: 12,
+        waited: "final",
+        tooLarge: "body-too-large",
+      });
+      expect(nginx.log()).not.toContain("too large body");
+      expect(network.mishaps, "errors in the tabs' consoles").toEqual([]);
+    } finally {
+      await nginx.stop();
+      await server.stop();
+    }
+  },
+);

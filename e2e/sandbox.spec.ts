@@ -16,10 +16,9 @@ test("a play that is named in the link runs to PASS", async ({ page }) => {
   await expect(page.getByRole("region", { name: "Active faults" })).toBeHidden();
 });
 
-test("the same link makes the same moment in another browser, and every moment can be gone back to", async ({
-  page,
-  browser,
-}) => {
+test("the same link makes the same moment in another browser, and every moment can be gone back to", {
+  tag: "@long",
+}, async ({ page, browser }) => {
   await page.goto("/sandbox?seats=7&seed=9&events=3000");
   await expect(clock(page).getByRole("textbox", { name: "Event" })).toHaveValue("3000", { timeout: OPENS_MS });
   const first = await digest(page);

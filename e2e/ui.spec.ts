@@ -158,7 +158,7 @@ async function painted(page: Page): Promise<string> {
   return read();
 }
 
-test("a page that the browser kept and shows again sits down anew", async ({ network }) => {
+test("a page that the browser kept and shows again sits down anew", { tag: "@long" }, async ({ network }) => {
   const [ada, ben] = (await network.open(2, { preset: "live" })) as [Actor, Actor];
   await ada.page.evaluate(() => {
     window.dispatchEvent(new PageTransitionEvent("pagehide", { persisted: true }));

@@ -197,9 +197,9 @@ test("a transaction is found by a word of it, read, proven, and gone back from; 
   expect((await ada.status()).role).toBe("validating");
 });
 
-test("going back by the browser leads to the view before, not away from the table, and the address keeps to what is drawn", async ({
-  network,
-}) => {
+test("going back by the browser leads to the view before, not away from the table, and the address keeps to what is drawn", {
+  tag: "@long",
+}, async ({ network }) => {
   const [ada] = (await network.open(1, { preset: "live" })) as [Actor];
   const { page } = ada;
   const view = (label: string) => page.getByRole("main", { name: label });

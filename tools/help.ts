@@ -8,7 +8,7 @@ export const ALL_SUMMARIES = {
   ...SUMMARIES,
   dev: "Starts the Next.js development server.",
   build: "Creates the production build.",
-  test: "Runs all checks and tests, cheapest first, and stops at the first step that fails.",
+  test: "Runs the checks and tests, cheapest first, and stops at the first step that fails.",
   demo: "Submits transactions to real browser tabs and prints throughput and latency.",
   scenarios: "Runs the lab's scenarios on four real browser tabs.",
   chaos: "Runs the long browser tests, which kill, freeze and disconnect tabs and wipe their storage.",

@@ -24,10 +24,9 @@ test("npx ./roundtable-X.tgz start", async ({ context }) => {
   await expectToWork(openShell(packageHome()), `npx --yes ./roundtable-${VERSION}.tgz`, context, 2);
 });
 
-test("npm i -g from a checkout's server, on the newest Node; then the commands of its start page", async ({
-  context,
-  baseURL,
-}) => {
+test("npm i -g from a checkout's server, on the newest Node; then the commands of its start page", {
+  tag: "@long",
+}, async ({ context, baseURL }) => {
   const prefix = join(packageHome(), "global");
   const shell = openShell(join(packageHome(), "anywhere"), [newestNode(), join(prefix, "bin")]);
   expect(await must(shell, "node --version")).toMatch(new RegExp(`^v${NEWEST_NODE}\\.`));
@@ -41,7 +40,7 @@ test("npm i -g from a checkout's server, on the newest Node; then the commands o
 });
 
 /** The commands' own tests, on the newest Node too. */
-test("the commands do the same on the newest Node", async () => {
+test("the commands do the same on the newest Node", { tag: "@long" }, async () => {
   const shell = openShell(ROOT, [newestNode()]);
   const commands = ["address", "arguments", "command", "lines", "start", "submitLines", "validator", "verify"];
   await must(shell, `node node_modules/vitest/vitest.mjs run ${commands.map((name) => `lib/cli/${name}`).join(" ")}`);

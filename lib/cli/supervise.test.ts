@@ -83,7 +83,9 @@ describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PAT
     for (const type of ["joined", "sealed", "table", "stopped"] as const) expect(validator.of(type)).toHaveLength(1);
   });
 
-  test("validator: says what it waits for, and does not exit with 0 before its input is answered", async () => {
+  test("validator: says what it waits for, and does not exit with 0 before its input is answered", {
+    tags: "long",
+  }, async () => {
     const { code } = await server.room({ seats: 2 });
     const validator = run("validator", code, ["--stdin"]);
     validator.child.stdin.write("pay ada 5\n");

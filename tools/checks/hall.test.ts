@@ -237,18 +237,13 @@ test("fifteen seats that come within eight seconds are linked two seconds later"
   expect(await linkedWithinMs(15, 0, 120_000)).toBeLessThan(COMING_MS + 2_000);
 });
 
-test(
-  "forty-five observers beside them all find a link within half a minute",
-  async () => {
-    expect(await linkedWithinMs(15, 45, 180_000)).toBeLessThan(30_000);
-  },
-  WALL_MS,
-);
+test("forty-five observers beside them all find a link within half a minute", {
+  tags: "long",
+  timeout: WALL_MS,
+}, async () => {
+  expect(await linkedWithinMs(15, 45, 180_000)).toBeLessThan(30_000);
+});
 
-test(
-  "forty seats, with 780 links, are linked within half a minute",
-  async () => {
-    expect(await linkedWithinMs(40, 0, 120_000)).toBeLessThan(30_000);
-  },
-  WALL_MS,
-);
+test("forty seats, with 780 links, are linked within half a minute", { tags: "long", timeout: WALL_MS }, async () => {
+  expect(await linkedWithinMs(40, 0, 120_000)).toBeLessThan(30_000);
+});

@@ -1,6 +1,7 @@
 /**
- * `npm test`: runs all checks and tests, cheapest first, and stops at the first failure. `npm test -- unit types` runs
- * only the named steps. Each tool's configuration defines what its step checks.
+ * `npm test`: runs the checks and tests, cheapest first, and stops at the first failure. `npm test -- unit types` runs
+ * only the named steps. Each tool's configuration defines what its step checks. Tests with the tag `long` are left to
+ * `npm test -- long`, so that `npm test` ends within 20 minutes on two CPUs.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
@@ -21,18 +22,24 @@ const STEPS: readonly Step[] = [
   { name: "layers", run: () => runScript("tools/commands/layers.ts", ["--check"]) },
   { name: "types", run: checkTypes },
   { name: "dead", run: () => runTool("knip", ["--no-config-hints"]) },
-  { name: "unit", run: () => runTool("vitest", ["run"]) },
+  { name: "unit", run: () => runTool("vitest", ["run", "--tagsFilter", "!long"]) },
   { name: "sim", run: () => runScript("tools/commands/sim.ts") },
   // An up-to-date build is not rebuilt, because a running server may be using it.
   { name: "build", run: async () => (isBundleFresh() ? 0 : buildBundle()) },
-  { name: "e2e", run: () => runTool("@playwright/test", ["test"]) },
+  { name: "e2e", run: () => runTool("@playwright/test", ["test", "--grep-invert", "@long"]) },
 ];
 
-/** A subset of `e2e` that runs separately only when it is named. */
-const PACKAGE: Step = { name: "package", run: () => runTool("@playwright/test", ["test", "--project", "package"]) };
-const NAMED = [...STEPS, PACKAGE];
+/** Steps that run only when they are named. */
+const OPTIONAL: readonly Step[] = [
+  { name: "package", run: () => runTool("@playwright/test", ["test", "--project", "package"]) },
+  { name: "long", run: runLongTests },
+];
+const NAMED = [...STEPS, ...OPTIONAL];
 
-const USAGE = helpText("test", "[STEP ...]", [["STEP", `${NAMED.map(({ name }) => name).join(", ")} (default: all)`]]);
+const namesOf = (steps: readonly Step[]): string => steps.map(({ name }) => name).join(", ");
+const USAGE = helpText("test", "[STEP ...]", [
+  ["STEP", `${namesOf(STEPS)} (default: all of these), ${namesOf(OPTIONAL)}`],
+]);
 
 process.exitCode = await runCommand({ usage: USAGE, read: readSteps, run: test });
 
@@ -75,4 +82,10 @@ async function checkTypes(): Promise<number> {
   const configs = ["tsconfig.core.json", "tsconfig.worker.json", "tsconfig.json"];
   const codes = await Promise.all(configs.map((config) => runTool("typescript", ["-p", config])));
   return Math.max(...codes);
+}
+
+/** Runs the tests that the steps `unit` and `e2e` omit. */
+async function runLongTests(): Promise<number> {
+  const code = await runTool("vitest", ["run", "--tagsFilter", "long"]);
+  return code === 0 ? runTool("@playwright/test", ["test", "--grep", "@long"]) : code;
 }

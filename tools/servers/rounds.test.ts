@@ -11,6 +11,7 @@ const ROUNDS = 3;
 
 test.skipIf(POSTGRES_FOLDER === undefined)(
   "nothing is lost that a server has acknowledged, when a server or the database is killed",
+  { tags: "long", timeout: 300_000 },
   async () => {
     const tally: Tally = { rounds: 0, tables: 0, members: 0, envelopes: 0, slowestMs: 0 };
     const fleet = await startFleet(2, { fsync: "off" });
@@ -22,5 +23,4 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
     expect(tally).toMatchObject({ rounds: ROUNDS, tables: 2 * ROUNDS });
     expect(tally.envelopes).toBeGreaterThan(ROUNDS);
   },
-  300_000,
 );

@@ -66,7 +66,7 @@ describe("a play whose events do not occur does not pass", () => {
     ["reload", "restart", "It has restarted from its stored state"],
     ["bad-network", "inject", "3 blocks are final under these conditions"],
     ["load", "submit", "All of them are final, each at its own position"],
-  ] as const)("%s without its %s", (id, type, text) => {
+  ] as const)("%s without its %s", { tags: "long" }, (id, type, text) => {
     const { play } = playScenario(without(scenarioOf(id) as Scenario, type), 1);
     expect({ state: play.state, why: play.why }).toEqual({ state: "failed", why: `not seen in time: ${text}` });
   });

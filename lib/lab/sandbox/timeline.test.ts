@@ -57,7 +57,9 @@ function farthest({ copies, sandbox }: Timeline, latest: number): number {
   return Math.max(...gaps);
 }
 
-test("the latest 20 000 events are a short replay away, and earlier ones in proportion to their distance", () => {
+test("the latest 20 000 events are a short replay away, and earlier ones in proportion to their distance", {
+  tags: "long",
+}, () => {
   const timeline = createTimeline({ ...SETTINGS, preset: "fast" });
   const { sandbox, copies, spacing } = timeline;
   for (let at = 0; sandbox.world.events < 60_000; at += 100) {

@@ -31,7 +31,10 @@ test("P19: what is more than a few blocks' worth waits for its answer, and becom
   expect((await Promise.all(answers)).map((answer) => answer.ok && answer.id)).toEqual(ada.tables.ids);
 });
 
-test("P19: seats that all submit soon have no more waiting together than one alone, but for what each may always have", async () => {
+test("P19: seats that all submit soon have no more waiting together than one alone, but for what each may always have", {
+  tags: "long",
+  timeout: 120_000,
+}, async () => {
   network = await createTestNetwork(4, { maxBlockTxs: 5, roundMs: 1_000 });
   const { hosts } = network;
   for (const { runner } of hosts)
@@ -45,7 +48,7 @@ test("P19: seats that all submit soon have no more waiting together than one alo
   });
   expect(most).toBeGreaterThanOrEqual(20);
   expect(most).toBeLessThanOrEqual(60);
-}, 120_000);
+});
 
 test("P19: a table with slow rounds takes in thousands at once", async () => {
   const slow = await createTestNetwork(1, PRESETS.lecture);
@@ -94,7 +97,10 @@ test("P19: a submission that the own lane has no room for waits, and no smaller 
   expect(tables.ids).toEqual(answers.map(({ id }) => id));
 }, 120_000);
 
-test("P19: if the own lane stays full, all waiting submissions are refused, and later ones are accepted again", async () => {
+test("P19: if the own lane stays full, all waiting submissions are refused, and later ones are accepted again", {
+  tags: "long",
+  timeout: 120_000,
+}, async () => {
   const maxTxBytes = 256 * 1024;
   network = await createTestNetwork(2, { maxTxBytes, maxBlockBytes: 16 * maxTxBytes });
   const { runner, tables } = network.hosts[0] as TestHost;
@@ -106,4 +112,4 @@ test("P19: if the own lane stays full, all waiting submissions are refused, and 
   network.link(0, 1);
   await network.until(() => tables.ids.length === first.length);
   expect(await large(99)).toMatchObject({ ok: true, duplicate: false });
-}, 120_000);
+});

@@ -64,7 +64,7 @@ test("P22: who comes back after thousands of blocks votes before they have come,
   expect(network.hosts.flatMap(({ stops, blamed }) => [...stops, ...blamed])).toEqual([]);
 });
 
-test("P22: a neighbour that lies about them is found out, and a restart loses nothing", async () => {
+test("P22: a neighbour that lies about them is found out, and a restart loses nothing", { tags: "long" }, async () => {
   /** Reports a wrong ID for the last transaction of an outline. */
   const liar = (store: Store): Store => ({
     ...store,

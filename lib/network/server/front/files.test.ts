@@ -94,7 +94,7 @@ describe("the files of the build", () => {
     expect((await ask("font.woff2", { method: "POST", body: "x" })).status).toBe(405);
   });
 
-  test("come to a whole lecture hall behind one address that opens a link together", async () => {
+  test("come to a whole lecture hall behind one address that opens a link together", { tags: "long" }, async () => {
     const load = async (agent: Agent): Promise<number | undefined> => {
       const asked = get(`${origin}/_next/static/font.woff2`, { agent });
       const [answer] = (await once(asked, "response")) as [IncomingMessage];

@@ -223,7 +223,9 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     await client.end();
   });
 
-  test("a member stays while its browser says to either server that it is there, and no longer", async () => {
+  test("a member stays while its browser says to either server that it is there, and no longer", {
+    tags: "long",
+  }, async () => {
     const [ada, ben] = people;
     const { code } = await one.room({ seats: 3 });
     await one.join(code, ADAS, await ada.presence(code, dated));

@@ -70,7 +70,10 @@ describe("P31: a seat whose owner has left", () => {
     await network.until(() => submitted.id !== null && isOrdered(here, submitted.id));
   });
 
-  test("can be handed over until no original validator is left, and returning nodes sync the whole chain", async () => {
+  test("can be handed over until no original validator is left, and returning nodes sync the whole chain", {
+    tags: "long",
+    timeout: 300_000,
+  }, async () => {
     network = await createTestNetwork(4, { awayMs: 0 }, 4);
     const founder = hostAt(network, 0);
     const ids: TxId[] = [];
@@ -117,7 +120,7 @@ describe("P31: a seat whose owner has left", () => {
     const ours = present(hostAt(network, 4).tables.blocks[0], "the first block").blockId;
     expect(notes).toContainEqual({ type: "disputed", height: 1, blockIds: [ours, other.blockId] });
     expect(stops).toEqual([]);
-  }, 300_000);
+  });
 });
 
 describe("P32: a validator with pending transactions", () => {

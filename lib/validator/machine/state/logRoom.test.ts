@@ -36,7 +36,10 @@ test("all seats fill the log at once: each submission is final, or refused as lo
   expect(hosts.map(warningAt)).toEqual(Array(4).fill("log-full"));
 });
 
-test("a peer that ignores its share strands a transaction, which is reported, and the seat still changes hands", async () => {
+test("a peer that ignores its share strands a transaction, which is reported, and the seat still changes hands", {
+  tags: "long",
+  timeout: 120_000,
+}, async () => {
   network = await createTestNetwork(4, { awayMs: 0, maxLogSize: 10 }, 1);
   const { hosts, until, table } = network;
   const [leaver, stayer, eve] = [0, 1, 4].map((i) => present(hosts[i], "a host")) as [TestHost, TestHost, TestHost];
@@ -57,4 +60,4 @@ test("a peer that ignores its share strands a transaction, which is reported, an
   leaver.runner.handOver();
   await until(() => eve.runner.node.core.seat === 0);
   expect(eve.runner.node.log.range.size).toBe(10);
-}, 120_000);
+});
