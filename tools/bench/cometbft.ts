@@ -94,7 +94,9 @@ export async function startCometBft(program: string, overrides: Settings): Promi
     // CometBFT ignores an environment variable that names no setting, so a misspelled override would have no effect.
     const known = settingNamesIn(await readFile(join(folder, "node0", "config", "config.toml"), "utf8"));
     const unknown = Object.keys(overrides).filter((name) => !known.includes(name));
-    if (unknown.length > 0) throw new Error(`CometBFT has no setting named ${unknown.join(" or ")}.`);
+    // With a `code`, the command prints the message without a stack trace.
+    if (unknown.length > 0)
+      throw Object.assign(new Error(`CometBFT has no setting named ${unknown.join(" or ")}.`), { code: "EINVAL" });
     const ids = await Promise.all(
       homes.map(async (home) => (await execute(program, ["show-node-id", "--home", home])).stdout.trim()),
     );
