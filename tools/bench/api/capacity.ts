@@ -41,10 +41,15 @@ export const measureCatchUp = (packageFolder: string, transactions: number): Pro
   });
 
 export interface OverloadFigures extends ApiFigures {
+  /** Taken after one third, two thirds and all of the load's duration. */
+  readonly samples: readonly MemorySample[];
+}
+
+/** Resident memory at `seconds` after the start of the load. */
+interface MemorySample {
   readonly seconds: number;
-  /** Resident memory in MiB after one third, two thirds and all of the load's duration. */
-  readonly gatewayMib: readonly number[];
-  readonly validatorMib: readonly number[];
+  readonly gatewayMib: number;
+  readonly validatorMib: number;
 }
 
 /** Keeps 32 requests open however many transactions are pending, so that only the gateway's backpressure slows the load. */
@@ -52,18 +57,21 @@ export const measureOverload = (packageFolder: string, seconds: number): Promise
   withTable(packageFolder, async (table) => {
     const ledger = createLedger(TX_BYTES);
     const loop = { requests: 32, pendingMax: Number.POSITIVE_INFINITY, nextBatch: batchesFor(seconds, 500) };
-    const samples = [1, 2, 3].map((third) => pause((1_000 * seconds * third) / 3).then(listProcesses));
-    const [lists] = await Promise.all([Promise.all(samples), saturate(table, ledger, loop)]);
-    return {
-      ...(await finish(ledger)),
-      seconds,
-      gatewayMib: lists.map((list) => residentMib(list, ({ parent }) => parent === table.serverPid)),
-      // A validator consists of a supervisor and the child process that does the work.
-      validatorMib: lists.map((list) =>
-        residentMib(list, ({ pid, parent }) => [pid, parent].includes(table.validatorPid)),
-      ),
-    };
+    const sampling = Promise.all([1, 2, 3].map((third) => sampleMemory(table, Math.round((seconds * third) / 3))));
+    const [samples] = await Promise.all([sampling, saturate(table, ledger, loop)]);
+    return { ...(await finish(ledger)), samples };
   });
+
+async function sampleMemory({ serverPid, validatorPid }: RunningTable, seconds: number): Promise<MemorySample> {
+  await pause(1_000 * seconds);
+  const list = await listProcesses();
+  return {
+    seconds,
+    gatewayMib: residentMib(list, ({ parent }) => parent === serverPid),
+    // A validator consists of a supervisor and the child process that does the work.
+    validatorMib: residentMib(list, ({ pid, parent }) => pid === validatorPid || parent === validatorPid),
+  };
+}
 
 /** The stream that this function opens stays open until the gateway ends. */
 async function saturate({ gateway }: RunningTable, ledger: Ledger, loop: ClosedLoop): Promise<void> {

@@ -95,17 +95,17 @@ function rowsOf(measured: Measurement): readonly Row[] {
       return [{ what, result: `${figure(measured.tps)} tx/s`, of: [measured] }];
     }
     case "overload": {
-      const times = [1, 2, 3].map((third) => Math.round((measured.seconds * third) / 3)).join(" / ");
-      const memoryRow = (name: string, mib: readonly number[]): Row => ({
+      const times = measured.samples.map(({ seconds }) => seconds).join(" / ");
+      const memoryRow = (name: string, field: "gatewayMib" | "validatorMib"): Row => ({
         what: `overload: RSS of ${name} after ${times} s`,
-        result: `${mib.map(figure).join(" / ")} MiB`,
+        result: `${measured.samples.map((sample) => figure(sample[field])).join(" / ")} MiB`,
         required: "level",
         of: [measured],
       });
       return [
         { what: "overload: finalized", result: `${figure(measured.tps)} tx/s`, of: [measured] },
-        memoryRow("the gateway", measured.gatewayMib),
-        memoryRow("a validator", measured.validatorMib),
+        memoryRow("the gateway", "gatewayMib"),
+        memoryRow("a validator", "validatorMib"),
       ];
     }
     default:
