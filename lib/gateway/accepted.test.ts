@@ -11,16 +11,16 @@ test("accepted transactions are listed again before they expire, also after a fa
   const listedMs = new Map<TxId, number>();
   let isDown = true;
   const accepted = trackAccepted({
-    async keep({ id }) {
+    async keep(entries) {
       if (isDown) throw new Error("the database is down");
-      listedMs.set(id, Date.now());
-      return true;
+      for (const { id } of entries) listedMs.set(id, Date.now());
+      return [];
     },
     has: async ({ id }) => listedMs.has(id),
     sweep: async () => undefined,
   });
   const listed = () => [...listedMs].filter(([, atMs]) => Date.now() - atMs < LISTED_MS).map(([id]) => id);
-  await Promise.all([accepted.add(network, first), accepted.add(network, second)]);
+  await accepted.add(network, [first, second]);
   isDown = false;
   await vi.advanceTimersByTimeAsync(3 * LISTED_MS);
   expect(listed()).toEqual([first, second]);

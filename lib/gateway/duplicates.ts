@@ -14,8 +14,15 @@ import type { Observer } from "./observer";
 import { type ApiRefusal, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
 
-/** The transaction's ID if the archive has it. Otherwise the log size up to which the archive lacks the transaction. */
-type Found = Result<{ readonly id: TxId } | { readonly searched: number }, ApiRefusal>;
+/** What the archive knows about a list of transactions. */
+interface Found {
+  /** At the position of each transaction that the archive has, its ID. Empty if the archive has none. */
+  readonly archived: readonly (TxId | undefined)[];
+  /** The log size up to which the archive lacks the others. Null if the archive is too far behind to tell. */
+  readonly searched: number | null;
+}
+
+type Txs = readonly GivenTransaction[];
 
 interface Table {
   readonly archive: TableArchive | null;
@@ -23,28 +30,31 @@ interface Table {
   archived(height: Height): Promise<void>;
 }
 
-const LOOKUPS_MAX = 1_000;
+/** The window of intake.ts bounds the transactions in these lists. */
+const LISTS_MAX = 1_000;
 
 /** Lookups resolve in the order of the calls, which keeps the order of submissions. */
-export const createDuplicateCheck = (table: Table): ((tx: GivenTransaction) => Promise<Found>) =>
-  createBatches((txs) => lookUp(table, txs), LOOKUPS_MAX);
+export const createDuplicateCheck = (table: Table): ((txs: Txs) => Promise<Result<Found, ApiRefusal>>) =>
+  createBatches((lists) => lookUp(table, lists), LISTS_MAX);
 
-async function lookUp(table: Table, txs: readonly GivenTransaction[]): Promise<readonly Found[]> {
+async function lookUp(table: Table, lists: readonly Txs[]): Promise<readonly Result<Found, ApiRefusal>[]> {
   const { archive, observer } = table;
-  const all = (found: Found) => txs.map(() => found);
-  if (archive === null) return all(err(BEHIND));
+  if (archive === null) return lists.map(() => err(BEHIND));
   const { networkId, params } = archive.config;
   const windowFrom = (): number => windowStart(params, Math.max(observer.view().final, archive.tip.logSize));
-  if (windowFrom() === 0) return all(ok({ searched: 0 }));
-  const ids = txs.map((tx) => txIdOf(networkId, { version: TRANSACTION_VERSION, ...tx }));
+  if (windowFrom() === 0) return lists.map(() => ok({ archived: [], searched: 0 }));
+  const idLists = lists.map((txs) => txs.map((tx) => txIdOf(networkId, { version: TRANSACTION_VERSION, ...tx })));
   try {
     // Entries between the archive's tip and the observer's window would be checked by neither.
     if (archive.tip.logSize < windowFrom()) await table.archived(observer.view().tip.height);
-    const searched = archive.tip.logSize;
-    const archived = await archive.among(ids);
-    return ids.map((id) => (archived.has(id) ? ok({ id }) : searched < windowFrom() ? err(BEHIND) : ok({ searched })));
+    const { logSize } = archive.tip;
+    const known = await archive.among(idLists.flat());
+    const searched = logSize < windowFrom() ? null : logSize;
+    return idLists.map((ids) =>
+      ok({ archived: known.size === 0 ? [] : ids.map((id) => (known.has(id) ? id : undefined)), searched }),
+    );
   } catch (fault) {
-    if (fault instanceof DatabaseFault) return all(err(databaseRefusal(fault.trouble)));
+    if (fault instanceof DatabaseFault) return lists.map(() => err(databaseRefusal(fault.trouble)));
     throw fault;
   }
 }

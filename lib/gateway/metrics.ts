@@ -3,7 +3,7 @@
  * counted as it happens. Labels are room codes, route patterns and codes of ours: nothing that a caller writes.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
-import { remember } from "@/lib/base/recent";
+import { dropOldest } from "@/lib/base/recent";
 import { databaseMetrics } from "@/lib/network/server/shared/health";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import type { GatewayTable } from "./table";
@@ -176,15 +176,23 @@ function createWatch(registry: Registry): Metrics["watch"] {
   return ({ room: table, observer, grown, submissions }) => {
     const acceptedMs = new Map<string, number>();
     observer.onSealed(() => evidence.inc({ table }, 0));
-    submissions.add((result) => {
-      const word = result.ok ? (result.value.duplicate ? "duplicate" : "accepted") : result.error.code;
-      submitted.inc({ table, result: word });
-      if (word === "accepted" && result.ok) remember(acceptedMs, result.value.id, performance.now(), TIMED_MAX);
+    submissions.add((outcomes) => {
+      const nowMs = performance.now();
+      const counts = new Map<string, number>();
+      for (const outcome of outcomes) {
+        const result = outcome.ok ? (outcome.value.duplicate ? "duplicate" : "accepted") : outcome.error.code;
+        counts.set(result, (counts.get(result) ?? 0) + 1);
+        if (outcome.ok && !outcome.value.duplicate) acceptedMs.set(outcome.value.id, nowMs);
+      }
+      for (const [result, count] of counts) submitted.inc({ table, result }, count);
+      dropOldest(acceptedMs, TIMED_MAX);
     });
     grown.add(({ txIds }) => {
+      const [labels, nowMs] = [{ table }, performance.now()];
       for (const id of acceptedMs.size === 0 ? [] : txIds) {
         const fromMs = acceptedMs.get(id);
-        if (fromMs !== undefined) finality.observe({ table }, (performance.now() - fromMs) / 1_000);
+        if (fromMs === undefined) continue;
+        finality.observe(labels, (nowMs - fromMs) / 1_000);
         acceptedMs.delete(id);
       }
     });

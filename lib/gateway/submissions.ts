@@ -1,12 +1,34 @@
 /** Reads transactions that a client submits: as JSON, one or many, or the bare payload. */
-import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
+import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type ApiRefusal, refuse } from "./problems";
-import type { Submission } from "./schemas";
+import { NAMESPACE_MAX, type Submission } from "./schemas";
 
 export type GivenTransaction = Omit<Transaction, "version">;
+
+const PAYLOAD_BYTES_MAX = PARAM_RANGES.maxTxBytes[1];
+const SALT_BYTES_MAX = 16;
+
+/** Whether `submissionSchema` accepts a parsed JSON value, at a small part of the schema's cost. */
+export function isSubmission(given: unknown): given is Submission {
+  if (typeof given !== "object" || given === null) return false;
+  for (const name in given)
+    if (name !== "payload" && name !== "text" && name !== "namespace" && name !== "salt") return false;
+  const { payload, text, namespace = 0, salt }: { readonly [name in keyof Submission]?: unknown } = given;
+  if (typeof namespace !== "number" || !Number.isInteger(namespace)) return false;
+  if (namespace < 0 || namespace > NAMESPACE_MAX || (salt !== undefined && !isHex(salt, SALT_BYTES_MAX))) return false;
+  if (text === undefined) return isHex(payload, PAYLOAD_BYTES_MAX);
+  return payload === undefined && typeof text === "string" && text.length <= PAYLOAD_BYTES_MAX;
+}
+
+const NOT_HEX = /[^0-9a-f]/;
+
+const isHex = (given: unknown, bytesMax: number): boolean =>
+  typeof given === "string" && given.length <= 2 * bytesMax && given.length % 2 === 0 && !NOT_HEX.test(given);
+
+const NO_SALT = new Uint8Array(0);
 
 export function transactionOf({
   payload,
@@ -15,14 +37,20 @@ export function transactionOf({
   salt = "",
 }: Submission): Result<GivenTransaction, ApiRefusal> {
   if (text !== undefined && hasHalfCharacter(text)) return err(refuse("malformed", `text: ${HALF_CHARACTER}`));
-  const bytes: Bytes = payload === undefined ? new TextEncoder().encode(text ?? "") : fromHex(payload);
-  return ok({ namespace, salt: fromHex(salt), payload: bytes });
+  // Copies, because a short Buffer is a slice of a shared pool, which the mempool would keep alive.
+  return ok({
+    namespace,
+    salt: salt === "" ? NO_SALT : new Uint8Array(Buffer.from(salt, "hex")),
+    payload: new Uint8Array(payload === undefined ? Buffer.from(text ?? "") : Buffer.from(payload, "hex")),
+  });
 }
+
+const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 /** The value of a JSON text in UTF-8. */
 export function jsonIn(bytes: Uint8Array): Result<unknown, ApiRefusal> {
   try {
-    return ok(JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes)));
+    return ok(JSON.parse(utf8.decode(bytes)));
   } catch {
     return err(refuse("malformed", `got a body of ${bytes.length} bytes that is not JSON in UTF-8`));
   }

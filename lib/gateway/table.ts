@@ -2,12 +2,13 @@
  * One table of a gateway: its observer, and the archive that it fills. Reading final blocks works without the observer;
  * submitting, and what is not final yet, needs it.
  */
+
+import { present } from "@/lib/base/assert";
 import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { err, ok, type Result } from "@/lib/base/result";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
-import { NodeError } from "@/lib/validator/session/node";
 import { trackAccepted } from "./accepted";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
 import { type ArchivingDeps, catchUp, createArchiving, halt, startArchiving, untilArchived } from "./archiving";
@@ -28,9 +29,13 @@ export interface GatewayTable {
   readonly grown: Listeners<ArchivableBlock>;
   /** Told when the table is found halted. */
   readonly halts: Listeners<void>;
-  /** Told what came of each submission. */
-  readonly submissions: Listeners<Result<Submitted, ApiRefusal>>;
-  submit(tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>>;
+  /** Told the outcomes of each list of submitted transactions. */
+  readonly submissions: Listeners<readonly Outcome[]>;
+  /**
+   * Submits in order, and resolves to one outcome for each transaction.
+   * @param untilMs how long transactions may wait for room in the mempool, by `performance.now()`
+   */
+  submit(txs: readonly GivenTransaction[], untilMs: number): Promise<readonly Outcome[]>;
   /** Whether another gateway on the same database has accepted a transaction. */
   isPendingElsewhere(id: TxId): Promise<boolean>;
   /**
@@ -59,6 +64,8 @@ export interface Submitted {
   readonly duplicate: boolean;
 }
 
+export type Outcome = Result<Submitted, ApiRefusal>;
+
 export interface TableDeps extends ArchivingDeps {
   readonly room: string;
 }
@@ -66,7 +73,7 @@ export interface TableDeps extends ArchivingDeps {
 export function createTable(deps: TableDeps): GatewayTable {
   const { room, observer, warn } = deps;
   const archiving = createArchiving(deps);
-  const submissions = createListeners<Result<Submitted, ApiRefusal>>((fault) => warn("listener", String(fault)));
+  const submissions = createListeners<readonly Outcome[]>((fault) => warn("listener", String(fault)));
   const { pending } = deps.archive;
   const accepted = pending && trackAccepted(pending);
   let networkId: NetworkId | null = null;
@@ -101,12 +108,13 @@ export function createTable(deps: TableDeps): GatewayTable {
       observer: observer.fault() !== null,
       archive: archiving.fault !== null,
     }),
-    async submit(tx) {
+    async submit(txs, untilMs) {
       const refusal = observerRefusal(table);
-      const result = refusal === undefined ? await submitOnce(tx) : err(refusal);
-      submissions.tell(result);
-      if (result.ok && networkId !== null) await accepted?.add(networkId, result.value.id);
-      return result;
+      const submitAll = isUnbounded ? submitNew : submitTo;
+      const outcomes = refusal === undefined ? await submitAll(table, txs, untilMs) : refuseAll(txs, refusal);
+      submissions.tell(outcomes);
+      if (accepted && networkId !== null) await accepted.add(networkId, idsIn(outcomes));
+      return outcomes;
     },
     isPendingElsewhere: async (id) => (networkId === null ? false : (pending?.has({ networkId, id }) ?? false)),
     async close() {
@@ -117,14 +125,7 @@ export function createTable(deps: TableDeps): GatewayTable {
       await observer.close();
     },
   };
-  const findDuplicate = createDuplicateCheck(table);
-  async function submitOnce(tx: GivenTransaction): Promise<Result<Submitted, ApiRefusal>> {
-    if (!isUnbounded) return submitTo(observer, tx);
-    const found = await findDuplicate(tx);
-    if (!found.ok) return found;
-    if ("id" in found.value) return ok({ id: found.value.id, duplicate: true });
-    return table.isCutOff() ? err(CUT_OFF) : submitTo(observer, tx, found.value.searched);
-  }
+  const submitNew = withoutDuplicates(createDuplicateCheck(table));
   table.grown.add(({ txIds }) => accepted?.forget(txIds));
   observer.on("expired", ({ ids }) => accepted?.forget(ids));
   observer.on("final", () => archiving.follower?.wake());
@@ -167,24 +168,56 @@ export function readyFault({ room, archive, observer }: GatewayTable): string | 
   return undefined;
 }
 
+/** For genesis version 3: submits only the transactions that the archive lacks. */
+const withoutDuplicates =
+  (findDuplicates: ReturnType<typeof createDuplicateCheck>) =>
+  async (table: GatewayTable, txs: readonly GivenTransaction[], untilMs: number): Promise<readonly Outcome[]> => {
+    const found = await findDuplicates(txs);
+    if (!found.ok) return refuseAll(txs, found.error);
+    const { archived, searched } = found.value;
+    const fresh = archived.length === 0 ? txs : txs.filter((_, at) => archived[at] === undefined);
+    const outcomes =
+      searched === null || table.isCutOff()
+        ? refuseAll(fresh, searched === null ? BEHIND : CUT_OFF)
+        : await submitTo(table, fresh, untilMs, searched);
+    if (archived.length === 0) return outcomes;
+    let next = 0;
+    return archived.map((id) =>
+      id === undefined ? present(outcomes[next++], "an outcome of each transaction") : ok({ id, duplicate: true }),
+    );
+  };
+
 /**
  * A transaction is accepted once the observer has stored it durably. The observer forwards it, also after a crash.
- * @param retryFrom the log size up to which the archive lacks the transaction. The observer refuses the transaction if its
- * window has moved past that size since the lookup.
+ * @param retryFrom the log size up to which the archive lacks the transactions. The observer refuses them if its window
+ * has moved past that size since the lookup.
  */
 async function submitTo(
-  observer: Observer,
-  tx: GivenTransaction,
+  { observer }: GatewayTable,
+  given: readonly GivenTransaction[],
+  untilMs: number,
   retryFrom?: number,
-): Promise<Result<Submitted, ApiRefusal>> {
-  if (!observer.isDurable()) return err(NOT_KEPT);
+): Promise<readonly Outcome[]> {
+  if (!observer.isDurable()) return refuseAll(given, NOT_KEPT);
+  const txs = given.map(({ payload, namespace, salt }) => ({ payload, namespace, salt, retryFrom }));
+  const withinMs = Math.max(0, Math.floor(untilMs - performance.now()));
   try {
-    const { txId, duplicate } = await observer.ask({ type: "submit", ...tx, retryFrom });
-    return ok({ id: txId, duplicate });
+    const { results } = await observer.ask({ type: "submitAll", txs, withinMs });
+    return results.map((result) => {
+      if (result.ok) return ok({ id: result.id, duplicate: result.duplicate });
+      const { code, detail } = result.rejection;
+      return err(code === "expired" ? BEHIND : refusalWith(code, detail));
+    });
   } catch (fault) {
-    return err(fault instanceof NodeError && fault.code === "expired" ? BEHIND : refusalOf(fault));
+    return refuseAll(given, refusalOf(fault));
   }
 }
+
+const refuseAll = (txs: readonly GivenTransaction[], refusal: ApiRefusal): readonly Outcome[] =>
+  txs.map(() => err(refusal));
+
+const idsIn = (outcomes: readonly Outcome[]): readonly TxId[] =>
+  outcomes.filter((outcome) => outcome.ok).map(({ value }) => value.id);
 
 const NOT_KEPT = refuse("storage-full", "the gateway could not store the transaction on its disk");
 
@@ -198,7 +231,10 @@ const RETRY_AFTER_MS = 1_000;
 /** Why the validator did not answer, in the codes of this interface. @throws what is no refusal of a validator */
 export function refusalOf(fault: unknown): ApiRefusal {
   if (!(fault instanceof Error && "code" in fault)) throw fault;
-  const code = String(fault.code);
-  if (isApiCode(code)) return refuse(code, fault.message, code === "pool-full" ? { retryAfterMs: RETRY_AFTER_MS } : {});
-  return refuse("not-ready", `${code}: ${fault.message}`, { retryAfterMs: RETRY_AFTER_MS });
+  return refusalWith(String(fault.code), fault.message);
+}
+
+function refusalWith(code: string, detail: string): ApiRefusal {
+  if (isApiCode(code)) return refuse(code, detail, code === "pool-full" ? { retryAfterMs: RETRY_AFTER_MS } : {});
+  return refuse("not-ready", `${code}: ${detail}`, { retryAfterMs: RETRY_AFTER_MS });
 }

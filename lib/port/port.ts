@@ -167,8 +167,11 @@ export type SubmitAnswer =
 /** Requests of the page; each is answered by the Answer of the same type, or by `error`. */
 export type Question =
   | ({ readonly type: "submit" } & Submission)
-  /** Submits in order, and answers when every transaction is accepted or refused. */
-  | { readonly type: "submitAll"; readonly txs: readonly Submission[] }
+  /**
+   * Submits in order, and answers when every transaction is accepted or refused. Transactions that still wait for room in
+   * the mempool after `withinMs` are refused with `pool-full`.
+   */
+  | { readonly type: "submitAll"; readonly txs: readonly Submission[]; readonly withinMs?: number }
   | { readonly type: "transaction"; readonly txId: TxId }
   | { readonly type: "block"; readonly height: Height }
   /** Consecutive final blocks: at most 256, or `count`, and about 1.5 MiB, none beyond the last. */

@@ -10,8 +10,8 @@ import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import { bytesOf, type Database, type Stored } from "./database";
 
 export interface PendingList {
-  /** Lists a transaction for {@link LISTED_MS}. Resolves to false, without listing it, if it is final. */
-  keep(entry: PendingEntry): Promise<boolean>;
+  /** Lists transactions for {@link LISTED_MS}, except those that are final. Resolves to the IDs of the final ones. */
+  keep(entries: readonly PendingEntry[]): Promise<readonly TxId[]>;
   has(entry: PendingEntry): Promise<boolean>;
   /** Deletes the expired entries of all gateways. */
   sweep(): Promise<void>;
@@ -23,10 +23,11 @@ export interface PendingEntry {
 }
 
 export const LISTED_MS = 60_000;
-const KEPT_AT_ONCE = 2_000;
+/** One query lists at most this many parts, each of at most this many transactions. */
+const AT_ONCE = { parts: 32, entries: 250 };
 
 export const createPendingList = (database: Database): PendingList => ({
-  keep: createBatches((entries) => keepAll(database, entries), KEPT_AT_ONCE),
+  keep: inParts(createBatches((parts) => keepAll(database, parts), AT_ONCE.parts)),
   async has({ networkId, id }) {
     const { rows } = await sql`
       select from pending where network_id = ${fromHex(networkId)} and tx_id = ${fromHex(id)} and until > now()`.execute(
@@ -42,8 +43,18 @@ export const createPendingList = (database: Database): PendingList => ({
   },
 });
 
+const inParts =
+  (keep: PendingList["keep"]): PendingList["keep"] =>
+  async (entries) => {
+    const parts = [];
+    for (let at = 0; at < entries.length; at += AT_ONCE.entries)
+      parts.push(keep(entries.slice(at, at + AT_ONCE.entries)));
+    return (await Promise.all(parts)).flat();
+  };
+
 /** The order keeps gateways that list the same transactions from a deadlock. */
-async function keepAll(database: Database, entries: readonly PendingEntry[]): Promise<readonly boolean[]> {
+async function keepAll(database: Database, parts: readonly (readonly PendingEntry[])[]): Promise<readonly TxId[][]> {
+  const entries = parts.flat();
   const { rows } = await sql<{ readonly network_id: Stored; readonly tx_id: Stored }>`
     insert into pending (network_id, tx_id, until)
     select distinct decode(network, 'hex'), decode(id, 'hex'), now() + ${LISTED_MS} * interval '1 millisecond'
@@ -54,5 +65,5 @@ async function keepAll(database: Database, entries: readonly PendingEntry[]): Pr
     on conflict (network_id, tx_id) do update set until = excluded.until
     returning network_id, tx_id`.execute(database);
   const kept = new Set(rows.map((row) => toHex(bytesOf(row.network_id)) + toHex(bytesOf(row.tx_id))));
-  return entries.map(({ networkId, id }) => kept.has(networkId + id));
+  return parts.map((part) => part.filter(({ networkId, id }) => !kept.has(networkId + id)).map(({ id }) => id));
 }

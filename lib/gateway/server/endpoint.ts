@@ -5,10 +5,12 @@
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import type { Context } from "hono";
 import type { Result } from "@/lib/base/result";
-import { type ApiRefusal, problemOf, refuse } from "@/lib/gateway/problems";
+import { type ApiRefusal, problemOf } from "@/lib/gateway/problems";
 import { headersOf } from "@/lib/network/signaling/problem";
 import { type Description, describeEndpoint } from "./describe";
-import { parse } from "./parameters";
+import { parametersIn } from "./parameters";
+
+export const BASE_PATH = "/api/v1";
 
 export interface Endpoint<T extends z.ZodRawShape, A extends z.ZodType> extends Description<T, A> {
   readonly run: (asked: z.output<z.ZodObject<T>>, context: Context) => Promise<Response>;
@@ -19,30 +21,30 @@ export function mount<T extends z.ZodRawShape, A extends z.ZodType>(app: OpenAPI
   const schema = z.strictObject(takes);
   describeEndpoint(app, endpoint);
   app.on(method.toUpperCase(), path.replaceAll(/\{(\w+)\}/g, ":$1"), async (context) => {
-    const query = new URL(context.req.url).searchParams;
-    const given = { ...Object.fromEntries(query), ...context.req.param() };
-    const twice = [...query.keys()].find((name) => query.getAll(name).length > 1 || name in context.req.param());
-    if (twice !== undefined) return problem(refuse("malformed", `got ${twice.slice(0, 40)} twice, want it once`));
-    const asked = parse(schema, given, "");
+    const asked = parametersIn(schema, context.req.param(), new URL(context.req.url).searchParams);
     return asked.ok ? run(asked.value, context) : problem(asked.error);
   });
 }
 
 export const UNCACHED = { "cache-control": "no-store" };
 
-/** With its length, which a response to HEAD or over HTTP/1.0 would otherwise lack. */
-export function json(value: unknown, status = 200, headers: Readonly<Record<string, string>> = UNCACHED): Response {
-  const text = JSON.stringify(value);
-  const length = String(Buffer.byteLength(text));
-  return new Response(text, {
-    status,
-    headers: { "content-type": "application/json", "content-length": length, ...headers },
-  });
+/** A complete response, for the router or for Node's own `ServerResponse`. */
+export interface Reply {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly text: string;
 }
 
-export function problem(refusal: ApiRefusal): Response {
+/** With its length, which a response to HEAD or over HTTP/1.0 would otherwise lack. */
+export function jsonReply(value: unknown, status = 200, headers: Reply["headers"] = UNCACHED): Reply {
+  const text = JSON.stringify(value);
+  const length = String(Buffer.byteLength(text));
+  return { status, headers: { "content-type": "application/json", "content-length": length, ...headers }, text };
+}
+
+export function problemReply(refusal: ApiRefusal): Reply {
   const document = problemOf(refusal);
-  return json(document, document.status, {
+  return jsonReply(document, document.status, {
     "content-type": "application/problem+json",
     ...UNCACHED,
     ...headersOf(document),
@@ -50,6 +52,13 @@ export function problem(refusal: ApiRefusal): Response {
     ...(document.status === 401 ? { "www-authenticate": 'Bearer realm="roundtable"' } : {}),
   });
 }
+
+const responseOf = ({ status, headers, text }: Reply): Response => new Response(text, { status, headers });
+
+export const json = (value: unknown, status?: number, headers?: Reply["headers"]): Response =>
+  responseOf(jsonReply(value, status, headers));
+
+export const problem = (refusal: ApiRefusal): Response => responseOf(problemReply(refusal));
 
 export const answered = (result: Result<unknown, ApiRefusal>): Response =>
   result.ok ? json(result.value) : problem(result.error);

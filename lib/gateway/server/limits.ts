@@ -2,7 +2,7 @@
  * Who may ask how much: an address has a burst and a rate, the holder of a key ten times that, and streams are counted.
  * Keys and other sites are named by the gateway's operator (settings.ts).
  */
-import { getConnInfo } from "@hono/node-server/conninfo";
+import type { IncomingHttpHeaders, ServerResponse } from "node:http";
 import type { Context } from "hono";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
@@ -29,15 +29,36 @@ export interface Caller {
   readonly key: string | null;
 }
 
+/** The client whose memory a caller uses: the holder of its key, or else its address. */
+export const clientOf = ({ address, key }: Caller): string => (key === null ? address : `key ${key}`);
+
+/** What the limits read of Node's `IncomingMessage`. */
+export interface RequestHead {
+  readonly method?: string | undefined;
+  readonly headers: IncomingHttpHeaders;
+  readonly socket?: { readonly remoteAddress?: string | undefined };
+}
+
+export const headOf = (context: Context): RequestHead =>
+  connectionOf(context)?.incoming ?? { method: context.req.method, headers: context.req.header() };
+
+/** The reader of a response that is written without the router. */
+export function readerOn(own: Pick<Reader, "client" | "memory"> & { readonly response: ServerResponse }): Reader {
+  const { client, memory, response } = own;
+  const closed = new AbortController();
+  if (response.destroyed) closed.abort();
+  else response.once("close", () => (response.writableFinished ? undefined : closed.abort()));
+  return { client, memory, signal: closed.signal, disconnect: () => void response.destroy() };
+}
+
 export interface Limits {
   /** Streams that are open. */
   readonly open: number;
   readonly memory: Memory;
   /** Who asks. Refused where a key is given that nobody knows. */
-  callerOf(context: Context): Result<Caller, ApiRefusal>;
+  callerOf(request: RequestHead): Result<Caller, ApiRefusal>;
   /** The refusal, if the caller has asked too much. */
   charge(caller: Caller, cost: number): ApiRefusal | undefined;
-  /** The client whose memory a request uses: the holder of its key, or else its address. */
   readerOf(context: Context): Reader;
   /** Takes a place for a stream. Returns the function that gives it back. */
   take(context: Context): Result<() => void, ApiRefusal>;
@@ -55,12 +76,15 @@ export function createLimits(
   const streams = new Map<string, number>();
   let open = 0;
 
-  function addressOf(context: Context): string {
-    // The web server in front says for whom it asks, and proves by its pass that it is the one.
-    const [pass, address] = (context.req.header(CLIENT_HEADER) ?? "").split(" ");
-    if (frontPass !== null && pass === frontPass) return addressKey(address ?? "");
-    const forwarded = trustsProxy ? context.req.header("x-forwarded-for") : undefined;
-    return addressKey(forwarded ?? getConnInfo(context).remote.address ?? "");
+  function addressOf({ headers, socket }: RequestHead): string {
+    const client = headers[CLIENT_HEADER];
+    if (frontPass !== null && typeof client === "string") {
+      // The web server in front names its client, and proves with its pass that it is the web server.
+      const [pass, address] = client.split(" ");
+      if (pass === frontPass) return addressKey(address ?? "");
+    }
+    const forwarded = trustsProxy ? headers["x-forwarded-for"] : undefined;
+    return addressKey(String(forwarded ?? socket?.remoteAddress ?? ""));
   }
 
   return {
@@ -69,18 +93,19 @@ export function createLimits(
     },
     memory,
     readerOf(context) {
-      const key = holderOf({ keys }, credentialOf(context.req.header()));
+      const request = headOf(context);
+      const key = holderOf({ keys }, credentialOf(request.headers));
       const response = connectionOf(context)?.outgoing;
       return {
-        client: key === null ? addressOf(context) : `key ${key}`,
+        client: clientOf({ address: addressOf(request), key }),
         signal: context.req.raw.signal,
         memory,
         disconnect: () => void response?.destroy(),
       };
     },
-    callerOf(context) {
-      const address = addressOf(context);
-      const credential = credentialOf(context.req.header());
+    callerOf(request) {
+      const address = addressOf(request);
+      const credential = credentialOf(request.headers);
       const key = holderOf({ keys }, credential);
       // A gateway without keys takes a token for one that was meant for a proxy.
       if (credential !== undefined && key === null && keys.size > 0)
@@ -99,7 +124,7 @@ export function createLimits(
       });
     },
     take(context) {
-      const address = addressOf(context);
+      const address = addressOf(headOf(context));
       const own = streams.get(address) ?? 0;
       if (open >= STREAMS_MAX)
         return err(refuse("server-full", `the gateway has ${open} open streams, and the limit is ${STREAMS_MAX}`));

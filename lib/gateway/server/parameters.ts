@@ -39,6 +39,17 @@ export const bodiesParam = flagParam.describe("1 includes the transactions in `b
 export const heightParam = wholeParam(0, HEIGHT_MAX);
 export const namespaceParam = wholeParam(0, NAMESPACE_MAX);
 
+/** The parameters of a request's path and query. A parameter that is given twice is refused. */
+export function parametersIn<S extends z.ZodType>(
+  schema: S,
+  inPath: Readonly<Record<string, string>>,
+  query: URLSearchParams,
+): Result<z.output<S>, ApiRefusal> {
+  const twice = [...query.keys()].find((name) => query.getAll(name).length > 1 || name in inPath);
+  if (twice !== undefined) return err(refuse("malformed", `got ${twice.slice(0, 40)} twice, want it once`));
+  return parse(schema, { ...Object.fromEntries(query), ...inPath }, "");
+}
+
 /** The value, or a refusal that names the first fault and where it is. @param place what `input` is, e.g. `body` */
 export function parse<S extends z.ZodType>(schema: S, input: unknown, place: string): Result<z.output<S>, ApiRefusal> {
   const parsed = schema.safeParse(input);

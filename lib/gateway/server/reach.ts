@@ -4,8 +4,8 @@ import type { Tables } from "@/lib/gateway/tables";
 import { problem } from "./endpoint";
 import { tableParam } from "./parameters";
 
-/** Endpoints that ask the table's observer. All others read the archive alone. */
-const OF_OBSERVER = /\/(transactions(\/[^/]+)?|live\/[^/]+|stream\/live|evidence)$/;
+/** The router's endpoints that ask the table's observer. All others read the archive alone. */
+const OF_OBSERVER = /\/(transactions\/[^/]+|live\/[^/]+|stream\/live|evidence)$/;
 
 /** For the path `/tables/:table/*`. */
 export const reachTable =
@@ -13,7 +13,7 @@ export const reachTable =
   async ({ req }, next) => {
     // The endpoint itself refuses a malformed name.
     const name = tableParam.safeParse(req.param("table")).data;
-    const need = { archive: req.method !== "POST", observer: OF_OBSERVER.test(req.path) };
+    const need = { archive: true, observer: OF_OBSERVER.test(req.path) };
     const refusal = name === undefined ? undefined : await tables.reach(name, need);
     return refusal === undefined ? next() : problem(refusal);
   };

@@ -115,11 +115,12 @@ describe("a stream of blocks", () => {
 
   test("gives its place back when its reader has gone", async () => {
     const { limits } = gateway.deps;
+    await expect.poll(() => limits.open).toBe(0);
     for await (const _ of events("?from=1")) {
       expect(limits.open).toBe(1);
       break;
     }
-    expect(limits.open).toBe(0);
+    await expect.poll(() => limits.open).toBe(0);
     const response = await gateway.head(`${at}/stream/blocks`);
     expect([response.status, limits.open]).toEqual([200, 0]);
   });
@@ -148,8 +149,11 @@ describe("other sites", () => {
 });
 
 test("an address that asks too much is told when to come back, and the holder of a key goes on", async () => {
+  const spend = () => gateway.deps.limits.charge({ address: "127.0.0.1", key: null }, 5);
+  const spent = Array.from({ length: ADDRESS_RATE.burst / 5 }, spend);
+  expect([spent[0], spent.at(-1)?.code]).toEqual([undefined, "rate-limited"]);
   let response = await gateway.ask("/health");
-  for (let i = 0; i < 3 * ADDRESS_RATE.burst && response.ok; i++) response = await gateway.ask("/health");
+  for (let i = 0; i < 5 && response.ok; i++) response = await gateway.ask("/health");
   expect(response.headers.get("retry-after")).toBe("1");
   expect(await codeOf(response)).toEqual([429, "rate-limited"]);
   expect((await gateway.ask("/health", undefined, { authorization: `Bearer ${KEY}` })).status).toBe(200);

@@ -1,10 +1,9 @@
 /** Sends ordinary responses that may be large within the memory of their client (memory.ts). */
 import type { Context } from "hono";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
-import type { Lease } from "@/lib/network/server/http/budget";
 import { problem } from "./endpoint";
 import type { Limits } from "./limits";
-import { buildHeld, heldBody, type Reader, SMALL_BYTES } from "./memory";
+import { buildHeld, heldBody, SMALL_BYTES } from "./memory";
 
 export const noMemory = (what: string): ApiRefusal =>
   refuse("busy", `the gateway has no memory for more ${what}; send fewer requests in parallel`, {
@@ -26,15 +25,4 @@ export async function boundedRead(context: Context, limits: Limits, read: () => 
     return new Response(heldBody(reader, reader.memory.responses, held), { status, headers });
   lease.release();
   return new Response(bytes.length === 0 ? null : bytes, { status, headers });
-}
-
-/** The response to a submission cannot be computed again, so it takes over the memory of its request. */
-export async function submissionResponse(reader: Reader, lease: Lease, response: Response): Promise<Response> {
-  if (Number(response.headers.get("content-length")) <= SMALL_BYTES) {
-    lease.release();
-    return response;
-  }
-  const bytes = new Uint8Array(await response.arrayBuffer());
-  lease.resize(bytes.length);
-  return new Response(heldBody(reader, reader.memory.submissions, { bytes, lease }), response);
 }

@@ -1,6 +1,6 @@
 /** Listens for the gateway's HTTP interface. */
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { getRequestListener } from "@hono/node-server";
 import { FRONT_OPTIONS } from "@/lib/network/server/front/front";
@@ -8,7 +8,11 @@ import { deferContinue } from "@/lib/network/server/http/body";
 import { afterEarlierResponses } from "@/lib/network/server/http/pipelined";
 import { originOfAddress } from "@/lib/network/server/http/reach";
 import { STUCK_MS } from "@/lib/network/server/streams/stream";
-import { type AppDeps, BASE_PATH, createApp } from "./app";
+import type { AppDeps } from "./admission";
+import { createApp } from "./app";
+import { BASE_PATH } from "./endpoint";
+import { targetOf } from "./submitRoutes";
+import { serveSubmission } from "./submitting";
 
 export interface GatewayServer {
   /** Of its interface. */
@@ -23,15 +27,23 @@ const REQUEST_MS = 60_000;
 
 /** @throws where it cannot listen */
 export async function listen(deps: AppDeps): Promise<GatewayServer> {
-  const respond = getRequestListener(createApp(deps).fetch, {
+  const route = getRequestListener(createApp(deps).fetch, {
     // `Request` and `Response` of the process stay Node's own: the observers use them.
     overrideGlobalObjects: false,
     // It closes a connection that its response has declared open; `discardUnread` does the job instead.
     autoCleanupIncoming: false,
   });
+  function respond(request: IncomingMessage, response: ServerResponse): void {
+    const target = request.method === "POST" ? targetOf(request.url ?? "") : null;
+    if (target === null) return void route(request, response);
+    serveSubmission(deps, target, request, response).catch((fault: Error) => {
+      deps.report(fault);
+      response.destroy();
+    });
+  }
   const server = createServer(
     { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
-    (request, response) => afterEarlierResponses(request, response, () => void respond(request, response)),
+    (request, response) => afterEarlierResponses(request, response, () => respond(request, response)),
   );
   deferContinue(server);
   // Closes connections whose reader has stopped reading; streams are pinged more often than this.

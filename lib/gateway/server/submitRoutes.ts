@@ -1,25 +1,24 @@
-/** The endpoints that accept transactions, and on request wait until they are final. */
-import type { OpenAPIHono } from "@hono/zod-openapi";
-import { z } from "@hono/zod-openapi";
-import type { Context } from "hono";
+/**
+ * The endpoints that accept transactions: their paths, parameters, bodies and responses. submitting.ts serves them
+ * directly on Node's request and response, so they are only described to the router (app.ts).
+ */
+import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { present } from "@/lib/base/assert";
-import { err, ok, type Result } from "@/lib/base/result";
+import { decoded } from "@/lib/base/pasted";
+import { remember } from "@/lib/base/recent";
+import type { Result } from "@/lib/base/result";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
-import { untilFinal } from "@/lib/gateway/finality";
-import { createIntake, type Intake, type Outcome } from "@/lib/gateway/intake";
 import { type ApiRefusal, problemOf } from "@/lib/gateway/problems";
 import { receiptOf } from "@/lib/gateway/receipt";
 import { BATCH_MAX, batchAnswerSchema, submissionSchema, submittedSchema } from "@/lib/gateway/schemas";
-import type { GatewayTable, Submitted } from "@/lib/gateway/table";
-import type { Tables } from "@/lib/gateway/tables";
+import type { Submitted } from "@/lib/gateway/table";
 import type { TxPlace } from "@/lib/validator/records/blocks";
-import { json, mount, problem } from "./endpoint";
-import { type SealedTable, sealedTable } from "./finalRoutes";
-import { batchCost, type Limits } from "./limits";
+import { describeEndpoint } from "./describe";
+import { BASE_PATH, jsonReply, problemReply, type Reply } from "./endpoint";
+import { batchCost } from "./limits";
 import { inTurn, type Reader } from "./memory";
-import { namespaceParam, tableParam, wholeParam } from "./parameters";
-import { submissionResponse } from "./responses";
-import { batchIn, type Entry, receive, transactionIn, type Upload } from "./uploads";
+import { namespaceParam, parametersIn, tableParam, wholeParam } from "./parameters";
+import { batchIn, type Entries, transactionIn } from "./uploads";
 
 const KIB = 1024;
 /** The largest transaction of any table, 256 KiB, in hexadecimal and with the rest of its JSON. */
@@ -38,20 +37,22 @@ const waiting = {
       description: `How long to wait for room in the mempool and for finality, in milliseconds. Default and maximum: ${WAIT_MS_MAX}.`,
     }),
 };
+const oneParameters = z.strictObject({
+  table: tableParam,
+  namespace: namespaceParam.optional().describe("The namespace for an `application/octet-stream` body. Default: 0."),
+  ...waiting,
+});
+const batchParameters = z.strictObject({ table: tableParam, ...waiting });
 
-export function addSubmitRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
-  mount(app, {
+export type Asked = z.output<typeof oneParameters>;
+
+export function describeSubmitRoutes(app: OpenAPIHono): void {
+  describeEndpoint(app, {
     id: "submitTransaction",
     method: "post",
     path: "/tables/{table}/transactions",
     what: "Submits one transaction. The gateway responds once the transaction is stored on its disk.",
-    takes: {
-      table: tableParam,
-      namespace: namespaceParam
-        .optional()
-        .describe("The namespace for an `application/octet-stream` body. Default: 0."),
-      ...waiting,
-    },
+    takes: oneParameters.shape,
     body: {
       "application/json": { schema: submissionSchema },
       "application/octet-stream": { schema: z.string().openapi({ format: "binary" }) },
@@ -61,127 +62,91 @@ export function addSubmitRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
       200: "The same transaction was accepted before. With `wait=final`: the transaction is final.",
       202: "The transaction is accepted. With `wait=final`: it is still pending.",
     },
-    run: ({ namespace, ...asked }, context) =>
-      serve({ tables, limits, context }, asked, {
-        bytesMax: BODY_BYTES_MAX,
-        parse: (bytes) => transactionIn(bytes, context.req.header("content-type"), namespace),
-        respond: respondToOne,
-      }),
   });
-  mount(app, {
+  describeEndpoint(app, {
     id: "submitBatch",
     method: "post",
     path: "/tables/{table}/transactions/batch",
     what: "Submits up to 1,000 transactions. The gateway accepts them in order and returns one result for each.",
-    takes: { table: tableParam, ...waiting },
+    takes: batchParameters.shape,
     body: {
       "application/json": {
         schema: z.object({ transactions: z.array(submissionSchema).min(1).max(BATCH_MAX) }).openapi("Batch"),
       },
     },
     answer: batchAnswerSchema,
-    run: (asked, context) =>
-      serve({ tables, limits, context }, asked, {
-        bytesMax: BATCH_BYTES_MAX,
-        parse(bytes) {
-          const entries = batchIn(bytes);
-          if (!entries.ok) return entries;
-          const caller = limits.callerOf(context);
-          const tooMuch = caller.ok ? limits.charge(caller.value, batchCost(entries.value.length)) : caller.error;
-          return tooMuch === undefined ? entries : err(tooMuch);
-        },
-        respond: async (results) =>
-          json({ results: results.map((each) => (each.ok ? each.value : problemOf(each.error))) }),
-      }),
   });
-}
-
-interface Serving {
-  readonly tables: Tables;
-  readonly limits: Limits;
-  readonly context: Context;
-}
-
-interface Asked {
-  readonly table: string;
-  readonly wait?: "final" | undefined;
-  readonly waitMs?: number | undefined;
 }
 
 /** Has a `type` only if the client asked to wait. */
 type Accepted = Submitted & ({ readonly type?: "pending" } | ({ readonly type: "final" } & TxPlace));
-type Results = readonly Result<Accepted, ApiRefusal>[];
+export type Results = readonly Result<Accepted, ApiRefusal>[];
 
-interface Form extends Upload {
-  respond(results: Results, archive: TableArchive, reader: Reader): Promise<Response>;
+export interface SubmitRoute {
+  /** Below {@link BASE_PATH}, as the router and the metrics write it. */
+  readonly path: string;
+  readonly parameters: z.ZodType<Asked>;
+  readonly bytesMax: number;
+  parse(body: Uint8Array, contentType: string | undefined, asked: Asked): Entries;
+  /** What this many transactions cost against the rate limit, in addition to the request itself. */
+  cost(count: number): number;
+  reply(results: Results, archive: TableArchive, reader: () => Reader): Reply | Promise<Reply>;
 }
 
-/** The request holds memory from before its body is read until its response has been read. */
-async function serve({ tables, limits, context }: Serving, asked: Asked, form: Form): Promise<Response> {
-  const found = sealedTable(tables, asked.table);
-  if (!found.ok) return problem(found.error);
-  const reader = limits.readerOf(context);
-  const received = await receive(context, reader, form);
-  if (!received.ok) return problem(received.error);
-  const { entries, lease } = received.value;
-  const over = new AbortController();
-  const end = (): void => over.abort();
-  const timer = setTimeout(end, asked.waitMs ?? WAIT_MS_MAX);
-  if (reader.signal.aborted) end();
-  else reader.signal.addEventListener("abort", end);
-  try {
-    const { table, archive } = found.value;
-    const outcomes = await submit(table, reader.client, entries, over.signal);
-    const results = asked.wait === "final" ? await withPlaces(found.value, outcomes, over.signal) : outcomes;
-    return await submissionResponse(reader, lease, await form.respond(results, archive, reader));
-  } catch (fault) {
-    lease.release();
-    throw fault;
-  } finally {
-    clearTimeout(timer);
-    reader.signal.removeEventListener("abort", end);
-  }
-}
+const ONE: SubmitRoute = {
+  path: "/tables/:table/transactions",
+  parameters: oneParameters,
+  bytesMax: BODY_BYTES_MAX,
+  parse: (body, contentType, { namespace }) => transactionIn(body, contentType, namespace),
+  cost: () => 0,
+  reply: replyToOne,
+};
 
-const intakes = new WeakMap<GatewayTable, Intake>();
+const BATCH: SubmitRoute = {
+  path: "/tables/:table/transactions/batch",
+  parameters: batchParameters,
+  bytesMax: BATCH_BYTES_MAX,
+  parse: batchIn,
+  cost: batchCost,
+  reply: (results) => jsonReply({ results: results.map((each) => (each.ok ? each.value : problemOf(each.error))) }),
+};
 
-async function submit(
-  table: GatewayTable,
-  client: string,
-  entries: readonly Entry[],
-  signal: AbortSignal,
-): Promise<readonly Outcome[]> {
-  const intake = intakes.get(table) ?? createIntake(table);
-  intakes.set(table, intake);
-  const txs = entries.flatMap((entry) => (entry.ok ? [entry.value] : []));
-  const outcomes = (await intake.submit(client, txs, signal)).toReversed();
-  return entries.map((entry) => (entry.ok ? present(outcomes.pop(), "an outcome of each transaction") : entry));
-}
+export const SUBMIT_PATHS = [ONE.path, BATCH.path];
 
-async function withPlaces(
-  { table, archive }: SealedTable,
-  outcomes: readonly Outcome[],
-  signal: AbortSignal,
-): Promise<Results> {
-  const ids = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value.id] : []));
-  const places = await untilFinal(archive, table.grown, ids, signal);
-  return outcomes.map((outcome): Results[number] => {
-    if (!outcome.ok) return outcome;
-    const place = places.get(outcome.value.id);
-    return ok(
-      place === undefined ? { ...outcome.value, type: "pending" } : { ...outcome.value, type: "final", ...place },
-    );
-  });
-}
-
-async function respondToOne([first]: Results, archive: TableArchive, reader: Reader): Promise<Response> {
+async function replyToOne([first]: Results, archive: TableArchive, reader: () => Reader): Promise<Reply> {
   const result = present(first, "the result of the transaction");
-  if (!result.ok) return problem(result.error);
+  if (!result.ok) return problemReply(result.error);
   const { id, duplicate, type } = result.value;
-  if (type === undefined) return json(result.value, duplicate ? 200 : 202);
+  if (type === undefined) return jsonReply(result.value, duplicate ? 200 : 202);
   // A transaction is called final only together with its proof. Without one it is still accepted.
-  const receipt = type === "final" ? await inTurn(reader, () => receiptOf(archive, id)).catch(() => null) : null;
+  const receipt = type === "final" ? await inTurn(reader(), () => receiptOf(archive, id)).catch(() => null) : null;
   return receipt?.ok
-    ? json({ ...result.value, receipt: receipt.value })
-    : json({ id, duplicate, type: "pending" }, 202);
+    ? jsonReply({ ...result.value, receipt: receipt.value })
+    : jsonReply({ id, duplicate, type: "pending" }, 202);
+}
+
+/** What the URL of a POST asks for. */
+export interface Target {
+  readonly route: SubmitRoute;
+  readonly asked: Result<Asked, ApiRefusal>;
+}
+
+const SUBMIT_PATH = new RegExp(`^${BASE_PATH}/tables/([^/]+)/(.*)$`);
+/** A client sends the same URL again and again, so the latest ones are kept in their parsed form. */
+const KEPT = { urlsMax: 256, charsMax: 256 };
+const targets = new Map<string, Target>();
+
+/** Null if the URL is not that of an endpoint that accepts transactions. */
+export function targetOf(url: string): Target | null {
+  const known = targets.get(url);
+  if (known !== undefined) return known;
+  const absolute = url.startsWith("/") ? `http://gateway${url}` : url;
+  if (!URL.canParse(absolute)) return null;
+  const { pathname, searchParams } = new URL(absolute);
+  const [, table = "", rest = ""] = SUBMIT_PATH.exec(pathname) ?? [];
+  const route = [ONE, BATCH].find(({ path }) => path === `/tables/:table/${decoded(rest)}`);
+  if (route === undefined) return null;
+  const target = { route, asked: parametersIn(route.parameters, { table: decoded(table) }, searchParams) };
+  if (url.length <= KEPT.charsMax) remember(targets, url, target, KEPT.urlsMax);
+  return target;
 }

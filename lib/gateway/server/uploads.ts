@@ -1,77 +1,64 @@
 /** Reads the body of a submission within the memory of its client, and keeps only the transactions that it contains. */
-import { Readable } from "node:stream";
-import type { Context } from "hono";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
-import { batchSchema, submissionSchema } from "@/lib/gateway/schemas";
-import { type GivenTransaction, jsonIn, transactionOf } from "@/lib/gateway/submissions";
-import { allowBody, discardBody, encodingFault, isUnread, readBody, tooLarge } from "@/lib/network/server/http/body";
+import { BATCH_MAX, batchSchema, submissionSchema } from "@/lib/gateway/schemas";
+import { type GivenTransaction, isSubmission, jsonIn, transactionOf } from "@/lib/gateway/submissions";
+import { allowBody, encodingFault, readBody, tooLarge } from "@/lib/network/server/http/body";
 import type { Lease } from "@/lib/network/server/http/budget";
-import { connectionOf, type Reader } from "./memory";
+import { readerOn } from "./limits";
+import type { Memory } from "./memory";
 import { parse } from "./parameters";
 import { noMemory } from "./responses";
 
 /** One transaction of a request, or why it cannot be submitted. */
 export type Entry = Result<GivenTransaction, ApiRefusal>;
-type Entries = Result<readonly Entry[], ApiRefusal>;
+export type Entries = Result<readonly Entry[], ApiRefusal>;
 
-export interface Upload {
-  readonly bytesMax: number;
-  parse(body: Uint8Array): Entries;
+/** One submission over HTTP. It holds memory from before its body is read until its response has been read. */
+export interface Exchange {
+  readonly request: IncomingMessage;
+  readonly response: ServerResponse;
+  readonly memory: Memory;
+  /** Whose memory the request uses; empty until the request is admitted. */
+  client: string;
+  lease: Lease;
 }
 
 /** About what the objects of a waiting request take, and those of each of its transactions. */
 const REQUEST_BYTES = 16 * 1024;
 const ENTRY_BYTES = 512;
 
-/** The caller releases the lease. */
+/** Sets `exchange.lease`, which the caller releases. */
 export async function receive(
-  context: Context,
-  { client, memory, signal }: Reader,
-  upload: Upload,
-): Promise<Result<{ readonly entries: readonly Entry[]; readonly lease: Lease }, ApiRefusal>> {
-  const headers = context.req.header();
-  const bytes = Number(headers["content-length"] ?? upload.bytesMax);
-  const fault = encodingFault(headers) ?? (bytes <= upload.bytesMax ? undefined : tooLarge(upload.bytesMax));
+  exchange: Exchange,
+  bytesMax: number,
+  entriesIn: (body: Uint8Array) => Entries,
+): Promise<Entries> {
+  const { request, response, memory, client } = exchange;
+  const bytes = Number(request.headers["content-length"] ?? bytesMax);
+  const fault = encodingFault(request.headers) ?? (bytes <= bytesMax ? undefined : tooLarge(bytesMax));
   if (fault !== undefined) return err(fault);
-  const lease = await memory.submissions.take(client, REQUEST_BYTES + bytes, memory.waitMs, signal);
-  if (lease === null) return err(noMemory("submissions"));
-  let entries: Entries | undefined;
-  try {
-    const body = (await readBody(sourceOf(context), bytes)) ?? err(BROKEN_OFF);
-    entries = body.ok ? upload.parse(body.value) : body;
-    return entries.ok ? ok({ entries: entries.value, lease }) : entries;
-  } finally {
-    if (entries?.ok) lease.resize(entries.value.reduce((sum, entry) => sum + bytesOf(entry), REQUEST_BYTES));
-    else lease.release();
-  }
+  const lease =
+    memory.submissions.tryTake(client, REQUEST_BYTES + bytes) ??
+    (await memory.submissions.take(client, REQUEST_BYTES + bytes, memory.waitMs, readerOn(exchange).signal));
+  if (lease === null) return err(NO_MEMORY);
+  exchange.lease = lease;
+  allowBody(request, response);
+  const body = (await readBody(request, bytes)) ?? err(BROKEN_OFF);
+  const entries = body.ok ? entriesIn(body.value) : body;
+  if (entries.ok) lease.resize(bytesOf(entries.value));
+  else lease.release();
+  return entries;
 }
 
+const NO_MEMORY = noMemory("submissions");
 const BROKEN_OFF = refuse("malformed", "the request body ended prematurely");
 
-const bytesOf = (entry: Entry): number => ENTRY_BYTES + (entry.ok ? entry.value.payload.length : 0);
-
-/** Node's own stream where there is one: the adapter's web stream reads ahead without a limit. */
-function sourceOf(context: Context): Readable {
-  const connection = connectionOf(context);
-  if (connection === null) return Readable.from(chunksOf(context.req.raw));
-  allowBody(connection.incoming, connection.outgoing);
-  return connection.incoming;
-}
-
-async function* chunksOf(request: Request): AsyncGenerator<Uint8Array> {
-  yield new Uint8Array(await request.arrayBuffer());
-}
-
-/** A response that is ready before the body has arrived is sent at once, but closes the connection only afterwards. */
-export async function discardUnread(context: Context, next: () => Promise<void>): Promise<void> {
-  await next();
-  const request = connectionOf(context)?.incoming;
-  if (request === undefined || !isUnread(request)) return;
-  const { res: response } = context;
-  response.headers.set("connection", "close");
-  const untilDiscarded = new TransformStream({ flush: () => discardBody(request) });
-  if (response.body !== null) context.res = new Response(response.body.pipeThrough(untilDiscarded), response);
+function bytesOf(entries: readonly Entry[]): number {
+  let bytes = REQUEST_BYTES + ENTRY_BYTES * entries.length;
+  for (const entry of entries) if (entry.ok) bytes += entry.value.payload.length;
+  return bytes;
 }
 
 export function transactionIn(body: Uint8Array, contentType = "", namespace: number | undefined): Entries {
@@ -89,11 +76,20 @@ const NAMESPACE_IN_QUERY = refuse(
 
 export function batchIn(body: Uint8Array): Entries {
   const value = jsonIn(body);
-  const batch = value.ok ? parse(batchSchema, value.value, "body") : value;
+  if (!value.ok) return value;
+  const batch = isBatch(value.value) ? ok(value.value) : parse(batchSchema, value.value, "body");
   return batch.ok ? ok(batch.value.transactions.map((given) => entryOf(given, ""))) : batch;
 }
 
+/** True only for what `batchSchema` accepts. As with {@link isSubmission}, the schema then only words the refusals. */
+function isBatch(given: unknown): given is { readonly transactions: readonly unknown[] } {
+  if (typeof given !== "object" || given === null || !("transactions" in given)) return false;
+  const count = Array.isArray(given.transactions) ? given.transactions.length : 0;
+  return count >= 1 && count <= BATCH_MAX && Object.keys(given).length === 1;
+}
+
 function entryOf(given: unknown, place: string): Entry {
+  if (isSubmission(given)) return transactionOf(given);
   const submission = parse(submissionSchema, given, place);
   return submission.ok ? transactionOf(submission.value) : submission;
 }

@@ -9,8 +9,9 @@ import { err } from "@/lib/base/result";
 import { type Archive, openArchive } from "@/lib/gateway/archive/archive";
 import { createMetrics } from "@/lib/gateway/metrics";
 import type { Observer } from "@/lib/gateway/observer";
-import { type AppDeps, createApp } from "@/lib/gateway/server/app";
+import type { AppDeps } from "@/lib/gateway/server/admission";
 import { createLimits } from "@/lib/gateway/server/limits";
+import { listen } from "@/lib/gateway/server/server";
 import { readSettings } from "@/lib/gateway/settings";
 import { createTable, type GatewayTable } from "@/lib/gateway/table";
 import { QUICK } from "@/lib/network/server/testing/postgres";
@@ -21,12 +22,15 @@ import { createTestNetwork, type TestHost, type TestNetwork } from "@/lib/valida
 import { NodeError } from "@/lib/validator/session/node";
 import { answerTo } from "@/lib/validator/worker/answers";
 
+/** A test may replace the global function with one that calls `ask`. */
+const { fetch } = globalThis;
+
 export interface TestGateway {
   readonly network: TestNetwork;
   readonly table: GatewayTable;
   readonly archive: Archive;
   readonly warnings: readonly string[];
-  /** Of its interface, to serve it over a socket too. */
+  /** Of its interface, to serve it with other limits too. */
   readonly deps: AppDeps;
   /** A request below `/api/v1`; a body makes it a POST: text and bytes as they are, all else as JSON. */
   ask(path: string, body?: unknown, headers?: Record<string, string>): Promise<Response>;
@@ -69,9 +73,8 @@ export async function startTestGateway(
   metrics.watch(table);
   const report = (fault: Error) => void warnings.push(String(fault.stack));
   const deps = { tables, settings: settings.value, limits, metrics, report };
-  const app = createApp(deps);
-  // As the server of Node hands it in.
-  const connection = { incoming: { socket: { remoteAddress: "127.0.0.1", remotePort: 1, remoteFamily: "IPv4" } } };
+  const server = await listen({ ...deps, settings: { ...deps.settings, host: "127.0.0.1", port: 0 } });
+  const urlOf = (path: string): string => `${path === "/metrics" ? new URL(server.url).origin : server.url}${path}`;
   const gateway: TestGateway = {
     network,
     table,
@@ -81,9 +84,9 @@ export async function startTestGateway(
     async ask(path, body, headers = {}) {
       const isRaw = typeof body === "string" || body instanceof Uint8Array;
       const init = body === undefined ? {} : { method: "POST", body: isRaw ? body : JSON.stringify(body) };
-      return app.request(urlOf(path), { ...(init as RequestInit), headers }, connection);
+      return fetch(urlOf(path), { ...(init as RequestInit), headers });
     },
-    head: async (path) => app.request(urlOf(path), { method: "HEAD" }, connection),
+    head: (path) => fetch(urlOf(path), { method: "HEAD" }),
     async tell(path, body) {
       const response = await gateway.ask(`/tables/${room}${path}`, body);
       if (!response.ok) throw new Error(await response.text());
@@ -100,6 +103,7 @@ export async function startTestGateway(
         });
     },
     async close() {
+      server.close();
       await table.close();
       network.stop();
       await archive.close();
@@ -108,8 +112,6 @@ export async function startTestGateway(
   };
   return gateway;
 }
-
-const urlOf = (path: string): string => `http://gateway.example${path === "/metrics" ? "" : "/api/v1"}${path}`;
 
 const NO_FAULTS = { inject: () => err({ code: "no-seat", detail: "" } as const), heal: () => 0 };
 

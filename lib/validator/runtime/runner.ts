@@ -4,6 +4,7 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { Priority } from "@/lib/port/mesh";
+import type { Submission } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -19,7 +20,7 @@ import type { MessageVerifier } from "./messageVerifier";
 import { pause, resume } from "./pause";
 import { dispatch, onStorageFailed, perform, reportDamage, wholeStoreOf } from "./perform";
 import { withFinalBlocks, withRestoring } from "./storedReads";
-import { nobodyOutside, submit } from "./submissions";
+import { nobodyOutside, submit, submitAll } from "./submissions";
 import { createTimers } from "./timers";
 import { end, type RunnerDeps, type ValidatorRuntime } from "./validatorRuntime";
 import { createWriter } from "./writer";
@@ -52,6 +53,8 @@ export interface Runner {
   packet(peer: PeerId, priority: Priority, bytes: Uint8Array): void;
   /** @param retryFrom for a retry of a submission that got no answer: the log size before the first attempt (P19) */
   submit(tx: Transaction, retryFrom?: number): Promise<SubmitAnswer>;
+  /** Submits in order. Transactions that still wait for room in the mempool after `withinMs` are refused. */
+  submitAll(submissions: readonly Submission[], withinMs?: number): Promise<readonly SubmitAnswer[]>;
   pause(): void;
   resume(): void;
   /** Leaves idle mode for a while: rounds follow each other without transactions (P14). */
@@ -94,6 +97,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     },
     packet: (peer, priority, bytes) => receive(runtime, peer, priority, bytes),
     submit: (tx, retryFrom) => submit(runtime, tx, retryFrom),
+    submitAll: (submissions, withinMs) => submitAll(runtime, submissions, withinMs),
     pause: () => pause(runtime),
     resume: () => resume(runtime),
     exitIdle: () => dispatch(runtime, { type: "rouse" }),

@@ -4,8 +4,9 @@
  * transactions are already pending, further submissions wait in a queue, and the client waits for its answer.
  */
 
+import type { Submission } from "@/lib/port/port";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
+import { encodedTxBytes, TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import { LANE_LIMITS, ownBytes, ownSize, poolSize } from "@/lib/protocol/mempool/pool";
 import type { NodeInput, SubmitAnswer } from "@/lib/validator/machine/state/effect";
 import { shareOf } from "@/lib/validator/machine/state/logRoom";
@@ -35,6 +36,7 @@ const FULL = reject(
   "pool-full",
   `got a transaction while the mempool is full, want fewer than ${REQUESTS_MAX} and ${BYTES_MAX} bytes pending`,
 );
+const NO_ROOM = reject("pool-full", "the mempool stayed full for the whole waiting time; submit the transaction again");
 const PAUSED = reject("paused", "got a transaction for a validator that is paused, want it running");
 
 export const nobodyOutside = (): Outside => ({ queue: new Map(), bytes: 0, admittedBytes: 0 });
@@ -55,6 +57,33 @@ export function submit(runtime: ValidatorRuntime, tx: Transaction, retryFrom?: n
     outside.bytes += encodedTxBytes(tx);
     if (outside.queue.size === 1) lookLater(runtime);
   });
+}
+
+/** Submits in order. Transactions that still wait for room after `withinMs` are refused together. */
+export function submitAll(
+  runtime: ValidatorRuntime,
+  submissions: readonly Submission[],
+  withinMs?: number,
+): Promise<readonly SubmitAnswer[]> {
+  const first = runtime.nextRequest;
+  const answers = submissions.map(({ namespace, salt, payload, retryFrom }) =>
+    submit(runtime, { version: TRANSACTION_VERSION, namespace, salt, payload }, retryFrom),
+  );
+  const end = runtime.nextRequest;
+  if (withinMs !== undefined && runtime.outside.queue.size > 0)
+    runtime.deps.clock.schedule(withinMs, () => withdraw(runtime, first, end));
+  return Promise.all(answers);
+}
+
+function withdraw({ outside, requests }: ValidatorRuntime, first: number, end: number): void {
+  for (let request = first; request < end; request++) {
+    const input = outside.queue.get(request);
+    if (input === undefined) continue;
+    requests.get(request)?.({ ok: false, id: null, rejection: NO_ROOM });
+    requests.delete(request);
+    outside.queue.delete(request);
+    outside.bytes -= encodedTxBytes(input.tx);
+  }
 }
 
 function refusal({ alive, pause, requests, outside }: ValidatorRuntime, tx: Transaction): Rejection | null {

@@ -81,12 +81,8 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
       if (!answer.ok) return error(answer.rejection.code, answer.rejection.detail);
       return { type: "submit", txId: answer.id, duplicate: answer.duplicate };
     }
-    case "submitAll": {
-      const results = question.txs.map(({ namespace, salt, payload, retryFrom }) =>
-        runner.submit({ version: TRANSACTION_VERSION, namespace, salt, payload }, retryFrom),
-      );
-      return { type: "submitAll", results: await Promise.all(results) };
-    }
+    case "submitAll":
+      return { type: "submitAll", results: await runner.submitAll(question.txs, question.withinMs) };
     case "transaction": {
       const status = await statusOf(runner.node, store, question.txId);
       const { height, logIndex } = runner.node.kept;

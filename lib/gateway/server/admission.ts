@@ -1,0 +1,40 @@
+/** The rules that come before and after every endpoint: which requests are admitted, and how a fault is answered. */
+import { err, type Result } from "@/lib/base/result";
+import { databaseRefusal } from "@/lib/gateway/answers";
+import type { Metrics } from "@/lib/gateway/metrics";
+import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
+import type { Settings } from "@/lib/gateway/settings";
+import type { Tables } from "@/lib/gateway/tables";
+import { DatabaseFault } from "@/lib/network/server/shared/health";
+import type { Caller, Limits, RequestHead } from "./limits";
+import { siteRefusal } from "./sites";
+
+export interface AppDeps {
+  readonly tables: Tables;
+  readonly settings: Settings;
+  readonly limits: Limits;
+  readonly metrics: Metrics;
+  /** A fault while answering. */
+  readonly report: (fault: Error) => void;
+}
+
+/** Checks the request's origin and key, and charges its caller for one request. */
+export function admit({ limits, settings }: AppDeps, request: RequestHead): Result<Caller, ApiRefusal> {
+  const foreign = siteRefusal(settings.origins, request.headers);
+  if (foreign !== undefined) return err(foreign);
+  const caller = limits.callerOf(request);
+  if (!caller.ok) return caller;
+  const tooMuch = limits.charge(caller.value, 1);
+  if (tooMuch !== undefined) return err(tooMuch);
+  return request.method === "POST" && settings.writesNeedKey && caller.value.key === null ? err(NO_KEY) : caller;
+}
+
+const NO_KEY = refuse("unauthorized", "submitting requires an API key: send it as Authorization: Bearer <key>");
+
+/** Reports what an endpoint has thrown, and returns the refusal for its client. */
+export function faultRefusal({ report }: AppDeps, fault: unknown): ApiRefusal {
+  // The archive has logged it, once for all requests.
+  if (fault instanceof DatabaseFault) return databaseRefusal(fault.trouble);
+  report(fault instanceof Error ? fault : new Error(String(fault)));
+  return refuse("not-ready", "an internal error occurred; try again later");
+}

@@ -1,0 +1,137 @@
+/**
+ * Serves the endpoints of submitRoutes.ts on Node's own request and response. A program may submit hundreds of times a
+ * second, and the router's `Request`, `Response` and web streams cost several times as much CPU as the submission itself.
+ * For the same reason an `AbortSignal` is created only for a request that has to wait for memory or finality.
+ */
+import { once } from "node:events";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { present } from "@/lib/base/assert";
+import { ok } from "@/lib/base/result";
+import { untilFinal } from "@/lib/gateway/finality";
+import { createIntake, type Intake } from "@/lib/gateway/intake";
+import type { GivenTransaction } from "@/lib/gateway/submissions";
+import type { GatewayTable, Outcome } from "@/lib/gateway/table";
+import { discardBody, isUnread } from "@/lib/network/server/http/body";
+import { FREE } from "@/lib/network/server/http/budget";
+import { type AppDeps, admit, faultRefusal } from "./admission";
+import { BASE_PATH, problemReply, type Reply } from "./endpoint";
+import { type SealedTable, sealedTable } from "./finalRoutes";
+import { clientOf, readerOn } from "./limits";
+import { heldBody, SMALL_BYTES } from "./memory";
+import { siteHeaders } from "./sites";
+import { type Results, type Target, WAIT_MS_MAX } from "./submitRoutes";
+import { type Entry, type Exchange, receive } from "./uploads";
+
+const NEED = { archive: false, observer: true };
+
+export async function serveSubmission(
+  deps: AppDeps,
+  target: Target,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const fromMs = performance.now();
+  const exchange: Exchange = { request, response, memory: deps.limits.memory, client: "", lease: FREE };
+  try {
+    const reply = await replyTo(deps, target, exchange).catch((fault) => problemReply(faultRefusal(deps, fault)));
+    const route = reply.status === 404 ? "none" : BASE_PATH + target.route.path;
+    deps.metrics.answered(route, "POST", reply.status, (performance.now() - fromMs) / 1_000);
+    // A short body has arrived with its head, and Node parses it in this turn. Its connection can then stay open.
+    if (isUnread(request)) await nextTurn();
+    const headers = { ...siteHeaders(deps.settings.origins, request.headers), ...reply.headers };
+    if (isUnread(request)) {
+      // The refusal is sent at once, but the connection is closed only after the body has arrived.
+      response.writeHead(reply.status, { ...headers, connection: "close" }).write(reply.text);
+      await discardBody(request);
+      response.end();
+    } else if (reply.text.length <= SMALL_BYTES) response.writeHead(reply.status, headers).end(reply.text);
+    else await sendPaced(response.writeHead(reply.status, headers), exchange, Buffer.from(reply.text));
+  } finally {
+    exchange.lease.release();
+  }
+}
+
+async function replyTo(deps: AppDeps, { route, asked }: Target, exchange: Exchange): Promise<Reply> {
+  const { request, response } = exchange;
+  const caller = admit(deps, request);
+  if (!caller.ok) return problemReply(caller.error);
+  if (!asked.ok) return problemReply(asked.error);
+  const { table: name, wait, waitMs = WAIT_MS_MAX } = asked.value;
+  const unreached = await deps.tables.reach(name, NEED);
+  if (unreached !== undefined) return problemReply(unreached);
+  const found = sealedTable(deps.tables, name);
+  if (!found.ok) return problemReply(found.error);
+  exchange.client = clientOf(caller.value);
+  const entries = await receive(exchange, route.bytesMax, (body) =>
+    route.parse(body, request.headers["content-type"], asked.value),
+  );
+  if (!entries.ok) return problemReply(entries.error);
+  const cost = route.cost(entries.value.length);
+  const tooMuch = cost === 0 ? undefined : deps.limits.charge(caller.value, cost);
+  if (tooMuch !== undefined) return problemReply(tooMuch);
+
+  const txs: GivenTransaction[] = [];
+  for (const entry of entries.value) if (entry.ok) txs.push(entry.value);
+  const submission = intakeOf(found.value.table).submit(exchange.client, txs, performance.now() + waitMs);
+  const over = wait === "final" ? new AbortController() : null;
+  const end = (): void => {
+    submission.giveUp();
+    over?.abort();
+  };
+  const timer = setTimeout(end, waitMs);
+  if (response.destroyed) end();
+  else response.on("close", end);
+  try {
+    const outcomes = merged(entries.value, await submission.outcomes);
+    const results = over === null ? outcomes : await withPlaces(found.value, outcomes, over.signal);
+    return route.reply(results, found.value.archive, () => readerOn(exchange));
+  } finally {
+    clearTimeout(timer);
+    response.off("close", end);
+  }
+}
+
+const intakes = new WeakMap<GatewayTable, Intake>();
+
+function intakeOf(table: GatewayTable): Intake {
+  const known = intakes.get(table);
+  if (known !== undefined) return known;
+  const intake = createIntake(table);
+  intakes.set(table, intake);
+  return intake;
+}
+
+/** Puts the refusals of malformed entries between the outcomes of the others. */
+function merged(entries: readonly Entry[], outcomes: readonly Outcome[]): readonly Outcome[] {
+  if (outcomes.length === entries.length) return outcomes;
+  let at = 0;
+  return entries.map((entry) => (entry.ok ? present(outcomes[at++], "an outcome of each transaction") : entry));
+}
+
+async function withPlaces(
+  { table, archive }: SealedTable,
+  outcomes: readonly Outcome[],
+  signal: AbortSignal,
+): Promise<Results> {
+  const ids = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value.id] : []));
+  const places = await untilFinal(archive, table.grown, ids, signal);
+  return outcomes.map((outcome): Results[number] => {
+    if (!outcome.ok) return outcome;
+    const place = places.get(outcome.value.id);
+    return ok(
+      place === undefined ? { ...outcome.value, type: "pending" } : { ...outcome.value, type: "final", ...place },
+    );
+  });
+}
+
+/** The response to a submission cannot be computed again, so it takes over the memory of its request. */
+async function sendPaced(response: ServerResponse, exchange: Exchange, bytes: Uint8Array): Promise<void> {
+  const { lease, memory } = exchange;
+  const reader = readerOn(exchange);
+  lease.resize(bytes.length);
+  const pieces = heldBody(reader, memory.submissions, { bytes, lease }).getReader();
+  for (let piece = await pieces.read(); !piece.done; piece = await pieces.read())
+    if (!response.write(piece.value)) await once(response, "drain", { signal: reader.signal }).catch(() => undefined);
+  response.end();
+}
