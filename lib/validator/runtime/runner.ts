@@ -19,7 +19,7 @@ import { dropInbox, receive, reconsider } from "./inbound";
 import type { MessageVerifier } from "./messageVerifier";
 import { pause, resume } from "./pause";
 import { dispatch, onStorageFailed, perform, reportDamage, wholeStoreOf } from "./perform";
-import { withFinalBlocks, withRestoring } from "./storedReads";
+import { withFinalBlocks, withLatest, withRestoring } from "./storedReads";
 import { nobodyOutside, submit, submitAll } from "./submissions";
 import { createTimers } from "./timers";
 import { end, type RunnerDeps, type ValidatorRuntime } from "./validatorRuntime";
@@ -78,7 +78,11 @@ export function createRunner(deps: RunnerDeps): Runner {
   return {
     node: deps.node,
     store: deps.store,
-    whole: withRestoring(wholeStoreOf(runtime), (height) => reportDamage(runtime, height)),
+    whole: withLatest(
+      withRestoring(wholeStoreOf(runtime), (height) => reportDamage(runtime, height)),
+      runtime.writer.latest,
+      () => deps.node.core.tip.height,
+    ),
     messageVerifier: deps.messageVerifier,
     recorder: deps.recorder ?? null,
     begin(effects) {

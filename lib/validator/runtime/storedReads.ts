@@ -3,6 +3,8 @@
  * reads first wait until every final block is stored. The machine itself remembers its latest blocks (unstored.ts).
  */
 import type { Height } from "@/lib/protocol/chain/ids";
+import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
+import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { isUnreadable, readable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
 
@@ -25,6 +27,27 @@ export function withFinalBlocks(store: Store, stored: () => Promise<void>): Stor
     tile: after(store.tile),
   };
 }
+
+/**
+ * Answers a read of the newest blocks from memory, so that a client that follows the chain neither forces a write nor waits
+ * for one. A certified block is final whether or not this node has stored it.
+ * @param latest recent final blocks, oldest first
+ */
+export function withLatest(store: Store, latest: readonly FinalBlock[], tip: () => Height): Store {
+  return {
+    ...store,
+    async blocks(from, countMax, bytesMax) {
+      const blocks = latest.filter(({ header }) => header.height >= from);
+      const isWhole =
+        blocks.length === tip() + 1 - from && blocks.every(({ header }, at) => header.height === from + at);
+      const fits = blocks.length <= countMax && (blocks.length <= 1 || bodyBytes(blocks) <= bytesMax);
+      return isWhole && fits ? blocks : store.blocks(from, countMax, bytesMax);
+    },
+  };
+}
+
+const bodyBytes = (blocks: readonly FinalBlock[]): number =>
+  blocks.flatMap(({ body }) => body ?? []).reduce((sum, tx) => sum + encodedTxBytes(tx), 0);
 
 /**
  * If a read meets a damaged block, the read fails and reports the height for repair, so that a later read succeeds. A

@@ -8,6 +8,8 @@ import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type SlotMessage, signed, signedBytes, type Unsigned } from "@/lib/protocol/chain/votes";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
+import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { Store } from "@/lib/validator/storage/store";
 import type { SeatKeys } from "./messageVerifier";
 import { createSubmissionWriter } from "./submissionWriter";
@@ -29,6 +31,8 @@ export interface Writer {
   write(write: Write): void;
   /** Resolves when the final blocks written so far are durable, or a write has failed. */
   stored(): Promise<void>;
+  /** The latest final blocks that the next height did not wait for, oldest first. They may not be durable yet. */
+  readonly latest: readonly FinalBlock[];
   /**
    * Cancels the timer for deferred final blocks. Writes already queued still complete, and {@link stored} still
    * flushes.
@@ -47,6 +51,7 @@ export function createWriter(deps: WriterDeps): Writer {
   let kept: Write[] = [];
   /** The number of deferred final blocks that are waiting or being written. */
   let unstored = 0;
+  const latest: FinalBlock[] = [];
   let failed = false;
   let cancel = (): void => {};
 
@@ -92,8 +97,10 @@ export function createWriter(deps: WriterDeps): Writer {
       if (write.purpose.type !== "kept")
         return void inTurn(() => begin(write).catch((error: unknown) => fail(write, error)));
       unstored++;
+      if (latest.push(...(write.batch.final?.blocks ?? [])) > UNSTORED_MAX) latest.shift();
       if (kept.push(write) === 1) cancel = clock.schedule(KEPT_MS, () => void inTurn(putKept));
     },
+    latest,
     stored: () => (unstored === 0 ? Promise.resolve() : inTurn(putKept)),
     stop: () => cancel(),
   };
