@@ -27,13 +27,15 @@ export interface ArchivingDeps {
 
 export interface Archiving {
   readonly deps: ArchivingDeps;
-  /** Told of each block once it is in the archive. */
+  /** Told of each block once reads of the archive see it. */
   readonly grown: Listeners<ArchivableBlock>;
   /** Told when the table is found halted. */
   readonly halts: Listeners<void>;
   archive: TableArchive | null;
   follower: Follower | null;
   certifier: Certifier | null;
+  /** The height of the observer's latest `final` event. */
+  announced: Height;
   /** Why the archive can't be opened or written at present. */
   fault: string | null;
   /** Two final blocks of one height are known (P24). */
@@ -54,6 +56,7 @@ export const createArchiving = (deps: ArchivingDeps): Archiving => ({
   archive: null,
   follower: null,
   certifier: null,
+  announced: 0,
   fault: null,
   isHalted: deps.wasHalted,
   isClosed: false,
@@ -91,6 +94,8 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
       const own = observer.isRunning() ? await blocksOfObserver(observer, from) : [];
       return own.length === 0 && isShared ? blocksOfOthers(archive, from) : own;
     },
+    // In a shared archive other gateways may have written further.
+    announced: () => (isShared ? 0 : archiving.announced),
     async startAbove(height) {
       if (!observer.isRunning() || observer.view().tip.height <= height) return null;
       const { start } = await observer.ask({ type: "keptStart" });

@@ -18,6 +18,8 @@ export interface FollowerDeps {
   readonly archive: TableArchive;
   /** The observer's final blocks from a height on; none beyond its last. */
   readonly blocksFrom: (from: Height) => Promise<readonly StoredBlock[]>;
+  /** The height of the last block that the follower was woken for. Knowing it saves asking for the next one in vain. */
+  readonly announced?: () => Height;
   /** Where the observer's blocks start, if that is above a height; else null. */
   readonly startAbove: (height: Height) => Promise<KeptStart | null>;
   readonly verifier: MessageVerifier;
@@ -102,21 +104,21 @@ export function createFollower(deps: FollowerDeps): Follower {
   };
 }
 
-/** False if there was nothing to copy. */
+/** False if there is nothing more to copy. */
 async function copyRange(deps: FollowerDeps, isWanted: () => boolean): Promise<boolean> {
   const { archive, blocksFrom, verifier, onBlock } = deps;
   const from = archive.tip.height + 1;
   const blocks = await blocksFrom(from);
   if (blocks[0]?.header.height !== from) return isWanted() && startLater(deps, from);
   for (const block of blocks) {
-    if (!isWanted()) return false;
     // The tip has moved back, or has jumped past a hole that is filled now.
     if (block.header.height !== archive.tip.height + 1) return archive.tip.height + 1 !== from;
     const whole = await archivable(block, archive.sets.config, verifier);
-    await archive.append(whole);
+    if (!isWanted()) return false;
+    await archive.stage(whole);
     onBlock(whole);
   }
-  return true;
+  return archive.tip.height !== deps.announced?.();
 }
 
 /** False unless the observer lacks the block at `from` and has later ones. @throws Gap */
@@ -135,8 +137,8 @@ async function startLater(deps: FollowerDeps, from: Height): Promise<boolean> {
 
 /** @param table with the validators that decided the block */
 async function archivable(block: StoredBlock, table: ChainConfig, verifier: MessageVerifier): Promise<ArchivableBlock> {
-  const { body, certificate } = block;
+  const { header, blockId, txIds, body, certificate } = block;
   if (body === null) throw new Error(`the observer returned block ${block.header.height} without its transactions`);
   const isCertified = await isProven(block, verifier, { table, sets: [] });
-  return { ...block, body, certificate: isCertified ? certificate : null };
+  return { header, blockId, txIds, body, certificate: isCertified ? certificate : null };
 }

@@ -25,7 +25,7 @@ export interface GatewayTable {
   /** Null until the table is sealed and its part of the archive is open. */
   readonly archive: TableArchive | null;
   readonly observer: Observer;
-  /** Told of each block once it is in the archive. */
+  /** Told of each block once reads of the archive see it. */
   readonly grown: Listeners<ArchivableBlock>;
   /** Told when the table is found halted. */
   readonly halts: Listeners<void>;
@@ -122,13 +122,17 @@ export function createTable(deps: TableDeps): GatewayTable {
       archiving.isClosed = true;
       archiving.follower?.close();
       archiving.certifier?.close();
+      await archiving.archive?.flush();
       await observer.close();
     },
   };
   const submitNew = withoutDuplicates(createDuplicateCheck(table));
   table.grown.add(({ txIds }) => accepted?.forget(txIds));
   observer.on("expired", ({ ids }) => accepted?.forget(ids));
-  observer.on("final", () => archiving.follower?.wake());
+  observer.on("final", ({ block }) => {
+    archiving.announced = block.height;
+    archiving.follower?.wake();
+  });
   observer.on("pruned", ({ firstKept }) => {
     cutOffAt = observer.view().tip.height;
     accepted?.close();

@@ -1,6 +1,6 @@
 /**
- * The archive: every final block of the tables that a gateway serves, with the Merkle log over their transactions. Each
- * block is one database transaction, so a crash leaves whole blocks, and the gateway goes on behind the last one.
+ * The archive: every final block of the tables that a gateway serves, with the Merkle log over their transactions. A
+ * database transaction writes whole blocks, so a crash leaves whole blocks, and the gateway goes on behind the last one.
  * Gateways may share a database: the second to write a block finds it there, and it has to be the same block.
  */
 import { resolve } from "node:path";

@@ -3,7 +3,7 @@
  * several gateways may share. Ids and encodings are bytes, heights and places in the log are whole numbers.
  */
 
-import { type ColumnDataType, Kysely, type SqliteDatabase, SqliteDialect, sql } from "kysely";
+import { type ColumnDataType, CompiledQuery, Kysely, type SqliteDatabase, SqliteDialect, sql } from "kysely";
 import Sqlite from "libsql";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Result } from "@/lib/base/result";
@@ -56,6 +56,13 @@ export type Database = Kysely<ArchiveTables>;
 
 export const bytesOf = (stored: Stored): Bytes => new Uint8Array(stored);
 
+/**
+ * Runs SQL without the query builder, which costs more than a short statement does.
+ * @param text names `$1`, `$2` and so on for the first time in this order, because SQLite numbers them by appearance
+ */
+export const query = <R>(database: Database, text: string, parameters: unknown[]) =>
+  database.executeQuery<R>(CompiledQuery.raw(text, parameters));
+
 /** @throws on bytes that this project did not write: the archive is damaged */
 export function intact<T>(decoded: Result<T, { readonly detail: string }>): T {
   if (!decoded.ok) throw new Error(`the archive is damaged: ${decoded.error.detail}`);
@@ -68,6 +75,8 @@ export interface Storage {
   /** The same database, for statements that may take minutes. */
   readonly slow: Database;
   readonly health: DatabaseHealth;
+  /** True for a SQLite file. No other gateway answers from it, so blocks may wait before they are written. */
+  readonly isPrivate: boolean;
   close(): Promise<void>;
 }
 
@@ -111,7 +120,7 @@ export async function openSqlite(path: string, { log, timing }: StorageOptions):
     throw fault;
   });
   isOpen = true;
-  return { database, slow: database, health, close };
+  return { database, slow: database, health, isPrivate: true, close };
 }
 
 const SQLITE_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
@@ -122,13 +131,20 @@ const SQLITE_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
 ];
 
 const WRITES = /^(insert|update|delete) /;
+/** Statements that stay prepared. The archive has far fewer texts than this limit. */
+const PREPARED = { pattern: /^(select|insert) /, max: 256 };
+
+type Statement = ReturnType<SqliteDatabase["prepare"]>;
 
 /** The same file, whose statements throw a DatabaseFault if the file or its disk is at fault. */
 function withFaults(file: Sqlite.Database, onFault: (fault: DatabaseFault) => void): SqliteDatabase {
+  const prepared = new Map<string, Statement>();
   function watch<T>(work: () => T): T {
     try {
       return work();
     } catch (error) {
+      // A statement that has failed is not reset (see `locked`).
+      prepared.clear();
       const trouble = SQLITE_TROUBLES.find(([pattern]) => pattern.test(codeIn(error)))?.[1];
       if (trouble === undefined) throw error;
       const fault = new DatabaseFault(trouble, `archive.db: ${messageIn(error)}`, ["busy", "full"].includes(trouble));
@@ -151,24 +167,36 @@ function withFaults(file: Sqlite.Database, onFault: (fault: DatabaseFault) => vo
       if (file.inTransaction) file.exec("rollback");
     }
   }
+  function prepare(text: string): Statement {
+    const statement: Statement = watch(() => file.prepare(text));
+    const isWrite = WRITES.test(text);
+    const step = <T>(work: () => T): T => watch(() => (isWrite ? locked(work) : work()));
+    return {
+      reader: statement.reader,
+      all: (parameters) => step(() => statement.all(parameters)),
+      run(parameters) {
+        if (text !== "begin" && !text.startsWith("create ")) return step(() => statement.run(parameters));
+        watch(() => file.exec(text === "begin" ? "begin immediate" : text));
+        return { changes: 0, lastInsertRowid: 0 };
+      },
+      iterate: (parameters) => statement.iterate(parameters),
+    };
+  }
   return {
-    close: () => file.close(),
+    close() {
+      prepared.clear();
+      file.close();
+    },
     get inTransaction() {
       return file.inTransaction === true;
     },
     prepare(text) {
-      const statement: ReturnType<SqliteDatabase["prepare"]> = watch(() => file.prepare(text));
-      const step = <T>(work: () => T): T => watch(() => (WRITES.test(text) ? locked(work) : work()));
-      return {
-        reader: statement.reader,
-        all: (parameters) => step(() => statement.all(parameters)),
-        run(parameters) {
-          if (text !== "begin" && !text.startsWith("create ")) return step(() => statement.run(parameters));
-          watch(() => file.exec(text === "begin" ? "begin immediate" : text));
-          return { changes: 0, lastInsertRowid: 0 };
-        },
-        iterate: (parameters) => statement.iterate(parameters),
-      };
+      const known = prepared.get(text);
+      if (known !== undefined) return known;
+      const statement = prepare(text);
+      if (prepared.size >= PREPARED.max) prepared.clear();
+      if (PREPARED.pattern.test(text)) prepared.set(text, statement);
+      return statement;
     },
   };
 }
@@ -198,8 +226,10 @@ const SCHEMA: Schema<ArchiveTables> = {
 };
 
 /** Waits while the database is down. @param url as in DATABASE_URL @throws if the database refuses the URL */
-export const openShared = (url: string, options: StorageOptions): Promise<Storage> =>
-  openPostgres({ ...options, url, schema: SCHEMA, connectionsMax: CONNECTIONS_MAX });
+export const openShared = async (url: string, options: StorageOptions): Promise<Storage> => ({
+  ...(await openPostgres({ ...options, url, schema: SCHEMA, connectionsMax: CONNECTIONS_MAX })),
+  isPrivate: false,
+});
 
 async function createTables({ schema }: Database, bytes: ColumnDataType): Promise<void> {
   await schema

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sql } from "kysely";
 import Sqlite from "libsql";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { createFollower } from "@/lib/gateway/follower";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
@@ -20,6 +20,7 @@ import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
+import { BACKLOG_MAX, BACKLOG_MS } from "./backlog";
 import { openShared, openSqlite, type Storage } from "./database";
 import { openTable, type TableArchive } from "./tableArchive";
 import { Contradiction } from "./writes";
@@ -162,6 +163,87 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
     expect(await contentOf(storage)).toEqual(whole);
   },
 );
+
+describe("a backlog", () => {
+  /** Blocks 1 and 2 are written, and the others wait. */
+  async function staged(storage: Storage): Promise<TableArchive> {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const archive = await filled(storage, 2);
+    for (const block of chain.blocks.slice(2)) await archive.stage(block);
+    return archive;
+  }
+  const writtenIn = async (storage: Storage) => (await openTable(storage, chain.sealed)).tip.height;
+  const lastId = () => present(blockAt(LAST).txIds[0], "a transaction");
+
+  test("is written after a moment, with the same rows as block by block", async () => {
+    const [storage, reference] = [await open("SQLite"), await open("SQLite")];
+    await filled(reference);
+    const archive = await staged(storage);
+    expect([archive.tip.height, await writtenIn(storage)]).toEqual([LAST, 2]);
+    await vi.advanceTimersByTimeAsync(BACKLOG_MS);
+    expect(await contentOf(storage)).toEqual(await contentOf(reference));
+  });
+
+  test("is seen by every read, and is not written for a lookup by ID", async () => {
+    const reference = await filled(await open("SQLite"));
+    const reads: readonly (readonly [number, (archive: TableArchive) => Promise<unknown>])[] = [
+      [2, (archive) => archive.find(lastId())],
+      [2, (archive) => archive.among([lastId(), ...blockAt(2).txIds, ...blockAt(1).txIds])],
+      [2, (archive) => archive.heads(1, 2)],
+      [LAST, (archive) => archive.heads(3, 1)],
+      [LAST, (archive) => archive.blocks(1, LAST, true)],
+      [LAST, (archive) => archive.namespaceBlocks(1, LAST, 1)],
+      [LAST, (archive) => archive.tile(0, 1)],
+    ];
+    for (const [written, read] of reads) {
+      const storage = await open("SQLite");
+      expect([await read(await staged(storage)), await writtenIn(storage)]).toEqual([await read(reference), written]);
+    }
+  });
+
+  test("is written before it grows beyond its limit", async () => {
+    const long = await growingChain();
+    const storage = await open("SQLite");
+    const archive = await openTable(storage, long.sealed);
+    await archive.stage(await long.add([]));
+    const full = await long.add(Array.from({ length: BACKLOG_MAX.transactions }, (_, at) => txOf(`${at}`)));
+    const next = await long.add([]);
+    await archive.stage(full);
+    await archive.stage(next);
+    expect([archive.tip.height, (await openTable(storage, long.sealed)).tip.height]).toEqual([3, 2]);
+    await archive.flush();
+  });
+
+  test("that a crash has lost is copied again", async () => {
+    const storage = await open("SQLite");
+    await staged(storage);
+    vi.useRealTimers();
+    const restarted = await openTable(storage, chain.sealed);
+    const copied = follow(restarted);
+    await expect.poll(() => copied, SOON).toEqual([3, 4, 5, 6, 7, 8]);
+    expect(await restarted.blocks(1, LAST, true)).toHaveLength(LAST);
+  });
+
+  test("that cannot be written is never denied, and no further block is taken until the database works", async () => {
+    const storage = await open("SQLite");
+    const archive = await staged(storage);
+    await sql`pragma max_page_count = 1`.execute(storage.database);
+    await expect(archive.heads(LAST, 1)).rejects.toThrow(DatabaseFault);
+    await expect(archive.find(lastId())).rejects.toThrow(DatabaseFault);
+    await expect(archive.stage(blockAt(3))).rejects.toThrow(DatabaseFault);
+    expect([archive.tip.height, archive.isRefilling, storage.health.state]).toEqual([2, true, "full"]);
+    await sql`pragma max_page_count = 100000`.execute(storage.database);
+    for (const block of chain.blocks.slice(2)) await archive.stage(block);
+    expect([archive.isRefilling, await writtenIn(storage)]).toEqual([false, LAST]);
+  });
+
+  test.skipIf(POSTGRES_FOLDER === undefined)("is not kept for Postgres, which other gateways read", async () => {
+    const storage = await open("Postgres");
+    await (await filled(storage, 2)).stage(blockAt(3));
+    expect(await writtenIn(storage)).toBe(3);
+  });
+});
 
 test("a SQLite file that is locked is read meanwhile, and written afterwards", async () => {
   const path = join(folder, "locked.db");

@@ -12,7 +12,7 @@ import { type Transaction, transactionCodec } from "@/lib/protocol/chain/transac
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import type { TileSource } from "@/lib/validator/runtime/proofs";
-import { bytesOf, type Database, intact, type Stored } from "./database";
+import { bytesOf, type Database, intact, query, type Stored } from "./database";
 import { type NamespacePart, readNamespace } from "./namespaceReads";
 
 export interface ArchivedHead {
@@ -140,23 +140,19 @@ function inOneList<T>(blocks: readonly T[], bytesOfOne: (block: T) => number): r
 
 async function findIn(database: Database, network_id: Bytes, id: TxId): Promise<TxPlace | null> {
   // With `order by` a query planner may prefer the primary key, and scan the whole log.
-  const rows = await database
-    .selectFrom("transactions")
-    .select(["height", "log_index"])
-    .where("network_id", "=", network_id)
-    .where("tx_id", "=", fromHex(id))
-    .execute();
+  const text = "select height, log_index from transactions where network_id = $1 and tx_id = $2";
+  const { rows } = await query<{ height: Height; log_index: number }>(database, text, [network_id, fromHex(id)]);
   const [row] = rows.toSorted((a, b) => a.log_index - b.log_index);
   return row === undefined ? null : { height: row.height, index: row.log_index };
 }
 
 async function idsAmong(database: Database, network_id: Bytes, ids: readonly TxId[]): Promise<ReadonlySet<string>> {
-  const rows = await database
-    .selectFrom("transactions")
-    .select("tx_id")
-    .where("network_id", "=", network_id)
-    .where("tx_id", "in", ids.map(fromHex))
-    .execute();
+  if (ids.length === 0) return new Set();
+  // IDs are repeated up to a power of two, so that SQLite prepares few statements.
+  const length = 2 ** Math.ceil(Math.log2(ids.length));
+  const wanted = Array.from({ length }, (_, at) => Buffer.from(ids[at % ids.length] ?? "", "hex"));
+  const text = `select tx_id from transactions where network_id = $1 and tx_id in (${wanted.map((_, at) => `$${at + 2}`)})`;
+  const { rows } = await query<{ tx_id: Stored }>(database, text, [network_id, ...wanted]);
   return new Set(rows.map(({ tx_id }) => toHex(bytesOf(tx_id))));
 }
 

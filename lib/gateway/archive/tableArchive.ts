@@ -1,22 +1,26 @@
 /**
  * One table in the archive. Its tip, log and validator sets are kept in memory. If a read, a write or a check finds that
  * the database lacks a block up to the tip, they are read again, and the follower appends from the first missing block.
+ *
+ * The tip may be ahead of a SQLite file by a backlog (backlog.ts). Reads see the backlog, because they write it first or
+ * search it. If that write fails, the tip moves back, and the follower appends the blocks again and meets the fault itself.
  */
 import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
+import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";
 import type { KeptStart } from "@/lib/protocol/chain/proof";
 import { openSignedGenesis, type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { tileKey } from "@/lib/protocol/merkle/tiles";
 import { growLog, openLog } from "@/lib/validator/machine/state/log";
+import { addTo, BACKLOG_MS, type Backlog, createBacklog, isFull } from "./backlog";
 import { type Certificates, createCertificates } from "./certificates";
 import type { Database, Storage } from "./database";
 import { type Chain, type Found, readChain } from "./extent";
 import { createReads, type Reads } from "./reads";
 import { type Sets, setsAfter, setsFrom } from "./sets";
-import { type ArchivableBlock, Contradiction, hasBlock, writeBlock } from "./writes";
+import { type ArchivableBlock, Contradiction, hasBlock, writeBlocks } from "./writes";
 
 export interface TableArchive extends Reads, Certificates {
   readonly sealed: SignedGenesis;
@@ -40,6 +44,10 @@ export interface TableArchive extends Reads, Certificates {
    * @throws DatabaseFault if the database fails, or lacks the block before; the tip may then have moved back
    */
   append(block: ArchivableBlock): Promise<void>;
+  /** As {@link append}, but the block may stay in the backlog. Waits for the database if the backlog is full. */
+  stage(block: ArchivableBlock): Promise<void>;
+  /** Writes the backlog. Never rejects: if the write fails, the tip moves back. */
+  flush(): Promise<void>;
   /**
    * Starts an empty archive at a later block than the table's first. Does nothing if the archive has started meanwhile.
    * @throws Gap if the archive has older blocks
@@ -68,10 +76,17 @@ interface State {
   readonly sealed: SignedGenesis;
   readonly config: ChainConfig;
   readonly inTurn: SerialQueue;
+  /** Includes the backlog. */
   chain: Chain;
+  /** The part of the chain that is in the database. */
+  written: Chain;
+  backlog: Backlog;
+  /** A backlog that could not be written, until the tip has reached its last block again. Streams may have sent it. */
+  dropped: Backlog | null;
+  flushTimer: NodeJS.Timeout | undefined;
   /** The last stored block when the chain was read. It is above the tip if there is a hole. */
   stored: Height;
-  /** The greatest height that the archive is known to have had. */
+  /** The greatest height that the database is known to have had. */
   highest: Height;
   /** Many reads may find the same loss; they share one reload. */
   reloading: Promise<Found> | undefined;
@@ -83,16 +98,23 @@ export async function openTable(storage: Storage, sealed: SignedGenesis): Promis
   const config = opened.value.table;
   const { chain, last } = await load(storage, sealed, config);
   const inTurn = createSerialQueue();
-  const state: State = { storage, sealed, config, inTurn, chain, stored: last, highest: last, reloading: undefined };
+  const state: State = {
+    storage,
+    sealed,
+    config,
+    inTurn,
+    chain,
+    written: chain,
+    backlog: createBacklog(),
+    dropped: null,
+    flushTimer: undefined,
+    stored: last,
+    highest: last,
+    reloading: undefined,
+  };
   moveTo(state, chain);
-  const reads = createReads(storage.database, config, {
-    first: () => state.chain.first,
-    height: () => heightOf(state),
-    lost: (height) => lost(state, height),
-  });
   return {
-    ...reads,
-    ...createCertificates(storage.database, config.networkId),
+    ...readsOf(state),
     sealed,
     config,
     get first() {
@@ -105,72 +127,140 @@ export async function openTable(storage: Storage, sealed: SignedGenesis): Promis
       return state.chain.head?.header.timestampMs ?? sealed.genesis.genesisTimeMs;
     },
     get isRefilling() {
-      return isRefilling(state);
+      return isRefilling(state) || state.dropped !== null;
     },
     get sets() {
       return state.chain.sets;
     },
-    async find(id) {
-      const before = state.chain.head;
-      const place = await reads.find(id);
-      if (place !== null) return place;
-      // "Not final" is true only if the database still has all blocks.
-      if (!(await check(state, before)) || isRefilling(state)) throw lacks(state, heightOf(state) + 1);
-      return null;
-    },
-    async among(ids) {
-      const before = state.chain.head;
-      const found = await reads.among(ids);
-      if (!(await check(state, before)) || isRefilling(state)) throw lacks(state, heightOf(state) + 1);
-      return found;
-    },
-    append: (block) => inTurn(() => append(state, block)),
+    append: (block) => inTurn(() => append(state, block, false)),
+    stage: (block) => inTurn(() => append(state, block, storage.isPrivate)),
+    flush: () => inTurn(() => flush(state)),
     startAt: (anchor) => inTurn(() => startAt(state, anchor)),
     async check() {
       const mayHaveAnchor = state.chain.head === null && config.params.dedupWindow !== undefined;
-      await (mayHaveAnchor ? inTurn(() => reload(state)) : check(state, state.chain.head));
+      await (mayHaveAnchor ? inTurn(() => reload(state)) : check(state, state.written.head));
+    },
+  };
+}
+
+function readsOf(state: State): Reads & Certificates {
+  const { storage, config, inTurn } = state;
+  const certificates = createCertificates(storage.database, config.networkId);
+  const reads = createReads(storage.database, config, {
+    first: () => state.chain.first,
+    height: () => writtenHeight(state),
+    lost: (height) => lost(state, height),
+  });
+
+  /** Runs a read of heights below `until` when the database has them. */
+  async function after<T>(until: Height, read: () => Promise<T>): Promise<T> {
+    const needed = Math.min(until - 1, heightOf(state));
+    if (needed > writtenHeight(state)) await inTurn(() => flush(state));
+    if (needed > heightOf(state)) throw lacks(state, needed);
+    return read();
+  }
+
+  /** "Not final" is true only if the database still has all blocks. */
+  async function assertWhole(head: Chain["head"]): Promise<void> {
+    if (!(await check(state, head)) || isRefilling(state)) throw lacks(state, heightOf(state) + 1);
+  }
+
+  const unwritten = (id: TxId) => (state.dropped ?? state.backlog).places.get(id);
+
+  return {
+    heads: (from, count) => after(from + count, () => reads.heads(from, count)),
+    blocks: (from, count, withBodies) => after(from + count, () => reads.blocks(from, count, withBodies)),
+    namespaceBlocks: (namespace, from, count) =>
+      after(from + count, () => reads.namespaceBlocks(namespace, from, count)),
+    tile: (tier, column) => after(Number.POSITIVE_INFINITY, () => reads.tile(tier, column)),
+    firstUnproven: (span) => after(Number.POSITIVE_INFINITY, () => certificates.firstUnproven(span)),
+    certify: (certificate) => after(certificate.height + 1, () => certificates.certify(certificate)),
+    // Submissions cause these two reads, so they search the backlog instead of writing it.
+    async find(id) {
+      const [{ head }, waiting] = [state.written, unwritten(id)];
+      const place = await reads.find(id);
+      if (place !== null) return place;
+      if (waiting === undefined) await assertWhole(head);
+      else if (waiting.height > heightOf(state)) throw lacks(state, waiting.height);
+      return waiting ?? null;
+    },
+    async among(ids) {
+      const [{ head }, waiting] = [state.written, ids.filter(unwritten)];
+      const found = await reads.among(ids);
+      await assertWhole(head);
+      return new Set([...found, ...waiting]);
     },
   };
 }
 
 const heightOf = ({ chain }: State): Height => chain.head?.header.height ?? 0;
+const writtenHeight = ({ written }: State): Height => written.head?.header.height ?? 0;
 const isRefilling = (state: State): boolean => heightOf(state) < state.highest;
 
 const lacks = ({ sealed }: State, height: Height): DatabaseFault =>
   new DatabaseFault("behind", `the archive of ${sealed.genesis.roomCode} lacks block ${height}; copying it again`);
 
+/** @param chain as the database has it */
 function moveTo(state: State, chain: Chain): void {
+  clearTimeout(state.flushTimer);
+  const unwritten = state.dropped ?? state.backlog;
   state.chain = chain;
+  state.written = chain;
+  state.backlog = createBacklog();
+  state.dropped = (unwritten.blocks.at(-1)?.header.height ?? 0) > heightOf(state) ? unwritten : null;
   state.highest = Math.max(state.highest, state.stored, heightOf(state));
   const fault = isRefilling(state) ? lacks(state, heightOf(state) + 1) : null;
   state.storage.health.report(`archive ${state.config.networkId}`, fault);
 }
 
-async function append(state: State, block: ArchivableBlock): Promise<void> {
-  const { storage, sealed, config, chain } = state;
+async function append(state: State, block: ArchivableBlock, mayWait: boolean): Promise<void> {
   const { header, blockId } = block;
-  const network_id = fromHex(config.networkId);
-  // In these two cases a reload has moved the tip since the caller read it.
+  const isStaged = mayWait && header.height > Math.max(1, state.highest, heightOf(state)) && state.dropped === null;
+  if (!isStaged || isFull(state.backlog)) await flush(state);
+  const { storage, sealed, config, chain } = state;
+  // In these two cases a reload or a failed write has moved the tip since the caller read it.
   if (header.height > heightOf(state) + 1) throw lacks(state, heightOf(state) + 1);
   if (header.height <= heightOf(state))
-    return void (await hasBlock(storage.database, network_id, header.height, blockId));
+    return void (await hasBlock(storage.database, fromHex(config.networkId), header.height, blockId));
   const parentId = chain.head?.blockId ?? genesisBlockId(config.networkId);
   if (header.parentId !== parentId)
     throw new Contradiction(`got parent ${header.parentId} at height ${header.height}, the archive has ${parentId}`);
   const { log, root, tiles } = growLog(chain.log, block.txIds);
   if (root !== header.logRoot)
     throw new Contradiction(`got log root ${header.logRoot} at height ${header.height}, want ${root}`);
-  const sets = setsAfter(chain.sets, block);
+  const next = { first: chain.first, head: { header, blockId }, log, sets: setsAfter(chain.sets, block) };
+  if (isStaged) {
+    if (state.backlog.blocks.length === 0)
+      state.flushTimer = setTimeout(() => void state.inTurn(() => flush(state)), BACKLOG_MS);
+    addTo(state.backlog, block, tiles);
+    state.chain = next;
+    return;
+  }
   // No other check shows whether the database has lost a table that had no block.
   if (header.height === 1) await register(storage.database, sealed, config);
-  const outcome = await writeBlock(storage.database, network_id, block, tiles);
+  const outcome = await writeBlocks(storage.database, fromHex(config.networkId), [block], tiles);
   if (outcome === "no-parent") {
     await reload(state);
     throw lacks(state, header.height - 1);
   }
-  moveTo(state, { ...chain, head: { header, blockId }, log, sets });
+  moveTo(state, next);
   // The hole ends here. The blocks after it need not be copied again.
   if (outcome === "present" && header.height < state.stored) await reload(state);
+}
+
+async function flush(state: State): Promise<void> {
+  const { storage, config, backlog } = state;
+  if (backlog.blocks.length === 0) return;
+  const isWritten = await writeBlocks(
+    storage.database,
+    fromHex(config.networkId),
+    backlog.blocks,
+    backlog.tiles.values(),
+  ).then(
+    (outcome) => outcome !== "no-parent",
+    () => false,
+  );
+  moveTo(state, isWritten ? state.chain : state.written);
 }
 
 async function startAt(state: State, { block, tiles, steps }: Anchor): Promise<void> {
@@ -189,7 +279,7 @@ async function startAt(state: State, { block, tiles, steps }: Anchor): Promise<v
     const bytes = before.edge.get(tileKey(tile));
     return bytes === undefined ? [] : [{ ...tile, bytes }];
   });
-  await writeBlock(state.storage.database, fromHex(state.config.networkId), block, [...edge, ...grown.tiles], steps);
+  await writeBlocks(state.storage.database, fromHex(state.config.networkId), [block], [...edge, ...grown.tiles], steps);
   await reload(state);
 }
 
