@@ -2,7 +2,7 @@
  * Answers about final blocks, from the archive. Each contains what proves it or leads there: the certificate of the last
  * block given, or up to 15 later headers (`descent`) that end at a block with a certificate.
  */
-import { toHex } from "@/lib/base/bytes";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Trouble } from "@/lib/network/server/shared/health";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -10,6 +10,7 @@ import type { Header } from "@/lib/protocol/chain/header";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { planConsistency, planInclusion } from "@/lib/protocol/merkle/proof";
@@ -23,7 +24,7 @@ import { type ApiRefusal, refuse } from "./problems";
 type Answer<T> = Promise<Result<T, ApiRefusal>>;
 
 /** Headers after the one that is asked for, until a certificate proves them all. */
-const DESCENT_MAX = 15;
+export const DESCENT_MAX = 15;
 
 /** The fault's own message can name hosts, so a client is told only the state. */
 export const databaseRefusal = (trouble: Trouble): ApiRefusal =>
@@ -127,8 +128,19 @@ export const blockJson = ({ header, blockId, txIds, body }: Omit<ArchivedBlock, 
   header: toJson(header),
   blockId: blockId as string,
   txIds: txIds as readonly string[],
-  body: toJson(body),
+  body: body?.map(transactionJson) ?? null,
 });
+
+/** The same as `toJson`, but several times faster. */
+export const transactionJson = ({ version, namespace, salt, payload }: Transaction) => ({
+  version,
+  namespace,
+  salt: salt.length === 0 ? "" : hexOf(salt),
+  payload: hexOf(payload),
+});
+
+const hexOf = ({ buffer, byteOffset, length }: Bytes): string =>
+  Buffer.from(buffer, byteOffset, length).toString("hex");
 
 /** A block with all that is needed to check it against the block before. */
 export async function block(archive: TableArchive, height: Height) {

@@ -6,9 +6,9 @@
 import { err, ok } from "@/lib/base/result";
 import { proveNamespace } from "@/lib/protocol/chain/namespaceProof";
 import { toJson } from "@/lib/protocol/lightClient/json";
-import { blockJson, ending, prunedRefusal, rangeBefore, type Span, untilTip } from "./answers";
+import { blockJson, ending, prunedRefusal, rangeBefore, type Span, transactionJson, untilTip } from "./answers";
 import type { TableArchive } from "./archive/archive";
-import type { ArchivedBlock } from "./archive/reads";
+import type { ArchivedBlock, NamespaceBlock } from "./archive/reads";
 
 export async function namespaceBlocks(archive: TableArchive, namespace: number, span: Span) {
   const pruned = prunedRefusal(archive, span.from);
@@ -25,11 +25,13 @@ export async function ofNamespace(archive: TableArchive, namespace: number, { fr
     return Promise.all(whole.map((block) => ofWhole(archive, namespace, block)));
   }
   const blocks = await archive.namespaceBlocks(namespace, from, count);
-  return blocks.map(({ entries, ...block }) => ({
-    ...blockJson(block),
-    proof: toJson(proveNamespace(namespace, entries)),
-  }));
+  return blocks.map((block) => namespaceJson(namespace, block));
 }
+
+export const namespaceJson = (namespace: number, block: Omit<NamespaceBlock, "certificate">) => ({
+  ...blockJson(block),
+  proof: toJson(proveNamespace(namespace, block.entries)),
+});
 
 /** @param block with its transactions, of a header of version 1 */
 async function ofWhole(archive: TableArchive, namespace: number, block: ArchivedBlock) {
@@ -38,7 +40,11 @@ async function ofWhole(archive: TableArchive, namespace: number, block: Archived
   return {
     ...blockJson(block),
     txIds: own.map(({ id }) => id),
-    body: own.map(({ tx }) => toJson(tx)),
-    proof: { type: "whole", body: toJson(body), rangeBefore: await rangeBefore(archive, block.header) } as const,
+    body: own.map(({ tx }) => transactionJson(tx)),
+    proof: {
+      type: "whole",
+      body: body.map(transactionJson),
+      rangeBefore: await rangeBefore(archive, block.header),
+    } as const,
   };
 }

@@ -30,7 +30,7 @@ const BUILDS: BudgetSize = { total: 16, perClient: 4, waitingPerClient: 8_192 };
 /** Up to this size a response fits into the buffer of its socket, and is not counted. */
 export const SMALL_BYTES = 32 * KIB;
 /** A larger response is written in pieces of this size, so that a slow reader can be told from a stalled one. */
-const PIECE_BYTES = 64 * KIB;
+export const PIECE_BYTES = 64 * KIB;
 
 export interface Memory extends MemoryLimits {
   readonly submissions: Budget;

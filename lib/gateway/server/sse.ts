@@ -2,12 +2,13 @@
  * Server-sent events as the body of a response, at the reader's pace: the next events are computed when those before
  * have been read. While there are none, the reader gets a ping every 15 seconds, so that proxies keep the connection.
  */
+import type { ServerResponse } from "node:http";
 import type { Context } from "hono";
 import { FREE } from "@/lib/network/server/http/budget";
 import { eventResponse } from "@/lib/network/server/http/door";
 import { problem } from "./endpoint";
 import type { Limits } from "./limits";
-import { type Held, pacedBody, type Reader } from "./memory";
+import { connectionOf, type Held, PIECE_BYTES, pacedBody, type Reader } from "./memory";
 
 export interface ServerSent {
   readonly id?: string;
@@ -19,34 +20,48 @@ export interface ServerSent {
  * Opens a source of events. Each call of the result waits for the next events, and resolves to null at the end.
  * The reader's signal aborts when the stream ends, for whatever reason.
  */
-export type Events = (reader: Reader) => () => Promise<Held | null>;
+export type Events = (reader: Reader, sendNow: SendNow) => () => Promise<Held | null>;
 
-const encoder = new TextEncoder();
+/**
+ * Writes whole events straight to the socket, which costs a fraction of the way through the response's body. A source may
+ * call it only while it waits for events. False if nothing was written: the bytes are too many, or the reader is not ready.
+ */
+export type SendNow = (bytes: Uint8Array) => boolean;
 
 export const encodeEvents = (events: readonly ServerSent[]): Uint8Array =>
-  encoder.encode(events.map(({ id, data }) => `${id === undefined ? "" : `id: ${id}\n`}data: ${data}\n\n`).join(""));
+  Buffer.from(events.map(({ id, data }) => `${id === undefined ? "" : `id: ${id}\n`}data: ${data}\n\n`).join(""));
 
 const PING_MS = 15_000;
 /** An event, because EventSource does not report comments; without an id, so that the last one stays. */
-const PING: Held = { bytes: encoder.encode("event: ping\ndata: \n\n"), lease: FREE };
+const PING: Held = { bytes: Buffer.from("event: ping\ndata: \n\n"), lease: FREE };
 
 /** Streams to the client, if there is a place left for one more stream. */
 export function streamTo(context: Context, limits: Limits, events: Events): Response {
   // No client would read, or end, the stream of a request for its headers.
   if (context.req.method === "HEAD") return eventResponse(new ReadableStream());
   const place = limits.take(context);
-  return place.ok ? eventStream(limits.readerOf(context), events, place.value) : problem(place.error);
+  if (!place.ok) return problem(place.error);
+  return eventStream(limits.readerOf(context), connectionOf(context)?.outgoing, events, place.value);
 }
 
 /** @param leave called once, however the stream ends */
-function eventStream(reader: Reader, events: Events, leave: () => void): Response {
+function eventStream(
+  reader: Reader,
+  response: ServerResponse | undefined,
+  events: Events,
+  leave: () => void,
+): Response {
   const ended = new AbortController();
-  const source = events({ ...reader, signal: ended.signal });
+  let timer: NodeJS.Timeout | undefined;
+  const source = events({ ...reader, signal: ended.signal }, (bytes) => {
+    const isSent = response !== undefined && writeIfIdle(response, bytes);
+    if (isSent) timer?.refresh();
+    return isSent;
+  });
   /** Outlives the pings that are sent meanwhile. */
   let coming: Promise<Held | null> | null = null;
 
   async function next(): Promise<Held | null> {
-    let timer: NodeJS.Timeout | undefined;
     const ping = new Promise<Held>((resolve) => {
       timer = setTimeout(resolve, PING_MS, PING);
     });
@@ -63,6 +78,25 @@ function eventStream(reader: Reader, events: Events, leave: () => void): Respons
   }
 
   return eventResponse(pacedBody(reader, { budget: reader.memory.responses, next, onEnd }));
+}
+
+/** Many readers get the same bytes, so those are framed once. */
+const chunks = new WeakMap<Uint8Array, Uint8Array>();
+const CRLF = Buffer.from("\r\n");
+
+/** The socket's queue then holds at most one piece, as it does for a paced body. */
+function writeIfIdle({ socket, headersSent, chunkedEncoding }: ServerResponse, bytes: Uint8Array): boolean {
+  if (!headersSent || !socket?.writable || socket.writableLength > 0 || bytes.length > PIECE_BYTES) return false;
+  // A response in HTTP/1.0 has no chunks.
+  socket.write(chunkedEncoding ? (chunks.get(bytes) ?? chunkOf(bytes)) : bytes);
+  return true;
+}
+
+/** RFC 9112 §7.1. */
+function chunkOf(bytes: Uint8Array): Uint8Array {
+  const chunk = Buffer.concat([Buffer.from(bytes.length.toString(16)), CRLF, bytes, CRLF]);
+  chunks.set(bytes, chunk);
+  return chunk;
 }
 
 interface Told {

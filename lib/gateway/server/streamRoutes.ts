@@ -4,7 +4,7 @@ import type { OpenAPIHono } from "@hono/zod-openapi";
 import { z } from "@hono/zod-openapi";
 import { createListeners } from "@/lib/base/listeners";
 import { err } from "@/lib/base/result";
-import { blockJson, provenHeads, prunedRefusal } from "@/lib/gateway/answers";
+import { blockJson, DESCENT_MAX, prunedRefusal, type Span, untilTip } from "@/lib/gateway/answers";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { ofNamespace } from "@/lib/gateway/namespaces";
 import { refuse } from "@/lib/gateway/problems";
@@ -17,14 +17,16 @@ import { toJson } from "@/lib/protocol/lightClient/json";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { parseEventType } from "@/lib/validator/session/arguments";
 import { answered, mount } from "./endpoint";
+import { type Cursor, joinFanOut } from "./fanOut";
 import { type SealedTable, sealedTable } from "./finalRoutes";
 import type { Limits } from "./limits";
 import { buildHeld, type Held, SMALL_BYTES } from "./memory";
 import { bodiesParam, heightParam, namespaceParam, parse, tableParam } from "./parameters";
 import { type Events, encodeEvents, nextTold, type ServerSent, streamTo } from "./sse";
+import { blockEvent, type Variant } from "./tail";
 
 /** Blocks read at once. */
-const AHEAD = 16;
+const AHEAD = 64;
 
 export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
   mount(app, {
@@ -54,56 +56,56 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
       const halted = next > found.value.archive.tip.height ? haltedRefusal(found.value.table) : undefined;
       const refusal = halted ?? prunedRefusal(found.value.archive, next);
       if (refusal !== undefined) return answered(err(refusal));
-      return streamTo(context, limits, blocksFrom(found.value, { from: next, bodies, namespace }));
+      return streamTo(context, limits, blocksFrom(found.value, next, namespace ?? (bodies ? "bodies" : "ids")));
     },
   });
-}
-
-interface Wanted {
-  readonly from: number;
-  readonly bodies: boolean;
-  readonly namespace: number | undefined;
 }
 
 /** Before a stream that found no memory, or a failing database, tries again. */
 const RETRY_MS = 1_000;
 
 const blocksFrom =
-  ({ table, archive }: SealedTable, wanted: Wanted): Events =>
-  (reader) => {
-    let next = Math.max(1, wanted.from);
-    /** The archive's height when it had nothing more to send. */
-    let seen = next - 1;
-    const changes = {
-      add(listener: () => void) {
-        const stops = [table.grown.add(listener), table.halts.add(listener)];
-        return () => {
-          for (const stop of stops) stop();
-        };
-      },
-    };
+  (sealed: SealedTable, from: number, variant: Variant): Events =>
+  (reader, sendNow) => {
+    const { table, archive } = sealed;
+    const cursor: Cursor = { variant, sendNow, next: Math.max(1, from), wake: null };
+    const tail = joinFanOut(sealed, cursor, reader.signal);
+    /** The archive's height when it had no proof of the next block. */
+    let unprovenAt = 0;
+
+    function fromTail() {
+      const part = tail.read(cursor.next, variant);
+      if (part === null) return null;
+      const { length } = part.bytes;
+      const lease = length <= SMALL_BYTES ? FREE : reader.memory.responses.tryTake(reader.client, length);
+      return lease && { ...part, lease };
+    }
+
+    const fromArchive = () =>
+      buildHeld(reader, () => provenEvents(archive, cursor.next, variant)).catch(unlessOfDatabase);
+
     return async () => {
       while (!reader.signal.aborted) {
         // An empty archive has started at an anchor. The client learns that when it connects again.
-        if (next < archive.first) break;
+        if (cursor.next < archive.first) break;
         const { height } = archive.tip;
-        if (height <= seen) {
+        if (height < cursor.next || height === unprovenAt) {
           // The client learns the reason when it connects again.
           if (table.faults().halted) break;
-          await nextTold(changes, reader.signal);
+          await new Promise<void>((resolve) => {
+            cursor.wake = resolve;
+          });
+          unprovenAt = 0;
           continue;
         }
-        const part = await buildHeld(reader, () => provenEvents(archive, { ...wanted, from: next })).catch(
-          unlessOfDatabase,
-        );
+        const part = fromTail() ?? (await fromArchive());
         if (part === null) await pause(RETRY_MS);
         else if (part.count > 0) {
-          next += part.count;
-          seen = next - 1;
+          cursor.next += part.count;
           return part;
         } else {
           part.lease.release();
-          seen = height;
+          unprovenAt = height;
         }
       }
       return null;
@@ -117,25 +119,27 @@ function unlessOfDatabase(fault: unknown): null {
 }
 
 /** The next blocks as events, up to the first one that no certificate proves yet. */
-async function provenEvents(archive: TableArchive, wanted: Wanted) {
+async function provenEvents(archive: TableArchive, from: number, variant: Variant) {
+  const blocks = await read(archive, untilTip(archive, { from, count: AHEAD }), variant);
+  const heads = await archive.heads(from, blocks.length + DESCENT_MAX);
   const events: ServerSent[] = [];
-  for (const block of await read(archive, wanted)) {
-    const height = wanted.from + events.length;
+  for (const [at, block] of blocks.entries()) {
     // A block must never be sent under another height's ID, whatever the archive lacks.
-    if (block.header.height !== height) break;
-    const proven = await provenHeads(archive, height);
+    if (block.header.height !== from + at) break;
+    const proof = heads.slice(at, at + 1 + DESCENT_MAX);
+    const certified = proof.findIndex(({ certificate }) => certificate !== null);
+    const certificate = proof[certified]?.certificate;
     // What proves this block comes with one of the next.
-    if (!proven.ok) break;
-    const { descent, certificate } = proven.value;
-    const data = { ...block, descent: descent.map(toJson), certificate: toJson(certificate) };
-    events.push({ id: String(height), data: JSON.stringify(data) });
+    if (!certificate) break;
+    const descent = proof.slice(1, certified + 1).map(({ header }) => header);
+    events.push(blockEvent(block, descent, certificate));
   }
   return { bytes: encodeEvents(events), count: events.length };
 }
 
-async function read(archive: TableArchive, { from, bodies, namespace }: Wanted) {
-  if (namespace !== undefined) return ofNamespace(archive, namespace, { from, count: AHEAD });
-  return (await archive.blocks(from, AHEAD, bodies)).map(blockJson);
+async function read(archive: TableArchive, span: Span, variant: Variant) {
+  if (typeof variant === "number") return ofNamespace(archive, variant, span);
+  return (await archive.blocks(span.from, span.count, variant === "bodies")).map(blockJson);
 }
 
 export function addLiveRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {

@@ -12,8 +12,10 @@ export type Json<T> = T extends string | number | boolean | null | undefined
     : { readonly [K in keyof T]: Json<T[K]> };
 
 export function toJson<T>(value: T): Json<T> {
+  if (typeof value !== "object" || value === null) return value as Json<T>;
   if (value instanceof Uint8Array) return toHex(value) as Json<T>;
   if (Array.isArray(value)) return value.map(toJson) as Json<T>;
-  if (typeof value !== "object" || value === null) return value as Json<T>;
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, toJson(member)])) as Json<T>;
+  const json = { ...value } as Record<string, unknown>;
+  for (const name of Object.keys(json)) json[name] = toJson(json[name]);
+  return json as Json<T>;
 }

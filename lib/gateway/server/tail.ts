@@ -1,0 +1,127 @@
+/**
+ * The latest final blocks of a table in memory, for its streams. Each variant of a block's event is encoded once, and all
+ * readers get the same bytes. A reader whose next block is not here reads the archive.
+ */
+import { blockJson } from "@/lib/gateway/answers";
+import type { ArchivableBlock } from "@/lib/gateway/archive/archive";
+import { intact } from "@/lib/gateway/archive/database";
+import { bodyBytes } from "@/lib/gateway/archive/writes";
+import { namespaceJson } from "@/lib/gateway/namespaces";
+import { type Certificate, certificateCodec, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
+import { type Header, headerCodec } from "@/lib/protocol/chain/header";
+import type { Height } from "@/lib/protocol/chain/ids";
+import { type NamespaceEntry, namespaceEntries } from "@/lib/protocol/chain/namespaces";
+import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
+import { toJson } from "@/lib/protocol/lightClient/json";
+import { PIECE_BYTES } from "./memory";
+import { encodeEvents, type ServerSent } from "./sse";
+
+/** What the events of a stream contain: the transactions' IDs alone, also their bodies, or one namespace. */
+export type Variant = "ids" | "bodies" | number;
+
+/** The events of `count` consecutive blocks. */
+export interface Part {
+  readonly bytes: Uint8Array;
+  readonly count: number;
+}
+
+export interface Tail {
+  /** @param wantedFrom no reader needs a block below this height */
+  add(block: ArchivableBlock, wantedFrom: Height): void;
+  /** The events from a height on: as many as fit into one write, and at least one. Null if the archive must be read. */
+  read(from: Height, variant: Variant): Part | null;
+}
+
+/** The bytes are those of bodies and of encoded events. The newest block stays whatever its size. */
+export const TAIL_MAX = { blocks: 64, bytes: 32 * 1024 * 1024 };
+
+interface Entry {
+  readonly block: ArchivableBlock;
+  readonly certificate: FinalityCertificate;
+  readonly events: Map<Variant, Uint8Array>;
+  namespaces: readonly NamespaceEntry[] | null;
+  bytes: number;
+}
+
+export function createTail(): Tail {
+  const entries = new Map<Height, Entry>();
+  /** Readers at the same height share a part. */
+  const parts = new Map<string, Part>();
+
+  function join(from: Height, variant: Variant): Part {
+    const events: Uint8Array[] = [];
+    let length = 0;
+    for (let entry = entries.get(from); entry !== undefined; entry = entries.get(from + events.length)) {
+      const event = entry.events.get(variant) ?? encode(entry, variant);
+      length += event.length;
+      if (events.length > 0 && length > PIECE_BYTES) break;
+      events.push(event);
+    }
+    const [only] = events;
+    return { bytes: only !== undefined && events.length === 1 ? only : Buffer.concat(events), count: events.length };
+  }
+
+  return {
+    add(block, wantedFrom) {
+      const { header, certificate } = block;
+      // A block without a certificate of its own needs later headers, which the archive supplies.
+      if (certificate === null || header.height < wantedFrom) return;
+      parts.clear();
+      let bytes = bodyBytes(block);
+      const added: Entry = { block, certificate, events: new Map(), namespaces: null, bytes };
+      for (const entry of entries.values()) bytes += entry.bytes;
+      for (const [height, entry] of entries) {
+        if (height >= wantedFrom && entries.size < TAIL_MAX.blocks && bytes <= TAIL_MAX.bytes) break;
+        entries.delete(height);
+        bytes -= entry.bytes;
+      }
+      entries.set(header.height, added);
+    },
+    read(from, variant) {
+      const header = entries.get(from)?.block.header;
+      // With headers of version 1 the proof of a namespace needs the log before the block.
+      if (header === undefined || (typeof variant === "number" && header.namespaceRoot === null)) return null;
+      const key = `${from} ${variant}`;
+      const part = parts.get(key) ?? join(from, variant);
+      parts.set(key, part);
+      return part;
+    },
+  };
+}
+
+/** @param json of a block, or of its part in one namespace */
+export const blockEvent = (
+  json: { readonly header: Pick<Header, "height"> },
+  descent: readonly Header[],
+  certificate: Certificate,
+): ServerSent => ({
+  id: String(json.header.height),
+  data: JSON.stringify({ ...json, descent: descent.map(toJson), certificate: toJson(certificate) }),
+});
+
+const certificates = certificateCodec(SEATS_MAX);
+
+function encode(entry: Entry, variant: Variant): Uint8Array {
+  // Decoding gives the fields the order that they have when they are read from the archive.
+  const header = intact(headerCodec.decode(headerCodec.encode(entry.block.header)));
+  const certificate = intact(certificates.decode(certificates.encode(entry.certificate)));
+  const { blockId, txIds, body } = entry.block;
+  const json =
+    typeof variant === "number"
+      ? namespaceJson(variant, { header, blockId, ...partIn(entry, variant) })
+      : blockJson({ header, blockId, txIds, body: variant === "bodies" ? body : null });
+  const event = encodeEvents([blockEvent(json, [], certificate)]);
+  entry.events.set(variant, event);
+  entry.bytes += event.length;
+  return event;
+}
+
+function partIn(entry: Entry, namespace: number) {
+  const { txIds, body } = entry.block;
+  entry.namespaces ??= namespaceEntries(txIds, body);
+  return {
+    txIds: txIds.filter((_, at) => body[at]?.namespace === namespace),
+    body: body.filter((tx) => tx.namespace === namespace),
+    entries: entry.namespaces,
+  };
+}
