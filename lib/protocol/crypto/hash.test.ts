@@ -24,7 +24,7 @@ test("a tagged hash is the hash of tag and parts in one", () => {
 });
 
 test("a hasher gives each message its tagged hash, whatever it has hashed before", () => {
-  const bytes = fc.uint8Array({ maxLength: 300 });
+  const bytes = fc.uint8Array({ maxLength: 6_000, size: "max" });
   fc.assert(
     fc.property(bytes, fc.array(bytes, { minLength: 1, maxLength: 5 }), (first, messages) => {
       const hash = taggedHasher("rt/test/v1", first);

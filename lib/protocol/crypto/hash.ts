@@ -1,16 +1,22 @@
 /**
  * SHA-256, plain and domain-separated. All ids of the protocol (network, block, transaction) and the seeds are tagged
- * hashes, so that the same bytes hash differently for different purposes. Uses no platform API.
+ * hashes, so that the same bytes hash differently for different purposes.
  */
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
 import { assert } from "@/lib/base/assert";
-import type { Bytes } from "@/lib/base/bytes";
+import { nodeCrypto } from "@/lib/base/builtins";
+import { type Bytes, concatBytes } from "@/lib/base/bytes";
 
 export const HASH_BYTES = 32;
 
 /** SHA-256 (FIPS 180-4): 32 bytes. */
 export function sha256(bytes: Uint8Array): Bytes {
-  return nobleSha256(bytes);
+  if (nodeCrypto?.hash === undefined) return nobleSha256(bytes);
+  // A string costs a fraction of what a Buffer with memory of its own costs.
+  const text = nodeCrypto.hash("sha256", bytes, "latin1");
+  const digest = new Uint8Array(HASH_BYTES);
+  for (let i = 0; i < HASH_BYTES; i++) digest[i] = text.charCodeAt(i);
+  return digest;
 }
 
 /**
@@ -18,25 +24,21 @@ export function sha256(bytes: Uint8Array): Bytes {
  * self-describing length, and no tag in use is a prefix of another.
  */
 export function taggedHash(tag: string, ...parts: readonly Uint8Array[]): Bytes {
-  const hash = nobleSha256.create().update(ascii(tag));
-  for (const part of parts) hash.update(part);
-  return hash.digest();
+  return sha256(concatBytes(ascii(tag), ...parts));
 }
 
-/**
- * {@link taggedHash} for many messages that begin alike: the function hashes `tag`, `first` and what it is given. The
- * beginning is hashed once, and no object is made for a message: its hash stands in one buffer until the next call.
- */
+/** {@link taggedHash} for many messages that begin alike: the function hashes `tag`, `first` and what it is given. */
 export function taggedHasher(tag: string, first: Uint8Array): (rest: Uint8Array) => Bytes {
-  const begun = nobleSha256.create().update(ascii(tag)).update(first);
-  const hash = begun.clone();
-  const digest = new Uint8Array(HASH_BYTES);
+  const head = concatBytes(ascii(tag), first);
+  const scratch = concatBytes(head, new Uint8Array(SCRATCH_BYTES));
   return (rest) => {
-    begun._cloneInto(hash);
-    hash.update(rest).digestInto(digest);
-    return digest;
+    if (rest.length > SCRATCH_BYTES) return sha256(concatBytes(head, rest));
+    scratch.set(rest, head.length);
+    return sha256(scratch.subarray(0, head.length + rest.length));
   };
 }
+
+const SCRATCH_BYTES = 4_096;
 
 /** The bytes of a tag. TextEncoder is a platform API, which the type checker does not offer to pure code. */
 export function ascii(text: string): Bytes {

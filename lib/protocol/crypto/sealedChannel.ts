@@ -1,11 +1,12 @@
 /**
  * An encrypted channel between two ends that know each other's public keys: they agree on a secret with X25519 (RFC 7748),
  * and each message is sealed with ChaCha20-Poly1305 (RFC 8439) under its number. Who the other end is must be proven
- * besides. Computed in JavaScript, because a message must be sealed within the call that sends it.
+ * besides. WebCrypto is of no use, because a message must be sealed within the call that sends it.
  */
 import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { x25519 } from "@noble/curves/ed25519.js";
-import type { Bytes } from "@/lib/base/bytes";
+import { nodeCrypto } from "@/lib/base/builtins";
+import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { taggedHash } from "./hash";
 
 /** Of a sealed message, beyond the plain one. */
@@ -46,15 +47,37 @@ export function createChannelHalf(secret: Bytes): ChannelHalf {
 }
 
 const channel = (outgoing: Bytes, incoming: Bytes): SealedChannel => ({
-  seal: (number, message) => new Uint8Array(chacha20poly1305(outgoing, nonceOf(number)).encrypt(message)),
+  seal: (number, message) => new Uint8Array(aead(outgoing, nonceOf(number)).encrypt(message)),
   open(number, sealed) {
     try {
-      return new Uint8Array(chacha20poly1305(incoming, nonceOf(number)).decrypt(sealed));
+      return new Uint8Array(aead(incoming, nonceOf(number)).decrypt(sealed));
     } catch {
       return null;
     }
   },
 });
+
+const CIPHER = "chacha20-poly1305";
+const TAG = { authTagLength: SEAL_BYTES };
+const native = nodeCrypto?.getCiphers().includes(CIPHER) ? nodeCrypto : undefined;
+
+/** `decrypt` throws unless the tag is right. */
+function aead(key: Bytes, nonce: Bytes): Record<"encrypt" | "decrypt", (bytes: Uint8Array) => Uint8Array> {
+  if (native === undefined) return chacha20poly1305(key, nonce);
+  return {
+    encrypt(plain) {
+      const cipher = native.createCipheriv(CIPHER, key, nonce, TAG);
+      return concatBytes(cipher.update(plain), cipher.final(), cipher.getAuthTag());
+    },
+    decrypt(sealed) {
+      const cipher = native.createDecipheriv(CIPHER, key, nonce, TAG);
+      cipher.setAuthTag(sealed.subarray(-SEAL_BYTES));
+      const plain = cipher.update(sealed.subarray(0, -SEAL_BYTES));
+      cipher.final();
+      return plain;
+    },
+  };
+}
 
 function agree(secret: Bytes, remote: Bytes): Bytes | null {
   try {

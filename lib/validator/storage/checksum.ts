@@ -3,6 +3,7 @@
  * (P17). It guards against accidents, not against forgery: whoever can write to the disk has the key anyway. The sum
  * covers the record's key too, so that a record under a wrong key does not pass.
  */
+import { nodeZlib } from "@/lib/base/builtins";
 import type { Bytes } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";
 
@@ -50,7 +51,9 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
 /** The register after one more zero bit. */
 const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1);
 
-const sum = (place: string, bytes: Uint8Array): number => crc32(bytes, crc32(ascii(place)));
+const fastestCrc32 = nodeZlib?.crc32 ?? crc32;
+
+const sum = (place: string, bytes: Uint8Array): number => fastestCrc32(bytes, crc32(ascii(place)));
 
 /** The CRC-32 of `bytes`; `before` continues the sum of what came before them. Four bytes at a time, and then the rest. */
 export function crc32(bytes: Uint8Array, before = 0): number {

@@ -1,0 +1,35 @@
+/**
+ * Node's native implementations of functions that also exist in JavaScript; undefined in a browser. The results are the
+ * same. Native code needs no warm-up, and is several times faster on large inputs. `getBuiltinModule` hides these modules
+ * from bundlers.
+ */
+
+interface Cipher {
+  update(bytes: Uint8Array): Uint8Array;
+  /** @throws when decrypting, if the tag is wrong */
+  final(): Uint8Array;
+  getAuthTag(): Uint8Array;
+  setAuthTag(tag: Uint8Array): void;
+}
+
+type CreateCipher = (name: string, key: Uint8Array, nonce: Uint8Array, options: { authTagLength: number }) => Cipher;
+
+interface Modules {
+  readonly "node:crypto": {
+    hash(algorithm: "sha256", bytes: Uint8Array, encoding: "latin1"): string;
+    getCiphers(): readonly string[];
+    readonly createCipheriv: CreateCipher;
+    readonly createDecipheriv: CreateCipher;
+  };
+  readonly "node:zlib": { crc32?: (bytes: Uint8Array, before: number) => number };
+}
+
+interface Realm {
+  readonly process?: { getBuiltinModule?<Name extends keyof Modules>(name: Name): Modules[Name] | undefined };
+}
+
+// biome-ignore lint/style/noRestrictedGlobals: only deterministic functions are taken from the platform.
+const { process } = globalThis as unknown as Realm;
+
+export const nodeCrypto = process?.getBuiltinModule?.("node:crypto");
+export const nodeZlib = process?.getBuiltinModule?.("node:zlib");

@@ -1,0 +1,35 @@
+/** Browsers run the JavaScript implementations and Node runs its native ones, so the two must agree. */
+import { randomBytes } from "node:crypto";
+import { afterEach, expect, test, vi } from "vitest";
+import { present } from "@/lib/base/assert";
+
+afterEach(() => vi.doUnmock("@/lib/base/builtins"));
+
+async function load(isNative: boolean) {
+  vi.resetModules();
+  if (!isNative) vi.doMock("@/lib/base/builtins", () => ({ nodeCrypto: undefined, nodeZlib: undefined }));
+  const { nodeCrypto, nodeZlib } = await import("@/lib/base/builtins");
+  expect([nodeCrypto !== undefined, nodeZlib?.crc32 !== undefined]).toEqual([isNative, isNative]);
+  return {
+    ...(await import("@/lib/protocol/crypto/hash")),
+    ...(await import("@/lib/protocol/crypto/sealedChannel")),
+    ...(await import("@/lib/validator/storage/checksum")),
+  };
+}
+
+const random = (length: number) => new Uint8Array(randomBytes(length));
+
+test("hashes, checksums and sealed messages are the same with and without Node's modules", async () => {
+  const [native, plain] = [await load(true), await load(false)];
+  const [first, second] = [native.createChannelHalf(random(32)), plain.createChannelHalf(random(32))];
+  const ada = present(first.join(second.publicKey, true), "a channel");
+  const ben = present(second.join(first.publicKey, false), "a channel");
+  for (const length of [0, 1, 55, 64, 65, 250, 16_384, 70_000]) {
+    const bytes = random(length + 3).subarray(3);
+    expect(native.sha256(bytes)).toEqual(plain.sha256(bytes));
+    expect(native.guard("slots/1", bytes)).toEqual(plain.guard("slots/1", bytes));
+    expect(ben.open(length, ada.seal(length, bytes))).toEqual(bytes);
+    expect(ada.open(length, ben.seal(length, bytes))).toEqual(bytes);
+    for (const end of [ada, ben]) expect(end.open(length, bytes)).toBeNull();
+  }
+});
