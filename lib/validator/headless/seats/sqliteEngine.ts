@@ -31,7 +31,9 @@ interface Connection {
 
 interface Statement {
   run(parameters: readonly Value[]): unknown;
-  /** Reads to the end. A statement that is left at a row, as by `get`, keeps its transaction open. */
+  /** Reads on this thread. It leaves the statement at the row, which keeps the statement's transaction open. */
+  get(parameters: readonly Value[]): Row | undefined;
+  /** Reads to the end, after a switch to another thread. */
   all(parameters: readonly Value[]): Promise<readonly Row[]>;
 }
 
@@ -87,18 +89,21 @@ async function refuseLaterFormat(database: Connection): Promise<void> {
 
 interface Records {
   readonly reader: Reader;
+  begin(): void;
   /** Within a transaction. */
   change(change: Change): void;
 }
 
 async function createRecords(database: Connection): Promise<Records> {
-  const [one, many, keys, last, put, remove] = await Promise.all([
+  const [one, many, keys, last, put, remove, begin] = await Promise.all([
     database.prepare("select value from records where tbl = ? and key = ?"),
     database.prepare(`select key, value from records ${WITHIN} order by key limit ?`),
-    database.prepare(`select key from records ${WITHIN} order by key`),
+    database.prepare(`select json_group_array(key) as key from (select key from records ${WITHIN} order by key)
+      having count(*) > 0`),
     database.prepare(`select key from records ${WITHIN} order by key desc limit 1`),
     database.prepare("insert into records values (?, ?, ?) on conflict do update set value = excluded.value"),
     database.prepare(`delete from records ${WITHIN}`),
+    database.prepare("begin"),
   ]);
   /** Two questions at once would share one statement, and mix their answers. */
   const inTurn = createSerialQueue();
@@ -106,16 +111,17 @@ async function createRecords(database: Connection): Promise<Records> {
   return {
     reader: {
       async get(table, key) {
-        const [row] = await rows(one, table, key);
+        const row = firstRow(one, table, key);
         return row && bytesOf(row);
       },
       async entries(table, { from, until }, countMax = -1) {
         const found = await rows(many, table, from, until, countMax);
         return found.map((row) => ({ key: row.key, value: bytesOf(row) }));
       },
-      keys: async (table, { from, until }) => (await rows(keys, table, from, until)).map(({ key }) => key),
-      lastKey: async (table, { from, until }) => (await rows(last, table, from, until))[0]?.key,
+      keys: async (table, { from, until }) => JSON.parse(firstRow(keys, table, from, until)?.key ?? "[]"),
+      lastKey: async (table, { from, until }) => firstRow(last, table, from, until)?.key,
     },
+    begin: () => void begin.run([]),
     change(change) {
       if (change.type === "put") put.run([change.table, change.key, change.value]);
       else remove.run([change.table, change.range.from, change.range.until]);
@@ -123,9 +129,17 @@ async function createRecords(database: Connection): Promise<Records> {
   };
 }
 
+/** A vote waits for several small reads, and a switch of threads costs more than such a read. */
+function firstRow(statement: Statement, table: string, ...rest: readonly Value[]): Row | undefined {
+  const row = statement.get([table, ...rest]);
+  // No table has an empty name, so this runs the statement to its end.
+  if (row !== undefined) statement.get(["", ...rest]);
+  return row;
+}
+
 const bytesOf = ({ value }: Row): Bytes => new Uint8Array(value);
 
-function createEngine(path: string, database: Connection, { reader, change }: Records): SqliteEngine {
+function createEngine(path: string, database: Connection, { reader, begin, change }: Records): SqliteEngine {
   /** The error that ended this engine. */
   let broken: StorageError | undefined;
   const serially = createSerialQueue();
@@ -139,7 +153,7 @@ function createEngine(path: string, database: Connection, { reader, change }: Re
   /** A full disk refuses the whole transaction. After another fault it is unknown what the file has. */
   async function commit(changes: readonly Change[]): Promise<void> {
     try {
-      await database.exec("begin");
+      begin();
       for (const one of changes) change(one);
       await database.exec("commit");
     } catch (fault) {
