@@ -51,6 +51,7 @@ function message(draw: Draw): WireMessage {
       txs: [sampleTx(draw), sampleTx(draw)],
       after: [pick(["none", "unknown", sampleHash(draw)], draw), "previous"],
       pendingAt: logSize(draw),
+      ...(logSize(draw) % 2 === 0 && { toAll: true }),
     }),
     () => ({ type: "submitter", key: sampleHash(draw), session: sampleHash(draw), signature: sampleBytes(draw, 64) }),
     () => ({ type: "range", from: 1, blocks: [block()], prunedBelow: draw(1_000) }),

@@ -107,20 +107,24 @@ export function enterHeight(
   next.current = emptyHeight(tip.height + 1, current.entry, pace);
   beginRound(context, 0, "decided");
   takeAhead(context);
-  if (decision !== null && context.state.seat !== null) tellStragglers(context, current, sameSeats);
+  if (decision !== null) tellStragglers(context, current, sameSeats);
   else broadcastStatus(context);
 }
 
 /**
  * P13: a seat that has voted in this round decides by the votes of all others, as this one did. So Status, with the
  * certificate, goes only to the rest: to observers, and to seats that are late or may not vote, unless the proposer has
- * told them (P35). Where seats have changed hands it goes to everybody.
+ * told them (P35). An observer sees too few votes to know which seats are late, so it tells only other observers. After a
+ * change of the validator set, Status goes to every peer.
  */
 function tellStragglers(context: StepContext, { decision, rounds, height }: HeightState, sameSeats: boolean): void {
   const { certificate } = present(decision, "the decision of a height that votes ended");
   const at = present(rounds.get(certificate.round), "the round of the decision");
   const isLate = (seat: Seat): boolean =>
-    at.finalities[seat] === null && at.attestations[seat] === null && !isCollected(context, at);
+    context.state.seat !== null &&
+    at.finalities[seat] === null &&
+    at.attestations[seat] === null &&
+    !isCollected(context, at);
   for (const [peer, { seat }] of context.state.peers)
     if (!sameSeats || seat === null || (isLate(seat) && isToTell(context, seat, height))) sendStatus(context, peer);
 }

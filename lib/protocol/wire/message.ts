@@ -40,6 +40,8 @@ export interface TransactionsMessage {
    * version 3, and only together with `after`.
    */
   readonly pendingAt?: number;
+  /** An observer has sent this message to every validator, so no validator forwards it. Only together with `after`. */
+  readonly toAll?: true;
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
  * The encoding of a `transactions` message: the transactions, then optionally their predecessors, then optionally the
- * sender's log size (P19).
+ * sender's log size, then optionally the byte 1 for `toAll` (P19). The remaining length tells the last two apart.
  */
 import { listUpTo, type Part, refine, u8, u64 } from "@/lib/protocol/chain/codec";
 import { txIdPart } from "@/lib/protocol/chain/ids";
@@ -24,29 +24,36 @@ const predecessorPart: Part<Predecessor> = {
   },
 };
 
+const TO_ALL = 1;
+
 const txsPart = listUpTo(TXS_PER_MESSAGE_MAX, transactionPart);
 const afterPart = listUpTo(TXS_PER_MESSAGE_MAX, predecessorPart);
 
 /** A message of version 1.0.0 ends after the transactions. */
 export const transactionsPart: Part<TransactionsMessage> = refine<TransactionsMessage>(
   {
-    write(writer, { txs, after, pendingAt }) {
+    write(writer, { txs, after, pendingAt, toAll }) {
       txsPart.write(writer, txs);
       if (after !== undefined) afterPart.write(writer, after);
       if (pendingAt !== undefined) u64.write(writer, pendingAt);
+      if (toAll) u8.write(writer, TO_ALL);
     },
     read(reader) {
       const txs = txsPart.read(reader);
       if (reader.at === reader.bytes.length) return { type: "transactions", txs };
       const after = afterPart.read(reader);
-      if (reader.at === reader.bytes.length) return { type: "transactions", txs, after };
-      return { type: "transactions", txs, after, pendingAt: u64.read(reader) };
+      const pendingAt = reader.bytes.length - reader.at > 1 && { pendingAt: u64.read(reader) };
+      if (reader.at === reader.bytes.length) return { type: "transactions", txs, after, ...pendingAt };
+      const flag = u8.read(reader);
+      if (flag !== TO_ALL) throw new RangeError(`got flag ${flag}, want ${TO_ALL}`);
+      return { type: "transactions", txs, after, ...pendingAt, toAll: true };
     },
   },
   faultOf,
 );
 
-function faultOf({ txs, after, pendingAt }: TransactionsMessage): string | undefined {
+function faultOf({ txs, after, pendingAt, toAll }: TransactionsMessage): string | undefined {
+  if (after === undefined && toAll) return "got a flag without predecessors";
   if (after === undefined) return pendingAt === undefined ? undefined : "got a log size without predecessors";
   if (after.length !== txs.length) return `got ${after.length} predecessors, want ${txs.length}`;
   return after[0] === "previous" ? "got a first transaction that follows the previous one" : undefined;

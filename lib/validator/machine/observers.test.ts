@@ -3,8 +3,10 @@
  * can use up the mempool space of another observer (P19, P23).
  */
 import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { addToPool, LANE_LIMITS, pooledTx } from "@/lib/protocol/mempool/pool";
+import { wireOf } from "@/lib/protocol/wire/codec";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { idIn, txOf } from "./testing/testChain";
 import { createTestNode, sentTo, type TestNode } from "./testing/testNode";
@@ -62,4 +64,29 @@ test("an observer that fills its lane does not affect other lanes, and the next 
   node.link(11);
   all(node, node.hear(11, { type: "transactions", txs: [txOf("one more", large)] }));
   expect(pooledTx(node.node.pool, idIn(table, txOf("one more", large)))).toBeUndefined();
+});
+
+test.each([
+  [[0, 1, 2], undefined],
+  [[0, 1, 2, 3], true],
+])("an observer linked with seats %j sends its transactions with toAll = %s", (seats, toAll) => {
+  const node = createTestNode({ seat: null });
+  for (const seat of seats) node.link(seat);
+  all(node, node.dispatch({ type: "submit", request: 1, tx: TX }));
+  const [message] = sentTo(node.dispatch(FLUSH), 2);
+  const wire = wireOf(table);
+  expect(wire.decode(wire.encode(present(message, "the transactions")))).toEqual({
+    ok: true,
+    value: { type: "transactions", txs: [TX], after: ["none"], toAll },
+  });
+});
+
+test("a validator forwards an observer's transactions unless the observer has sent them to all validators", () => {
+  const node = createTestNode();
+  for (const other of [ONE, 2]) node.link(other);
+  const other = txOf("pay ben");
+  all(node, node.hear(ONE, { type: "transactions", txs: [TX], after: ["none"], toAll: true }));
+  all(node, node.hear(ONE, { type: "transactions", txs: [other], after: [ID] }));
+  expect(pooledTx(node.node.pool, ID)).toBe(TX);
+  expect(bringsTo(node.dispatch(FLUSH), 2)).toEqual([other]);
 });

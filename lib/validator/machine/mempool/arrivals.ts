@@ -35,7 +35,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   // peer's version. A Roundtable 1.0.0 peer never names predecessors, so accept its transactions in any order. A newer
   // peer will resend the transactions with their predecessors, so keep these copies out of the mempool.
   const unnamed = node.peers.get(from)?.keepsOrder ? "unknown" : "none";
-  const { pendingAt = 0 } = message;
+  const { pendingAt = 0, toAll } = message;
   const isAllowed = mayDeliver(node, node.peers.get(from));
   const txs: Transaction[] = [];
   const ids: TxId[] = [];
@@ -63,7 +63,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   const asked = [...ids, ...others];
   if (txs.length === 0 || isStale(node, pendingAt) || !mayLookUp(node, from, loadOf(asked, txs))) return;
   const tip = node.core.tip.height;
-  out.push({ type: "lookUp", ids: asked, purpose: { type: "deliver", from, txs, after, pendingAt, tip } });
+  const purpose = { type: "deliver", from, txs, after, pendingAt, tip, ...(toAll && { toAll }) } as const;
+  out.push({ type: "lookUp", ids: asked, purpose });
 }
 
 /** Handles the changes from peers that may not submit again, once the signatures of those changes are verified. */
@@ -95,7 +96,7 @@ function endsRequest({ txWants, pool, early }: NodeState, from: PeerId, id: TxId
  */
 export function onDelivered(
   context: Context,
-  { from, txs, after, pendingAt }: Extract<LookUpPurpose, { type: "deliver" }>,
+  { from, txs, after, pendingAt, toAll }: Extract<LookUpPurpose, { type: "deliver" }>,
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): void {
@@ -124,7 +125,7 @@ export function onDelivered(
   if (isFull) forgetAnnounced(node.txWants, from);
   // If the peer has disconnected meanwhile, drop those of its transactions that could not enter the mempool yet.
   if (!node.peers.has(from)) node.early.delete(from);
-  onPooled(context, from, added);
+  onPooled(context, from, added, toAll);
   releaseEarly(context);
   poolChanged(context);
 }
@@ -138,12 +139,13 @@ export function releaseEarly(context: Context): void {
   for (const [from, ids] of release(pool, early, (peer) => laneOf(peers.get(peer)))) onPooled(context, from, ids);
 }
 
-function onPooled(context: Context, from: PeerId, ids: readonly TxId[]): void {
+/** @param toAll the sender says that it has sent the transactions to every validator */
+function onPooled(context: Context, from: PeerId, ids: readonly TxId[], toAll = false): void {
   const { node } = context;
   for (const id of ids) got(node.txWants, id);
   // Forward the transactions to the validators only if they came from an observer. A validator broadcasts the
   // transactions that clients submit to it, so the other validators already have those.
-  if ((node.peers.get(from)?.seat ?? null) === null) for (const id of ids) node.outbox.push(id);
+  if (!toAll && (node.peers.get(from)?.seat ?? null) === null) for (const id of ids) node.outbox.push(id);
   if (node.outbox.length > 0) scheduleFlush(context, FORWARD_DELAY_MS);
   if (ids.length > 0) trace(context, { type: "pooled", ids, own: false });
 }

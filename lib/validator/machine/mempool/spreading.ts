@@ -60,10 +60,14 @@ export function onFlush(context: Context): void {
   }
   node.outbox = [];
   const to = towardsSeats(context);
-  sendBodies(context, to, small);
+  sendBodies(context, to, small, reachesAll(node, to));
   announce(context, to, large);
   node.hasForwarded ||= to.length > 0 && small.size + large.length > 0;
 }
+
+/** True if this node is an observer, and these peers hold all the seats. */
+const reachesAll = ({ core, peers, table }: NodeState, to: readonly PeerId[]): boolean =>
+  core.seat === null && new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? [])).size === table.n;
 
 /**
  * True if this node must wait for the next round before it forwards more transactions. At a large table under CPU load,
@@ -131,16 +135,23 @@ function changesAmong(pool: Pool, ids: readonly TxId[]): Map<TxId, Transaction> 
  * Sends each transaction with the ID of its predecessor (the transaction that must be ordered before it). Omits the
  * predecessor IDs for Roundtable 1.0.0 peers, which cannot decode them. On a table with a deduplication window, the
  * message also names this node's log size (window.ts).
+ * @param toAll tells the validators that they need not forward the transactions
  */
-export function sendBodies(context: Context, to: readonly PeerId[], bodies: ReadonlyMap<TxId, Transaction>): void {
+export function sendBodies(
+  context: Context,
+  to: readonly PeerId[],
+  bodies: ReadonlyMap<TxId, Transaction>,
+  toAll = false,
+): void {
   const { pool, peers, table, log } = context.node;
   const hasWindow = table.params.dedupWindow !== undefined;
   const ordering = to.filter((peer) => hasWindow || peers.get(peer)?.keepsOrder);
   const others = to.filter((peer) => !ordering.includes(peer));
+  const extras = { ...(hasWindow && { pendingAt: log.range.size }), ...(toAll && { toAll }) };
   for (const batch of batchesOf(bodies)) {
     const txs = batch.map(([, tx]) => tx);
     const after = batch.map(([id], i) => predecessorOf(pool, id, batch[i - 1]?.[0]));
-    sendTo(context, ordering, { type: "transactions", txs, after, ...(hasWindow && { pendingAt: log.range.size }) });
+    sendTo(context, ordering, { type: "transactions", txs, after, ...extras });
     sendTo(context, others, { type: "transactions", txs });
   }
 }

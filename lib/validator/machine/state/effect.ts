@@ -131,6 +131,8 @@ export type LookUpPurpose =
       readonly after: readonly (TxId | null)[];
       /** The log size at which the sender knew the transactions to be pending; 0 if the sender named none (P19). */
       readonly pendingAt: number;
+      /** The sender has sent the transactions to every validator (P19). */
+      readonly toAll?: true;
       readonly tip: Height;
     }
   | { readonly type: "announce"; readonly from: PeerId }
