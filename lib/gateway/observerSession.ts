@@ -34,7 +34,14 @@ export async function openObserverSession(
   { onEvent, onSealed }: SessionHandlers,
 ): Promise<Result<ObserverSession, string>> {
   const warn = (code: string, detail: string): void => onEvent({ event: "warning", code, detail });
-  const opened = await openHeadless({ ...options, warn, name: "gateway", watch: true, inOrder: true });
+  const opened = await openHeadless({
+    ...options,
+    warn,
+    name: "gateway",
+    watch: true,
+    inOrder: true,
+    linksWithAll: true,
+  });
   if (!opened.ok) return opened;
   const { session, api, close } = opened.value;
   let isOpen = true;

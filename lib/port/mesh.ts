@@ -104,6 +104,12 @@ export interface DataChannel extends Pick<EventTarget, "addEventListener"> {
   addEventListener(type: "open" | "close" | "bufferedamountlow", handler: () => void): void;
 }
 
+/** A MessagePort, or its stand-in between two parts of one thread. */
+export interface Port extends Pick<MessagePort, "onmessage" | "close"> {
+  /** @throws if it cannot transfer one of these objects */
+  postMessage(message: unknown, transfer: Transferable[]): void;
+}
+
 /** The members of MessagePort that are used, typed for one end. */
 interface BatchPort<Sent, Received> {
   postMessage(batch: readonly Sent[], transfer: Transferable[]): void;
@@ -113,7 +119,7 @@ export type NodeBatchPort = BatchPort<NodeToMesh, MeshToNode>;
 export type MeshBatchPort = BatchPort<MeshToNode, NodeToMesh>;
 
 /** Types a MessagePort by the batches that one end sends and receives. */
-export const batchPort = <Sent, Received>(port: MessagePort): BatchPort<Sent, Received> => ({
+export const batchPort = <Sent, Received>(port: Port): BatchPort<Sent, Received> => ({
   postMessage: (batch, transfer) => port.postMessage(batch, transfer),
   get onmessage() {
     return null;

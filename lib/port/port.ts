@@ -23,6 +23,7 @@ import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
 import type { ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import type { Port } from "./mesh";
 
 /**
  * P22: how much history a validator of a version 3 table keeps: at least this many of the newest log entries, and never
@@ -50,7 +51,7 @@ export type ToNode =
       readonly wish: Wish;
       /** How this validator is called if it gets a seat at a table that has begun (P31). */
       readonly name?: string;
-      readonly mesh: MessagePort;
+      readonly mesh: Port;
     }
   /** Signs a presence with the seat's key. Nothing else is signed for the page. */
   | { readonly type: "signPresence"; readonly id: number; readonly bytes: Bytes }

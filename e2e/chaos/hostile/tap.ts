@@ -3,9 +3,10 @@
  * back; what the validator would never say is put in beside it. The links themselves stay honest: they prove the seat's
  * real key, and keep to the windows of lib/network/links, since whoever does not is gone at the first frame.
  */
+
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
-import type { MeshToNode, NodeToMesh, Priority } from "@/lib/port/mesh";
+import type { MeshToNode, NodeToMesh, Port, Priority } from "@/lib/port/mesh";
 import { type ChainConfig, openChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { createWire, type Wire, wireOf } from "@/lib/protocol/wire/codec";
@@ -14,7 +15,7 @@ import type { LinkDownCode } from "@/lib/trace/linkFacts";
 
 export interface Tap {
   /** The port that the validator gets in place of the one to the links. */
-  between(links: MessagePort): MessagePort;
+  between(links: Port): MessagePort;
   /** Null until the validator has said which table it is at. */
   readonly sight: Sight | null;
   /** Neighbours whose links are up. */
@@ -68,7 +69,7 @@ export function createTap(): Tap {
 }
 
 interface State {
-  links: MessagePort | null;
+  links: Port | null;
   sight: Sight | null;
   readonly seats: Map<PeerId, Seat | null>;
   readonly ended: { seat: Seat | null; code: LinkDownCode; detail: string }[];

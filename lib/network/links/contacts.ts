@@ -28,7 +28,7 @@ export function callContacts(set: PeerSet): void {
   if (wires === null || set.isClosed) return;
   const live = liveConnections(set).filter(({ peerLink }) => peerLink.health === "well");
   const isObserver = deps.self.seatKey === null;
-  if (isObserver && live.length >= LINKS_WANTED) return;
+  if (isObserver && !deps.self.linksWithAll && live.length >= LINKS_WANTED) return;
   const targets = targetsOf(set, wires.book);
   const addresses = new Set(targets.map(({ address }) => address));
   for (const address of contacts.keys()) if (!addresses.has(address)) contacts.delete(address);

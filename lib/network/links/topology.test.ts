@@ -152,3 +152,11 @@ describe("an observer", () => {
     for (const links of load.values()) expect(links).toBeGreaterThan(40);
   });
 });
+
+test("an observer that links with all wants every seat, and other observers only while it has few links", () => {
+  const members = current(roster(7, 5));
+  const self = { ...observer(8), linksWithAll: true };
+  expect(sessions(wanted(self, members, FRESH)).sort()).toEqual([1, 2, 3, 4, 5, 6, 7].map(id));
+  const noSeatAnswers = { ...FRESH, mayTry: ({ seatKey }: Member) => seatKey === null, failures: () => 1 };
+  expect(wanted(self, members, noSeatAnswers)).toHaveLength(LINKS_WANTED);
+});

@@ -26,6 +26,11 @@ export interface Self {
   readonly session: SessionId;
   /** The key by which it has a seat or would take one; null for an observer. */
   readonly seatKey: PublicKey | null;
+  /**
+   * For an observer: also link with every seat. A proposer sends its proposal and its certificates only over its own links
+   * (P35), so without a link an observer has to fetch that proposer's blocks afterwards.
+   */
+  readonly linksWithAll?: boolean;
 }
 
 /** What is known of the other members' links. */
@@ -68,7 +73,8 @@ function wantedByObserver(self: Self, others: readonly Member[], known: Known): 
   // crowded room all seats are full, but after an outage only seats may be reachable.
   const isCrowded = others.some((member) => member.seatKey !== null && known.failures(member) > 0);
   const inTurn = isCrowded ? [...seats.slice(0, 1), ...watchers, ...seats.slice(1)] : [...seats, ...watchers];
-  return [...kept, ...inTurn.slice(0, Math.max(0, LINKS_WANTED - kept.length))];
+  const added = inTurn.slice(0, Math.max(0, LINKS_WANTED - kept.length));
+  return [...kept, ...new Set(self.linksWithAll ? [...added, ...seats] : added)];
 }
 
 /** Those who lack a link and may be tried, in the order in which to try them. */

@@ -79,14 +79,16 @@ function rawKey(stored: StoredSigningKey & { type: "raw" }): SigningKey {
   };
 }
 
+/** The PKCS #8 document of 32 raw bytes. */
+export const pkcs8Of = (secretKey: Bytes): Bytes => concatBytes(PKCS8_HEAD, secretKey);
+
 /** The raw key in WebCrypto, or undefined where the platform has no working Ed25519. */
 async function importedKey(
   stored: StoredSigningKey & { type: "raw" },
   subtle: SubtleCrypto,
 ): Promise<Result<SigningKey, SigningKeyFault> | undefined> {
   try {
-    const document = concatBytes(PKCS8_HEAD, stored.secretKey);
-    const privateKey = await subtle.importKey("pkcs8", document, ALGORITHM, false, ["sign"]);
+    const privateKey = await subtle.importKey("pkcs8", pkcs8Of(stored.secretKey), ALGORITHM, false, ["sign"]);
     const { publicKey } = rawKey(stored);
     const opened = await selfTested({ ...webCryptoKey({ type: "webcrypto", publicKey, privateKey }, subtle), stored });
     return opened.ok ? opened : undefined;

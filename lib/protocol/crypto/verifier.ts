@@ -16,35 +16,35 @@ export interface Verifier {
   verify(signature: Bytes, message: Bytes, publicKey: Bytes): Promise<boolean>;
 }
 
+/** A platform's Ed25519. It may refuse signatures that are valid under ZIP-215. */
+export interface Ed25519Engine<Key> {
+  importKey(publicKey: Bytes): Promise<Key>;
+  verify(key: Key, signature: Bytes, message: Bytes): Promise<boolean>;
+}
+
 /** @param subtle absent on plain http, where browsers have no WebCrypto; noble then verifies everything. */
-export function createVerifier(subtle?: SubtleCrypto): Verifier {
-  const engine = subtle === undefined ? undefined : createEngine(subtle);
-  return {
-    async verify(signature, message, publicKey) {
-      if (engine !== undefined && (await engine.accepts(signature, message, publicKey))) return true;
-      return verifyZip215(signature, message, publicKey);
-    },
-  };
-}
+export const createVerifier = (subtle?: SubtleCrypto): Verifier =>
+  subtle === undefined
+    ? { verify: async (signature, message, publicKey) => verifyZip215(signature, message, publicKey) }
+    : createVerifierOn({
+        importKey: (publicKey) => subtle.importKey("raw", publicKey, ALGORITHM, false, ["verify"]),
+        verify: (key, signature, message) => subtle.verify(ALGORITHM, key, signature, message),
+      });
 
-interface Engine {
-  accepts(signature: Bytes, message: Bytes, publicKey: Bytes): Promise<boolean>;
-}
-
-function createEngine(subtle: SubtleCrypto): Engine {
-  const imported = new Map<string, Promise<CryptoKey>>();
+export function createVerifierOn<Key>(engine: Ed25519Engine<Key>): Verifier {
+  const imported = new Map<string, Promise<Key>>();
   let sound: Promise<boolean> | undefined;
 
-  function importKey(publicKey: Bytes): Promise<CryptoKey> {
+  function importKey(publicKey: Bytes): Promise<Key> {
     const id = toHex(publicKey);
-    const key = imported.get(id) ?? subtle.importKey("raw", publicKey, ALGORITHM, false, ["verify"]);
+    const key = imported.get(id) ?? engine.importKey(publicKey);
     remember(imported, id, key, VERIFIER_KEYS_MAX);
     return key;
   }
 
   async function accepts(signature: Bytes, message: Bytes, publicKey: Bytes): Promise<boolean> {
     try {
-      return await subtle.verify(ALGORITHM, await importKey(publicKey), signature, message);
+      return await engine.verify(await importKey(publicKey), signature, message);
     } catch {
       return false;
     }
@@ -56,9 +56,10 @@ function createEngine(subtle: SubtleCrypto): Engine {
   }
 
   return {
-    async accepts(signature, message, publicKey) {
+    async verify(signature, message, publicKey) {
       sound ??= isSound();
-      return (await sound) && accepts(signature, message, publicKey);
+      const isAccepted = (await sound) && (await accepts(signature, message, publicKey));
+      return isAccepted || verifyZip215(signature, message, publicKey);
     },
   };
 }

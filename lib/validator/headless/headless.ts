@@ -35,6 +35,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly watch: boolean;
   /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
   readonly inOrder?: boolean;
+  /** For an observer: link with every validator, and not just with three peers. */
+  readonly linksWithAll?: boolean;
   /** How many of the newest log entries to keep at least; by default all. Ignored with `inOrder` (P22). */
   readonly keep?: number | undefined;
   /**
@@ -89,6 +91,7 @@ export async function openHeadless(
     name,
     watch: watch && folder.value.memory.getItem(standInKey(roomCode)) === null,
     inOrder,
+    linksWithAll: options.linksWithAll ?? false,
     keep: options.keep,
     submitterKey: watch ? options.identity?.secretKey : undefined,
     pinned: options.genesis,

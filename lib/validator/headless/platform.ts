@@ -3,6 +3,7 @@ import type { WebRtc } from "@/lib/network/links/link";
 import type { OpenWires } from "@/lib/network/links/ports";
 import type { TabPlatform } from "@/lib/validator/session/platform";
 import type { SeatFolder } from "./folder";
+import { openLocalChannel } from "./localChannel";
 import { createServerFetch } from "./serverFetch";
 import { createFetchStream } from "./stream";
 import { spawnHere } from "./thread";
@@ -43,6 +44,7 @@ export function nodePlatform(
     subtle: crypto.subtle,
     memory,
     spawn: () => spawnHere(seats),
+    openChannel: openLocalChannel,
     nowMs: () => performance.now(),
     randomBytes: (length) => crypto.getRandomValues(new Uint8Array(length)),
     after,

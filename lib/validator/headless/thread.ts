@@ -5,10 +5,21 @@
 import type { WorkerLike } from "@/lib/validator/session/node";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { serveHost } from "@/lib/validator/worker/serve";
+import { createNodeVerifier, withNodeSigning } from "./ed25519";
+import { openLocalChannel } from "./localChannel";
 
 export function spawnHere(seats: Seats): WorkerLike {
-  const { port1: page, port2: here } = new MessageChannel();
-  const served = serveHost({ seats, subtle: crypto.subtle, post: (message) => here.postMessage(message) });
+  const { port1: page, port2: here } = openLocalChannel();
+  const served = serveHost({
+    seats,
+    subtle: crypto.subtle,
+    verifier: createNodeVerifier(),
+    withSigning: withNodeSigning,
+    sharesMemory: true,
+    // Node runs these callbacks after the promises of the present task, without a turn of the event loop.
+    defer: (run) => queueMicrotask(() => process.nextTick(run)),
+    post: (message) => here.postMessage(message, []),
+  });
   here.onmessage = ({ data }) => served.receive(data);
   return {
     postMessage: (message, transfer) => page.postMessage(message, transfer),
@@ -20,9 +31,6 @@ export function spawnHere(seats: Seats): WorkerLike {
     },
     // An error here ends the process.
     onerror: null,
-    terminate() {
-      page.close();
-      here.close();
-    },
+    terminate: page.close,
   };
 }

@@ -5,7 +5,7 @@
  */
 import { connect, type Socket } from "node:net";
 import { present } from "@/lib/base/assert";
-import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
+import type { Bytes } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
 import {
   type AddressBook,
@@ -191,8 +191,13 @@ function send({ wires, unused }: State, way: string, id: ConnectionId, message: 
   unused.delete(way);
   const bytes = Buffer.allocUnsafe(HEADER_BYTES + message.length);
   bytes.writeUInt32BE(message.length);
-  bytes.set(fromHex(id), 4);
+  bytes.write(id, 4, "hex");
   bytes.set(message, HEADER_BYTES);
+  // The messages of one task share a system call, and wake the peer once.
+  if (socket.writableCorked === 0) {
+    socket.cork();
+    process.nextTick(() => socket.uncork());
+  }
   socket.write(bytes);
   return true;
 }
@@ -221,7 +226,7 @@ function readMessages(socket: Socket, hear: (id: ConnectionId, message: Bytes) =
       const endAt = HEADER_BYTES + rest.readUInt32BE();
       if (endAt > HEADER_BYTES + MESSAGE_BYTES_MAX) return void socket.destroy();
       if (rest.length < endAt) return;
-      hear(toHex(rest.subarray(4, HEADER_BYTES)), Uint8Array.from(rest.subarray(HEADER_BYTES, endAt)));
+      hear(rest.toString("hex", 4, HEADER_BYTES), new Uint8Array(rest.subarray(HEADER_BYTES, endAt)));
       rest = rest.subarray(endAt);
     }
   });

@@ -38,6 +38,8 @@ export interface SessionOptions {
   readonly practice: boolean;
   /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
   readonly inOrder?: boolean;
+  /** For an observer: link with every validator, to hear each proposer directly. Default: with three peers. */
+  readonly linksWithAll?: boolean;
   readonly keep?: Keep | undefined;
   /** P19: the secret key with which an observer proves that it may submit. */
   readonly submitterKey?: Bytes | undefined;
@@ -80,7 +82,7 @@ export async function openActiveSession(
   const { platform, roomCode } = options;
   const sessionKey = await generateSigningKey(platform.subtle);
   const session = toHex(sessionKey.publicKey) as SessionId;
-  const { port1, port2 } = new MessageChannel();
+  const { port1, port2 } = platform.openChannel?.() ?? new MessageChannel();
   const node = createNodeClient(spawn(platform));
   const { networkId } = store.getState();
   const opened = await openNode(node, store, {
@@ -111,6 +113,7 @@ export async function openActiveSession(
     signaling,
     networkId: () => store.getState().networkId,
     port: port2,
+    linksWithAll: options.linksWithAll ?? false,
     platform,
   });
   const stopFollowing = followSeats(store, links);

@@ -17,7 +17,7 @@ import { ROOM_SEATS_MAX, type SessionId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { SignalingClient } from "@/lib/network/signaling/signaling";
-import { batchPort, type MeshBatchPort } from "@/lib/port/mesh";
+import { batchPort, type MeshBatchPort, type Port } from "@/lib/port/mesh";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
@@ -33,7 +33,9 @@ export interface LinksDeps {
   readonly signaling: SignalingClient;
   /** The network that this session follows or that its link names; null while there is none. */
   readonly networkId: () => NetworkId | null;
-  readonly port: MessagePort;
+  readonly port: Port;
+  /** An observer that links with every validator. */
+  readonly linksWithAll: boolean;
   readonly platform: TabPlatform;
 }
 
@@ -64,7 +66,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
     dateMs: () => Date.now(),
   });
   const mesh = createMesh({
-    self: { session, seatKey },
+    self: { session, seatKey, linksWithAll: deps.linksWithAll },
     links: (initiator, events) =>
       createLinkFactory({
         rtc: present(platform.rtc, "WebRTC of a tab that has joined"),

@@ -6,6 +6,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { OpenWires } from "@/lib/network/links/ports";
 import { browserStreams, createOpenStream, type OpenStream } from "@/lib/network/signaling/signalingStream";
+import type { Port } from "@/lib/port/mesh";
 import type { WorkerLike } from "./node";
 
 export interface TabPlatform {
@@ -23,6 +24,8 @@ export interface TabPlatform {
   readonly memory: TabMemory | null;
   /** Starts the validator: in a worker, or behind a port in the same process. */
   spawn(): WorkerLike;
+  /** The channel between the mesh and the validator. Default: a MessageChannel. */
+  openChannel?(): { readonly port1: Port; readonly port2: Port };
   /** Monotonic milliseconds. */
   nowMs(): number;
   randomBytes(length: number): Bytes;

@@ -23,7 +23,14 @@ export interface Batches {
   close(): void;
 }
 
-export function createBatches(tracer: Tracer, clock: Clock, defer: Defer, post: (message: FromNode) => void): Batches {
+/** @param onlySnapshots for a page in the same thread: a snapshot then costs nothing, and saves applying each event twice */
+export function createBatches(
+  tracer: Tracer,
+  clock: Clock,
+  defer: Defer,
+  post: (message: FromNode) => void,
+  onlySnapshots = false,
+): Batches {
   let waiting: TraceEvent[] = [];
   let gap = true; // The first batch is a snapshot.
   let undrawn = 0;
@@ -48,7 +55,7 @@ export function createBatches(tracer: Tracer, clock: Clock, defer: Defer, post: 
 
   tracer.onEvent = (event) => {
     if (watched.has(event.type)) told(event);
-    if (waiting.push(event) > BACKLOG_MAX) {
+    if (onlySnapshots || waiting.push(event) > BACKLOG_MAX) {
       waiting = [];
       gap = true;
     }

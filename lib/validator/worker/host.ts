@@ -4,7 +4,7 @@
  */
 
 import { equalBytes } from "@/lib/base/bytes";
-import { PULSE_MS } from "@/lib/port/mesh";
+import { type Port, PULSE_MS } from "@/lib/port/mesh";
 import type { Asked, FromNode, ToNode } from "@/lib/port/port";
 import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, openChainConfig } from "@/lib/protocol/chain/genesis";
@@ -13,7 +13,7 @@ import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { ascii } from "@/lib/protocol/crypto/hash";
-import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import { emptyView } from "@/lib/trace/reduce";
 import { createTracer, type Tracer } from "@/lib/validator/recording/tracer";
@@ -32,7 +32,11 @@ export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   readonly clock: Clock;
   readonly post: (message: FromNode) => void;
   readonly defer: Defer;
-  readonly openMesh: (port: MessagePort) => OpenMesh;
+  readonly openMesh: (port: Port) => OpenMesh;
+  /** Default: WebCrypto. */
+  readonly verifier?: Verifier;
+  /** True if messages to the page are not copied. */
+  readonly sharesMemory?: boolean;
 }
 
 interface Host {
@@ -67,7 +71,7 @@ export async function createHost(
     pause: () => new Promise((resolve) => platform.clock.schedule(OPEN_AGAIN_MS, resolve)),
   });
   const [opened, curve] = await Promise.all([opening, loadWasmCurve()]);
-  const verifier = createVerifier(platform.subtle);
+  const verifier = platform.verifier ?? createVerifier(platform.subtle);
   const wallMs = () => platform.clock.now().wallMs;
   const tracer = createTracer(emptyView(null, null, { height: 0, id: "" as BlockId }), wallMs);
   const { clock, post } = platform;
@@ -75,7 +79,7 @@ export async function createHost(
   const host: Host = {
     platform,
     tracer,
-    batches: createBatches(tracer, clock, platform.defer, post),
+    batches: createBatches(tracer, clock, platform.defer, post, platform.sharesMemory),
     links,
     opened,
     lobby: createLobby(open, opened, verifier, wallMs),

@@ -41,6 +41,8 @@ export interface Opened {
 
 export interface IdentityPlatform extends SearchDeps {
   readonly subtle: SubtleCrypto | undefined;
+  /** Replaces a key's way of signing, if the platform has a faster one than WebCrypto. */
+  readonly withSigning?: ((key: SigningKey) => SigningKey) | undefined;
   readonly nowMs: () => number;
 }
 
@@ -184,7 +186,8 @@ async function withKeys({ name, store, image, release }: Held, platform: Identit
       : { signingKey: { type: "raw", secretKey: keyFile.secretKey }, vrfSecret: keyFile.vrfSecret };
   const signing = await openSigningKey(signingKey, platform.subtle);
   if (!signing.ok) throw new StorageError("failed", `the key in ${name} cannot be loaded: ${signing.error.detail}`);
-  const keys = purpose === "observer" ? null : { signing: signing.value, vrf: vrfKey(vrfSecret) };
+  const fastest = platform.withSigning?.(signing.value) ?? signing.value;
+  const keys = purpose === "observer" ? null : { signing: fastest, vrf: vrfKey(vrfSecret) };
   return {
     store,
     image,

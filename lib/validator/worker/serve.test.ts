@@ -23,7 +23,7 @@ test.each<readonly [StorageError["code"], string]>([
     hold: async () => () => {},
   };
   const { port1, port2 } = new MessageChannel();
-  const served = serveHost({ seats, subtle: undefined, post: (message) => told.push(message) });
+  const served = serveHost({ seats, subtle: undefined, defer: queueMicrotask, post: (message) => told.push(message) });
   const wish = { type: "return", signingKey: "ab".repeat(32) as PublicKey } as const;
   served.receive({ type: "open", roomCode: "R00MC0DE", networkId: null, wish, mesh: port1 });
   await vi.waitFor(() => expect(told).toMatchObject([{ type: "failed", code: reported }]));

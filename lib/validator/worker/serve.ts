@@ -9,7 +9,6 @@ import type { FailureCode, ToNode } from "@/lib/port/port";
 import type { Clock } from "@/lib/validator/runtime/timers";
 import { StorageError } from "@/lib/validator/storage/store";
 import { direct } from "./direct";
-import { createDefer } from "./gather";
 import { createHost, type Platform } from "./host";
 
 export interface Served {
@@ -18,9 +17,10 @@ export interface Served {
   fail(reason: unknown): void;
 }
 
-export function serveHost(about: Pick<Platform, "seats" | "subtle" | "post">): Served {
-  const deferring = new MessageChannel();
-  const platform = platformOf(about, deferring);
+type About = Omit<Platform, "clock" | "nowMs" | "openMesh">;
+
+export function serveHost(about: About): Served {
+  const platform = platformOf(about);
   let host: Promise<(message: ToNode) => Promise<void>> | null = null;
   function fail(reason: unknown): void {
     platform.post({
@@ -32,9 +32,7 @@ export function serveHost(about: Pick<Platform, "seats" | "subtle" | "post">): S
   return {
     receive(message) {
       if (message.type === "open") host ??= createHost(message, platform);
-      const handled = host?.then((handle) => handle(message)).catch(fail);
-      // In a process that goes on, an open port would keep the closed host in memory.
-      if (message.type === "close") void handled?.then(() => deferring.port1.close());
+      void host?.then((handle) => handle(message)).catch(fail);
     },
     fail,
   };
@@ -54,12 +52,11 @@ const clock: Clock = {
   },
 };
 
-function platformOf(about: Pick<Platform, "seats" | "subtle" | "post">, deferring: MessageChannel): Platform {
-  const defer = createDefer(deferring);
+function platformOf(about: About): Platform {
+  const { defer } = about;
   return {
     ...about,
     clock,
-    defer,
     nowMs: () => Date.now(),
     openMesh: (port) =>
       direct((onMessage) => openMeshPort(batchPort(port), onMessage, defer), {

@@ -1,6 +1,7 @@
 /** The entry of the validator's Web Worker: passes the browser's APIs to serve.ts. */
 import type { FromNode, ToNode } from "@/lib/port/port";
 import { browserSeats } from "./browserSeats";
+import { createDefer } from "./gather";
 import { LEFTOVERS_AFTER_MS, removeLeftovers } from "./leftovers";
 import { serveHost } from "./serve";
 
@@ -11,6 +12,7 @@ const subtle: SubtleCrypto | undefined = globalThis.crypto?.subtle;
 
 const seats = browserSeats(navigator.locks, subtle);
 const served = serveHost({
+  defer: createDefer(new MessageChannel()),
   seats,
   subtle,
   post: (message: FromNode) => self.postMessage(message),
