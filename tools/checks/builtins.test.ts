@@ -25,7 +25,7 @@ test("hashes, checksums and sealed messages are the same with and without Node's
   const ada = present(first.join(second.publicKey, true), "a channel");
   const ben = present(second.join(first.publicKey, false), "a channel");
   for (const length of [0, 1, 55, 64, 65, 250, 16_384, 70_000]) {
-    const bytes = random(length + 3).subarray(3);
+    const bytes = length === 0 ? new Uint8Array(new ArrayBuffer(0)) : random(length + 3).subarray(3);
     expect(native.sha256(bytes)).toEqual(plain.sha256(bytes));
     expect(native.guard("slots/1", bytes)).toEqual(plain.guard("slots/1", bytes));
     expect(ben.open(length, ada.seal(length, bytes))).toEqual(bytes);

@@ -71,7 +71,10 @@ test.each([
   [[0, 1, 2, 3], true],
 ])("an observer linked with seats %j sends its transactions with toAll = %s", (seats, toAll) => {
   const node = createTestNode({ seat: null });
-  for (const seat of seats) node.link(seat);
+  for (const seat of seats) {
+    node.link(seat);
+    node.hear(seat, { type: "hello", sealed: null });
+  }
   all(node, node.dispatch({ type: "submit", request: 1, tx: TX }));
   const [message] = sentTo(node.dispatch(FLUSH), 2);
   const wire = wireOf(table);

@@ -51,9 +51,11 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
 /** The register after one more zero bit. */
 const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1);
 
-const fastestCrc32 = nodeZlib?.crc32 ?? crc32;
-
-const sum = (place: string, bytes: Uint8Array): number => fastestCrc32(bytes, crc32(ascii(place)));
+function sum(place: string, bytes: Uint8Array): number {
+  // zlib returns 0, whatever came before, for an empty array without memory.
+  const fastest = bytes.length === 0 ? crc32 : (nodeZlib?.crc32 ?? crc32);
+  return fastest(bytes, crc32(ascii(place)));
+}
 
 /** The CRC-32 of `bytes`; `before` continues the sum of what came before them. Four bytes at a time, and then the rest. */
 export function crc32(bytes: Uint8Array, before = 0): number {
