@@ -59,9 +59,11 @@ describe("P13: tells by Status that a block is final", () => {
     expect(QUORUM.map((other) => sentTo(effects, other))).toMatchObject([news, news, news]);
   });
 
-  test("everybody as an observer: its neighbours know nothing else of it", () => {
+  test("only other observers, as an observer", () => {
     const observer = createTestSeat({ seat: null });
+    observer.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
     observer.hear(2, certificate);
-    expect(broadcasts(observer.dispatch(decided))).toMatchObject(news);
+    const effects = observer.dispatch(decided);
+    expect([broadcasts(effects), sentTo(effects, 1), sentTo(effects, 9)]).toMatchObject([[], [], news]);
   });
 });
