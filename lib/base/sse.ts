@@ -57,7 +57,7 @@ async function* linesOf(chunks: AsyncIterable<Uint8Array>, decoder: Decoder, cha
     // The other half of a CRLF that was cut in two.
     const rest = isAfterReturn && text.startsWith("\n") ? text.slice(1) : text;
     isAfterReturn = text.endsWith("\r");
-    const lines = rest.split(/\r\n|\r|\n/);
+    const lines = rest.includes("\r") ? rest.split(/\r\n|\r|\n/) : rest.split("\n");
     const last = lines.pop() ?? "";
     for (const line of lines) {
       yield begun + line;

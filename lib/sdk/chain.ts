@@ -1,11 +1,11 @@
 /** Bodies of blocks are believed if they give the log root of their header, and those of a namespace if they are all. */
-import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
+import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { type NamespaceProof, namespaceProofFault } from "@/lib/protocol/chain/namespaceProof";
-import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import { leafHash } from "@/lib/protocol/merkle/hasher";
+import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
+import { leafHashOf } from "@/lib/protocol/merkle/hasher";
 import { append, type CompactRange, isRange, rootOf } from "@/lib/protocol/merkle/range";
 import { notProven } from "./refusals";
 
@@ -26,11 +26,8 @@ export function proveBody(
   const range = { size: header.logSize - header.txCount, hashes: rangeBefore };
   if (range.size < 0 || !isRange(range))
     throw notProven(`rangeBefore has ${rangeBefore.length} hashes, which does not fit a log of size ${range.size}`);
-  const txIds = body.map((tx) => txIdOf(networkId, tx));
-  const rangeAfter = append(
-    range,
-    txIds.map((id) => leafHash(fromHex(id))),
-  );
+  const txIds = txIdsOf(networkId, body);
+  const rangeAfter = append(range, txIds.map(leafHashOf));
   const root = toHex(rootOf(rangeAfter));
   if (root !== header.logRoot)
     throw notProven(
@@ -52,7 +49,7 @@ export function proveNamespace(
   const other = body.find((tx) => tx.namespace !== namespace);
   if (other !== undefined)
     throw notProven(`requested namespace ${namespace}, but got a transaction in namespace ${other.namespace}`);
-  const txIds = body.map((tx) => txIdOf(networkId, tx));
+  const txIds = txIdsOf(networkId, body);
   const fault = namespaceProofFault(header, namespace, txIds, proof);
   if (fault !== undefined) throw notProven(fault);
   return txIds;

@@ -64,9 +64,17 @@ export const bytes =
 export const bytesUpTo =
   (max: number): Form<Bytes> =>
   (value, at) =>
-    typeof value === "string" && value.length <= 2 * max && isHex(value, value.length / 2)
-      ? fromHex(value)
-      : refuseForm(at, value, `lower-case hexadecimal digits of at most ${max} bytes`);
+    (typeof value === "string" && value.length <= 2 * max ? decoded(value) : null) ??
+    refuseForm(at, value, `lower-case hexadecimal digits of at most ${max} bytes`);
+
+/** Null unless the text is hexadecimal. A payload can be long, so it is checked and decoded in one pass. */
+function decoded(hex: string): Bytes | null {
+  try {
+    return fromHex(hex);
+  } catch {
+    return null;
+  }
+}
 
 export const list =
   <T>(max: number, item: Form<T>): Form<readonly T[]> =>
