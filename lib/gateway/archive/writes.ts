@@ -8,8 +8,9 @@ import { type Bytes, toHex } from "@/lib/base/bytes";
 import { certificateCodec } from "@/lib/protocol/chain/certificate";
 import { headerCodec } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
+import { packed } from "@/lib/protocol/chain/packing";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
-import { encodedTxBytes, transactionCodec } from "@/lib/protocol/chain/transaction";
+import { encodedTxBytes, transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { TileWrite } from "@/lib/validator/records/writes";
@@ -96,13 +97,16 @@ function blockRow(block: ArchivableBlock): unknown[] {
 
 const insertTransactions = inserter("transactions", ["log_index", "tx_id", "height", "namespace", "tx"]);
 
+/** Small Buffers share their memory, which makes them cheaper than a Uint8Array. */
+const pooledCopy = (bytes: Uint8Array): Uint8Array => Buffer.from(bytes);
+
 function transactionRows(blocks: readonly ArchivableBlock[]): unknown[] {
   const values: unknown[] = [];
   for (const { header, txIds, body } of blocks) {
     const first = header.logSize - header.txCount;
     body.forEach((tx, at) => {
       const id = Buffer.from(txIds[at] ?? "", "hex");
-      values.push(first + at, id, header.height, tx.namespace, transactionCodec.encode(tx));
+      values.push(first + at, id, header.height, tx.namespace, packed(transactionPart, tx, pooledCopy));
     });
   }
   return values;

@@ -1,12 +1,16 @@
 /** Streams that are served from memory get the same bytes as streams that read the archive: every block once, in order. */
 import { get, type IncomingMessage } from "node:http";
+import { join } from "node:path";
+import Sqlite from "libsql";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
+import { blockJson } from "@/lib/gateway/answers";
 import { headOf, type Served, sendRaw, serveOverSockets } from "@/lib/gateway/testing/sockets";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
+import { toJson } from "@/lib/protocol/lightClient/json";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { createTail, TAIL_MAX } from "./tail";
+import { blockEvent, createTail, TAIL_MAX } from "./tail";
 
 const SOON = { timeout: 30_000, interval: 10 };
 
@@ -88,6 +92,42 @@ test("a reader that stalls holds no other reader back, and then gets every block
   const heights = Array.from(text.matchAll(/^id: (\d+)$/gm), ([, id]) => Number(id));
   expect(heights).toEqual(Array.from({ length: height + 1 - from }, (_, at) => from + at));
 }, 60_000);
+
+test("while the database is locked a stream gets the backlog and pauses, and then continues without a gap", async () => {
+  const from = archive().tip.height + 1;
+  const until = await open(`from=${from}&bodies=1`);
+  const other = new Sqlite(join(gateway.folder, "archive.db"));
+  onTestFinished(() => void other.close());
+  await archive().flush();
+  other.exec("begin immediate");
+  const next = archive().tip.height + 1;
+  await gateway.tell("/transactions", { text: "while locked" });
+  await until(next);
+  await expect.poll(() => gateway.archive.status.state, SOON).toBe("busy");
+  const refused = await gateway.ask(`/tables/${gateway.table.room}/blocks/${next}`);
+  expect(await refused.json()).toMatchObject({ code: "not-ready" });
+  other.exec("rollback");
+  await submit("unlocked", 1, 100);
+  const { height } = archive().tip;
+  expect(await until(height)).toBe(await (await open(`from=${from}&bodies=1`))(height));
+}, 60_000);
+
+test("an event is the JSON of its block, with the fields in the documented order", async () => {
+  const chain = await growingChain();
+  for (const txs of [[], [txOf("a", 3), { ...txOf("b"), salt: Uint8Array.of(0, 255) }]]) {
+    const { header, blockId, txIds, ...block } = await chain.add(txs);
+    const certificate = present(block.certificate, "a certificate");
+    for (const [body, proof] of [
+      [txs, { type: "absent" }],
+      [null, undefined],
+    ] as const) {
+      const { data } = blockEvent({ ...blockJson({ header, blockId, txIds, body }), proof }, [header], certificate);
+      expect(data).toBe(
+        JSON.stringify(toJson({ header, blockId, txIds, body, proof, descent: [header], certificate })),
+      );
+    }
+  }
+});
 
 test("the tail keeps the newest certified blocks that a reader needs, and joins their events", async () => {
   const block = await (await growingChain()).add([txOf("a")]);

@@ -89,15 +89,24 @@ export function createTail(): Tail {
   };
 }
 
-/** @param json of a block, or of its part in one namespace */
-export const blockEvent = (
-  json: { readonly header: Pick<Header, "height"> },
-  descent: readonly Header[],
-  certificate: Certificate,
-): ServerSent => ({
-  id: String(json.header.height),
-  data: JSON.stringify({ ...json, descent: descent.map(toJson), certificate: toJson(certificate) }),
-});
+type BlockJson = ReturnType<typeof blockJson> & { readonly proof?: unknown };
+
+/**
+ * IDs and hexadecimal bytes need no escaping, so they bypass `JSON.stringify`, which is slow on long strings.
+ * @param json of a block, or of its part in one namespace
+ */
+export function blockEvent(json: BlockJson, descent: readonly Header[], certificate: Certificate): ServerSent {
+  const { header, blockId, txIds, body, proof } = json;
+  const ids = txIds.length === 0 ? "[]" : `["${txIds.join('","')}"]`;
+  const txs = body?.map(
+    (tx) => `{"version":${tx.version},"namespace":${tx.namespace},"salt":"${tx.salt}","payload":"${tx.payload}"}`,
+  );
+  const rest = JSON.stringify({ proof, descent: descent.map(toJson), certificate: toJson(certificate) }).slice(1);
+  return {
+    id: String(header.height),
+    data: `{"header":${JSON.stringify(header)},"blockId":"${blockId}","txIds":${ids},"body":${txs ? `[${txs}]` : null},${rest}`,
+  };
+}
 
 const certificates = certificateCodec(SEATS_MAX);
 

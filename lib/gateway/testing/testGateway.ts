@@ -29,6 +29,8 @@ export interface TestGateway {
   readonly network: TestNetwork;
   readonly table: GatewayTable;
   readonly archive: Archive;
+  /** Contains `archive.db`. */
+  readonly folder: string;
   readonly warnings: readonly string[];
   /** Of its interface, to serve it with other limits too. */
   readonly deps: AppDeps;
@@ -79,6 +81,7 @@ export async function startTestGateway(
     network,
     table,
     archive,
+    folder,
     warnings,
     deps,
     async ask(path, body, headers = {}) {
