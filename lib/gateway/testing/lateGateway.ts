@@ -14,15 +14,15 @@ import { createLimits } from "@/lib/gateway/server/limits";
 import { listen } from "@/lib/gateway/server/server";
 import { readSettings } from "@/lib/gateway/settings";
 import { createTable, type GatewayTable } from "@/lib/gateway/table";
-import type { Answer, Question } from "@/lib/port/port";
+import type { Answer, Question, SubmitAnswer } from "@/lib/port/port";
 import type { KeptStart } from "@/lib/protocol/chain/proof";
+import { reject } from "@/lib/protocol/chain/rejection";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { type GrowingChain, leavesOf } from "@/lib/protocol/lightClient/testing/growingChain";
 import { wideLog } from "@/lib/protocol/merkle/testing/wideLog";
 import { openTiles } from "@/lib/protocol/merkle/tiles";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { TxStatus } from "@/lib/trace/trace";
-import { NodeError } from "@/lib/validator/session/node";
 
 export interface LateGateway {
   /** The server's origin. */
@@ -104,12 +104,15 @@ function observerOf(chain: GrowingChain, observed: Observed): Observer {
         return { type: "keptStart", start: observed.first === 1 ? null : startOf(chain, observed.first) };
       case "transaction":
         return { type: "transaction", status: observed.status };
-      case "submit": {
-        if ((question.retryFrom ?? Number.POSITIVE_INFINITY) < observed.windowFrom)
-          throw new NodeError("expired", "the transaction may be final below the window");
-        const txId = txIdOf(chain.table.networkId, { ...question, version: 1 });
-        observed.submitted.push(txId);
-        return { type: "submit", txId, duplicate: false };
+      case "submitAll": {
+        const results = question.txs.map(({ retryFrom = Number.POSITIVE_INFINITY, ...tx }): SubmitAnswer => {
+          const id = txIdOf(chain.table.networkId, { ...tx, version: 1 });
+          if (retryFrom < observed.windowFrom)
+            return { ok: false, id, rejection: reject("expired", "the transaction may be final below the window") };
+          observed.submitted.push(id);
+          return { ok: true, id, duplicate: false };
+        });
+        return { type: "submitAll", results };
       }
       default:
         throw new Error(`the replayed chain cannot answer ${question.type}`);
