@@ -14,15 +14,16 @@ export const BATCH_CHARS_MAX = 1_000_000;
 export function fitting(txs: readonly Transaction[], charsMax: number): number {
   let chars = 0;
   const over = txs.findIndex((tx) => {
-    chars += charsOf([tx]);
+    chars += charsOfOne(tx);
     return chars > charsMax;
   });
   return over < 0 ? txs.length : Math.max(1, over);
 }
 
 /** An upper bound of the JSON's length. */
-export const charsOf = (txs: readonly Transaction[]): number =>
-  txs.reduce((sum, { payload }) => sum + 2 * payload.length + 120, 0);
+export const charsOf = (txs: readonly Transaction[]): number => txs.reduce((sum, tx) => sum + charsOfOne(tx), 0);
+
+const charsOfOne = ({ payload }: Transaction): number => 2 * payload.length + 120;
 
 /**
  * Makes one attempt, and resolves to a result for each transaction, in their order.

@@ -10,6 +10,7 @@ import { malformed } from "./refusals";
 import type { Submitted } from "./values";
 
 const SALT_BYTES_MAX = 16;
+const encoder = new TextEncoder();
 
 /** @throws RoundtableError `malformed` */
 export function transactionOf({ payload, namespace = 0, salt = new Uint8Array(0) }: Submission): Transaction {
@@ -19,7 +20,7 @@ export function transactionOf({ payload, namespace = 0, salt = new Uint8Array(0)
   namespaceOf(namespace);
   if (!(salt instanceof Uint8Array) || salt.length > SALT_BYTES_MAX)
     throw malformed(`got an invalid salt, want a Uint8Array of at most ${SALT_BYTES_MAX} bytes`);
-  const bytes = typeof payload === "string" ? new TextEncoder().encode(payload) : new Uint8Array(payload);
+  const bytes = typeof payload === "string" ? encoder.encode(payload) : new Uint8Array(payload);
   return { version: TRANSACTION_VERSION, namespace, salt: new Uint8Array(salt), payload: bytes };
 }
 

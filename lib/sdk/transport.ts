@@ -47,9 +47,13 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
     connection.expectWithin(Math.min(ANSWER_MS, Math.max(1, untilMs - Date.now())));
     const request = { address, credentials, accept: "application/json", body, signal: connection.signal };
     try {
-      return await Promise.race([exchange(request).then((response) => jsonOf(response, address)), connection.lost]);
-    } finally {
+      const read = exchange(request).then((response) => jsonOf(response, address));
+      const answer = await Promise.race([read, connection.lost]);
+      connection.release();
+      return answer;
+    } catch (fault) {
       connection.close();
+      throw fault;
     }
   }
 
@@ -114,9 +118,13 @@ function openConnection(address: string, stopped: AbortSignal | undefined) {
     signal.addEventListener("abort", () => fail(unreachable(address, signal.reason)));
   });
   lost.catch(() => undefined);
-  const close = (): void => {
+  /** For a response that has been read to its end. Aborting it would only build two errors with their stack traces. */
+  const release = (): void => {
     clearTimeout(timer);
     stopped?.removeEventListener("abort", close);
+  };
+  const close = (): void => {
+    release();
     controller.abort();
   };
   stopped?.addEventListener("abort", close);
@@ -126,5 +134,5 @@ function openConnection(address: string, stopped: AbortSignal | undefined) {
     clearTimeout(timer);
     if (ms !== null) timer = setTimeout(() => controller.abort(new Error(`timed out after ${ms} ms`)), ms);
   };
-  return { signal, lost, close, expectWithin };
+  return { signal, lost, release, close, expectWithin };
 }
