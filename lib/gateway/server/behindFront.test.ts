@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { listen } from "@/lib/gateway/server/server";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
 import { createFront, FRONT_OPTIONS } from "@/lib/network/server/front/front";
@@ -52,6 +52,22 @@ test("answers, refusals and streams come through as they are", async () => {
   const stream = await fetch(`${table}/stream/blocks?from=1`);
   const first = await stream.body?.pipeThrough(new TextDecoderStream()).getReader().read();
   expect(first?.value).toMatch(/^id: 1\ndata: \{/);
+});
+
+test("requests that follow each other share a connection to the gateway", async () => {
+  const sockets = new Set<unknown>();
+  const { limits } = gateway.deps;
+  const { callerOf } = limits;
+  const spy = vi.spyOn(limits, "callerOf").mockImplementation((request) => {
+    sockets.add(request.socket);
+    return callerOf(request);
+  });
+  for (const text of ["a", "b", "c"]) {
+    const init = { method: "POST", body: JSON.stringify({ text }) };
+    expect(await (await fetch(`${at}/tables/${gateway.table.room}/transactions`, init)).json()).toHaveProperty("id");
+  }
+  spy.mockRestore();
+  expect(sockets.size).toBe(1);
 });
 
 test("each client's address has limits of its own, and nobody can claim another's", async () => {

@@ -1,11 +1,21 @@
 /** Proxies a request to the gateway, adding the client's address, and streams the response back with backpressure. */
-import { Agent, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse, request as send } from "node:http";
+import {
+  Agent,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type OutgoingMessage,
+  type ServerResponse,
+  request as send,
+} from "node:http";
 import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayDoor } from "@/lib/network/server/gatewayDoor";
 import { allowBody, discardBody, isUnread } from "@/lib/network/server/http/body";
 import { afterEarlierResponses } from "@/lib/network/server/http/pipelined";
 import { answerRefusal } from "./refusals";
 
-/** Closes idle connections long before the gateway does, so that no request is sent on a closing connection. */
+/**
+ * Closes idle connections long before the gateway does, so that no request is sent on a closing connection. Node disables
+ * Nagle's algorithm on both the client's connection and these.
+ */
 const agent = new Agent({ keepAlive: true, timeout: 5_000 });
 
 /** @param address the rate-limit key of the client's address */
@@ -21,46 +31,70 @@ function forward(door: GatewayDoor | null, address: string, request: IncomingMes
   if (response.destroyed) return;
   const place = door?.place ?? null;
   if (place === null) return answerRefusal(request, response, GATEWAY_DOWN);
-  const upstream = send({
-    agent,
-    host: place.host,
-    port: place.port,
-    method: request.method ?? "GET",
-    path: request.url ?? "/",
-    headers: {
-      ...withoutHops(request.headers),
-      ...framingOf(request.headers),
-      [CLIENT_HEADER]: `${place.pass} ${address}`,
-    },
-  });
+  const headers = Object.assign(withoutHops(request.headers), framingOf(request.headers));
+  headers[CLIENT_HEADER] = `${place.pass} ${address}`;
+  const { host, port } = place;
+  const upstream = send({ agent, host, port, method: request.method ?? "GET", path: request.url ?? "/", headers });
+  const stopSending = copyBody(request, upstream, (last) => upstream.end(last));
   upstream.on("continue", () => allowBody(request, response));
   upstream.on("response", (answer) => {
-    request.unpipe(upstream);
+    stopSending();
     relay(answer, request, response);
   });
   upstream.on("error", () => {
-    request.unpipe(upstream);
+    stopSending();
     // Does nothing if the gateway has already responded. The error then concerns the rest of a refused request.
     answerRefusal(request, response, GATEWAY_DOWN);
   });
-  // A client that disconnects cancels its request to the gateway.
-  response.once("close", () => upstream.destroy());
-  request.pipe(upstream);
+  response.on("close", () => {
+    // A client that disconnects cancels its request to the gateway. After a complete exchange the connection is reused.
+    if (!response.writableEnded || !upstream.writableEnded) upstream.destroy();
+  });
 }
 
 function relay(answer: IncomingMessage, request: IncomingMessage, response: ServerResponse): void {
-  const closing = isUnread(request) ? { connection: "close" } : {};
-  response.writeHead(answer.statusCode ?? 502, { ...withoutHops(answer.headers), ...closing });
-  // A stream may have nothing to send for a while.
-  response.flushHeaders();
-  const discarded = discardBody(request);
-  answer.pipe(response, { end: false });
-  answer.once("end", () => void discarded.then(() => response.end()));
-  answer.once("error", () => response.destroy());
+  const headers = withoutHops(answer.headers);
+  const discarded = isUnread(request) ? discardBody(request) : null;
+  if (discarded === null) request.resume();
+  else headers.connection = "close";
+  response.writeHead(answer.statusCode ?? 502, headers);
+  // A stream may have nothing to send for a while. Other responses send their head with the body, in one system call.
+  if (discarded !== null || headers["content-length"] === undefined) response.flushHeaders();
+  copyBody(answer, response, (last) => {
+    if (discarded === null) return void response.end(last);
+    if (last !== undefined) response.write(last);
+    void discarded.then(() => response.end());
+  });
+  answer.on("error", () => response.destroy());
+}
+
+/**
+ * Copies a body with backpressure, with fewer listeners and writes than `pipe`. Returns a function that stops copying.
+ * @param end called once. If the body's length is known, `end` is given the last chunk to write.
+ */
+function copyBody(from: IncomingMessage, to: OutgoingMessage, end: (last?: Buffer) => void): () => void {
+  let left = Number(from.headers["content-length"] ?? Number.POSITIVE_INFINITY);
+  let isOver = false;
+  function finish(last?: Buffer): void {
+    if (!isOver) end(last);
+    isOver = true;
+  }
+  from.on("end", finish).on("data", (chunk: Buffer) => {
+    if (isOver) return;
+    left -= chunk.length;
+    if (left === 0) finish(chunk);
+    else if (!to.write(chunk)) {
+      from.pause();
+      to.once("drain", () => from.resume());
+    }
+  });
+  return () => {
+    isOver = true;
+  };
 }
 
 /** Hop-by-hop headers, in addition to those listed in `Connection` (RFC 9110 §7.6.1, §11.7.2). */
-const HOP_BY_HOP = [
+const HOP_BY_HOP = new Set([
   "connection",
   "keep-alive",
   "proxy-authorization",
@@ -69,12 +103,14 @@ const HOP_BY_HOP = [
   "trailer",
   "transfer-encoding",
   "upgrade",
-];
+]);
 
 function withoutHops(headers: IncomingHttpHeaders): IncomingHttpHeaders {
-  const named = (headers.connection ?? "").split(",").map((name) => name.trim().toLowerCase());
-  const isKept = (name: string): boolean => !HOP_BY_HOP.includes(name) && !named.includes(name);
-  return Object.fromEntries(Object.entries(headers).filter(([name]) => isKept(name)));
+  const kept: IncomingHttpHeaders = {};
+  for (const name in headers) if (!HOP_BY_HOP.has(name)) kept[name] = headers[name];
+  const { connection = "keep-alive" } = headers;
+  if (connection !== "keep-alive") for (const name of connection.split(",")) delete kept[name.trim().toLowerCase()];
+  return kept;
 }
 
 /** Without these headers Node sends the body of a GET unframed, and the gateway reads it as the next request. */
