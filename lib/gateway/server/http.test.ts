@@ -140,6 +140,20 @@ describe.each(WAYS)("the %s", (way) => {
     expect([refused.headers.get("access-control-allow-origin"), (await refused.json()).status]).toEqual([SITE, 405]);
   });
 
+  test("lets a listed site submit, after a preflight request", async () => {
+    const headers = { origin: SITE };
+    const preflight = await ask(`${at}/transactions`, { method: "OPTIONS", headers });
+    const submitted = await ask(`${at}/transactions`, { method: "POST", headers, body: `{"text":"site, ${way}"}` });
+    expect([preflight.status, submitted.status]).toEqual([204, 202]);
+    expect(preflight.headers.get("access-control-allow-methods")).toContain("POST");
+    for (const response of [preflight, submitted])
+      expect(Object.fromEntries(response.headers)).toMatchObject({
+        "access-control-allow-origin": SITE,
+        "x-content-type-options": "nosniff",
+        vary: "Origin",
+      });
+  });
+
   test("says when to retry a 503", async () => {
     expect((await headersOf(`/ready?table=${gateway.table.room}`))["retry-after"]).toBe("1");
   });

@@ -8,6 +8,7 @@ import { deferContinue } from "@/lib/network/server/http/body";
 import { afterEarlierResponses } from "@/lib/network/server/http/pipelined";
 import { originOfAddress } from "@/lib/network/server/http/reach";
 import { STUCK_MS } from "@/lib/network/server/streams/stream";
+import { afterAccepting } from "./accepting";
 import type { AppDeps } from "./admission";
 import { createApp } from "./app";
 import { BASE_PATH } from "./endpoint";
@@ -36,15 +37,18 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   function respond(request: IncomingMessage, response: ServerResponse): void {
     const target = request.method === "POST" ? targetOf(request.url ?? "") : null;
     if (target === null) return void route(request, response);
-    serveSubmission(deps, target, request, response).catch((fault: Error) => {
-      deps.report(fault);
-      response.destroy();
+    inTurn(() => {
+      serveSubmission(deps, target, request, response).catch((fault: Error) => {
+        deps.report(fault);
+        response.destroy();
+      });
     });
   }
   const server = createServer(
     { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
     (request, response) => afterEarlierResponses(request, response, () => respond(request, response)),
   );
+  const inTurn = afterAccepting(server);
   deferContinue(server);
   // Closes connections whose reader has stopped reading; streams are pinged more often than this.
   server.setTimeout(STUCK_MS);
