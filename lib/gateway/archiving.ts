@@ -83,6 +83,8 @@ export async function startArchiving(archiving: Archiving, sealed: SignedGenesis
 
 export function halt(archiving: Archiving): void {
   archiving.isHalted = true;
+  // After a restart nothing is added to the archive of a halted table, so a lost backlog would stay lost.
+  void archiving.archive?.flush();
   archiving.halts.tell();
 }
 
