@@ -7,6 +7,7 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { NodeError } from "@/lib/validator/session/node";
 import type { ArchivableBlock, Archive, TableArchive } from "./archive/archive";
@@ -36,6 +37,8 @@ export interface Archiving {
   certifier: Certifier | null;
   /** The height of the observer's latest `final` event. */
   announced: Height;
+  /** The archive's height when it was opened. */
+  inherited: Height;
   /** Why the archive can't be opened or written at present. */
   fault: string | null;
   /** Two final blocks of one height are known (P24). */
@@ -57,6 +60,7 @@ export const createArchiving = (deps: ArchivingDeps): Archiving => ({
   follower: null,
   certifier: null,
   announced: 0,
+  inherited: 0,
   fault: null,
   isHalted: deps.wasHalted,
   isClosed: false,
@@ -75,6 +79,7 @@ export async function startArchiving(archiving: Archiving, sealed: SignedGenesis
     return;
   }
   archiving.fault = null;
+  archiving.inherited = archiving.archive.tip.height;
   if (archiving.isClosed || wasHalted) return;
   archiving.certifier = certifierOf(archiving, archiving.archive);
   archiving.follower = followerOf(archiving, archiving.archive);
@@ -86,6 +91,27 @@ export function halt(archiving: Archiving): void {
   // After a restart nothing is added to the archive of a halted table, so a lost backlog would stay lost.
   void archiving.archive?.flush();
   archiving.halts.tell();
+}
+
+/**
+ * P24: after a crash the archive can have blocks that the observer had not stored. The observer finalizes those heights again
+ * and cannot notice a fork there, so its blocks are compared with the archive's.
+ */
+export function onFinal(archiving: Archiving, { height, id }: { readonly height: Height; readonly id: string }): void {
+  const { archive, inherited, deps } = archiving;
+  archiving.announced = height;
+  archiving.follower?.wake();
+  if (height > inherited || height <= inherited - UNSTORED_MAX) return;
+  // If the read fails, the follower still compares the parent of the next block.
+  archive?.heads(height, 1).then(
+    ([head]) => {
+      if (head === undefined || head.blockId === id || archiving.isHalted) return;
+      archiving.follower?.close();
+      halt(archiving);
+      deps.warn("halted", `got block ${id} at height ${height}, the archive has ${head.blockId}`);
+    },
+    () => undefined,
+  );
 }
 
 function followerOf(archiving: Archiving, archive: TableArchive): Follower {

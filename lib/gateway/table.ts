@@ -11,7 +11,15 @@ import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { trackAccepted } from "./accepted";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
-import { type ArchivingDeps, catchUp, createArchiving, halt, startArchiving, untilArchived } from "./archiving";
+import {
+  type ArchivingDeps,
+  catchUp,
+  createArchiving,
+  halt,
+  onFinal,
+  startArchiving,
+  untilArchived,
+} from "./archiving";
 import { BEHIND, createDuplicateCheck } from "./duplicates";
 import { NO_OBSERVER, OBSERVER_DOWN, type Observer } from "./observer";
 import { type ApiRefusal, isApiCode, refuse } from "./problems";
@@ -129,10 +137,7 @@ export function createTable(deps: TableDeps): GatewayTable {
   const submitNew = withoutDuplicates(createDuplicateCheck(table));
   table.grown.add(({ txIds }) => accepted?.forget(txIds));
   observer.on("expired", ({ ids }) => accepted?.forget(ids));
-  observer.on("final", ({ block }) => {
-    archiving.announced = block.height;
-    archiving.follower?.wake();
-  });
+  observer.on("final", ({ block }) => onFinal(archiving, block));
   observer.on("pruned", ({ firstKept }) => {
     cutOffAt = observer.view().tip.height;
     accepted?.close();
