@@ -15,7 +15,7 @@ export function spawnHere(seats: Seats): WorkerLike {
     subtle: crypto.subtle,
     verifier: createNodeVerifier(),
     withSigning: withNodeSigning,
-    sharesMemory: true,
+    isHeadless: true,
     // Node runs these callbacks after the promises of the present task, without a turn of the event loop.
     defer: (run) => queueMicrotask(() => process.nextTick(run)),
     post: (message) => here.postMessage(message, []),

@@ -32,6 +32,8 @@ export interface Tracer extends Watch {
   follow(node: NodeState): void;
   /** Records the mempool changes batched since the last call: the new transactions and the mempool's size. */
   settle(): void;
+  /** If false, only messages with a checked signature are recorded: the view needs no others. */
+  recordsAllMessages: boolean;
   /** Called for each recorded event. */
   onEvent: ((event: TraceEvent) => void) | null;
   /** Called when there are batched changes for `settle` to record. */
@@ -72,6 +74,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       return base;
     },
     events,
+    recordsAllMessages: true,
     onEvent: null,
     onGathered: null,
     record,
@@ -92,7 +95,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       for (const fact of followed(node, note)) record(fact);
     },
     message(passage) {
-      if (node === null) return;
+      if (node === null || (passage.verified === null && !tracer.recordsAllMessages)) return;
       record(messageFact(node, passage, wallMs()));
       if (passage.direction === "in") cause = seq;
     },

@@ -23,13 +23,16 @@ export interface Batches {
   close(): void;
 }
 
-/** @param onlySnapshots for a page in the same thread: a snapshot then costs nothing, and saves applying each event twice */
+/**
+ * @param isHeadless the session is in this thread and shows no events. It gets only snapshots, which cost nothing there,
+ * and the trace lists all messages only while a script watches them.
+ */
 export function createBatches(
   tracer: Tracer,
   clock: Clock,
   defer: Defer,
   post: (message: FromNode) => void,
-  onlySnapshots = false,
+  isHeadless = false,
 ): Batches {
   let waiting: TraceEvent[] = [];
   let gap = true; // The first batch is a snapshot.
@@ -55,13 +58,14 @@ export function createBatches(
 
   tracer.onEvent = (event) => {
     if (watched.has(event.type)) told(event);
-    if (onlySnapshots || waiting.push(event) > BACKLOG_MAX) {
+    if (isHeadless || waiting.push(event) > BACKLOG_MAX) {
       waiting = [];
       gap = true;
     }
     schedule();
   };
   tracer.onGathered = schedule;
+  tracer.recordsAllMessages = !isHeadless;
   schedule();
   return {
     drawn() {
@@ -80,6 +84,7 @@ export function createBatches(
     },
     watch(types) {
       watched = new Set(types);
+      tracer.recordsAllMessages = !isHeadless || watched.has("message");
     },
     close() {
       cancel?.();

@@ -35,8 +35,8 @@ export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   readonly openMesh: (port: Port) => OpenMesh;
   /** Default: WebCrypto. */
   readonly verifier?: Verifier;
-  /** True if messages to the page are not copied. */
-  readonly sharesMemory?: boolean;
+  /** True in a Node process, which has no page that shows or replays the trace. */
+  readonly isHeadless?: boolean;
 }
 
 interface Host {
@@ -79,7 +79,7 @@ export async function createHost(
   const host: Host = {
     platform,
     tracer,
-    batches: createBatches(tracer, clock, platform.defer, post, platform.sharesMemory),
+    batches: createBatches(tracer, clock, platform.defer, post, platform.isHeadless),
     links,
     opened,
     lobby: createLobby(open, opened, verifier, wallMs),
@@ -92,6 +92,7 @@ export async function createHost(
       // An archive reads every block from this store, and may be any number of blocks behind.
       keep: open.inOrder ? undefined : open.keep,
       submitter: open.submitter,
+      isRecorded: !platform.isHeadless,
       messageVerifier: createMessageVerifier(verifier, curve),
       clock,
       tracer,

@@ -39,6 +39,8 @@ export interface StartDeps {
   readonly clock: Clock;
   readonly link: Link;
   readonly tracer: Tracer;
+  /** Whether inputs are recorded for a replay. Default: true. */
+  readonly isRecorded?: boolean;
   readonly onStop: (stop: Stop) => void;
   readonly injector: FaultInjector;
   /** Its key may sign twice. */
@@ -87,7 +89,6 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     stopWatching();
     onStop(stop);
   };
-  const recorder = createRecorder(() => tracer.view.seq);
   const runner = createRunner({
     node,
     store,
@@ -102,7 +103,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
         if (reason === "replaced") deps.onReplaced();
       },
     },
-    recorder,
+    ...(deps.isRecorded !== false && { recorder: createRecorder(() => tracer.view.seq) }),
     onStop: stopped,
     interference,
   });

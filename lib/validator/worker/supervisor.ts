@@ -33,6 +33,8 @@ export interface SupervisorDeps {
   readonly inOrder: boolean;
   readonly keep?: Keep | undefined;
   readonly submitter?: SubmitterProof | undefined;
+  /** Whether inputs are recorded for a replay. Default: true. */
+  readonly isRecorded?: boolean;
   readonly messageVerifier: MessageVerifier;
   readonly clock: Clock;
   readonly tracer: Tracer;
@@ -185,6 +187,7 @@ async function run(
     name: supervisor.deps.name,
     checkpoint: supervisor.deps.checkpoint,
     inOrder: supervisor.deps.inOrder,
+    isRecorded: supervisor.deps.isRecorded ?? true,
     keep: supervisor.deps.keep,
     submitter: supervisor.deps.submitter ?? null,
     onReplaced: () => void opened.retire?.(),
