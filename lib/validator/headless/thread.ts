@@ -17,7 +17,7 @@ export function spawnHere(seats: Seats): WorkerLike {
     withSigning: withNodeSigning,
     isHeadless: true,
     // Node runs these callbacks after the promises of the present task, without a turn of the event loop.
-    defer: (run) => queueMicrotask(() => process.nextTick(run)),
+    defer: (run) => void Promise.resolve(run).then(process.nextTick),
     post: (message) => here.postMessage(message, []),
   });
   here.onmessage = ({ data }) => served.receive(data);

@@ -24,6 +24,8 @@ const HALF = TRACE_EVENTS_MAX / 2;
 
 export interface Tracer extends Watch {
   readonly view: View;
+  /** The number of the last event. */
+  seq(): number;
   readonly events: readonly TraceEvent[];
   /** The view before the first retained event. Applying the retained events to it gives the current view. */
   readonly base: View;
@@ -47,7 +49,9 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
   let base = first;
   /** Snapshots of the view, taken whenever half of the event limit was added. Each later becomes `base`. */
   const heads: View[] = [];
+  /** The view is brought up to date when it is read, because many events at once cost less than one at a time. */
   let view = first;
+  const unapplied: TraceEvent[] = [];
   let seq = first.seq;
   /** The event of the message being handled. It is the cause of all events recorded meanwhile. */
   let cause: number | null = null;
@@ -56,8 +60,8 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
   function record(fact: TraceFact): void {
     const event: TraceEvent = { ...fact, seq: ++seq, at: wallMs(), causeSeq: fact.type === "message" ? null : cause };
     events.push(event);
-    view = reduce(view, event);
-    if (events.length % HALF === 0) heads.push(view);
+    unapplied.push(event);
+    if (events.length % HALF === 0) heads.push(tracer.view);
     // Drop many events at once, because each removal from the front copies the whole array.
     if (events.length > TRACE_EVENTS_MAX + HALF) {
       events.splice(0, HALF);
@@ -68,8 +72,10 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
 
   const tracer: Tracer = {
     get view() {
+      for (const event of unapplied.splice(0)) view = reduce(view, event);
       return view;
     },
+    seq: () => seq,
     get base() {
       return base;
     },

@@ -99,7 +99,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
   const sights = createSights({ ...page, nowMs: platform.nowMs });
   const looks = createPageMessages("look", page);
   if (seatKey !== null) reportLinks(mesh, signaling);
-  const stop = relay(mesh, toWorker, queueMicrotask);
+  const stop = relay(mesh, toWorker, (run) => void Promise.resolve().then(run));
   return {
     mesh,
     sights,

@@ -103,7 +103,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
         if (reason === "replaced") deps.onReplaced();
       },
     },
-    ...(deps.isRecorded !== false && { recorder: createRecorder(() => tracer.view.seq) }),
+    ...(deps.isRecorded !== false && { recorder: createRecorder(tracer.seq) }),
     onStop: stopped,
     interference,
   });
