@@ -3,7 +3,17 @@ import { describe, expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { createFetcher, due, FETCH_RETRY_MS, type Fetcher, forgetAnnounced, forgetHolder, got, want } from "./fetcher";
+import {
+  createFetcher,
+  DELIVERING_MAX_MS,
+  due,
+  FETCH_RETRY_MS,
+  type Fetcher,
+  forgetAnnounced,
+  forgetHolder,
+  got,
+  want,
+} from "./fetcher";
 
 const [A, B, C] = ["a", "b", "c"].map((name) => hashOf<TxId>(name)) as [TxId, TxId, TxId];
 const peer = (name: string): PeerId => name as PeerId;
@@ -14,6 +24,20 @@ const asked = (fetcher: Fetcher<TxId>, nowMs: number, anyone = ""): string =>
   [...due(fetcher, nowMs, peers(anyone))].map(([to, ids]) => `${to}${ids.length}`).join(" ");
 
 describe("P23: what is wanted", () => {
+  test("is not requested again while its holder keeps delivering, unless a block needs it or it takes too long", () => {
+    const fetcher = createFetcher<TxId>();
+    for (const id of [A, B]) want(fetcher, id, peers("xy"), false);
+    const askedAfterDelivery = (nowMs: number): string => {
+      fetcher.deliveredAtMs.set(peer("x"), nowMs - 1);
+      return asked(fetcher, nowMs);
+    };
+    expect([asked(fetcher, 0), askedAfterDelivery(2 * FETCH_RETRY_MS)]).toEqual(["x2", ""]);
+    want(fetcher, A, [], true);
+    expect(askedAfterDelivery(3 * FETCH_RETRY_MS)).toBe("y1");
+    got(fetcher, A);
+    expect([askedAfterDelivery(DELIVERING_MAX_MS - 1), askedAfterDelivery(DELIVERING_MAX_MS)]).toEqual(["", "y1"]);
+  });
+
   test("is requested from another holder when the announcements of the first one are dropped", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B]) want(fetcher, id, peers("x"), false);

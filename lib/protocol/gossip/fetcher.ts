@@ -9,6 +9,8 @@ export interface Fetcher<Id extends string> {
   readonly wants: Map<Id, Want>;
   /** Per peer, the number of wants that it announced first and no block needs. */
   readonly announced: Map<PeerId, number>;
+  /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
+  readonly deliveredAtMs: Map<PeerId, number>;
 }
 
 interface Want {
@@ -32,6 +34,11 @@ export const FETCH_RETRY_MS = 400;
 const RETRY_PER_WANT_MS = 3;
 /** Maximal time between two requests for an id. */
 const RETRY_MAX_MS = 30_000;
+/**
+ * Large transactions queue at their holder, and a second request would only lengthen that queue. So a request that no block
+ * depends on waits while its holder keeps delivering, but not longer than this.
+ */
+export const DELIVERING_MAX_MS = 5_000;
 /** Ids that no block needs are dropped after this many requests. */
 const ATTEMPTS_MAX = 5;
 /**
@@ -42,7 +49,11 @@ const WANTS_PER_ANNOUNCER_MAX = 4_096;
 /** Holders kept from announcements. For needed ids `due` adds all connected peers one by one, at most 72. */
 const HOLDERS_MAX = 8;
 
-export const createFetcher = <Id extends string>(): Fetcher<Id> => ({ wants: new Map(), announced: new Map() });
+export const createFetcher = <Id extends string>(): Fetcher<Id> => ({
+  wants: new Map(),
+  announced: new Map(),
+  deliveredAtMs: new Map(),
+});
 
 /** Records that `id` is wanted and that `holders` may have it. If it is `needed`, no limit applies. */
 export function want<Id extends string>(
@@ -93,6 +104,7 @@ export function forgetAnnounced<Id extends string>(fetcher: Fetcher<Id>, peer: P
 export function forgetHolder<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId): void {
   for (const wanted of fetcher.wants.values()) dropHolder(fetcher, wanted, peer);
   fetcher.announced.delete(peer);
+  fetcher.deliveredAtMs.delete(peer);
 }
 
 function dropHolder<Id extends string>(fetcher: Fetcher<Id>, wanted: Want, peer: PeerId): void {
@@ -115,6 +127,7 @@ export function due<Id extends string>(
   for (const [id, wanted] of fetcher.wants) {
     const many = wanted.needed ? needed : (fetcher.announced.get(wanted.announcer as PeerId) ?? 0);
     if (wanted.askedAtMs !== null && nowMs - wanted.askedAtMs < retryMs(wanted.attempts, many)) continue;
+    if (isOnItsWay(fetcher, wanted, nowMs)) continue;
     if (wanted.askedAtMs !== null) rotate(wanted.holders);
     // The known holders may be gone or lying, so in the end every peer is asked.
     if (wanted.needed && wanted.attempts >= wanted.holders.length) addOneOf(anyone, wanted.holders);
@@ -131,6 +144,15 @@ export function due<Id extends string>(
     else ids.push(id);
   }
   return requests;
+}
+
+function isOnItsWay<Id extends string>(
+  fetcher: Fetcher<Id>,
+  { needed, askedAtMs, holders }: Want,
+  nowMs: number,
+): boolean {
+  if (needed || askedAtMs === null || nowMs - askedAtMs >= DELIVERING_MAX_MS || holders[0] === undefined) return false;
+  return nowMs - (fetcher.deliveredAtMs.get(holders[0]) ?? Number.NEGATIVE_INFINITY) < FETCH_RETRY_MS;
 }
 
 const retryMs = (attempts: number, many: number): number =>

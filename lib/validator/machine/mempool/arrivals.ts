@@ -49,6 +49,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     }
     const id = txIdOf(node.table.networkId, tx);
     const predecessor = isAllowed ? (message.after?.[i] ?? unnamed) : "none";
+    if (node.txWants.wants.has(id) && node.peers.has(from))
+      node.txWants.deliveredAtMs.set(from, context.now.monotonicMs);
     if (endsRequest(node, from, id)) got(node.txWants, id);
     supplyBody(context, id, tx);
     const isNew = pooledTx(node.pool, id) === undefined && predecessor !== "unknown";
