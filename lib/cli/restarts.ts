@@ -4,9 +4,23 @@ import { IS_PACKAGE, programArgs, ROOT } from "./tools";
 
 export type RestartedCommand = "validator" | "gateway" | "devnet";
 
+/**
+ * A validator runs thousands of small functions, each a few times per block. Node 20 interprets them for minutes, or spends
+ * a sixth of the CPU time on optimizing them. Its baseline compiler is the better choice until a function is really hot.
+ * Later versions of Node have a middle tier, and lack some of these flags.
+ */
+const COMPILER_FLAGS = process.versions.v8.startsWith("11.")
+  ? ["--always-sparkplug", "--no-lazy-feedback-allocation", "--interrupt-budget=300000"]
+  : [];
+/** Pending transactions survive a small young generation, and waking helper threads costs more than such a collection. */
+const HEAP_FLAGS = ["--min-semi-space-size=16", "--no-parallel-scavenge"];
+
 /** The arguments that make Node run the command. */
-export const commandArgs = (command: RestartedCommand): readonly string[] =>
-  IS_PACKAGE ? [resolve(ROOT, "cli.mjs"), command] : programArgs(`lib/cli/commands/${command}.ts`);
+export const commandArgs = (command: RestartedCommand): readonly string[] => [
+  ...COMPILER_FLAGS,
+  ...HEAP_FLAGS,
+  ...(IS_PACKAGE ? [resolve(ROOT, "cli.mjs"), command] : programArgs(`lib/cli/commands/${command}.ts`)),
+];
 
 export interface Restarts {
   /** The number of runs that have ended. */
