@@ -54,7 +54,7 @@ export function createTap(): Tap {
         here.postMessage((data as MeshToNode[]).flatMap((event) => inwards(state, event)));
       here.onmessage = ({ data }) => {
         const batch = (data as NodeToMesh[]).flatMap((command) => outwards(state, tap, command));
-        if (batch.length > 0) links.postMessage(batch);
+        if (batch.length > 0) links.postMessage(batch, []);
       };
       return validators;
     },
@@ -62,7 +62,10 @@ export function createTap(): Tap {
       tap.sayBytes(to, [(state.sight?.wire ?? createWire(0)).encode(message)], lane),
     sayBytes(to, messages, lane) {
       for (const { length } of messages) state.owedBytes += length;
-      state.links?.postMessage(messages.map((bytes) => ({ type: "send", to, priority: lane, bytes })));
+      state.links?.postMessage(
+        messages.map((bytes) => ({ type: "send", to, priority: lane, bytes })),
+        [],
+      );
     },
   };
   return tap;

@@ -165,7 +165,7 @@ function open(end: End, channel: SealedChannel, sealed: Bytes): void {
   const plain = channel.open(end.opened + 1, sealed);
   if (plain === null) return fail(end, "a relayed message was lost or modified");
   end.opened++;
-  const content = plain.slice(1);
+  const content = plain.subarray(1);
   if (plain[0] === SEALED.end) return fail(end, "closed by the peer");
   if (plain[0] === SEALED.read) return onRead(end, content);
   end.readBytes += content.length;
@@ -179,7 +179,7 @@ function open(end: End, channel: SealedChannel, sealed: Bytes): void {
 
 function onRead(end: End, content: Bytes): void {
   const before = end.unreadBytes;
-  const bytes = content.length === 4 ? new DataView(content.buffer).getUint32(0) : 0;
+  const bytes = content.length === 4 ? new DataView(content.buffer, content.byteOffset).getUint32(0) : 0;
   end.unreadBytes = Math.max(0, before - bytes);
   if (before > BUFFER_LOW_BYTES && end.unreadBytes <= BUFFER_LOW_BYTES) end.events.drained();
 }

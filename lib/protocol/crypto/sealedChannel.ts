@@ -47,15 +47,19 @@ export function createChannelHalf(secret: Bytes): ChannelHalf {
 }
 
 const channel = (outgoing: Bytes, incoming: Bytes): SealedChannel => ({
-  seal: (number, message) => new Uint8Array(aead(outgoing, nonceOf(number)).encrypt(message)),
+  seal: (number, message) => asBytes(aead(outgoing, nonceOf(number)).encrypt(message)),
   open(number, sealed) {
     try {
-      return new Uint8Array(aead(incoming, nonceOf(number)).decrypt(sealed));
+      return asBytes(aead(incoming, nonceOf(number)).decrypt(sealed));
     } catch {
       return null;
     }
   },
 });
+
+/** A plain view of the same memory. Node returns a Buffer, whose `slice` does not copy. */
+const asBytes = ({ buffer, byteOffset, length }: Uint8Array): Bytes =>
+  new Uint8Array(buffer as ArrayBuffer, byteOffset, length);
 
 const CIPHER = "chacha20-poly1305";
 const TAG = { authTagLength: SEAL_BYTES };

@@ -219,14 +219,17 @@ function release({ wires, unused }: State, way: string): void {
 }
 
 function readMessages(socket: Socket, hear: (id: ConnectionId, message: Bytes) => void): void {
-  let rest: Buffer = Buffer.alloc(0);
-  socket.on("data", (bytes: Buffer) => {
+  let rest = Buffer.alloc(0);
+  socket.on("data", (bytes: Buffer<ArrayBuffer>) => {
     rest = rest.length === 0 ? bytes : Buffer.concat([rest, bytes]);
     while (rest.length >= HEADER_BYTES) {
       const endAt = HEADER_BYTES + rest.readUInt32BE();
       if (endAt > HEADER_BYTES + MESSAGE_BYTES_MAX) return void socket.destroy();
       if (rest.length < endAt) return;
-      hear(rest.toString("hex", 4, HEADER_BYTES), new Uint8Array(rest.subarray(HEADER_BYTES, endAt)));
+      hear(
+        rest.toString("hex", 4, HEADER_BYTES),
+        new Uint8Array(rest.buffer, rest.byteOffset + HEADER_BYTES, endAt - HEADER_BYTES),
+      );
       rest = rest.subarray(endAt);
     }
   });
