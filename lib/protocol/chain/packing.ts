@@ -23,8 +23,10 @@ export interface Part<T> {
   read(reader: Reader): T;
 }
 
-/** Most messages fit; a larger one makes the buffer grow, and the next begins with a small one again. */
+/** Most messages fit; a larger one makes the buffer grow. */
 const SCRATCH_BYTES = 16 * 1024;
+/** A grown buffer is used again, up to this size. */
+const KEPT_BYTES_MAX = 1024 * 1024;
 /** Null while a value is being written: one that is written meanwhile gets a buffer of its own. */
 let scratch: Uint8Array | null = new Uint8Array(SCRATCH_BYTES);
 
@@ -34,12 +36,12 @@ export const pack = <T>(part: Part<T>, value: T): Bytes => packed(part, value, (
 export function packed<T, R>(part: Part<T>, value: T, use: (bytes: Uint8Array) => R): R {
   const own = scratch ?? new Uint8Array(SCRATCH_BYTES);
   scratch = null;
+  const writer: Writer = { bytes: own, at: 0 };
   try {
-    const writer: Writer = { bytes: own, at: 0 };
     part.write(writer, value);
     return use(writer.bytes.subarray(0, writer.at));
   } finally {
-    scratch = own;
+    scratch = writer.bytes.length <= KEPT_BYTES_MAX ? writer.bytes : own;
   }
 }
 
