@@ -27,5 +27,8 @@ test.each<readonly [StorageError["code"], string]>([
   const wish = { type: "return", signingKey: "ab".repeat(32) as PublicKey } as const;
   served.receive({ type: "open", roomCode: "R00MC0DE", networkId: null, wish, mesh: port1 });
   await vi.waitFor(() => expect(told).toMatchObject([{ type: "failed", code: reported }]));
+  served.receive({ type: "close" });
+  await new Promise((resolve) => setTimeout(resolve));
+  expect(told).toHaveLength(1);
   port2.close();
 });

@@ -21,8 +21,9 @@ type About = Omit<Platform, "clock" | "nowMs" | "openMesh">;
 
 export function serveHost(about: About): Served {
   const platform = platformOf(about);
-  let host: Promise<(message: ToNode) => Promise<void>> | null = null;
-  function fail(reason: unknown): void {
+  /** Has no handler if the seat did not open. That failure is reported once, because the page answers it with `close`. */
+  let host: Promise<((message: ToNode) => Promise<void>) | undefined> | null = null;
+  function fail(reason: unknown): undefined {
     platform.post({
       type: "failed",
       code: failureOf(reason),
@@ -31,8 +32,8 @@ export function serveHost(about: About): Served {
   }
   return {
     receive(message) {
-      if (message.type === "open") host ??= createHost(message, platform);
-      void host?.then((handle) => handle(message)).catch(fail);
+      if (message.type === "open") host ??= createHost(message, platform).catch(fail);
+      void host?.then((handle) => handle?.(message)).catch(fail);
     },
     fail,
   };
