@@ -112,7 +112,9 @@ export async function startCometBft(program: string, overrides: Settings): Promi
         "p2p.laddr": `tcp://${p2p(i)}`,
       });
       const args = ["node", "--home", home, "--proxy_app", "kvstore", "--p2p.persistent_peers", others.join(",")];
-      nodes.push(endWithUs(spawn(program, args, { env: { ...process.env, ...env }, stdio: "ignore" }), "SIGKILL"));
+      nodes.push(
+        endWithUs(spawn(program, args, { env: { ...process.env, ...GO_RUNTIME, ...env }, stdio: "ignore" }), "SIGKILL"),
+      );
     }
     await firstBlock(`http://${rpc(0)}/status`, nodes);
     return { urls: homes.map((_, i) => `ws://${rpc(i)}/websocket`), stop };
@@ -122,17 +124,21 @@ export async function startCometBft(program: string, overrides: Settings): Promi
   }
 }
 
+/** Four nodes share the CPUs, so each is faster with one thread and fewer garbage collections. */
+const GO_RUNTIME = { GOMAXPROCS: "1", GOGC: "800" };
+
 /** docs/internals/benchmarks.md lists these settings. */
 const SETTINGS = {
   "consensus.timeout_commit": "0s",
   "consensus.skip_timeout_commit": "true",
-  "consensus.peer_gossip_sleep_duration": "5ms",
+  "consensus.peer_gossip_sleep_duration": "2ms",
   // The default holds every message for up to 100 ms on each hop, which alone makes a block take about 400 ms.
   "p2p.flush_throttle_timeout": "1ms",
   "p2p.send_rate": "512000000",
   "p2p.recv_rate": "512000000",
   "p2p.max_packet_msg_payload_size": "65536",
   "tx_index.indexer": "null",
+  "storage.discard_abci_responses": "true",
   "mempool.recheck": "false",
   "mempool.size": "100000",
   "mempool.cache_size": "200000",
