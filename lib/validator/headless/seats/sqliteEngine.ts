@@ -31,7 +31,7 @@ interface Connection {
 
 interface Statement {
   run(parameters: readonly Value[]): unknown;
-  /** Reads on this thread. It leaves the statement at the row, which keeps the statement's transaction open. */
+  /** Reads the first row on this thread, and resets the statement unless the read fails. */
   get(parameters: readonly Value[]): Row | undefined;
   /** Reads to the end, after a switch to another thread. */
   all(parameters: readonly Value[]): Promise<readonly Row[]>;
@@ -96,11 +96,10 @@ interface Records {
 
 async function createRecords(database: Connection): Promise<Records> {
   const [one, many, keys, last, put, remove, begin] = await Promise.all([
-    database.prepare("select value from records where tbl = ? and key = ?"),
+    prepareFirst(database, "select value from records where tbl = ? and key = ?"),
     database.prepare(`select key, value from records ${WITHIN} order by key limit ?`),
-    database.prepare(`select json_group_array(key) as key from (select key from records ${WITHIN} order by key)
-      having count(*) > 0`),
-    database.prepare(`select key from records ${WITHIN} order by key desc limit 1`),
+    prepareFirst(database, `select json_group_array(key) as key from (select key from records ${WITHIN} order by key)`),
+    prepareFirst(database, `select key from records ${WITHIN} order by key desc limit 1`),
     database.prepare("insert into records values (?, ?, ?) on conflict do update set value = excluded.value"),
     database.prepare(`delete from records ${WITHIN}`),
     database.prepare("begin"),
@@ -111,15 +110,15 @@ async function createRecords(database: Connection): Promise<Records> {
   return {
     reader: {
       async get(table, key) {
-        const row = firstRow(one, table, key);
+        const row = await one(table, key);
         return row && bytesOf(row);
       },
       async entries(table, { from, until }, countMax = -1) {
         const found = await rows(many, table, from, until, countMax);
         return found.map((row) => ({ key: row.key, value: bytesOf(row) }));
       },
-      keys: async (table, { from, until }) => JSON.parse(firstRow(keys, table, from, until)?.key ?? "[]"),
-      lastKey: async (table, { from, until }) => firstRow(last, table, from, until)?.key,
+      keys: async (table, { from, until }) => JSON.parse((await keys(table, from, until))?.key ?? "[]"),
+      lastKey: async (table, { from, until }) => (await last(table, from, until))?.key,
     },
     begin: () => void begin.run([]),
     change(change) {
@@ -129,12 +128,20 @@ async function createRecords(database: Connection): Promise<Records> {
   };
 }
 
-/** A vote waits for several small reads, and a switch of threads costs more than such a read. */
-function firstRow(statement: Statement, table: string, ...rest: readonly Value[]): Row | undefined {
-  const row = statement.get([table, ...rest]);
-  // No table has an empty name, so this runs the statement to its end.
-  if (row !== undefined) statement.get(["", ...rest]);
-  return row;
+/**
+ * Returns a function that reads a query's first row on this thread. A vote waits for several small reads, and a switch of
+ * threads costs more than such a read.
+ */
+async function prepareFirst(database: Connection, sql: string) {
+  let ready: Statement | null = await database.prepare(sql);
+  return async (...parameters: readonly Value[]): Promise<Row | undefined> => {
+    const statement = ready ?? (await database.prepare(sql));
+    // After a failed read, the statement would ignore new parameters and read the same record again.
+    ready = null;
+    const row = statement.get(parameters);
+    ready = statement;
+    return row;
+  };
 }
 
 const bytesOf = ({ value }: Row): Bytes => new Uint8Array(value);
