@@ -80,6 +80,23 @@ test.each(SESSION_STORIES)(
   2 * TIMEOUT_MS,
 );
 
+test("a message that is sent just before hanging up still arrives", async () => {
+  const heard: number[] = [];
+  const wires: Wires = (await openPort()).open({
+    message(id, way, [byte = 0]) {
+      heard.push(byte);
+      if (byte !== 1) return;
+      wires.send(way, id, Uint8Array.of(2));
+      wires.hangUp(way);
+    },
+    lost: () => void heard.push(0),
+  });
+  // A process answers like this when it has called its own address.
+  wires.send(wires.call(`127.0.0.1:${wires.addresses.split(" ")[0]}`), ID, Uint8Array.of(1));
+  await until(() => heard.filter((byte) => byte === 0).length === 2);
+  expect(heard).toEqual([1, 0, 2, 0]);
+});
+
 describe("a stranger", () => {
   async function knock(bytes: Uint8Array) {
     const heard: string[] = [];

@@ -204,7 +204,10 @@ function send({ wires, unused }: State, way: string, id: ConnectionId, message: 
 
 /** Closes a connection at once, and reports it as lost. */
 function hangUp({ wires, unused, events }: State, way: string): void {
-  wires.get(way)?.socket.destroy();
+  const socket = wires.get(way)?.socket;
+  // Destroying a corked socket would discard the messages of this task.
+  socket?.uncork();
+  socket?.destroy();
   unused.delete(way);
   if (wires.delete(way)) events.lost(way);
 }
