@@ -31,5 +31,14 @@ interface Realm {
 // biome-ignore lint/style/noRestrictedGlobals: only deterministic functions are taken from the platform.
 const { process } = globalThis as unknown as Realm;
 
-export const nodeCrypto = process?.getBuiltinModule?.("node:crypto");
-export const nodeZlib = process?.getBuiltinModule?.("node:zlib");
+function builtin<Name extends keyof Modules>(name: Name): Modules[Name] | undefined {
+  try {
+    return process?.getBuiltinModule?.(name);
+  } catch {
+    // The edge runtime of Next.js has this function, but throws when it is called.
+    return undefined;
+  }
+}
+
+export const nodeCrypto = builtin("node:crypto");
+export const nodeZlib = builtin("node:zlib");

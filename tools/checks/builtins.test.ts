@@ -1,5 +1,5 @@
 /** Browsers run the JavaScript implementations and Node runs its native ones, so the two must agree. */
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { afterEach, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 
@@ -32,4 +32,14 @@ test("hashes, checksums and sealed messages are the same with and without Node's
     expect(ada.open(length, ben.seal(length, bytes))).toEqual(bytes);
     for (const end of [ada, ben]) expect(end.open(length, bytes)).toBeNull();
   }
+});
+
+test("hashing works in a runtime that refuses Node's modules, as the edge runtime of Next.js does", async () => {
+  vi.resetModules();
+  const refusing = vi.spyOn(process, "getBuiltinModule").mockImplementation(() => {
+    throw new Error("A Node.js API is used which is not supported in the Edge Runtime.");
+  });
+  const { sha256 } = await import("@/lib/protocol/crypto/hash").finally(() => refusing.mockRestore());
+  const bytes = random(70);
+  expect(sha256(bytes)).toEqual(new Uint8Array(createHash("sha256").update(bytes).digest()));
 });
