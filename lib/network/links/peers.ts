@@ -251,12 +251,13 @@ function settle(set: PeerSet): void {
   for (const [session, atMs] of asked) if (nowMs - atMs >= ASKED_MS) giveUpAsking(set, session);
   const connections = [...set.connections.values()];
   const own = sessionsOf(connections.filter(({ purpose }) => purpose === "wanted"));
+  const connected = sessionsOf(connections.filter(({ peerLink }) => peerLink.health === "well"));
   const targets = wanted(deps.self, current(set.roster), {
     isLinked: (session) => asked.has(session) || own.has(session),
+    isUp: (session) => connected.has(session),
     mayTry: (member) => isDue(dials, keyOf(member), nowMs),
     failures: (member) => failuresOf(dials, keyOf(member)),
   });
-  const connected = sessionsOf(connections.filter(({ peerLink }) => peerLink.health === "well"));
   const lacking = targets.filter(({ session }) => !connected.has(session));
   for (const session of [...missing.keys()])
     if (!lacking.some((member) => member.session === session)) missing.delete(session);

@@ -8,7 +8,7 @@ const id = (at: number): SessionId => at.toString(16).padStart(64, "0") as Sessi
 const free = (): boolean => false;
 const inUse = (): boolean => true;
 /** Nobody has a link, and nobody failed to answer yet. */
-const FRESH = { isLinked: free, mayTry: inUse, failures: () => 0 };
+const FRESH = { isLinked: free, isUp: free, mayTry: inUse, failures: () => 0 };
 
 /** Sessions 1 … seats are seats, those behind them observers. */
 function roster(seats: number, observers: number) {
@@ -153,10 +153,33 @@ describe("an observer", () => {
   });
 });
 
-test("an observer that links with all wants every seat, and other observers only while it has few links", () => {
+describe("an observer that links with all", () => {
   const members = current(roster(7, 5));
   const self = { ...observer(8), linksWithAll: true };
-  expect(sessions(wanted(self, members, FRESH)).sort()).toEqual([1, 2, 3, 4, 5, 6, 7].map(id));
-  const noSeatAnswers = { ...FRESH, mayTry: ({ seatKey }: Member) => seatKey === null, failures: () => 1 };
-  expect(wanted(self, members, noSeatAnswers)).toHaveLength(LINKS_WANTED);
+
+  test("wants every seat once it has a link", () => {
+    const isUp = (session: SessionId): boolean => session === id(2);
+    const targets = wanted(self, members, { ...FRESH, isLinked: isUp, isUp });
+    expect(sessions(targets).sort()).toEqual([1, 2, 3, 4, 5, 6, 7].map(id));
+  });
+
+  test("reaches another observer if all seats are full, however its dials to the seats overlap", () => {
+    const crowd = current(roster(64, 5));
+    const isUp = (session: SessionId): boolean => session > id(64) && dials.includes(session);
+    const failed: SessionId[] = [];
+    let dials: SessionId[] = [];
+    for (let step = 0; step < 200 && !dials.some(isUp); step++) {
+      // The oldest dial goes unanswered, and its seat may be tried again ten steps later.
+      failed.push(...dials.splice(0, 1));
+      dials = sessions(
+        wanted({ ...self, session: id(99) }, crowd, {
+          isUp,
+          isLinked: (session) => dials.includes(session),
+          mayTry: ({ session }) => !failed.slice(-10).includes(session),
+          failures: ({ session }) => failed.filter((each) => each === session).length,
+        }),
+      ).sort((a, b) => Number(dials.includes(b)) - Number(dials.includes(a)) || dials.indexOf(a) - dials.indexOf(b));
+    }
+    expect(dials.some(isUp)).toBe(true);
+  });
 });

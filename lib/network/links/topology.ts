@@ -10,7 +10,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import type { Member } from "./roster";
 
-/** As many links as everybody tries to have, and an observer at most. */
+/** As many links as everybody tries to have, and an observer at most, unless it links with all seats. */
 export const LINKS_WANTED = 3;
 /** Peers of each {@link Standing} without a seat that one tab accepts links from. */
 export const SERVED_MAX = 8;
@@ -37,6 +37,8 @@ export interface Self {
 interface Known {
   /** Whether there is a link or a dial that this tab started. */
   readonly isLinked: (session: SessionId) => boolean;
+  /** Whether there is a working link. */
+  readonly isUp: (session: SessionId) => boolean;
   /** Whether the peer is not in backoff. */
   readonly mayTry: (member: Member) => boolean;
   /** Dials that failed since the last stable link. */
@@ -72,9 +74,12 @@ function wantedByObserver(self: Self, others: readonly Member[], known: Known): 
   // A full seat does not answer. Once a dial to a seat has failed, try one seat at a time and observers besides: in a
   // crowded room all seats are full, but after an outage only seats may be reachable.
   const isCrowded = others.some((member) => member.seatKey !== null && known.failures(member) > 0);
-  const inTurn = isCrowded ? [...seats.slice(0, 1), ...watchers, ...seats.slice(1)] : [...seats, ...watchers];
+  const first = kept.some(({ seatKey, session }) => seatKey !== null && !known.isUp(session)) ? 0 : 1;
+  const inTurn = isCrowded ? [...seats.slice(0, first), ...watchers, ...seats.slice(first)] : [...seats, ...watchers];
   const added = inTurn.slice(0, Math.max(0, LINKS_WANTED - kept.length));
-  return [...kept, ...new Set(self.linksWithAll ? [...added, ...seats] : added)];
+  // The first link comes first: unanswered dials to many full seats would leave no room for a dial to an observer.
+  const wantsAll = self.linksWithAll && kept.some(({ session }) => known.isUp(session));
+  return [...kept, ...new Set(wantsAll ? [...added, ...seats] : added)];
 }
 
 /** Those who lack a link and may be tried, in the order in which to try them. */
