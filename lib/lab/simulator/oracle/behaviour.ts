@@ -80,3 +80,11 @@ function judgeAnswer(
     if (!sent) fail("P13", `host ${host.index} keeps the nullification of ${current.height}/${round} from ${from}`);
   }
 }
+
+/** P19: counts both ways in which an observer's new transactions reach the validators. */
+export function markForwarding(world: World, { node }: Host, input: NodeInput): void {
+  if (input.type !== "lookedUp" || input.purpose.type !== "deliver" || !node || node.core.seat === null) return;
+  const { from, toAll } = input.purpose;
+  if (toAll) mark(world, "an observer sent transactions to all validators itself");
+  else if (node.peers.get(from)?.seat === null) mark(world, "an observer left the forwarding to the validators");
+}

@@ -73,6 +73,8 @@ export const MARKS = [
   "a latecomer caught up",
   "an observer followed to the end",
   "an observer's submission became final",
+  "an observer sent transactions to all validators itself",
+  "an observer left the forwarding to the validators",
   "a seat was handed over by click",
   "a seat was taken over after an absence",
   "a seat was added",

@@ -11,7 +11,7 @@ import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { StandDownReason } from "@/lib/protocol/consensus/effect";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
-import { type Before, judgeBehaviour, lookBefore } from "./behaviour";
+import { type Before, judgeBehaviour, lookBefore, markForwarding } from "./behaviour";
 import { judgeBounds } from "./bounds";
 import { judgeCertificate } from "./certificates";
 import { judgeDisks, judgeFinal, judgeFound } from "./chain";
@@ -74,6 +74,7 @@ export const observe = {
     if (input.type === "message") noteHeard(world, host, input.message);
     noteVoice(world, host, input);
     markStaleGossip(world, host, input);
+    markForwarding(world, host, input);
     return { seen: look(host, input), behaviour: lookBefore(world, host, input) };
   },
 
