@@ -1,8 +1,13 @@
-/** An archive that is ahead of its observer's store, as after a crash. */
+/** The archive across restarts. After a crash it can be ahead of its observer's store. */
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { ok } from "@/lib/base/result";
+import { genesisBlockId } from "@/lib/protocol/chain/ids";
+import type { TraceEvent } from "@/lib/trace/trace";
 import { createArchiving, onFinal, startArchiving } from "./archiving";
-import { startTestGateway } from "./testing/testGateway";
+import { createAttendance } from "./attendance";
+import { serveTable } from "./servedTable";
+import { startTestGateway, type TestGateway } from "./testing/testGateway";
 
 test("P24: the table halts if the observer finalizes another block than the archive has", async () => {
   const gateway = await startTestGateway();
@@ -26,4 +31,62 @@ test("P24: the table halts if the observer finalizes another block than the arch
   expect(restarted.isHalted).toBe(false);
   onFinal(restarted, { height, id: "00".repeat(32) });
   await expect.poll(() => [restarted.isHalted, warnings]).toEqual([true, ["halted"]]);
+});
+
+/** Serves the test gateway's table a second time, with a table folder. Its sessions share the test gateway's observer. */
+async function serveAgain({ archive, folder, network, table }: TestGateway) {
+  let startSession = (): void => {};
+  const served = serveTable(
+    {
+      origin: "",
+      folder,
+      archive,
+      isShared: false,
+      attendance: createAttendance(() => 0),
+      async openSession(_options, { onSealed }) {
+        startSession = () => onSealed(network.sealed);
+        return ok({ ...table.observer, start: startSession, hasSeat: () => true });
+      },
+      tell: () => undefined,
+    },
+    { name: table.room, roomCode: table.room, link: null },
+  );
+  await served.adopt(network.sealed);
+  await served.observe();
+  return { served, startSession };
+}
+
+test.each(["the gateway", "the observer"])(
+  "P24: a fork after a restart of %s halts the table for good",
+  async (who) => {
+    const gateway = await startTestGateway();
+    onTestFinished(gateway.close);
+    const finals: Extract<TraceEvent, { type: "final" }>[] = [];
+    gateway.table.observer.on("final", (event) => void finals.push(event));
+    const early = who === "the observer" ? await serveAgain(gateway) : null;
+    await gateway.tell("/transactions?wait=final", { text: "pay ada 5" });
+    for (const { runner } of gateway.network.hosts.slice(1)) runner.stop();
+    const last = present(finals.at(-1), "a final block");
+    const { served, startSession } = early ?? (await serveAgain(gateway));
+    await served.table.archived(last.block.height);
+    if (early !== null) startSession();
+    await served.table.opened();
+    const otherId = genesisBlockId(gateway.network.table.networkId);
+    gateway.network.hosts[0]?.tracer.onEvent?.({ ...last, block: { ...last.block, id: otherId } });
+    await expect.poll(() => served.table.faults().halted).toBe(true);
+    await served.close();
+    const restarted = await serveAgain(gateway);
+    await restarted.served.close();
+    expect(restarted.served.table.faults().halted).toBe(true);
+  },
+);
+
+test("closing a table writes its backlog", async () => {
+  const gateway = await startTestGateway();
+  onTestFinished(gateway.close);
+  await gateway.tell("/transactions?wait=final", { text: "first" });
+  // Unlike a receipt, the results of a batch do not write the backlog.
+  await gateway.tell("/transactions/batch?wait=final", { transactions: [{ text: "second" }] });
+  await gateway.table.close();
+  expect((await gateway.archive.open(gateway.network.sealed)).tip.logSize).toBe(2);
 });

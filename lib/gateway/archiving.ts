@@ -30,14 +30,14 @@ export interface Archiving {
   readonly deps: ArchivingDeps;
   /** Told of each block once reads of the archive see it. */
   readonly grown: Listeners<ArchivableBlock>;
-  /** Told when the table is found halted. */
-  readonly halts: Listeners<void>;
+  /** Told the reason when the table is found halted. */
+  readonly halts: Listeners<string>;
   archive: TableArchive | null;
   follower: Follower | null;
   certifier: Certifier | null;
   /** The height of the observer's latest `final` event. */
   announced: Height;
-  /** The archive's height when it was opened. */
+  /** The archive's height when it was opened, or when the observer's latest session started. */
   inherited: Height;
   /** Why the archive can't be opened or written at present. */
   fault: string | null;
@@ -86,11 +86,17 @@ export async function startArchiving(archiving: Archiving, sealed: SignedGenesis
   archiving.follower.wake();
 }
 
-export function halt(archiving: Archiving): void {
+/** The observer has started from its store, which lacks the blocks that an earlier session had not written. */
+export function onSession(archiving: Archiving): void {
+  archiving.inherited = archiving.archive?.tip.height ?? 0;
+  archiving.follower?.wake();
+}
+
+export function halt(archiving: Archiving, reason: string): void {
   archiving.isHalted = true;
   // After a restart nothing is added to the archive of a halted table, so a lost backlog would stay lost.
   void archiving.archive?.flush();
-  archiving.halts.tell();
+  archiving.halts.tell(reason);
 }
 
 /**
@@ -107,8 +113,9 @@ export function onFinal(archiving: Archiving, { height, id }: { readonly height:
     ([head]) => {
       if (head === undefined || head.blockId === id || archiving.isHalted) return;
       archiving.follower?.close();
-      halt(archiving);
-      deps.warn("halted", `got block ${id} at height ${height}, the archive has ${head.blockId}`);
+      const reason = `got block ${id} at height ${height}, the archive has ${head.blockId}`;
+      halt(archiving, reason);
+      deps.warn("halted", reason);
     },
     () => undefined,
   );
@@ -138,7 +145,7 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
     },
     onFault(fault, willRetry) {
       if (willRetry) archiving.fault = fault.message;
-      else halt(archiving);
+      else halt(archiving, fault.message);
       warn(willRetry ? "archive" : "halted", fault.message);
     },
     isActive: observer.isRunning,

@@ -66,7 +66,6 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
     },
     tell(event) {
       if (event.event === "failed") turn.endStart();
-      if (event.event === "failed" && event.code === "halted") folder.keepHalted(event.detail);
       deps.tell(about.name, event);
     },
   });
@@ -74,6 +73,7 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   if (halted !== null) warn("halted", halted);
   const wasHalted = halted !== null;
   const table: GatewayTable = createTable({ room: about.name, observer, archive, isShared, wasHalted, warn });
+  table.halts.add(folder.keepHalted);
   const turn = createTurn(table, observer);
   observer.on("final", () => attendance.progressed(turn));
   observer.onSealed((sealed) => {

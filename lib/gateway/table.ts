@@ -17,6 +17,7 @@ import {
   createArchiving,
   halt,
   onFinal,
+  onSession,
   startArchiving,
   untilArchived,
 } from "./archiving";
@@ -35,8 +36,8 @@ export interface GatewayTable {
   readonly observer: Observer;
   /** Told of each block once reads of the archive see it. */
   readonly grown: Listeners<ArchivableBlock>;
-  /** Told when the table is found halted. */
-  readonly halts: Listeners<void>;
+  /** Told the reason when the table is found halted. */
+  readonly halts: Listeners<string>;
   /** Told the outcomes of each list of submitted transactions. */
   readonly submissions: Listeners<readonly Outcome[]>;
   /**
@@ -143,9 +144,9 @@ export function createTable(deps: TableDeps): GatewayTable {
     accepted?.close();
     warn("pruned", `the archive cannot grow, because all peers have pruned blocks ${cutOffAt + 1} to ${firstKept - 1}`);
   });
-  observer.on("halted", () => halt(archiving));
+  observer.on("halted", ({ height }) => halt(archiving, `two final blocks at height ${height}`));
   archiving.halts.add(() => accepted?.close());
-  observer.onSealed((sealed) => void table.follow(sealed).then(() => archiving.follower?.wake()));
+  observer.onSealed((sealed) => void table.follow(sealed).then(() => onSession(archiving)));
   return table;
 }
 
