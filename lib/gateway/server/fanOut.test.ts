@@ -145,3 +145,14 @@ test("the tail keeps the newest certified blocks that a reader needs, and joins 
   const counts = [-1, 0, 2, 3].map((above) => tail.read(last + above, "ids")?.count);
   expect(counts).toEqual([undefined, 2, undefined, 1]);
 });
+
+test("while no block is added, the tail does not keep the events of every namespace that readers ask for", async () => {
+  const block = await (await growingChain()).add([txOf("a")]);
+  const tail = createTail({ ...TAIL_MAX, encodedBytes: 20_000 });
+  tail.add(block, 1);
+  const first = tail.read(1, 0)?.bytes;
+  expect(tail.read(1, 0)?.bytes).toBe(present(first, "an event"));
+  for (let namespace = 1; namespace < 100; namespace++) tail.read(1, namespace);
+  expect(tail.read(1, 0)?.bytes).not.toBe(first);
+  expect(tail.read(1, 0)?.bytes).toEqual(first);
+});

@@ -60,14 +60,30 @@ function eventStream(
   });
   /** Outlives the pings that are sent meanwhile. */
   let coming: Promise<Held | null> | null = null;
+  let hasCome = false;
+  let wake = (): void => {};
 
+  function onCome(): void {
+    hasCome = true;
+    wake();
+  }
+
+  /** A source that uses `sendNow` can wait for months, and `Promise.race` would add a handler to it for every ping. */
   async function next(): Promise<Held | null> {
-    const ping = new Promise<Held>((resolve) => {
-      timer = setTimeout(resolve, PING_MS, PING);
-    });
-    coming ??= source();
-    const part = await Promise.race([coming, ping]).finally(() => clearTimeout(timer));
-    if (part !== PING) coming = null;
+    if (coming === null) {
+      coming = source();
+      coming.then(onCome, onCome);
+    }
+    if (!hasCome)
+      await new Promise<void>((resolve) => {
+        wake = resolve;
+        timer = setTimeout(resolve, PING_MS);
+      });
+    clearTimeout(timer);
+    if (!hasCome) return PING;
+    const part = coming;
+    coming = null;
+    hasCome = false;
     return part;
   }
 

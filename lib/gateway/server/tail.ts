@@ -32,33 +32,49 @@ export interface Tail {
   read(from: Height, variant: Variant): Part | null;
 }
 
-/** The bytes are those of bodies and of encoded events. The newest block stays whatever its size. */
-export const TAIL_MAX = { blocks: 64, bytes: 32 * 1024 * 1024 };
+const MIB = 1024 * 1024;
+/**
+ * The newest block stays whatever its size. Readers can ask for any number of namespaces, so encoded events have a limit of
+ * their own: after that many bytes have been encoded, all events are dropped, and encoded again on demand.
+ */
+export const TAIL_MAX = { blocks: 64, bodyBytes: 16 * MIB, encodedBytes: 32 * MIB };
 
 interface Entry {
   readonly block: ArchivableBlock;
   readonly certificate: FinalityCertificate;
   readonly events: Map<Variant, Uint8Array>;
   namespaces: readonly NamespaceEntry[] | null;
-  bytes: number;
+  readonly bodyBytes: number;
 }
 
-export function createTail(): Tail {
+export function createTail(max = TAIL_MAX): Tail {
   const entries = new Map<Height, Entry>();
   /** Readers at the same height share a part. */
   const parts = new Map<string, Part>();
+  let encodedBytes = 0;
+
+  function counted(bytes: Uint8Array): Uint8Array {
+    encodedBytes += bytes.length;
+    return bytes;
+  }
 
   function join(from: Height, variant: Variant): Part {
+    if (encodedBytes > max.encodedBytes) {
+      for (const entry of entries.values()) entry.events.clear();
+      parts.clear();
+      encodedBytes = 0;
+    }
     const events: Uint8Array[] = [];
     let length = 0;
     for (let entry = entries.get(from); entry !== undefined; entry = entries.get(from + events.length)) {
-      const event = entry.events.get(variant) ?? encode(entry, variant);
+      const event = entry.events.get(variant) ?? counted(encode(entry, variant));
       length += event.length;
       if (events.length > 0 && length > PIECE_BYTES) break;
       events.push(event);
     }
     const [only] = events;
-    return { bytes: only !== undefined && events.length === 1 ? only : Buffer.concat(events), count: events.length };
+    const bytes = only !== undefined && events.length === 1 ? only : counted(Buffer.concat(events));
+    return { bytes, count: events.length };
   }
 
   return {
@@ -68,12 +84,12 @@ export function createTail(): Tail {
       if (certificate === null || header.height < wantedFrom) return;
       parts.clear();
       let bytes = bodyBytes(block);
-      const added: Entry = { block, certificate, events: new Map(), namespaces: null, bytes };
-      for (const entry of entries.values()) bytes += entry.bytes;
+      const added: Entry = { block, certificate, events: new Map(), namespaces: null, bodyBytes: bytes };
+      for (const entry of entries.values()) bytes += entry.bodyBytes;
       for (const [height, entry] of entries) {
-        if (height >= wantedFrom && entries.size < TAIL_MAX.blocks && bytes <= TAIL_MAX.bytes) break;
+        if (height >= wantedFrom && entries.size < max.blocks && bytes <= max.bodyBytes) break;
         entries.delete(height);
-        bytes -= entry.bytes;
+        bytes -= entry.bodyBytes;
       }
       entries.set(header.height, added);
     },
@@ -121,7 +137,6 @@ function encode(entry: Entry, variant: Variant): Uint8Array {
       : blockJson({ header, blockId, txIds, body: variant === "bodies" ? body : null });
   const event = encodeEvents([blockEvent(json, [], certificate)]);
   entry.events.set(variant, event);
-  entry.bytes += event.length;
   return event;
 }
 

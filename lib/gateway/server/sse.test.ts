@@ -1,0 +1,30 @@
+import { Hono } from "hono";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { present } from "@/lib/base/assert";
+import { FREE } from "@/lib/network/server/http/budget";
+import { createLimits } from "./limits";
+import type { Held } from "./memory";
+import { encodeEvents, streamTo } from "./sse";
+
+test("pings add no handlers to a source that keeps waiting, and its next event follows them", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  let arrive = (_part: Held): void => {};
+  const waiting = new Promise<Held>((resolve) => {
+    arrive = resolve;
+  });
+  const handlers = vi.spyOn(waiting, "then");
+  const limits = createLimits({ keys: new Map(), frontPass: null, trustsProxy: false }, () => 0);
+  const app = new Hono().get("/", (context) => streamTo(context, limits, () => () => waiting));
+  const body = present((await app.request("/")).body, "a stream").getReader();
+  const read = async () => new TextDecoder().decode((await body.read()).value);
+  for (let pings = 0; pings < 5; pings++) {
+    const [ping] = await Promise.all([read(), vi.advanceTimersByTimeAsync(15_000)]);
+    expect(ping).toContain("event: ping");
+  }
+  expect(handlers).toHaveBeenCalledTimes(1);
+  arrive({ bytes: encodeEvents([{ data: "1" }]), lease: FREE });
+  expect(await read()).toBe("data: 1\n\n");
+  await body.cancel();
+  expect(limits.open).toBe(0);
+});
