@@ -58,7 +58,7 @@ function otherMethod(context: Context, methods: readonly string[]): Response {
   context.res.headers.delete("content-type");
   const response =
     method === "OPTIONS"
-      ? new Response(null, { status: 204 })
+      ? new Response(null, { status: 204, headers: UNCACHED })
       : problem(refuse("method-not-allowed", `got ${method}, want ${methods.join(" or ")}`));
   response.headers.set("allow", [...methods, "OPTIONS"].join(", "));
   return response;

@@ -150,7 +150,7 @@ describe.each(WAYS)("the %s", (way) => {
       expect(Object.fromEntries(response.headers)).toMatchObject({
         "access-control-allow-origin": SITE,
         "x-content-type-options": "nosniff",
-        vary: "Origin",
+        vary: response === preflight ? "Origin, Access-Control-Request-Headers" : "Origin",
       });
   });
 
@@ -197,4 +197,21 @@ test("the web server drops the headers that Connection names, and takes a target
   const named = headOf("GET /health", { connection: "close, x-api-key", "x-api-key": "unknown" });
   const absolute = headOf("GET /health", { connection: "close" }).replace("/api", "http://table.example/api");
   for (const request of [named, absolute]) expect(statusesIn(await text(sendRaw(port, request)))).toEqual([200]);
+});
+
+test.each<readonly [string, number, string?]>([
+  ["/%61pi/v1/%74ables/CODE/%74ransactions", 202],
+  ["http://table.example/api/v1/tables/CODE/x/../transactions", 202],
+  ["/api/v1/tables/CODE/transactions/", 404],
+  ["/api/v1/tables/CODE/transactions%2Fbatch", 404],
+  ["/api/v1/tables/CODE/%2574ransactions", 404],
+  ["/api/v1/tables/CODE/x/%2e%2e/transactions", 400],
+  ["/api/v1/tables/CODE\\transactions", 400],
+  ["ftp://table.example/api/v1/tables/CODE/transactions", 400],
+  ["/api/v1/tables/CODE/transactions", 400, "a/b"],
+])("a submission's URL is read as the router reads other URLs: %s gets %i", async (url, status, host = "a.example") => {
+  const body = JSON.stringify({ text: url });
+  const line = `POST ${url.replace("CODE", gateway.table.room.toLowerCase())} HTTP/1.1`;
+  const head = `${line}\r\nhost: ${host}\r\nconnection: close\r\ncontent-length: ${body.length}\r\n\r\n`;
+  expect(statusesIn(await text(sendRaw(served.ports.gateway, head + body)))).toEqual([status]);
 });

@@ -35,7 +35,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     autoCleanupIncoming: false,
   });
   function respond(request: IncomingMessage, response: ServerResponse): void {
-    const target = request.method === "POST" ? targetOf(request.url ?? "") : null;
+    const target = request.method === "POST" ? targetOf(request.url ?? "", request.headers.host) : null;
     if (target === null) return void route(request, response);
     inTurn(() => {
       serveSubmission(deps, target, request, response).catch((fault: Error) => {

@@ -34,6 +34,7 @@ export const PREFLIGHT_HEADERS = {
   "access-control-allow-methods": "GET,HEAD,POST",
   "access-control-allow-headers": `authorization,cache-control,content-type,if-none-match,last-event-id,${KEY_HEADER}`,
   "access-control-max-age": "86400",
+  vary: "Origin, Access-Control-Request-Headers",
 };
 
 export function siteRefusal(origins: Origins, headers: IncomingHttpHeaders): ApiRefusal | undefined {

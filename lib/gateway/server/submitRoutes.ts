@@ -131,22 +131,32 @@ export interface Target {
   readonly asked: Result<Asked, ApiRefusal>;
 }
 
-const SUBMIT_PATH = new RegExp(`^${BASE_PATH}/tables/([^/]+)/(.*)$`);
+/** The router answers 400 unless the host and the path are unambiguous, so submissions need the same. */
+const HOST = /^[^\s/\\?#@]+$/;
+const AMBIGUOUS_PATH = /^[^?]*(\\|\/(%2e(\.|%2e)?|\.%2e)([/?#]|$))/i;
 /** A client sends the same URL again and again, so the latest ones are kept in their parsed form. */
 const KEPT = { urlsMax: 256, charsMax: 256 };
 const targets = new Map<string, Target>();
 
 /** Null if the URL is not that of an endpoint that accepts transactions. */
-export function targetOf(url: string): Target | null {
+export function targetOf(url: string, host = ""): Target | null {
+  const isPath = url.startsWith("/");
+  if (!(isPath ? HOST.test(host) : /^https?:\/\//.test(url))) return null;
   const known = targets.get(url);
   if (known !== undefined) return known;
-  const absolute = url.startsWith("/") ? `http://gateway${url}` : url;
-  if (!URL.canParse(absolute)) return null;
+  const absolute = isPath ? `http://gateway${url}` : url;
+  if (!URL.canParse(absolute) || AMBIGUOUS_PATH.test(url)) return null;
   const { pathname, searchParams } = new URL(absolute);
-  const [, table = "", rest = ""] = SUBMIT_PATH.exec(pathname) ?? [];
-  const route = [ONE, BATCH].find(({ path }) => path === `/tables/:table/${decoded(rest)}`);
+  // Split first, because an encoded slash separates nothing.
+  const given = pathname.split("/").map(decoded);
+  const route = [ONE, BATCH].find(({ path }) => matches(given, `${BASE_PATH}${path}`.split("/")));
   if (route === undefined) return null;
-  const target = { route, asked: parametersIn(route.parameters, { table: decoded(table) }, searchParams) };
+  const table = given[`${BASE_PATH}${route.path}`.split("/").indexOf(":table")] ?? "";
+  const target = { route, asked: parametersIn(route.parameters, { table }, searchParams) };
   if (url.length <= KEPT.charsMax) remember(targets, url, target, KEPT.urlsMax);
   return target;
 }
+
+const matches = (given: readonly string[], wanted: readonly string[]): boolean =>
+  given.length === wanted.length &&
+  wanted.every((part, at) => (part === ":table" ? given[at] !== "" : given[at] === part));
