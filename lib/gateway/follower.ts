@@ -1,7 +1,7 @@
 /**
  * Copies the final blocks of an observer into the archive, in order and each once. It is woken when a block becomes
- * final, and goes on where it stopped after a failure. Certificates that nobody has checked yet are checked here: what
- * the archive says is proven has to be. If the database loses blocks, the archive's tip moves back and the follower copies
+ * final, and goes on where it stopped after a failure. The follower verifies certificates that the observer has not verified,
+ * so the archive has only valid ones. If the database loses blocks, the archive's tip moves back and the follower copies
  * them again. If the observer starts at a later block than the archive needs, an empty archive starts there too, and any
  * other archive waits and reports the gap.
  */

@@ -101,9 +101,9 @@ export async function openSqlite(path: string, { log, timing }: StorageOptions):
   const watched = withFaults(file, (fault) => (isOpen ? health.note(fault) : undefined));
   const database = new Kysely<ArchiveTables>({ dialect: new SqliteDialect({ database: watched }) });
   async function prepare(): Promise<void> {
-    // Another gateway may write into the same file.
+    // Another process may have locked the file.
     await sql.raw(`pragma busy_timeout = ${SQLITE_BUSY_MS}`).execute(database);
-    // A power cut may take the last blocks; the observer still has them. The file itself stays whole.
+    // A power cut may take the last blocks, which the follower then copies again. The file itself stays whole.
     await sql`pragma journal_mode = WAL`.execute(database);
     await sql`pragma synchronous = NORMAL`.execute(database);
     // The index of IDs is written at random places. With a larger cache and rarer checkpoints a row costs a quarter less.

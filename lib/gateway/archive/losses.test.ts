@@ -22,6 +22,7 @@ import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { BACKLOG_MAX, BACKLOG_MS } from "./backlog";
 import { openShared, openSqlite, type Storage } from "./database";
+import { createPendingList } from "./pending";
 import { openTable, type TableArchive } from "./tableArchive";
 import { Contradiction } from "./writes";
 
@@ -163,6 +164,19 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
     expect(await contentOf(storage)).toEqual(whole);
   },
 );
+
+test.skipIf(POSTGRES_FOLDER === undefined)("Postgres lists the pending transactions of several requests", async () => {
+  const storage = await open("Postgres");
+  const { networkId } = (await filled(storage, 2)).config;
+  const list = createPendingList(storage.database);
+  // Block 3 is not in the database, and has more transactions than one part of a query.
+  const [first, second, pending] = [blockAt(1).txIds, blockAt(2).txIds, blockAt(3).txIds];
+  const requests = [[...first, ...pending, ...second], [...pending, ...first], []];
+  const finals = await Promise.all(requests.map((ids) => list.keep(ids.map((id) => ({ networkId, id })))));
+  expect(finals).toEqual([[...first, ...second], first, []]);
+  const listed = await Promise.all([...first, ...pending].map((id) => list.has({ networkId, id })));
+  expect(listed).toEqual([...first.map(() => false), ...pending.map(() => true)]);
+});
 
 describe("a backlog", () => {
   /** Blocks 1 and 2 are written, and the others wait. */
