@@ -199,17 +199,17 @@ test("the web server drops the headers that Connection names, and takes a target
   for (const request of [named, absolute]) expect(statusesIn(await text(sendRaw(port, request)))).toEqual([200]);
 });
 
-test.each<readonly [string, number, string?]>([
-  ["/%61pi/v1/%74ables/CODE/%74ransactions", 202],
-  ["http://table.example/api/v1/tables/CODE/x/../transactions", 202],
-  ["/api/v1/tables/CODE/transactions/", 404],
-  ["/api/v1/tables/CODE/transactions%2Fbatch", 404],
-  ["/api/v1/tables/CODE/%2574ransactions", 404],
-  ["/api/v1/tables/CODE/x/%2e%2e/transactions", 400],
-  ["/api/v1/tables/CODE\\transactions", 400],
-  ["ftp://table.example/api/v1/tables/CODE/transactions", 400],
+test.each<readonly [string, number, string]>([
+  ["/%61pi/v1/%74ables/CODE/%74ransactions", 202, "a.example"],
+  ["http://table.example/api/v1/tables/CODE/x/../transactions", 202, "a.example"],
+  ["/api/v1/tables/CODE/transactions/", 404, "a.example"],
+  ["/api/v1/tables/CODE/transactions%2Fbatch", 404, "a.example"],
+  ["/api/v1/tables/CODE/%2574ransactions", 404, "a.example"],
+  ["/api/v1/tables/CODE/x/%2e%2e/transactions", 400, "a.example"],
+  ["/api/v1/tables/CODE\\transactions", 400, "a.example"],
+  ["ftp://table.example/api/v1/tables/CODE/transactions", 400, "a.example"],
   ["/api/v1/tables/CODE/transactions", 400, "a/b"],
-])("a submission's URL is read as the router reads other URLs: %s gets %i", async (url, status, host = "a.example") => {
+])("a submission's URL is read as the router reads other URLs: %s gets %i", async (url, status, host) => {
   const body = JSON.stringify({ text: url });
   const line = `POST ${url.replace("CODE", gateway.table.room.toLowerCase())} HTTP/1.1`;
   const head = `${line}\r\nhost: ${host}\r\nconnection: close\r\ncontent-length: ${body.length}\r\n\r\n`;
