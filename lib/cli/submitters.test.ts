@@ -79,6 +79,7 @@ describe.skipIf(!isWebRtcInstalled())("a table with submitters", { timeout: 4 * 
     try {
       await modified.session.start();
       await vi.waitFor(() => expect(modified.api.status().tip.height).toBeGreaterThan(0), PATIENCE);
+      modified.api.on("message", () => undefined); // A process traces all messages only while a script watches them.
       await modified.api.submit("from a modified node");
       const sent = expect.objectContaining({ type: "message", direction: "out", kind: "transactions", to: 0 });
       await vi.waitFor(async () => expect(await modified.api.trace()).toContainEqual(sent), PATIENCE);
