@@ -1,0 +1,91 @@
+/** The derived chain, as the JSON-RPC methods and the hosts see it. All calls are synchronous. */
+import type { Hex } from "ox/Hex";
+import type { Bytes } from "@/lib/base/bytes";
+import type { BlockContext, Engine, Log, SignedTransaction, SkipReason, State } from "@/lib/evm/engine/types";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
+
+/** What the derivation needs of a table's genesis. */
+export interface EvmGenesis {
+  readonly networkId: string;
+  readonly genesisTimeMs: number;
+  readonly params: EvmParams;
+}
+
+/** A verified final block of the table, with the transactions of the EVM's namespace. IDs have no `0x`. */
+export interface TableBlock {
+  readonly height: number;
+  readonly blockId: string;
+  readonly timestampMs: number;
+  readonly seed: string;
+  readonly transactions: readonly { readonly id: string; readonly payload: Bytes }[];
+}
+
+export interface EvmTransaction extends SignedTransaction {
+  /** The ID of the table's transaction that carried it. */
+  readonly tableId: string;
+  readonly success: boolean;
+  readonly gasUsed: number;
+  readonly logs: readonly Log[];
+}
+
+export interface EvmHeader extends BlockContext {
+  readonly hash: Hex;
+  readonly stateRoot: Hex;
+  readonly transactionsRoot: Hex;
+  readonly receiptsRoot: Hex;
+  readonly logsBloom: Hex;
+  readonly gasUsed: number;
+  /** The bytes of the whole block in RLP. */
+  readonly size: number;
+  /** The height of the table's block that `parentBeaconBlockRoot` names; 0 for the genesis block. */
+  readonly tableHeight: number;
+}
+
+export interface EvmBlock extends EvmHeader {
+  readonly transactions: readonly EvmTransaction[];
+}
+
+/** What one `append` has added. */
+export interface Derived {
+  readonly blocks: readonly EvmBlock[];
+  /** Signed transactions that were ordered but not executed. */
+  readonly skipped: readonly { readonly transaction: SignedTransaction; readonly reason: SkipReason }[];
+}
+
+/** Ordered bytes by table and key. A host implements it on SQLite or in memory. */
+export interface Storage {
+  get(table: StorageTable, key: Bytes): Bytes | undefined;
+  /** In the order of the keys. */
+  entries(table: StorageTable, from: Bytes, until: Bytes, countMax: number): readonly (readonly [Bytes, Bytes])[];
+  /**
+   * Makes all changes or none; null deletes. A crash may lose the newest writes, unless `durable` is set.
+   * @throws if the disk fails
+   */
+  write(changes: readonly (readonly [StorageTable, Bytes, Bytes | null])[], durable?: boolean): void;
+}
+
+export type StorageTable = "marks" | "state" | "obsolete" | "headers" | "bodies" | "hashes" | "pending";
+
+export interface EvmChain {
+  readonly genesis: EvmGenesis;
+  readonly chainId: number;
+  readonly engine: Engine;
+  /** The last height of the table that has been appended. */
+  tableHeight(): number;
+  /**
+   * Derives and stores what follows from the table's next blocks. Heights ascend, and none is omitted.
+   * @throws if the storage fails; the chain is then unchanged
+   */
+  append(blocks: readonly TableBlock[]): Derived;
+  /** As `engine.recover`, and remembers the result so that the derivation need not recover the sender again. */
+  recover(raw: Bytes): SignedTransaction | null;
+  head(): EvmHeader;
+  /** The base fee of the next block. */
+  nextBaseFee(): bigint;
+  /** By number or by hash. */
+  header(block: number | Hex): EvmHeader | null;
+  block(block: number | Hex): EvmBlock | null;
+  locate(transactionHash: Hex): { readonly number: number; readonly index: number } | null;
+  /** The state after this block; null if the block does not exist or its state has been pruned. */
+  stateAt(number: number): State | null;
+}
