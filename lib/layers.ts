@@ -75,6 +75,24 @@ export const LAYERS = {
     ],
     packages: [],
   },
+  "lib/evm/engine": {
+    what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
+    program: "worker",
+    folders: ["base"],
+    packages: ["ox"],
+  },
+  "lib/evm/chain": {
+    what: "derives an Ethereum chain from one namespace of a table, and stores it",
+    program: "worker",
+    folders: ["base", "protocol/crypto", "protocol/chain", "evm/engine"],
+    packages: ["ox"],
+  },
+  "lib/evm/rpc": {
+    what: "Ethereum's JSON-RPC methods on the derived chain, and the transactions that wait for a block",
+    program: "worker",
+    folders: ["base", "protocol/chain", "evm/engine", "evm/chain"],
+    packages: ["ox", "zod"],
+  },
   "lib/gateway": {
     what: "tables over HTTP: an observer and an archive of each, and the server that answers from them",
     program: "page",
@@ -96,8 +114,11 @@ export const LAYERS = {
       "validator/worker",
       "validator/session",
       "validator/headless",
+      "evm/engine",
+      "evm/chain",
+      "evm/rpc",
     ],
-    packages: ["hono", "@hono/node-server", "@hono/zod-openapi", "kysely", "libsql", "prom-client", "node:*"],
+    packages: ["hono", "@hono/node-server", "@hono/zod-openapi", "kysely", "libsql", "prom-client", "ws", "node:*"],
   },
   "lib/page/ring": {
     what: "the ring: where things stand, and what moves on it, painted in a thread of its own",

@@ -150,6 +150,15 @@ export const tableSchema = z
       awayMs: count.optional(),
       dedupWindow: count.optional(),
       submitters: z.array(hash).optional(),
+      evm: z
+        .object({
+          namespace: count,
+          fork: z.enum(["osaka"]),
+          gasLimit: count,
+          blockSeconds: count,
+          accounts: z.array(z.object({ address: z.string(), balance: z.string() })),
+        })
+        .optional(),
     }),
     genesisTimeMs: count.describe("The time of the genesis, in milliseconds since the Unix epoch."),
     n: count.describe("The number of validators in the genesis."),

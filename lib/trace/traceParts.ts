@@ -3,6 +3,7 @@
  * shape, by which a trace file is checked; a field that one of the two lacks is a type error.
  */
 import { countOf } from "@/lib/base/words";
+import { type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, LogRoot, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { type Params, paramsFault } from "@/lib/protocol/chain/params";
@@ -44,6 +45,16 @@ export const reason = kind<NullifyReason>(
 export const blockId = hashOf<BlockId>();
 export const txId = hashOf<TxId>();
 
+const evm = record<EvmParams>({
+  namespace: whole,
+  fork: among<EvmParams["fork"]>({ osaka: true }),
+  gasLimit: whole,
+  blockSeconds: kind<0 | 1>("0 or 1", (value) => value === 0 || value === 1),
+  accounts: list(
+    record<FundedAccount>({ address: kind<FundedAccount["address"]>("an address", isEvmAddress), balance: text }),
+  ),
+});
+
 const params: Shape<Params> = record<Params>({
   roundMs: whole,
   clearingMs: whole,
@@ -57,6 +68,7 @@ const params: Shape<Params> = record<Params>({
   awayMs: maybe(whole),
   dedupWindow: maybe(whole),
   submitters: maybe(list(hash)),
+  evm: maybe(evm),
 });
 
 export const genesis: Shape<Genesis> = record<Genesis>({

@@ -13,6 +13,7 @@ import {
   UNBOUNDED_LOG_SIZE,
 } from "@/lib/protocol/chain/params";
 import { envelopeSchema } from "./envelope";
+import { evmField } from "./evmField";
 import {
   attemptField,
   countField,
@@ -64,6 +65,7 @@ const paramsShape = {
   /** Only in genesis version 3. */
   dedupWindow: z.optional(numberIn(DEDUP_WINDOW_RANGE)),
   submitters: z.optional(z.readonly(z.array(keyField).check(z.maxLength(SUBMITTERS_MAX)))),
+  evm: z.optional(evmField),
 } as const satisfies Record<keyof Params, z.core.$ZodType>;
 
 /** `POST /api/rooms`. `params` and `delegation` replace values of the preset. */

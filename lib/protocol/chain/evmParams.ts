@@ -1,4 +1,5 @@
 /** The parameter `evm` of a genesis (P1). Consensus only carries it; lib/evm derives an Ethereum chain by it. */
+import { hexOf, listUpTo, mapped, type Part, struct, u8, u32 } from "./codec";
 
 export interface EvmParams {
   /** The namespace whose payloads are Ethereum transactions. */
@@ -18,3 +19,74 @@ export interface FundedAccount {
   /** In wei, as a decimal number. */
   readonly balance: string;
 }
+
+/** Smallest and largest accepted `gasLimit`, both inclusive. */
+const GAS_LIMIT_RANGE = [1_000_000, 1_000_000_000] as const;
+/** The last namespace is reserved for changes of the validator set (P29). */
+const NAMESPACE_MAX = 0xffff_fffe;
+export const EVM_ACCOUNTS_MAX = 128;
+/** The sum of all balances is then far below 2²⁵⁶, so no transfer can overflow. */
+const BALANCE_BYTES = 16;
+
+export const isEvmAddress = (value: unknown): value is FundedAccount["address"] =>
+  typeof value === "string" && /^0x[0-9a-f]{40}$/.test(value);
+
+const isBalance = (text: string): boolean =>
+  /^[1-9]\d{0,38}$/.test(text) && BigInt(text) < 2n ** BigInt(8 * BALANCE_BYTES);
+
+/** What is wrong with this parameter, or undefined. */
+export function evmFault({ namespace, gasLimit, accounts }: EvmParams): string | undefined {
+  if (!Number.isInteger(namespace) || namespace < 0 || namespace > NAMESPACE_MAX)
+    return `got evm.namespace ${namespace}, want an integer from 0 to ${NAMESPACE_MAX}`;
+  const [min, max] = GAS_LIMIT_RANGE;
+  if (!Number.isInteger(gasLimit) || gasLimit < min || gasLimit > max)
+    return `got evm.gasLimit ${gasLimit}, want an integer from ${min} to ${max}`;
+  if (accounts.length > EVM_ACCOUNTS_MAX) return `got ${accounts.length} evm.accounts, want at most ${EVM_ACCOUNTS_MAX}`;
+  for (const [at, { address, balance }] of accounts.entries()) {
+    if (!isEvmAddress(address)) return `got a malformed address in evm.accounts, want 0x and 40 lower-case hex digits`;
+    if (address <= (accounts[at - 1]?.address ?? ""))
+      return "got evm.accounts that are repeated or out of order, want ascending addresses";
+    if (!isBalance(balance))
+      return `got the balance ${balance.slice(0, 50)} for ${address}, want a decimal integer from 1 to 2^128 - 1`;
+  }
+  return undefined;
+}
+
+/** The same parameter with its accounts in order. */
+export const sortedEvm = (evm: EvmParams): EvmParams => ({
+  ...evm,
+  accounts: evm.accounts.toSorted((a, b) => (a.address < b.address ? -1 : 1)),
+});
+
+/** One byte: the index of the value among the choices. */
+const choiceOf = <const T>(name: string, choices: readonly T[]): Part<T> =>
+  mapped(
+    u8,
+    (tag) => {
+      const choice = choices[tag];
+      if (choice === undefined) throw new RangeError(`got ${name} ${tag}, want less than ${choices.length}`);
+      return choice;
+    },
+    (choice: T) => choices.indexOf(choice),
+  );
+
+const accountPart = struct<FundedAccount>({
+  address: mapped(
+    hexOf<string>(20),
+    (digits): FundedAccount["address"] => `0x${digits}`,
+    (address) => address.slice(2),
+  ),
+  balance: mapped(
+    hexOf<string>(BALANCE_BYTES),
+    (digits) => BigInt(`0x${digits}`).toString(),
+    (balance) => BigInt(balance).toString(16).padStart(2 * BALANCE_BYTES, "0"),
+  ),
+});
+
+export const evmPart: Part<EvmParams> = struct<EvmParams>({
+  namespace: u32,
+  fork: choiceOf("evm.fork", ["osaka"]),
+  gasLimit: u32,
+  blockSeconds: choiceOf("evm.blockSeconds", [0, 1]),
+  accounts: listUpTo(EVM_ACCOUNTS_MAX, accountPart),
+});

@@ -1,4 +1,5 @@
 /** The parameters of a chain (P1): part of the genesis, and so of the network id. */
+import { type EvmParams, evmFault, sortedEvm } from "./evmParams";
 import type { PublicKey } from "./ids";
 
 export interface Params {
@@ -32,6 +33,8 @@ export interface Params {
    * Needs genesis version 3.
    */
   readonly submitters?: readonly PublicKey[] | undefined;
+  /** If present, gateways derive an Ethereum chain from one namespace. Needs genesis version 3. */
+  readonly evm?: EvmParams | undefined;
 }
 
 export type Delegation = "fair" | "whitepaper";
@@ -74,13 +77,14 @@ export const SUBMITTERS_MAX = 256;
 /** The largest log position that a JavaScript number holds exactly. */
 export const UNBOUNDED_LOG_SIZE = Number.MAX_SAFE_INTEGER;
 
-/** The same parameters for genesis version 3, with the defaults of that version and the submitters in order. */
-export const unboundedParams = ({ submitters, ...params }: Params): Params => ({
+/** The same parameters for genesis version 3, with the defaults of that version and its lists in order. */
+export const unboundedParams = ({ submitters, evm, ...params }: Params): Params => ({
   ...params,
   maxLogSize: UNBOUNDED_LOG_SIZE,
   awayMs: params.awayMs ?? AWAY_MS,
   dedupWindow: params.dedupWindow ?? DEDUP_WINDOW,
   ...(submitters === undefined ? {} : { submitters: [...new Set(submitters)].toSorted() }),
+  ...(evm === undefined ? {} : { evm: sortedEvm(evm) }),
 });
 
 /** P20: the first log position that a block must not repeat, if the log before the block has `logSize` entries. */
@@ -98,7 +102,7 @@ export const PARAM_RANGES = {
   maxBlockTxs: [1, 4 * LIMITS.maxBlockTxs],
   maxLogSize: [1, 4 * LIMITS.maxLogSize],
 } as const satisfies Record<
-  Exclude<keyof Params, "delegation" | "awayMs" | "dedupWindow" | "submitters">,
+  Exclude<keyof Params, "delegation" | "awayMs" | "dedupWindow" | "submitters" | "evm">,
   readonly [number, number]
 >;
 
@@ -121,7 +125,7 @@ export function paramsFault(params: Params, seats: number): string | undefined {
     return `got clearingMs + idleMs = ${params.clearingMs + params.idleMs}, want at most ${(3 * params.roundMs) / 4} (3/4 of roundMs)`;
   if (params.maxTxBytes > params.maxBlockBytes)
     return `got maxTxBytes ${params.maxTxBytes}, want at most maxBlockBytes ${params.maxBlockBytes}`;
-  return delegationFault(params, seats) ?? unboundedFault(params);
+  return delegationFault(params, seats) ?? unboundedFault(params) ?? (params.evm && evmFault(params.evm));
 }
 
 /** The only rule of {@link paramsFault} that depends on the number of seats, and that a set change can break. */
@@ -129,7 +133,8 @@ export const delegationFault = ({ delegation }: Params, seats: number): string |
   delegation === "whitepaper" && seats < 2 ? "got whitepaper delegation for 1 seat, want at least 2 seats" : undefined;
 
 /** Checks the parameters of genesis version 3. */
-function unboundedFault({ dedupWindow, submitters, maxLogSize, awayMs }: Params): string | undefined {
+function unboundedFault({ dedupWindow, submitters, evm, maxLogSize, awayMs }: Params): string | undefined {
+  if (dedupWindow === undefined && evm !== undefined) return "got evm without dedupWindow, want genesis version 3";
   if (dedupWindow === undefined)
     return submitters === undefined ? undefined : "got submitters without dedupWindow, want genesis version 3";
   const [min, max] = DEDUP_WINDOW_RANGE;

@@ -5,6 +5,7 @@
  */
 import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { bytesUpTo, codec, hexOf, listUpTo, mapped, type Part, struct, textUpTo, u8, u32, u64 } from "./codec";
+import { evmPart } from "./evmParams";
 import type { PublicKey } from "./ids";
 import { pack, unpack } from "./packing";
 import { DEDUP_WINDOW, type Delegation, type Params, SUBMITTERS_MAX, UNBOUNDED_LOG_SIZE } from "./params";
@@ -39,13 +40,14 @@ export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: numbe
 
 export const paramsCodec = codec("parameters", paramsPart);
 
-type Named = Pick<Params, "dedupWindow" | "submitters">;
+type Named = Pick<Params, "dedupWindow" | "evm" | "submitters">;
 type Name = keyof Named;
 type Values = { [K in Name]: NonNullable<Named[K]> };
 
 /** The encoding of each named parameter's value. */
 const VALUES: { readonly [K in Name]: Part<Values[K]> } = {
   dedupWindow: u64,
+  evm: evmPart,
   submitters: listUpTo(SUBMITTERS_MAX, hexOf<PublicKey>(32)),
 };
 const NAMES = (Object.keys(VALUES) as Name[]).toSorted();

@@ -52,7 +52,8 @@ function paramsOf({
     ...PRESETS[preset],
     ...Object.fromEntries(given.filter(([, value]) => value !== undefined)),
   };
-  const needsThird = asked.dedupWindow !== undefined || asked.submitters !== undefined;
+  if (asked.evm !== undefined && version === 2) return err("got evm with version 2, want version 3");
+  const needsThird = asked.dedupWindow !== undefined || asked.submitters !== undefined || asked.evm !== undefined;
   if (needsThird && version === 2) return err("got dedupWindow or submitters with version 2, want version 3");
   if (byInvitation && version === 2) return err("got byInvitation with version 2, want version 3");
   const isUnbounded = needsThird || byInvitation || version === 3;

@@ -4,6 +4,7 @@
  */
 import * as z from "zod/mini";
 import { err, ok, type Result } from "@/lib/base/result";
+import { evmField } from "@/lib/network/signaling/evmField";
 import { keyField, nameField, networkField, parse, roomField } from "@/lib/network/signaling/fields";
 import { type Genesis, genesisFault, networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { type Params, unboundedParams } from "@/lib/protocol/chain/params";
@@ -28,10 +29,11 @@ const paramsSchema = z.strictObject({
   awayMs: z.number(),
   dedupWindow: z.number(),
   submitters: z.optional(z.array(keyField)),
+  evm: z.optional(evmField),
 } as const satisfies Record<Exclude<keyof Params, "maxLogSize">, z.core.$ZodType>);
 
 /** The parameters that have a single value. */
-const PARAMETERS = Object.keys(paramsSchema.shape).filter((name) => name !== "submitters");
+const PARAMETERS = Object.keys(paramsSchema.shape).filter((name) => name !== "submitters" && name !== "evm");
 
 const fileSchema = z.strictObject({
   format: z.literal(GENESIS_FORMAT),
