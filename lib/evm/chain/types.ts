@@ -48,14 +48,14 @@ export interface EvmBlock extends EvmHeader {
 /** What one `append` has added. */
 export interface Derived {
   readonly blocks: readonly EvmBlock[];
-  /** Signed transactions that were ordered but not executed. */
-  readonly skipped: readonly { readonly transaction: SignedTransaction; readonly reason: SkipReason }[];
+  /** Signed transactions that were ordered but not executed. `queue-full` occurs only with `blockSeconds: 1` (E6). */
+  readonly skipped: readonly { readonly transaction: SignedTransaction; readonly reason: SkipReason | "queue-full" }[];
 }
 
 /** Ordered bytes by table and key. A host implements it on SQLite or in memory. */
 export interface Storage {
   get(table: StorageTable, key: Bytes): Bytes | undefined;
-  /** In the order of the keys. */
+  /** In the order of the keys, from `from` up to but not including `until`. */
   entries(table: StorageTable, from: Bytes, until: Bytes, countMax: number): readonly (readonly [Bytes, Bytes])[];
   /**
    * Makes all changes or none; null deletes. A crash may lose the newest writes, unless `durable` is set.
@@ -70,7 +70,7 @@ export interface EvmChain {
   readonly genesis: EvmGenesis;
   readonly chainId: number;
   readonly engine: Engine;
-  /** The last height of the table that has been appended. */
+  /** The last height of the table that has been appended. After a restart it may be lower than before. */
   tableHeight(): number;
   /**
    * Derives and stores what follows from the table's next blocks. Heights ascend, and none is omitted.

@@ -1,0 +1,154 @@
+/** Opens the Ethereum chain of a table on a storage. derive.ts has the rules; this file stores and reads their results. */
+import type { Hex } from "ox/Hex";
+import { type Bytes, toHex } from "@/lib/base/bytes";
+import { remember } from "@/lib/base/recent";
+import type { Engine, SignedTransaction } from "@/lib/evm/engine/types";
+import { sha256 } from "@/lib/protocol/crypto/hash";
+import { type Batch, createBatch } from "./batch";
+import { type Derivation, type Draft, deriveFrom, deriveGenesis, QUEUE_LENGTH_MAX, type Tip } from "./derive";
+import { baseFeeAfter } from "./header";
+import {
+  BODY,
+  blockHashKey,
+  EVM_STORAGE_VERSION,
+  HEADER,
+  LOCATION,
+  MARK,
+  NETWORK_ID,
+  NUMBER,
+  PROGRESS,
+  QUEUED,
+  type Queued,
+  queueKey,
+  transactionHashKey,
+} from "./records";
+import { stateIn, withStateCache } from "./states";
+import type { Derived, EvmBlock, EvmChain, EvmGenesis, EvmHeader, Storage, TableBlock } from "./types";
+
+/** Table blocks that change nothing cause one write per so many heights. After a restart the host appends the rest again. */
+const UNSTORED_HEIGHTS_MAX = 64;
+
+/** Two full blocks of a table with the default limits. */
+const CACHED_SENDERS_MAX = 20_000;
+const CACHED_BLOCKS_MAX = 32;
+
+/**
+ * Continues the chain in `storage`, or starts it if the storage is empty. Only one open chain may append to a storage.
+ * @throws if the storage belongs to another table, has another format version, is damaged or fails
+ */
+export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGenesis): EvmChain {
+  const storage = withStateCache(plainStorage);
+  const recover = cachingRecover(engine);
+  const derivation: Derivation = { engine, recover, blockSeconds: genesis.params.blockSeconds };
+  const recent = new Map<number, EvmBlock>();
+  let tip = storage.get("marks", MARK.version) === undefined ? start(engine, storage, genesis) : resume(storage, genesis);
+  let storedHeight = tip.tableHeight;
+
+  function append(sources: readonly TableBlock[]): Derived {
+    const draft: Draft = { ...tip, batch: createBatch(storage), blocks: [], skipped: [] };
+    for (const source of sources) deriveFrom(derivation, draft, source);
+    const { batch, blocks, skipped, ...next } = draft;
+    setQueue(batch, tip.queue, next.queue);
+    if (batch.changes().length > 0 || next.tableHeight - storedHeight >= UNSTORED_HEIGHTS_MAX) {
+      setProgress(batch, next);
+      storage.write(batch.changes());
+      storedHeight = next.tableHeight;
+    }
+    tip = next;
+    for (const added of blocks) remember(recent, added.number, added, CACHED_BLOCKS_MAX);
+    return { blocks, skipped };
+  }
+
+  function header(which: number | Hex): EvmHeader | null {
+    if (typeof which === "string") {
+      const number = storage.get("hashes", blockHashKey(which));
+      return number === undefined ? null : header(NUMBER.decode(number));
+    }
+    if (!Number.isInteger(which) || which < 0 || which > tip.head.number) return null;
+    return which === tip.head.number ? tip.head : HEADER.decode(storage.get("headers", NUMBER.encode(which)));
+  }
+
+  function block(which: number | Hex): EvmBlock | null {
+    const cached = typeof which === "number" ? recent.get(which) : undefined;
+    const found = cached ?? header(which);
+    if (found === null) return null;
+    const { number } = found;
+    const whole = recent.get(number) ?? { ...found, transactions: BODY.decode(storage.get("bodies", NUMBER.encode(number))) };
+    remember(recent, number, whole, CACHED_BLOCKS_MAX);
+    return whole;
+  }
+
+  return {
+    genesis,
+    chainId: tip.head.chainId,
+    engine,
+    tableHeight: () => tip.tableHeight,
+    append,
+    recover,
+    head: () => tip.head,
+    nextBaseFee: () => baseFeeAfter(tip.head),
+    header,
+    block,
+    locate(hash) {
+      const location = storage.get("hashes", transactionHashKey(hash));
+      return location === undefined ? null : LOCATION.decode(location);
+    },
+    stateAt(number) {
+      const found = number < tip.oldestState ? null : header(number);
+      return found && stateIn(storage, found.stateRoot);
+    },
+  };
+}
+
+function cachingRecover(engine: Engine): Engine["recover"] {
+  // The entries leave out the transactions' bytes, so that all have the same small size.
+  const senders = new Map<string, Omit<SignedTransaction, "raw">>();
+  return (raw: Bytes) => {
+    const id = toHex(sha256(raw));
+    const known = senders.get(id);
+    if (known !== undefined) return { raw, ...known };
+    const recovered = engine.recover(raw);
+    if (recovered !== null) remember(senders, id, { hash: recovered.hash, from: recovered.from }, CACHED_SENDERS_MAX);
+    return recovered;
+  };
+}
+
+function start(engine: Engine, storage: Storage, genesis: EvmGenesis): Tip {
+  const batch = createBatch(storage);
+  const tip = deriveGenesis(engine, genesis, batch);
+  batch.set("marks", MARK.version, NUMBER.encode(EVM_STORAGE_VERSION));
+  batch.set("marks", MARK.networkId, NETWORK_ID.encode(genesis.networkId));
+  setProgress(batch, tip);
+  storage.write(batch.changes(), true);
+  return tip;
+}
+
+function resume(storage: Storage, genesis: EvmGenesis): Tip {
+  const version = NUMBER.decode(storage.get("marks", MARK.version));
+  if (version !== EVM_STORAGE_VERSION)
+    throw new Error(
+      `the storage of the Ethereum chain has format version ${version}, and this release reads version ${EVM_STORAGE_VERSION}`,
+    );
+  const networkId = NETWORK_ID.decode(storage.get("marks", MARK.networkId));
+  if (networkId !== genesis.networkId)
+    throw new Error(`the storage of the Ethereum chain belongs to network ${networkId}, not to ${genesis.networkId}`);
+  const { tableHeight, head, oldestState } = PROGRESS.decode(storage.get("marks", MARK.progress));
+  const queue = storage.entries("marks", MARK.queueStart, MARK.queueEnd, QUEUE_LENGTH_MAX);
+  return {
+    tableHeight,
+    head: HEADER.decode(storage.get("headers", NUMBER.encode(head))),
+    oldestState,
+    queue: queue.map(([, stored]) => QUEUED.decode(stored)),
+  };
+}
+
+function setProgress(batch: Batch, { tableHeight, head, oldestState }: Tip): void {
+  batch.set("marks", MARK.progress, PROGRESS.encode({ tableHeight, head: head.number, oldestState }));
+}
+
+/** Writes only the difference, so a transaction that did not have to wait is never stored in the queue. */
+function setQueue(batch: Batch, before: readonly Queued[], after: readonly Queued[]): void {
+  const gone = new Set(before);
+  for (const queued of after) if (!gone.delete(queued)) batch.set("marks", queueKey(queued), QUEUED.encode(queued));
+  for (const queued of gone) batch.set("marks", queueKey(queued), null);
+}

@@ -1,0 +1,165 @@
+/**
+ * The derivation (docs/specification/evm.md): which Ethereum blocks follow from a genesis and from the table's blocks.
+ * It changes only a draft and the draft's batch; chain.ts writes the batch.
+ */
+import type { Hex } from "ox/Hex";
+import { assert, present } from "@/lib/base/assert";
+import type { BlockContext, Engine, SignedTransaction, StateChanges } from "@/lib/evm/engine/types";
+import type { Batch } from "./batch";
+import { chainIdOf } from "./chainId";
+import { baseFeeAfter, EMPTY_ROOT, GENESIS_BASE_FEE, sealHeader, sizeInBlock } from "./header";
+import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, type Queued, transactionHashKey } from "./records";
+import { addState, pruneStates, stateIn } from "./states";
+import type { Derived, EvmBlock, EvmGenesis, EvmHeader, EvmTransaction, TableBlock } from "./types";
+
+/** EIP-7934 allows a block 8 MiB, of which 1 KiB is left for the header and the lists' prefixes (E5). */
+const TRANSACTION_BYTES_MAX = 8 * 1024 * 1024 - 1024;
+
+/** Of the transactions that wait for a later second (E6). */
+export const QUEUE_LENGTH_MAX = 20_000;
+const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
+
+const ZERO_HASH: Hex = `0x${"00".repeat(32)}`;
+
+/** What the next block depends on. */
+export interface Tip {
+  readonly tableHeight: number;
+  readonly head: EvmHeader;
+  readonly oldestState: number;
+  readonly queue: readonly Queued[];
+}
+
+/** A tip while table blocks are applied to it, and what has been derived so far. */
+export type Draft = { -readonly [K in keyof Tip]: Tip[K] } & {
+  readonly batch: Batch;
+  readonly blocks: EvmBlock[];
+  readonly skipped: Derived["skipped"][number][];
+};
+
+export interface Derivation {
+  readonly engine: Pick<Engine, "execute">;
+  readonly recover: Engine["recover"];
+  readonly blockSeconds: 0 | 1;
+}
+
+/** Adds block 0 and its state to the batch (E2). */
+export function deriveGenesis(engine: Engine, genesis: EvmGenesis, batch: Batch): Tip {
+  const { accounts, gasLimit } = genesis.params;
+  const { stateRoot, changes } = engine.genesis(
+    accounts.map(({ address, balance }) => ({ address, balance: BigInt(balance) })),
+  );
+  const head = sealHeader(
+    {
+      chainId: chainIdOf(genesis.networkId),
+      number: 0,
+      parentHash: ZERO_HASH,
+      coinbase: `0x${"00".repeat(20)}`,
+      timestamp: secondOf(genesis.genesisTimeMs),
+      gasLimit,
+      baseFeePerGas: GENESIS_BASE_FEE,
+      prevRandao: `0x${genesis.networkId}`,
+      parentBeaconBlockRoot: ZERO_HASH,
+      stateRoot,
+      transactionsRoot: EMPTY_ROOT,
+      receiptsRoot: EMPTY_ROOT,
+      logsBloom: `0x${"00".repeat(256)}`,
+      gasUsed: 0,
+      tableHeight: 0,
+    },
+    [],
+  );
+  addBlock(batch, head, [], changes);
+  return { tableHeight: 0, head, oldestState: 0, queue: [] };
+}
+
+/** Applies the table's next block (E4). */
+export function deriveFrom(derivation: Derivation, draft: Draft, source: TableBlock): void {
+  if (source.height !== draft.tableHeight + 1)
+    throw new RangeError(`got the table's block ${source.height}, want block ${draft.tableHeight + 1}`);
+  draft.tableHeight = source.height;
+  draft.queue = draft.queue.concat(signedIn(source, derivation.recover));
+
+  const mayBuild = () => derivation.blockSeconds === 0 || secondOf(source.timestampMs) > draft.head.timestamp;
+  while (draft.queue.length > 0 && mayBuild()) executeNext(derivation, draft, source);
+
+  // E6
+  const kept = Math.min(QUEUE_LENGTH_MAX, countWithin(draft.queue, QUEUE_BYTES_MAX));
+  for (const queued of draft.queue.slice(kept)) draft.skipped.push({ transaction: signed(queued), reason: "queue-full" });
+  draft.queue = draft.queue.slice(0, kept);
+}
+
+/** Leaves out the payloads that are no Ethereum transactions (E3). */
+function signedIn(source: TableBlock, recover: Engine["recover"]): Queued[] {
+  return source.transactions.flatMap(({ id, payload }, tableIndex) => {
+    const transaction = sizeInBlock(payload) <= TRANSACTION_BYTES_MAX ? recover(payload) : null;
+    return transaction === null ? [] : [{ ...transaction, tableId: id, tableHeight: source.height, tableIndex }];
+  });
+}
+
+/** Takes one block's worth of transactions from the queue, and adds a block if any of them is valid (E5). */
+function executeNext({ engine }: Derivation, draft: Draft, source: TableBlock): void {
+  const context = contextAfter(draft.head, source);
+  const candidates = draft.queue.slice(0, countWithin(draft.queue, TRANSACTION_BYTES_MAX));
+  const execution = engine.execute(stateIn(draft.batch, draft.head.stateRoot), context, candidates);
+  assert(execution.outcomes.length > 0, "the engine includes or skips the first transaction");
+  draft.queue = draft.queue.slice(execution.outcomes.length);
+
+  const transactions: EvmTransaction[] = [];
+  for (const [index, outcome] of execution.outcomes.entries()) {
+    const queued = present(candidates[index], "the transaction of an outcome");
+    if (outcome.type === "skipped") {
+      draft.skipped.push({ transaction: signed(queued), reason: outcome.reason });
+    } else {
+      const { success, gasUsed, logs } = outcome;
+      transactions.push({ ...signed(queued), tableId: queued.tableId, success, gasUsed, logs });
+    }
+  }
+  // Without a block, the changes of the system calls are discarded too.
+  if (transactions.length === 0) return;
+
+  const { stateRoot, transactionsRoot, receiptsRoot, logsBloom, gasUsed } = execution;
+  draft.head = sealHeader(
+    { ...context, stateRoot, transactionsRoot, receiptsRoot, logsBloom, gasUsed, tableHeight: source.height },
+    transactions,
+  );
+  addBlock(draft.batch, draft.head, transactions, execution.changes);
+  draft.blocks.push({ ...draft.head, transactions });
+  draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head);
+}
+
+/** E7 */
+const contextAfter = (parent: EvmHeader, source: TableBlock): BlockContext => ({
+  chainId: parent.chainId,
+  number: parent.number + 1,
+  parentHash: parent.hash,
+  coinbase: parent.coinbase,
+  timestamp: secondOf(source.timestampMs),
+  gasLimit: parent.gasLimit,
+  baseFeePerGas: baseFeeAfter(parent),
+  prevRandao: `0x${source.seed}`,
+  parentBeaconBlockRoot: `0x${source.blockId}`,
+});
+
+function addBlock(batch: Batch, header: EvmHeader, body: readonly EvmTransaction[], changes: StateChanges): void {
+  const { number } = header;
+  const key = NUMBER.encode(number);
+  batch.set("headers", key, HEADER.encode(header));
+  batch.set("bodies", key, BODY.encode(body));
+  batch.set("hashes", blockHashKey(header.hash), key);
+  for (const [index, { hash }] of body.entries())
+    batch.set("hashes", transactionHashKey(hash), LOCATION.encode({ number, index }));
+  addState(batch, number, changes);
+}
+
+/** How many of the first transactions take at most `bytesMax` in a block. */
+function countWithin(queue: readonly Queued[], bytesMax: number): number {
+  let bytes = 0;
+  for (const [index, { raw }] of queue.entries()) {
+    bytes += sizeInBlock(raw);
+    if (bytes > bytesMax) return index;
+  }
+  return queue.length;
+}
+
+const signed = ({ raw, hash, from }: Queued): SignedTransaction => ({ raw, hash, from });
+const secondOf = (timeMs: number): number => Math.floor(timeMs / 1000);

@@ -1,0 +1,122 @@
+/** The keys and records of a chain's storage. docs/specification/evm.md describes them under "Storage format". */
+import type { Hex } from "ox/Hex";
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import type { Log, SignedTransaction } from "@/lib/evm/engine/types";
+import { bytesUpTo, codec, flag, hexOf, listUpTo, mapped, type Part, struct, u32, u64 } from "@/lib/protocol/chain/codec";
+import type { EvmHeader, EvmTransaction } from "./types";
+
+export const EVM_STORAGE_VERSION = 1;
+
+/** A transaction of the table that has not been executed yet (E4). */
+export interface Queued extends SignedTransaction {
+  readonly tableId: string;
+  readonly tableHeight: number;
+  /** Among the namespace's transactions in the table's block. */
+  readonly tableIndex: number;
+}
+
+export interface Progress {
+  readonly tableHeight: number;
+  /** The number of the newest block. */
+  readonly head: number;
+  /** The number of the oldest block whose state is kept. */
+  readonly oldestState: number;
+}
+
+/** Keys of the table `marks`. The queue's keys lie between the last two. */
+export const MARK = {
+  version: Uint8Array.of(0),
+  networkId: Uint8Array.of(1),
+  progress: Uint8Array.of(2),
+  queueStart: Uint8Array.of(3),
+  queueEnd: Uint8Array.of(4),
+} as const;
+
+export const queueKey = (queued: Queued): Bytes =>
+  concatBytes(MARK.queueStart, NUMBER.encode(queued.tableHeight), NUMBER.encode(queued.tableIndex));
+
+/** Keys of the table `hashes`. */
+export const blockHashKey = (hash: Hex): Bytes => fromHex(`00${hash.slice(2).toLowerCase()}`);
+export const transactionHashKey = (hash: Hex): Bytes => fromHex(`01${hash.slice(2).toLowerCase()}`);
+
+/** The rules of the derivation bound every length, so the records need no bounds of their own. */
+const LENGTH_MAX = 2 ** 32 - 1;
+
+const bytes = bytesUpTo(LENGTH_MAX);
+const id = hexOf<string>(32);
+const fixedHex = (length: number): Part<Hex> =>
+  mapped<string, Hex>(
+    hexOf(length),
+    (digits) => `0x${digits}`,
+    (hex) => hex.slice(2),
+  );
+const hash = fixedHex(32);
+const address = fixedHex(20);
+const data = mapped<Bytes, Hex>(
+  bytes,
+  (value) => `0x${toHex(value)}`,
+  (hex) => fromHex(hex.slice(2)),
+);
+const fee = mapped<Hex, bigint>(fixedHex(8), BigInt, (value) => `0x${value.toString(16).padStart(16, "0")}`);
+
+export const NUMBER = record("number", u64);
+export const NETWORK_ID = record("network ID", id);
+export const PROGRESS = record("progress", struct<Progress>({ tableHeight: u64, head: u64, oldestState: u64 }));
+export const LOCATION = record("location", struct<{ number: number; index: number }>({ number: u64, index: u32 }));
+export const JOURNAL = record("journal", listUpTo(LENGTH_MAX, bytes));
+
+export const STATE_ENTRY = record(
+  "state entry",
+  struct<{ writtenAt: number; value: Bytes }>({ writtenAt: u64, value: bytes }),
+);
+
+export const QUEUED = record(
+  "queued transaction",
+  struct<Queued>({ tableHeight: u64, tableIndex: u32, tableId: id, hash, from: address, raw: bytes }),
+);
+
+export const HEADER = record(
+  "header",
+  struct<EvmHeader>({
+    chainId: u32,
+    number: u64,
+    hash,
+    parentHash: hash,
+    coinbase: address,
+    timestamp: u64,
+    gasLimit: u64,
+    gasUsed: u64,
+    baseFeePerGas: fee,
+    prevRandao: hash,
+    parentBeaconBlockRoot: hash,
+    stateRoot: hash,
+    transactionsRoot: hash,
+    receiptsRoot: hash,
+    logsBloom: fixedHex(256),
+    size: u32,
+    tableHeight: u64,
+  }),
+);
+
+const logs = listUpTo(LENGTH_MAX, struct<Log>({ address, topics: listUpTo(4, hash), data }));
+
+export const BODY = record(
+  "body",
+  listUpTo(
+    LENGTH_MAX,
+    struct<EvmTransaction>({ tableId: id, hash, from: address, raw: bytes, success: flag, gasUsed: u64, logs }),
+  ),
+);
+
+/** A codec for bytes that this node has written: a record that is missing or does not decode is an error. */
+function record<T>(name: string, part: Part<T>) {
+  const { encode, decode } = codec(name, part);
+  return {
+    encode,
+    decode(stored: Bytes | undefined): T {
+      const decoded = stored === undefined ? null : decode(stored);
+      if (decoded?.ok) return decoded.value;
+      throw new Error(`the storage of the Ethereum chain is damaged: a record (${name}) is missing or malformed`);
+    },
+  };
+}
