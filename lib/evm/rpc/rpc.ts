@@ -1,18 +1,17 @@
 /** The JSON-RPC server of the derived chain. It knows no transport: a host passes it the text of each request. */
-import type { Bytes } from "@/lib/base/bytes";
-import type { Derived, EvmChain, Storage } from "@/lib/evm/chain/types";
+import type { Derived } from "@/lib/evm/chain/types";
+import { callMethods } from "./calls";
+import { answer } from "./envelope";
+import { CODES, RpcError, refused } from "./errors";
+import { feeMethods } from "./fees";
+import { createFilters } from "./filters";
+import type { Methods } from "./params";
+import { openPool, type PoolDeps } from "./pool";
+import { accountMethods, blockMethods, nodeMethods, type TableReader } from "./reads";
+import { createWaiters, sendingMethods } from "./sending";
+import { createSubscriptions } from "./subscriptions";
 
-export interface RpcDeps {
-  readonly chain: EvmChain;
-  /** The storage table `pending` belongs to the server. */
-  readonly storage: Storage;
-  /** Submits to the EVM's namespace, in order. Resolves to null for each transaction that is durable, else to the reason. */
-  submit(txs: readonly { payload: Bytes; salt: Bytes }[]): Promise<readonly (string | null)[]>;
-  /** The table's receipt (JSON) of one of its transactions; null if there is none. */
-  tableReceipt(tableId: string): Promise<unknown>;
-  /** The table's newest final height as far as the host knows, for `eth_syncing`. */
-  tableTip(): number;
-}
+export interface RpcDeps extends PoolDeps, TableReader {}
 
 export interface Rpc {
   /** One HTTP body: a request or a batch. Never rejects; "" if there is nothing to answer. */
@@ -24,4 +23,59 @@ export interface Rpc {
   close(): void;
 }
 
-export declare function createRpc(deps: RpcDeps): Rpc;
+/** Resubmits the transactions that an earlier server left in the storage. */
+export function createRpc(deps: RpcDeps): Rpc {
+  const { chain } = deps;
+  const filters = createFilters(chain);
+  const subscriptions = createSubscriptions(chain);
+  const waiters = createWaiters();
+  const pool = openPool(deps, {
+    accepted(transaction) {
+      filters.onAccepted(transaction.hash);
+      subscriptions.onAccepted(transaction);
+    },
+    dropped: waiters.onDropped,
+  });
+  const shared: Methods = {
+    ...nodeMethods(chain, deps),
+    ...blockMethods(chain, pool),
+    ...accountMethods(chain, pool),
+    ...feeMethods(chain),
+    ...callMethods(chain),
+    ...sendingMethods(chain, pool, waiters),
+    ...filters.methods,
+  };
+  let closed = false;
+
+  const handler = (own: Methods) => (text: string) =>
+    answer(text, (name) => {
+      if (closed) throw refused("the server is closing");
+      return [shared, own].find((methods) => Object.hasOwn(methods, name))?.[name];
+    });
+
+  return {
+    handle: handler({ eth_subscribe: needsConnection, eth_unsubscribe: needsConnection }),
+    connect(send) {
+      const { methods, close } = subscriptions.connect(send);
+      return { handle: handler(methods), close };
+    },
+    onDerived(derived) {
+      if (closed) return;
+      for (const block of derived.blocks) {
+        waiters.onBlock(block);
+        subscriptions.onBlock(block);
+      }
+      pool.onDerived(derived);
+    },
+    close() {
+      closed = true;
+      pool.close();
+      waiters.close();
+      subscriptions.close();
+    },
+  };
+}
+
+function needsConnection(): never {
+  throw new RpcError(CODES.unknownMethod, "notifications not supported");
+}

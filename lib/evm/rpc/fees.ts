@@ -1,0 +1,70 @@
+/** The methods from which clients choose their fees. */
+import type { EvmBlock, EvmChain } from "@/lib/evm/chain/types";
+import { refused, timedOut } from "./errors";
+import { FEE_BLOCKS_MAX, FEE_PERCENTILES_MAX, SEARCH_MS_MAX } from "./limits";
+import { invalid, type Methods, parseBlockNumber, parseCount, parseList, quantity } from "./params";
+import { decodeFields, effectiveGasPrice } from "./transaction";
+
+/** A tip buys nothing. Clients add it to their fee cap, which then still suffices when a burst raises the base fee. */
+const SUGGESTED_TIP = 1_000_000_000n;
+
+export function feeMethods(chain: EvmChain): Methods {
+  return {
+    eth_gasPrice: () => quantity(chain.nextBaseFee() + SUGGESTED_TIP),
+    eth_maxPriorityFeePerGas: () => quantity(SUGGESTED_TIP),
+    eth_blobBaseFee: () => "0x1",
+    eth_feeHistory: ([count, newest, percentiles]) =>
+      feeHistory(chain, parseCount(count, "blockCount"), parseBlockNumber(chain, newest), parsePercentiles(percentiles)),
+  };
+}
+
+function parsePercentiles(value: unknown): number[] {
+  let previous = 0;
+  return parseList(value ?? [], "rewardPercentiles", FEE_PERCENTILES_MAX).map((percentile) => {
+    if (typeof percentile !== "number" || percentile < previous || percentile > 100)
+      throw invalid("rewardPercentiles", "ascending numbers from 0 to 100");
+    previous = percentile;
+    return percentile;
+  });
+}
+
+/** Reads from the newest block back. When its time is over, it returns fewer blocks, which the method's schema allows. */
+function feeHistory(chain: EvmChain, count: number, newest: number, percentiles: readonly number[]) {
+  const head = chain.head().number;
+  if (newest > head) throw refused(`request beyond head block: requested ${newest}, head ${head}`);
+  if (count === 0) return { oldestBlock: "0x0", gasUsedRatio: null };
+  const deadline = performance.now() + SEARCH_MS_MAX;
+  const rows = [];
+  for (let number = newest; rows.length < Math.min(count, FEE_BLOCKS_MAX) && performance.now() < deadline; number--) {
+    const header = number < 0 ? null : chain.header(number);
+    if (header === null) break;
+    const block = percentiles.length > 0 ? chain.block(number) : null;
+    rows.unshift({ header, reward: block && rewardsOf(block, percentiles) });
+  }
+  if (rows.length === 0) throw timedOut();
+  const following = chain.header(newest + 1)?.baseFeePerGas ?? chain.nextBaseFee();
+  const baseFeePerGas = [...rows.map(({ header }) => header.baseFeePerGas), following].map(quantity);
+  return {
+    oldestBlock: quantity(newest + 1 - rows.length),
+    ...(percentiles.length > 0 && { reward: rows.map(({ reward }) => reward) }),
+    baseFeePerGas,
+    gasUsedRatio: rows.map(({ header }) => header.gasUsed / header.gasLimit),
+    baseFeePerBlobGas: baseFeePerGas.map(() => "0x1"),
+    blobGasUsedRatio: rows.map(() => 0),
+  };
+}
+
+/** The tips at these percentiles of the block's gas. */
+function rewardsOf({ transactions, baseFeePerGas, gasUsed }: EvmBlock, percentiles: readonly number[]) {
+  const paid = transactions
+    .map((tx) => ({ gas: tx.gasUsed, tip: effectiveGasPrice(decodeFields(tx.raw), baseFeePerGas) - baseFeePerGas }))
+    .sort((a, b) => Number(a.tip - b.tip));
+  return percentiles.map((percentile) => {
+    let remaining = Math.floor((gasUsed * percentile) / 100);
+    for (const { gas, tip } of paid) {
+      remaining -= gas;
+      if (remaining <= 0) return quantity(tip);
+    }
+    return "0x0";
+  });
+}

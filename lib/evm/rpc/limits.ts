@@ -1,0 +1,47 @@
+/** The limits of the JSON-RPC server. docs/reference/json-rpc.md states each of them. */
+const MIB = 1024 * 1024;
+
+/** JSON-RPC text is ASCII, so the sizes of requests and responses are counted in characters. */
+export const REQUEST_BYTES_MAX = 5 * MIB;
+export const RESPONSE_BYTES_MAX = 25 * MIB;
+export const BATCH_REQUESTS_MAX = 1000;
+/** After this time, the remaining requests of a batch are refused, because the thread also has to derive blocks. */
+export const BATCH_MS_MAX = 3000;
+/** Of one search: for logs, for a gas estimate, or through the fees of past blocks. */
+export const SEARCH_MS_MAX = 1000;
+
+/** EIP-7825. It also bounds `eth_call` and `eth_estimateGas`. */
+export const TRANSACTION_GAS_MAX = 2 ** 24;
+export const TRANSACTION_BYTES_MAX = 128 * 1024;
+export const PROOF_SLOTS_MAX = 1024;
+export const FEE_BLOCKS_MAX = 1024;
+export const FEE_PERCENTILES_MAX = 100;
+
+export const LOGS_MAX = 10_000;
+/** The addresses of a log filter, and its alternatives for one topic. */
+export const FILTER_TERMS_MAX = 1000;
+export const FILTERS_MAX = 1024;
+export const FILTER_IDLE_MS = 5 * 60_000;
+/** The hashes that one poll of a filter returns. */
+export const FILTER_HASHES_MAX = 4096;
+export const SUBSCRIPTIONS_MAX = 4096;
+export const CONNECTION_SUBSCRIPTIONS_MAX = 128;
+
+/** A window of nonces that begins at the account's nonce, so that a sender can always fill a gap. */
+export const SENDER_TRANSACTIONS_MAX = 4096;
+/** Transactions that cannot be submitted yet are accepted only while the pool is less than half full. */
+export const POOL_TRANSACTIONS_MAX = 16_384;
+export const POOL_BYTES_MAX = 32 * MIB;
+export const POOL_LIFETIME_MS = 3 * 3_600_000;
+/** The pause after a refused submission doubles from the first value to the second. */
+export const RETRY_MS_MIN = 250;
+export const RETRY_MS_MAX = 30_000;
+export const REFUSALS_MAX = 30;
+/** How often the derivation may skip a transaction while its sender's nonce stays the same. */
+export const SKIPS_MAX = 16;
+/** A submission counts as lost when both have passed without an outcome. The time doubles with each loss. */
+export const LOST_MS = 30_000;
+export const LOST_TABLE_BLOCKS = 8;
+
+export const SYNC_WAIT_MS_DEFAULT = 20_000;
+export const SYNC_WAIT_MS_MAX = 60_000;

@@ -1,0 +1,206 @@
+/**
+ * The transaction pool. It holds each accepted transaction, in memory and in storage, until the transaction is executed or
+ * can never be. The work of one turn of the event loop becomes one write and then one submission.
+ */
+import type { Hex } from "ox/Hex";
+import type { Bytes } from "@/lib/base/bytes";
+import type { Derived, EvmChain, Storage } from "@/lib/evm/chain/types";
+import type { SignedTransaction } from "@/lib/evm/engine/types";
+import { admit, SKIP_TEXTS } from "./admission";
+import { CODES, RpcError, refused } from "./errors";
+import { checkEntry, createHeld, type Entry, entryOf, type Held, rowOf, storedEntries } from "./held";
+import { POOL_LIFETIME_MS, RETRY_MS_MIN } from "./limits";
+import { bytesOf, randomBytes } from "./params";
+import { dueEntries, noteLoss, noteRefusal, noteSkip } from "./schedule";
+
+export interface PoolDeps {
+  readonly chain: EvmChain;
+  /** The storage table `pending` belongs to the pool. */
+  readonly storage: Storage;
+  /** Submits to the EVM's namespace, in order. Resolves to null for each transaction that is durable, else to the reason. */
+  submit(txs: readonly { payload: Bytes; salt: Bytes }[]): Promise<readonly (string | null)[]>;
+}
+
+interface PoolEvents {
+  accepted(transaction: SignedTransaction): void;
+  dropped(hash: Hex, reason: string): void;
+}
+
+export interface Pool {
+  /** Resolves to the hash when the transaction is durable. @throws RpcError */
+  add(raw: Bytes): Promise<Hex>;
+  get(hash: Hex): SignedTransaction | undefined;
+  nextNonce(address: Hex): number;
+  onDerived(derived: Derived): void;
+  close(): void;
+}
+
+/** A transaction that is not in storage yet. */
+interface Arrival {
+  readonly entry: Entry;
+  readonly replaced: Entry | undefined;
+  settle(error?: RpcError): void;
+}
+
+interface PoolState {
+  readonly deps: PoolDeps;
+  readonly events: PoolEvents;
+  readonly held: Held;
+  /** The senders that the next flush looks at. */
+  readonly touched: Set<Hex>;
+  arrivals: Arrival[];
+  /** The rows that the next flush writes, or deletes (null). */
+  readonly rows: Map<Hex, Entry | null>;
+  serial: number;
+  flushTimer: ReturnType<typeof setTimeout> | undefined;
+  closed: boolean;
+}
+
+/** The table orders the same bytes only once, so each submission gets a new salt. */
+const SALT_BYTES = 12;
+
+export function openPool(deps: PoolDeps, events: PoolEvents): Pool {
+  const held = createHeld(deps.chain);
+  const work = { touched: new Set<Hex>(), arrivals: [], rows: new Map(), flushTimer: undefined };
+  const pool: PoolState = { deps, events, held, ...work, serial: 0, closed: false };
+  for (const entry of storedEntries(deps.storage)) insert(pool, entry);
+  const sweepTimer = setInterval(() => sweep(pool), RETRY_MS_MIN);
+  return {
+    add: (raw) => add(pool, raw),
+    get: held.get,
+    nextNonce: held.nextNonce,
+    onDerived: (derived) => onDerived(pool, derived),
+    close() {
+      pool.closed = true;
+      clearInterval(sweepTimer);
+      clearTimeout(pool.flushTimer);
+      for (const { settle } of pool.arrivals.splice(0)) settle(refused("the server is closing"));
+    },
+  };
+}
+
+function add(pool: PoolState, raw: Bytes): Promise<Hex> {
+  const { chain } = pool.deps;
+  const { signed, fields } = admit(chain, raw);
+  const entry = entryOf(signed, fields, Date.now());
+  checkEntry(pool.held, entry, chain.nextBaseFee());
+  const replaced = insert(pool, entry);
+  pool.rows.set(entry.hash, entry);
+  return new Promise((resolve, reject) => {
+    pool.arrivals.push({ entry, replaced, settle: (error) => (error ? reject(error) : resolve(entry.hash)) });
+  });
+}
+
+/** @returns the transaction that had the same sender and nonce */
+function insert(pool: PoolState, entry: Entry): Entry | undefined {
+  const replaced = pool.held.at(entry.from, entry.nonce);
+  if (replaced) remove(pool, replaced);
+  pool.held.insert(entry);
+  touch(pool, entry.from);
+  return replaced;
+}
+
+function remove(pool: PoolState, entry: Entry): void {
+  pool.held.remove(entry);
+  pool.rows.set(entry.hash, null);
+  touch(pool, entry.from);
+}
+
+/** The transaction's successors stay, behind a gap, until the sender fills the gap or they expire. */
+function drop(pool: PoolState, entry: Entry, reason: string): void {
+  remove(pool, entry);
+  pool.events.dropped(entry.hash, reason);
+}
+
+function touch(pool: PoolState, sender: Hex): void {
+  pool.touched.add(sender);
+  if (!pool.closed) pool.flushTimer ??= setTimeout(() => flush(pool), 0);
+}
+
+function onDerived(pool: PoolState, { blocks, skipped }: Derived): void {
+  const { held } = pool;
+  for (const { hash, from } of blocks.flatMap((block) => block.transactions)) {
+    const entry = held.get(hash);
+    if (entry) remove(pool, entry);
+    else touch(pool, from);
+  }
+  for (const { transaction, reason } of skipped) {
+    const entry = held.get(transaction.hash);
+    if (entry === undefined) continue;
+    const fault = noteSkip(entry, reason, held.account(entry.from).nonce);
+    if (fault === null) touch(pool, entry.from);
+    else drop(pool, entry, fault);
+  }
+}
+
+/** Notices what no event reports: the end of a pause, a lower base fee, a nonce that EIP-7702 has used, a loss, old age. */
+function sweep(pool: PoolState): void {
+  const nowMs = Date.now();
+  const tableHeight = pool.deps.chain.tableHeight();
+  for (const entry of pool.held.all()) {
+    noteLoss(entry, tableHeight, nowMs);
+    if (nowMs - entry.addedAtMs >= POOL_LIFETIME_MS) drop(pool, entry, "the transaction expired in the pool");
+    else if (entry.flight === null) touch(pool, entry.from);
+  }
+}
+
+function flush(pool: PoolState): void {
+  const { held, deps } = pool;
+  let due: Entry[] = [];
+  try {
+    const senders = [...pool.touched];
+    for (const sender of senders) {
+      const { nonce } = held.account(sender);
+      for (const entry of held.of(sender)) if (entry.nonce < nonce) drop(pool, entry, SKIP_TEXTS["nonce-too-low"]);
+    }
+    const [baseFee, nowMs] = [deps.chain.nextBaseFee(), Date.now()];
+    const candidates = senders.flatMap((sender) => dueEntries(held, sender, baseFee, nowMs));
+    const changes = [...pool.rows].map(([hash, entry]) => (entry ? rowOf(entry) : (["pending", bytesOf(hash), null] as const)));
+    if (changes.length > 0) deps.storage.write(changes, pool.arrivals.length > 0);
+    pool.rows.clear();
+    due = candidates;
+  } catch (error) {
+    // The storage has failed. The sweep touches the senders of the older transactions again.
+    undoArrivals(pool, new RpcError(CODES.internal, `the transaction could not be stored: ${messageOf(error)}`));
+  }
+  pool.touched.clear();
+  pool.flushTimer = undefined;
+  if (due.length > 0) void submit(pool, due);
+  for (const { entry, settle } of pool.arrivals.splice(0)) {
+    settle();
+    pool.events.accepted(entry);
+  }
+}
+
+function undoArrivals(pool: PoolState, error: RpcError): void {
+  for (const { entry, replaced, settle } of pool.arrivals.splice(0).reverse()) {
+    pool.held.remove(entry);
+    pool.rows.delete(entry.hash);
+    if (replaced) {
+      insert(pool, replaced);
+      pool.rows.set(replaced.hash, replaced);
+    }
+    settle(error);
+  }
+}
+
+async function submit(pool: PoolState, entries: readonly Entry[]): Promise<void> {
+  const start = { atMs: Date.now(), tableHeight: pool.deps.chain.tableHeight() };
+  const firstSerial = pool.serial + 1;
+  for (const entry of entries) entry.flight = { ...start, serial: ++pool.serial };
+  let reasons: readonly (string | null)[];
+  try {
+    reasons = await pool.deps.submit(entries.map(({ raw }) => ({ payload: raw, salt: randomBytes(SALT_BYTES) })));
+  } catch (error) {
+    reasons = entries.map(() => messageOf(error));
+  }
+  const nowMs = Date.now();
+  for (const [i, entry] of entries.entries()) {
+    const reason = reasons[i] ?? null;
+    if (reason === null || pool.held.get(entry.hash) !== entry || entry.flight?.serial !== firstSerial + i) continue;
+    const fault = noteRefusal(entry, reason, nowMs);
+    if (fault !== null) drop(pool, entry, fault);
+  }
+}
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

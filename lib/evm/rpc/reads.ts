@@ -1,0 +1,141 @@
+/** The methods that read blocks, transactions and accounts. */
+import type { Hex } from "ox/Hex";
+import { VERSION } from "@/lib/base/version";
+import type { EvmChain } from "@/lib/evm/chain/types";
+import { formatBlock, formatReceipt, formatTransaction, type Place, transactionAt } from "./format";
+import { PROOF_SLOTS_MAX } from "./limits";
+import {
+  hexOf,
+  type Methods,
+  parseAddress,
+  parseBlock,
+  parseBlockNumber,
+  parseFlag,
+  parseHash,
+  parseList,
+  parseQuantity,
+  parseSlot,
+  parseState,
+  quantity,
+} from "./params";
+import type { Pool } from "./pool";
+
+export interface TableReader {
+  /** The table's receipt (JSON) of one of its transactions; null if there is none. */
+  tableReceipt(tableId: string): Promise<unknown>;
+  /** The table's newest final height as far as the host knows, for `eth_syncing`. */
+  tableTip(): number;
+}
+
+/** The derivation normally trails the table by a few blocks. Only a larger distance is reported as syncing. */
+const SYNCED_TABLE_BLOCKS = 16;
+
+export function nodeMethods(chain: EvmChain, table: TableReader): Methods {
+  return {
+    web3_clientVersion: () => `Roundtable/v${VERSION}`,
+    net_version: () => String(chain.chainId),
+    net_listening: () => true,
+    // Without this answer, Hardhat Ignition waits for five more blocks, which an idle chain never makes.
+    hardhat_getAutomine: () => true,
+    eth_chainId: () => quantity(chain.chainId),
+    eth_accounts: () => [],
+    eth_blockNumber: () => quantity(chain.head().number),
+    eth_syncing() {
+      const behind = table.tableTip() - chain.tableHeight();
+      if (behind <= SYNCED_TABLE_BLOCKS) return false;
+      const { number } = chain.head();
+      return { startingBlock: "0x0", currentBlock: quantity(number), highestBlock: quantity(number + behind) };
+    },
+    roundtable_getReceipt([hash]) {
+      const place = locate(chain, parseHash(hash));
+      return place && table.tableReceipt(transactionAt(place).tableId);
+    },
+  };
+}
+
+export function blockMethods(chain: EvmChain, pool: Pool): Methods {
+  const byNumber = (value: unknown) => chain.block(parseBlockNumber(chain, value));
+  const byHash = (value: unknown) => chain.block(parseHash(value));
+  const forms = (name: string, find: typeof byHash): Methods => ({
+    [`eth_getBlockBy${name}`]([id, full]) {
+      const block = find(id);
+      return block && formatBlock(block, parseFlag(full, "fullTransactions"));
+    },
+    [`eth_getBlockTransactionCountBy${name}`]([id]) {
+      const block = find(id);
+      return block && quantity(block.transactions.length);
+    },
+    [`eth_getUncleCountByBlock${name}`]: ([id]) => find(id) && "0x0",
+    [`eth_getTransactionByBlock${name}AndIndex`]([id, position]) {
+      const [block, index] = [find(id), Number(parseQuantity(position, "index"))];
+      const tx = block?.transactions[index];
+      return block && tx ? formatTransaction(tx, { block, index }) : null;
+    },
+  });
+  function find(value: unknown) {
+    const hash = parseHash(value);
+    const place = locate(chain, hash);
+    return { place, tx: place ? transactionAt(place) : pool.get(hash) };
+  }
+  return {
+    ...forms("Number", byNumber),
+    ...forms("Hash", byHash),
+    eth_getBlockReceipts([id]) {
+      const block = chain.block(parseBlock(chain, id));
+      return block?.transactions.map((_, index) => formatReceipt({ block, index }));
+    },
+    eth_getTransactionByHash([hash]) {
+      const { place, tx } = find(hash);
+      return tx && formatTransaction(tx, place);
+    },
+    eth_getRawTransactionByHash([hash]) {
+      const { tx } = find(hash);
+      return tx && hexOf(tx.raw);
+    },
+    eth_getTransactionReceipt([hash]) {
+      const place = locate(chain, parseHash(hash));
+      return place && formatReceipt(place);
+    },
+  };
+}
+
+export function locate(chain: EvmChain, hash: Hex): Place | null {
+  const found = chain.locate(hash);
+  const block = found && chain.block(found.number);
+  return found && block && { block, index: found.index };
+}
+
+export function accountMethods(chain: EvmChain, pool: Pool): Methods {
+  const { engine } = chain;
+  const stateOf = (block: unknown) => parseState(chain, block).state;
+  return {
+    eth_getBalance: ([address, block]) => quantity(engine.account(stateOf(block), parseAddress(address)).balance),
+    eth_getCode: ([address, block]) => engine.code(stateOf(block), parseAddress(address)),
+    eth_getStorageAt: ([address, slot, block]) => engine.storage(stateOf(block), parseAddress(address), parseSlot(slot)),
+    eth_getTransactionCount([value, block]) {
+      const address = parseAddress(value);
+      return quantity(block === "pending" ? pool.nextNonce(address) : engine.account(stateOf(block), address).nonce);
+    },
+    eth_getProof([value, keyList, block]) {
+      const [address, state] = [parseAddress(value), stateOf(block)];
+      const keys = parseList(keyList ?? [], "storageKeys", PROOF_SLOTS_MAX);
+      const slots = keys.map(parseSlot);
+      const account = engine.account(state, address);
+      const proof = engine.proof(state, address, slots);
+      return {
+        address,
+        accountProof: proof.account,
+        balance: quantity(account.balance),
+        codeHash: account.codeHash,
+        nonce: quantity(account.nonce),
+        storageHash: account.storageRoot,
+        storageProof: slots.map((slot, i) => ({
+          // geth returns a key of 32 bytes as it is, and a shorter key as a quantity.
+          key: String(keys[i]).length === slot.length ? slot : quantity(BigInt(slot)),
+          value: quantity(BigInt(engine.storage(state, address, slot))),
+          proof: proof.storage[i],
+        })),
+      };
+    },
+  };
+}

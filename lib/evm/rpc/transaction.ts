@@ -1,0 +1,103 @@
+/** Reads the fields of a transaction. Only the engine decides whether an encoding is canonical and validly signed. */
+import type { Hex } from "ox/Hex";
+import * as Rlp from "ox/Rlp";
+import type { Bytes } from "@/lib/base/bytes";
+import { refused } from "./errors";
+
+export interface Fields {
+  /** 0, 1, 2 or 4. */
+  readonly type: number;
+  /** Null for a legacy transaction without EIP-155. */
+  readonly chainId: bigint | null;
+  readonly nonce: bigint;
+  /** Both caps equal the gas price for types 0 and 1. */
+  readonly tipCap: bigint;
+  readonly feeCap: bigint;
+  readonly gas: bigint;
+  readonly to: Hex | null;
+  readonly value: bigint;
+  readonly input: Hex;
+  readonly accessList: readonly { readonly address: Hex; readonly storageKeys: readonly Hex[] }[];
+  readonly authorizations: readonly Authorization[];
+  readonly v: bigint;
+  readonly r: bigint;
+  readonly s: bigint;
+}
+
+interface Authorization {
+  readonly chainId: bigint;
+  readonly address: Hex;
+  readonly nonce: bigint;
+  readonly yParity: bigint;
+  readonly r: bigint;
+  readonly s: bigint;
+}
+
+type Item = Hex | readonly Item[];
+
+const malformed = () => refused("rlp: malformed transaction");
+
+/** @throws RpcError for an unsupported type or malformed RLP */
+export function decodeFields(raw: Bytes): Fields {
+  const first = raw[0];
+  if (first === undefined) throw refused("typed transaction too short");
+  const type = first >= 0xc0 ? 0 : first;
+  if (first < 0xc0 && ![1, 2, 4].includes(type)) throw refused("transaction type not supported");
+  const items = [...list(decodeRlp(type === 0 ? raw : raw.subarray(1)))];
+  const next = () => items.shift();
+  const typedChainId = type === 0 ? null : integer(next());
+  const nonce = integer(next());
+  const tipCap = integer(next());
+  const feeCap = type >= 2 ? integer(next()) : tipCap;
+  const [gas, to, value, input] = [integer(next()), data(next()), integer(next()), data(next())];
+  const accessList = type === 0 ? [] : list(next()).map(accessOf);
+  const authorizations = type === 4 ? list(next()).map(authorizationOf) : [];
+  const [v, r, s] = [integer(next()), integer(next()), integer(next())];
+  const chainId = typedChainId ?? (v >= 35n ? (v - 35n) / 2n : null); // EIP-155
+  const recipient = to === "0x" ? null : to;
+  return { type, chainId, nonce, tipCap, feeCap, gas, to: recipient, value, input, accessList, authorizations, v, r, s };
+}
+
+export const effectiveGasPrice = ({ feeCap, tipCap }: Pick<Fields, "feeCap" | "tipCap">, baseFee: bigint): bigint =>
+  baseFee + tipCap < feeCap ? baseFee + tipCap : feeCap;
+
+function decodeRlp(bytes: Bytes): Item {
+  try {
+    return Rlp.toHex(bytes);
+  } catch {
+    throw malformed();
+  }
+}
+
+function list(item: Item | undefined): readonly Item[] {
+  if (typeof item !== "object") throw malformed();
+  return item;
+}
+
+function data(item: Item | undefined): Hex {
+  if (typeof item !== "string") throw malformed();
+  return item;
+}
+
+function integer(item: Item | undefined): bigint {
+  const hex = data(item);
+  if (hex.length > 66) throw malformed();
+  return hex === "0x" ? 0n : BigInt(hex);
+}
+
+function accessOf(item: Item): Fields["accessList"][number] {
+  const [address, keys] = list(item);
+  return { address: data(address), storageKeys: list(keys).map(data) };
+}
+
+function authorizationOf(item: Item): Authorization {
+  const [chainId, address, nonce, yParity, r, s] = list(item);
+  return {
+    chainId: integer(chainId),
+    address: data(address),
+    nonce: integer(nonce),
+    yParity: integer(yParity),
+    r: integer(r),
+    s: integer(s),
+  };
+}
