@@ -22,6 +22,7 @@ import {
   untilArchived,
 } from "./archiving";
 import { BEHIND, createDuplicateCheck } from "./duplicates";
+import { createEvmHost, type EvmHost } from "./evm/host";
 import { NO_OBSERVER, OBSERVER_DOWN, type Observer } from "./observer";
 import { type ApiRefusal, isApiCode, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
@@ -34,6 +35,8 @@ export interface GatewayTable {
   /** Null until the table is sealed and its part of the archive is open. */
   readonly archive: TableArchive | null;
   readonly observer: Observer;
+  /** Does nothing unless the genesis has the parameter `evm`. */
+  readonly evm: EvmHost;
   /** Told of each block once reads of the archive see it. */
   readonly grown: Listeners<ArchivableBlock>;
   /** Told the reason when the table is found halted. */
@@ -77,6 +80,8 @@ export type Outcome = Result<Submitted, ApiRefusal>;
 
 export interface TableDeps extends ArchivingDeps {
   readonly room: string;
+  /** The table's folder, for the file of its Ethereum chain. */
+  readonly folder: string;
 }
 
 export function createTable(deps: TableDeps): GatewayTable {
@@ -94,6 +99,9 @@ export function createTable(deps: TableDeps): GatewayTable {
     room,
     observer,
     submissions,
+    get evm() {
+      return evm;
+    },
     grown: archiving.grown,
     halts: archiving.halts,
     get networkId() {
@@ -131,10 +139,11 @@ export function createTable(deps: TableDeps): GatewayTable {
       archiving.isClosed = true;
       archiving.follower?.close();
       archiving.certifier?.close();
-      await archiving.archive?.flush();
+      await Promise.all([evm.close(), archiving.archive?.flush()]);
       await observer.close();
     },
   };
+  const evm = createEvmHost(table, deps.folder, (detail) => warn("evm", detail));
   const submitNew = withoutDuplicates(createDuplicateCheck(table));
   table.grown.add(({ txIds }) => accepted?.forget(txIds));
   observer.on("expired", ({ ids }) => accepted?.forget(ids));
@@ -146,7 +155,7 @@ export function createTable(deps: TableDeps): GatewayTable {
   });
   observer.on("halted", ({ height }) => halt(archiving, `two final blocks at height ${height}`));
   archiving.halts.add(() => accepted?.close());
-  observer.onSealed((sealed) => void table.follow(sealed).then(() => onSession(archiving)));
+  observer.onSealed((sealed) => void table.follow(sealed).then(() => onSession(archiving)).then(evm.start));
   return table;
 }
 

@@ -90,7 +90,7 @@ function removePrivate(next: string): void {
 async function bundleCommand(dist: string): Promise<void> {
   await build({
     absWorkingDir: ROOT,
-    entryPoints: { cli: COMMAND, "next.config": "next.config.ts" },
+    entryPoints: { cli: COMMAND, evmWorker: "lib/gateway/evm/worker.ts", "next.config": "next.config.ts" },
     outdir: dist,
     outExtension: { ".js": ".mjs" },
     bundle: true,

@@ -1,6 +1,8 @@
 /** What a devnet prints when it is ready. */
 import { withControl } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
+import { chainIdOf } from "@/lib/evm/chain/chainId";
+import { BALANCE_ETHER, DEVELOPMENT_ACCOUNTS } from "./ethereum";
 import type { KeptTable } from "./keptTable";
 
 /** The output of `--json`. */
@@ -13,23 +15,29 @@ export interface Announcement {
   readonly api: string;
   readonly networkId: string;
   readonly code: string;
+  /** The URL of the JSON-RPC endpoint. This field and the next two are present only with `--evm`. */
+  readonly rpc?: string;
+  readonly chainId?: number;
+  readonly accounts?: readonly { readonly address: `0x${string}`; readonly privateKey: `0x${string}` }[];
 }
 
-export const announcementOf = (url: string, { code, networkId, secret }: KeptTable): Announcement => ({
+export const announcementOf = (url: string, { code, networkId, secret, evm }: KeptTable): Announcement => ({
   url,
   link: `${url}/r/${code}#${withControl(networkId, secret)}`,
   api: `${url}/api/v1/tables/${code}`,
   networkId,
   code,
+  ...(evm && { rpc: `${url}/api/v1/tables/${code}/rpc`, chainId: chainIdOf(networkId), accounts: DEVELOPMENT_ACCOUNTS }),
 });
 
 /** @param folder null if the table is not kept */
-export const announcementText = ({ link, api }: Announcement, table: KeptTable, folder: string | null): string =>
+export const announcementText = ({ link, api, ...ethereum }: Announcement, table: KeptTable, folder: string | null): string =>
   [
     `The devnet is ready: ${countOf(table.seats, "validator")} and a gateway, preset ${table.preset}.`,
     "",
     `  Table  ${link}`,
     `  API    ${api}`,
+    ...ethereumLines(ethereum),
     "",
     "Open the table's link to watch the validators and to pause them. Submit a transaction:",
     "",
@@ -37,3 +45,18 @@ export const announcementText = ({ link, api }: Announcement, table: KeptTable, 
     "",
     `Ctrl+C stops the devnet. ${folder === null ? "The table is then deleted; --data keeps it." : `The table is kept in ${folder}.`}`,
   ].join("\n");
+
+const ethereumLines = ({ rpc, chainId, accounts }: Pick<Announcement, "rpc" | "chainId" | "accounts">): string[] =>
+  accounts === undefined
+    ? []
+    : [
+        `  RPC    ${rpc}`,
+        "",
+        `Chain ID: ${chainId}`,
+        "",
+        "Accounts:",
+        ...accounts.map(({ address }, at) => `  (${at}) ${address} (${BALANCE_ETHER} ETH)`),
+        "",
+        "Private keys (publicly known, so never use them on another network):",
+        ...accounts.map(({ privateKey }, at) => `  (${at}) ${privateKey}`),
+      ];

@@ -13,6 +13,7 @@ import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
 import { shellEnded } from "@/lib/cli/server/shell";
 import type { Handle } from "@/lib/network/server/front/front";
+import { isLoopback } from "@/lib/network/server/http/reach";
 import type { Hub } from "@/lib/network/server/hub";
 import { theHub } from "@/lib/network/server/instance";
 import { createRoom } from "@/lib/network/server/rooms/create";
@@ -23,6 +24,7 @@ import { parse } from "@/lib/network/signaling/fields";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { announcementOf, announcementText } from "./announcement";
 import { createControl } from "./control";
+import { EVM_PARAMS } from "./ethereum";
 import { type DevnetFolder, openDevnetFolder } from "./folder";
 import { keepValidators, type Validators } from "./keepValidators";
 import type { KeptTable } from "./keptTable";
@@ -32,22 +34,26 @@ import { type Environment, readEnvironment, type Wanted } from "./options";
 export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? process.stderr : process.stdout);
 
 /** Resolves to the exit code. */
-export async function runDevnet(wanted: Wanted, log: Log): Promise<number> {
+export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale): Promise<number> {
   const environment = readEnvironment(process.env);
   if (!environment.ok) return giveUp(environment.error);
   if (!isWebRtcInstalled()) return giveUp("A devnet needs the package @roamhq/wrtc, which is not installed.");
   const { hostname, port } = environment.value;
+  if (wanted.evm && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
   // Pages read this variable to decide whether other devices can open a link (app/origins.ts).
   process.env.HOSTNAME = hostname;
   const listening = await listen(hostname, port, "devnet");
   if (!listening.ok) return giveUp(listening.error);
-  if (!(await buildIfStale(logOutputOf(wanted)))) return giveUp("The build failed.");
+  if (!(await build(logOutputOf(wanted)))) return giveUp("The build failed.");
   const stopped = untilStopped();
   const folder = await openDevnetFolder(wanted);
   if (!folder.ok) return giveUp(folder.error);
   const devnet = { ...environment.value, wanted, listening: listening.value, folder: folder.value, stopped, log };
   return run(devnet).finally(folder.value.close);
 }
+
+const publicKeysOn = (hostname: string): string =>
+  `Got HOSTNAME ${hostname}, but a devnet with --evm listens only on loopback, because the keys of its accounts are public.`;
 
 interface Devnet extends Environment {
   readonly wanted: Wanted;
@@ -63,6 +69,7 @@ type PlannedTable = Omit<KeptTable, "networkId">;
 async function run(devnet: Devnet): Promise<number> {
   const { wanted, listening, folder, stunPort, stopped } = devnet;
   const { origin, hostname } = listening;
+  if (folder.kept?.evm && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
   // No room files are needed: the validators restore their room from its sealed record (P25).
   const hub = theHub(null, { lobbies: null, moments: join(folder.path, "moments") });
   const table = folder.kept === null ? await createTable(hub, wanted, origin) : ok(folder.kept);
@@ -102,11 +109,11 @@ async function run(devnet: Devnet): Promise<number> {
   }
 }
 
-async function createTable(hub: Hub, { seats, preset }: Wanted, origin: string): Promise<Result<PlannedTable, string>> {
-  const asked = parse(createRoomSchema, { name: "Devnet", seats, preset, version: 3, api: true });
+async function createTable(hub: Hub, { seats, preset, evm }: Wanted, origin: string): Promise<Result<PlannedTable, string>> {
+  const asked = parse(createRoomSchema, { name: "Devnet", seats, preset, version: 3, api: true, ...(evm && { params: EVM_PARAMS }) });
   const created = asked.ok ? await createRoom(hub, asked.value, origin) : asked;
   if (!created.ok) return err(`The table cannot be created: ${created.error.detail}.`);
-  return ok({ code: created.value.code, seats, preset, secret: created.value.starter });
+  return ok({ code: created.value.code, seats, preset, secret: created.value.starter, ...(evm && { evm }) });
 }
 
 function pagesOnDemand(listening: Listening): Handle {
@@ -129,16 +136,22 @@ async function untilReady(
   if (networkId === null) return err("The devnet cannot start, because its validators have ended.");
   const table = { ...planned, networkId };
   if (folder.kept === null) folder.keep(table);
-  const { api } = announcementOf(listening.origin, table);
+  const { api, rpc } = announcementOf(listening.origin, table);
   const signal = AbortSignal.timeout(GATEWAY_WAIT.mostMs);
   while (!signal.aborted) {
     const response = await fetch(`${api}/blocks/1`, { signal }).catch(() => null);
     await response?.body?.cancel();
-    if (response?.ok) return ok(table);
+    if (response?.ok && (rpc === undefined || (await answersRpc(rpc, signal)))) return ok(table);
     await setTimeout(GATEWAY_WAIT.pauseMs);
   }
-  return err(`The devnet cannot start: its gateway has served no block within ${GATEWAY_WAIT.mostMs / 1_000} s.`);
+  const what = table.evm ? "Ethereum block" : "block";
+  return err(`The devnet cannot start: its gateway has served no ${what} within ${GATEWAY_WAIT.mostMs / 1_000} s.`);
 }
+
+const answersRpc = (url: string, signal: AbortSignal): Promise<boolean> =>
+  fetch(url, { method: "POST", body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: "eth_blockNumber" }), signal })
+    .then(async (response) => "result" in (await response.json()))
+    .catch(() => false);
 
 /** The announcement is the command's result and not part of its log, so LOG_LEVEL does not drop it. */
 function announce({ wanted, listening }: Devnet, table: KeptTable): Promise<boolean> {

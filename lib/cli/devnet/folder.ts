@@ -77,6 +77,8 @@ function readResumed(path: string, wanted: Wanted): Result<KeptTable, string> {
     return err(
       `Got --${other} ${wanted[other]}, but the table in ${path} was made with --${other} ${table[other]}. Omit the option to resume that table, or choose another folder with --data.`,
     );
+  if (wanted.evm && !table.evm)
+    return err(`Got --evm, but the table in ${path} was made without that option. ${ELSEWHERE}`);
   const lost = Array.from({ length: table.seats }, (_, at) => validatorFolder(path, at)).find((it) => !existsSync(it));
   return lost === undefined ? kept : err(`The table cannot be resumed, because ${lost} is missing. ${ELSEWHERE}`);
 }

@@ -12,6 +12,8 @@ const keptSchema = z.object({
   networkId: networkField,
   seats: z.int().check(z.minimum(1), z.maximum(SEATS_MAX)),
   preset: z.enum(Object.keys(PRESETS)),
+  /** Absent unless the table has an Ethereum chain. */
+  evm: z.optional(z.literal(true)),
   /** The secret in the link, so that the link stays valid. */
   secret: starterField,
 });

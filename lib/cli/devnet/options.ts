@@ -17,6 +17,7 @@ const OPTIONS = {
   seats: { type: "integer", what: "number of validators", min: 1, max: SEATS_MAX, default: 4 },
   preset: { type: "choice", what: "timing of the table", of: Object.keys(PRESETS), default: "live" },
   data: { type: "text", what: "folder in which the table is kept and resumed (default: nothing is kept)", default: "" },
+  evm: { type: "flag", what: "add an Ethereum chain with JSON-RPC and funded accounts; the default preset is then fast" },
   json: { type: "flag", what: "print one line of JSON when the table is ready, and log to standard error" },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -33,6 +34,7 @@ export interface Wanted {
   readonly given: readonly ("seats" | "preset")[];
   /** Null for a temporary folder. */
   readonly folder: string | null;
+  readonly evm: boolean;
   readonly json: boolean;
 }
 
@@ -41,7 +43,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (!parsed.ok) return parsed;
   const { data, ...options } = parsed.value;
   const given = (["seats", "preset"] as const).filter((name) => args.some((arg) => arg.split("=")[0] === `--${name}`));
-  return ok({ ...options, given, folder: data === "" ? null : data });
+  const preset = options.evm && !given.includes("preset") ? "fast" : options.preset;
+  return ok({ ...options, preset, given, folder: data === "" ? null : data });
 }
 
 export interface Environment {

@@ -18,13 +18,13 @@ export interface AppDeps {
   readonly report: (fault: Error) => void;
 }
 
-/** Checks the request's origin and key, and charges its caller for one request. */
-export function admit({ limits, settings }: AppDeps, request: RequestHead): Result<Caller, ApiRefusal> {
+/** Checks the request's origin and key, and charges its caller `cost` requests. */
+export function admit({ limits, settings }: AppDeps, request: RequestHead, cost = 1): Result<Caller, ApiRefusal> {
   const foreign = siteRefusal(settings.origins, request.headers);
   if (foreign !== undefined) return err(foreign);
   const caller = limits.callerOf(request);
   if (!caller.ok) return caller;
-  const tooMuch = limits.charge(caller.value, 1);
+  const tooMuch = limits.charge(caller.value, cost);
   if (tooMuch !== undefined) return err(tooMuch);
   return request.method === "POST" && settings.writesNeedKey && caller.value.key === null ? err(NO_KEY) : caller;
 }

@@ -1,6 +1,6 @@
 /**
- * The router of a gateway's HTTP interface, below `/api/v1`: every endpoint except the two that accept transactions
- * (submitting.ts), and the responses where there is no endpoint. Errors are problem documents (lib/gateway/problems.ts).
+ * The router of a gateway's HTTP interface, below `/api/v1`: every endpoint except those that accept transactions
+ * (submitting.ts, rpcRoute.ts), and the responses where there is no endpoint. Errors are problem documents (lib/gateway/problems.ts).
  */
 import { OpenAPIHono } from "@hono/zod-openapi";
 import type { Context, Next } from "hono";
@@ -15,6 +15,7 @@ import { addFinalRoutes } from "./finalRoutes";
 import { headOf } from "./limits";
 import { connectionOf } from "./memory";
 import { reachTable } from "./reach";
+import { describeRpcRoute, RPC_PATH } from "./rpcRoute";
 import { addServiceRoutes } from "./serviceRoutes";
 import { PREFLIGHT_HEADERS, siteHeaders, siteRefusal } from "./sites";
 import { addLiveRoutes, addStreamRoutes } from "./streamRoutes";
@@ -25,11 +26,12 @@ export function createApp(deps: AppDeps): OpenAPIHono {
   const { tables, settings, limits, metrics } = deps;
   const api = new OpenAPIHono();
   // First, because a GET would otherwise take `batch` for the ID of a transaction.
-  for (const path of SUBMIT_PATHS)
+  for (const path of [...SUBMIT_PATHS, RPC_PATH])
     api.use(path, async (context, next) => (context.req.method === "POST" ? next() : otherMethod(context, ["POST"])));
   api.use("/tables/:table/*", reachTable(tables));
   addFinalRoutes(api, tables, limits);
   describeSubmitRoutes(api);
+  describeRpcRoute(api);
   addTransactionRoutes(api, tables, limits);
   addStreamRoutes(api, tables, limits);
   addLiveRoutes(api, tables, limits);

@@ -61,7 +61,7 @@ export interface Limits {
   charge(caller: Caller, cost: number): ApiRefusal | undefined;
   readerOf(context: Context): Reader;
   /** Takes a place for a stream. Returns the function that gives it back. */
-  take(context: Context): Result<() => void, ApiRefusal>;
+  take(request: RequestHead): Result<() => void, ApiRefusal>;
 }
 
 /** @param nowMs monotonic */
@@ -117,14 +117,16 @@ export function createLimits(
         key === null ? [addresses, address, perSecond] : [holders, key, KEY_FACTOR * perSecond];
       const retryAfterMs = buckets.take(holder, cost, nowMs());
       if (retryAfterMs === 0) return undefined;
+      // A request that costs a fraction has a higher limit.
+      const limit = Math.round(rate / Math.min(1, cost));
       const from = key === null ? "one address" : "one key";
-      return refuse("rate-limited", `got more than ${rate} requests a second from ${from}`, {
-        limit: rate,
+      return refuse("rate-limited", `got more than ${limit} requests a second from ${from}`, {
+        limit,
         retryAfterMs,
       });
     },
-    take(context) {
-      const address = addressOf(headOf(context));
+    take(request) {
+      const address = addressOf(request);
       const own = streams.get(address) ?? 0;
       if (open >= STREAMS_MAX)
         return err(refuse("server-full", `the gateway has ${open} open streams, and the limit is ${STREAMS_MAX}`));

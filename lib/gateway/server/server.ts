@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { getRequestListener } from "@hono/node-server";
 import { FRONT_OPTIONS } from "@/lib/network/server/front/front";
+import { rpcTableIn } from "@/lib/network/server/gatewayDoor";
 import { deferContinue } from "@/lib/network/server/http/body";
 import { afterEarlierResponses } from "@/lib/network/server/http/pipelined";
 import { originOfAddress } from "@/lib/network/server/http/reach";
@@ -12,8 +13,10 @@ import { afterAccepting } from "./accepting";
 import type { AppDeps } from "./admission";
 import { createApp } from "./app";
 import { BASE_PATH } from "./endpoint";
+import { RPC_PATH, replyToRpc } from "./rpcRoute";
+import { createRpcSockets, GatewayRequest } from "./rpcSockets";
 import { targetOf } from "./submitRoutes";
-import { serveSubmission } from "./submitting";
+import { type DirectRoute, serveDirectly, submissionRoute } from "./submitting";
 
 export interface GatewayServer {
   /** Of its interface. */
@@ -35,19 +38,21 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     autoCleanupIncoming: false,
   });
   function respond(request: IncomingMessage, response: ServerResponse): void {
-    const target = request.method === "POST" ? targetOf(request.url ?? "", request.headers.host) : null;
-    if (target === null) return void route(request, response);
+    const direct = directRouteOf(request);
+    if (direct === null) return void route(request, response);
     inTurn(() => {
-      serveSubmission(deps, target, request, response).catch((fault: Error) => {
+      serveDirectly(deps, direct, request, response).catch((fault: Error) => {
         deps.report(fault);
         response.destroy();
       });
     });
   }
   const server = createServer(
-    { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
+    { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true, IncomingMessage: GatewayRequest },
     (request, response) => afterEarlierResponses(request, response, () => respond(request, response)),
   );
+  const sockets = createRpcSockets(deps);
+  server.on("upgrade", sockets.upgrade);
   const inTurn = afterAccepting(server);
   deferContinue(server);
   // Closes connections whose reader has stopped reading; streams are pinged more often than this.
@@ -61,6 +66,14 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     close() {
       server.close();
       server.closeAllConnections();
+      sockets.close();
     },
   };
+}
+
+function directRouteOf({ method, url = "", headers }: IncomingMessage): DirectRoute | null {
+  if (method !== "POST") return null;
+  if (rpcTableIn(url) !== null) return { path: RPC_PATH, reply: replyToRpc };
+  const target = targetOf(url, headers.host);
+  return target && submissionRoute(target);
 }

@@ -7,7 +7,7 @@ import type { Context } from "hono";
 import { FREE } from "@/lib/network/server/http/budget";
 import { eventResponse } from "@/lib/network/server/http/door";
 import { problem } from "./endpoint";
-import type { Limits } from "./limits";
+import { headOf, type Limits } from "./limits";
 import { connectionOf, type Held, PIECE_BYTES, pacedBody, type Reader } from "./memory";
 
 export interface ServerSent {
@@ -39,7 +39,7 @@ const PING: Held = { bytes: Buffer.from("event: ping\ndata: \n\n"), lease: FREE 
 export function streamTo(context: Context, limits: Limits, events: Events): Response {
   // No client would read, or end, the stream of a request for its headers.
   if (context.req.method === "HEAD") return eventResponse(new ReadableStream());
-  const place = limits.take(context);
+  const place = limits.take(headOf(context));
   if (!place.ok) return problem(place.error);
   return eventStream(limits.readerOf(context), connectionOf(context)?.outgoing, events, place.value);
 }

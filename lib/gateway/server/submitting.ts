@@ -25,17 +25,29 @@ import { type Entry, type Exchange, receive } from "./uploads";
 
 const NEED = { archive: false, observer: true };
 
-export async function serveSubmission(
+/** An endpoint that is served without the router. */
+export interface DirectRoute {
+  /** Below {@link BASE_PATH}, as the metrics write it. */
+  readonly path: string;
+  reply(deps: AppDeps, exchange: Exchange): Promise<Reply>;
+}
+
+export const submissionRoute = (target: Target): DirectRoute => ({
+  path: target.route.path,
+  reply: (deps, exchange) => replyTo(deps, target, exchange),
+});
+
+export async function serveDirectly(
   deps: AppDeps,
-  target: Target,
+  direct: DirectRoute,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
   const fromMs = performance.now();
   const exchange: Exchange = { request, response, memory: deps.limits.memory, client: "", lease: FREE };
   try {
-    const reply = await replyTo(deps, target, exchange).catch((fault) => problemReply(faultRefusal(deps, fault)));
-    const route = reply.status === 404 ? "none" : BASE_PATH + target.route.path;
+    const reply = await direct.reply(deps, exchange).catch((fault) => problemReply(faultRefusal(deps, fault)));
+    const route = reply.status === 404 ? "none" : BASE_PATH + direct.path;
     deps.metrics.answered(route, "POST", reply.status, (performance.now() - fromMs) / 1_000);
     // A short body has arrived with its head, and Node parses it in this turn. Its connection can then stay open.
     if (isUnread(request)) await nextTurn();

@@ -35,6 +35,15 @@ export async function receive(
   bytesMax: number,
   entriesIn: (body: Uint8Array) => Entries,
 ): Promise<Entries> {
+  const body = await receiveBody(exchange, bytesMax);
+  const entries = body.ok ? entriesIn(body.value) : body;
+  if (entries.ok) exchange.lease.resize(bytesOf(entries.value));
+  else exchange.lease.release();
+  return entries;
+}
+
+/** Sets `exchange.lease`, which the caller releases. */
+export async function receiveBody(exchange: Exchange, bytesMax: number): Promise<Result<Uint8Array, ApiRefusal>> {
   const { request, response, memory, client } = exchange;
   const bytes = Number(request.headers["content-length"] ?? bytesMax);
   const fault = encodingFault(request.headers) ?? (bytes <= bytesMax ? undefined : tooLarge(bytesMax));
@@ -46,10 +55,8 @@ export async function receive(
   exchange.lease = lease;
   allowBody(request, response);
   const body = (await readBody(request, bytes)) ?? err(BROKEN_OFF);
-  const entries = body.ok ? entriesIn(body.value) : body;
-  if (entries.ok) lease.resize(bytesOf(entries.value));
-  else lease.release();
-  return entries;
+  if (body.ok) lease.resize(REQUEST_BYTES + body.value.length);
+  return body;
 }
 
 const NO_MEMORY = noMemory("submissions");

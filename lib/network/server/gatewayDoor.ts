@@ -2,6 +2,7 @@
  * The web server's interface to its gateway, which serves `/api/v1` in a separate process (lib/gateway).
  * front/forward.ts proxies the requests.
  */
+import type { IncomingMessage } from "node:http";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 
 export interface GatewayDoor {
@@ -31,6 +32,20 @@ export const CLIENT_HEADER = "x-roundtable-client";
 const PREFIX = "/api/v1/";
 
 export const isForGateway = (url: string): boolean => url.startsWith(PREFIX);
+
+/** The table that the URL of a JSON-RPC endpoint names; null for any other URL. */
+export const rpcTableIn = (url: string): string | null =>
+  /^\/api\/v1\/tables\/([\w-]+)\/rpc(\?|$)/.exec(url)?.[1] ?? null;
+
+/** What a JSON-RPC request costs in the rate limits. Ethereum tools send about ten requests for each transaction. */
+export const RPC_COST = 1 / 20;
+
+/** Whether the request opens a WebSocket to a JSON-RPC endpoint. */
+export const isRpcUpgrade = ({ method, url = "", headers }: IncomingMessage): boolean =>
+  method === "GET" &&
+  rpcTableIn(url) !== null &&
+  headers.upgrade?.toLowerCase() === "websocket" &&
+  /\bupgrade\b/i.test(headers.connection ?? "");
 
 /** Roughly the time that it takes to restart a gateway that has exited. */
 const BACK_MS = 2_000;

@@ -8,7 +8,7 @@
 import type { IncomingMessage, Server, ServerOptions, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { err } from "@/lib/base/result";
-import { isForGateway } from "@/lib/network/server/gatewayDoor";
+import { isForGateway, isRpcUpgrade } from "@/lib/network/server/gatewayDoor";
 import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/network/server/http/body";
 import { type Buckets, createBuckets } from "@/lib/network/server/http/buckets";
 import { ALIVE_PATH, FAULT_BUCKET } from "@/lib/network/server/http/costs";
@@ -21,6 +21,7 @@ import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { isForApi } from "./api";
 import type { AnswerFile } from "./files";
 import { handOn } from "./forward";
+import { forwardSocket, type Handshake, refuseHandshake } from "./forwardSocket";
 import { createGate, type Gate } from "./gate";
 import { createLanes, type Lanes } from "./lanes";
 import { admitPageRequest } from "./pageRequests";
@@ -87,6 +88,7 @@ interface Front extends FrontDeps {
   /** Connections that are waiting for a delayed response. */
   readonly waiting: WeakSet<Duplex>;
   readonly server: Server;
+  readonly onUpgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 }
 
 /** Installs the front on `server`. @returns a function that wraps Next's request handler */
@@ -100,6 +102,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     transfers: createTransfers(),
     waiting: new WeakSet(),
     server,
+    onUpgrade: (request, socket, head) => void upgrade(front, { request, socket, head }),
   };
   // Behind a proxy all connections come from the proxy's address.
   if (!deps.trustsProxy) boundSockets(server, deps.socketsPerAddressMax);
@@ -112,7 +115,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     ),
   );
   deferContinue(server);
-  server.on("upgrade", refuseUpgrade);
+  server.on("upgrade", front.onUpgrade);
   // Closes connections whose reader has stopped reading. Event streams are pinged more often than this.
   server.setTimeout(deps.stuckMs ?? STUCK_MS);
   return (handle) => (request, response) => receive(front, handle, request, response);
@@ -158,7 +161,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
     });
     // An exception in Next must not end the process; it closes this connection.
     handle(whole, response).catch(() => response.destroy());
-    keepUpgrades(front.server);
+    keepUpgrades(front);
   });
   if (!entered) answerTooBusy(request, response);
 }
@@ -260,13 +263,22 @@ function onHead(response: ServerResponse, run: () => void): void {
   }) as typeof response.writeHead;
 }
 
-function refuseUpgrade(_request: IncomingMessage, socket: Duplex): void {
-  socket.destroy();
+/** The only upgrade is a WebSocket to a table's JSON-RPC endpoint. */
+async function upgrade(front: Front, handshake: Handshake): Promise<void> {
+  const { request, socket } = handshake;
+  const { gateway } = front.hub;
+  if (!isRpcUpgrade(request)) return void socket.destroy();
+  socket.on("error", () => socket.destroy());
+  const address = identifyClient(front, request);
+  const paid = front.gate({ url: request.url ?? "", address, contentLength: undefined });
+  if (!paid.ok) return refuseHandshake(socket, paid.error);
+  await gateway?.start?.();
+  forwardSocket(gateway?.place ?? null, address, handshake);
 }
 
-/** Next adds an `upgrade` listener on its first request. This removes it, because the server supports no upgrades. */
-function keepUpgrades(server: Server): void {
+/** Next adds an `upgrade` listener on its first request. This removes it, because no page needs an upgrade. */
+function keepUpgrades({ server, onUpgrade }: Front): void {
   if (server.listenerCount("upgrade") === 1) return;
   server.removeAllListeners("upgrade");
-  server.on("upgrade", refuseUpgrade);
+  server.on("upgrade", onUpgrade);
 }

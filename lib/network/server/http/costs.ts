@@ -3,6 +3,7 @@
  * signatures cost more than those that read. The front of the server (gate.ts) and the routes (routes.ts) use the same
  * table, so that a flood is refused at the front, where that is cheap.
  */
+import { RPC_COST, rpcTableIn } from "@/lib/network/server/gatewayDoor";
 import { BODY_BYTES_MAX, type SignalMessage } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import type { BucketSize } from "./buckets";
@@ -74,6 +75,7 @@ export const bodyBytesMax = (path: string): number =>
 
 /** The kind of resource at a path without its query, and the cost of a request for it. */
 export function kindOf(path: string): { readonly kind: "api" | "page" | "file"; readonly cost: number } {
+  if (rpcTableIn(path) !== null) return { kind: "api", cost: RPC_COST };
   if (path.startsWith("/api/")) return { kind: "api", cost: ENDPOINT_COST[endpointOf(path)] };
   const isFile = path.startsWith("/_next/") || /^\/[^/]+\.[a-z0-9]+$/.test(path);
   return { kind: isFile ? "file" : "page", cost: 1 };

@@ -1,0 +1,179 @@
+/** Unmodified viem and ethers against `roundtable devnet --evm`. */
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { promisify } from "node:util";
+import { Contract, ContractFactory, JsonRpcProvider, Wallet, WebSocketProvider } from "ethers";
+import solc from "solc";
+import { createPublicClient, createWalletClient, type Hex, http, parseAbi, parseEther, publicActions, webSocket } from "viem";
+import { privateKeyToAccount } from "viem/accounts";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { WebSocket } from "ws";
+import { present } from "@/lib/base/assert";
+import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
+import { programArgs, ROOT } from "@/lib/cli/tools";
+import type { Announcement } from "./announcement";
+
+const SOURCE = `contract Counter {
+  uint public count;
+  event Added(uint count);
+  function add(uint amount) external { require(amount > 0, "add something"); count += amount; emit Added(count); }
+}`;
+const SIGNATURES = [
+  "function count() view returns (uint256)",
+  "function add(uint256 amount)",
+  "event Added(uint256 count)",
+] as const;
+const abi = parseAbi(SIGNATURES);
+const PATIENCE = { timeout: 60_000 };
+
+function compile(): Hex {
+  const settings = { outputSelection: { "*": { "*": ["evm.bytecode.object"] } } };
+  const input = { language: "Solidity", sources: { counter: { content: SOURCE } }, settings };
+  return `0x${JSON.parse(solc.compile(JSON.stringify(input))).contracts.counter.Counter.evm.bytecode.object}`;
+}
+
+const DEVNET = programArgs("lib/cli/devnet/testing/withoutPages.ts");
+const run = promisify(execFile);
+
+describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
+  let folder: string;
+  let devnet: Required<Announcement>;
+  let bytecode: Hex;
+  let stop = async (): Promise<unknown> => undefined;
+
+  async function start(...args: readonly string[]): Promise<void> {
+    const child = spawn(process.execPath, [...DEVNET, "--json", "--data", folder, ...args], {
+      env: { ...process.env, PORT: "0", HOSTNAME: "127.0.0.1" },
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    const closed = once(child, "close");
+    stop = () => {
+      child.kill();
+      return closed;
+    };
+    for await (const line of createInterface({ input: child.stdout })) {
+      devnet = JSON.parse(line);
+      return void child.stdout.resume();
+    }
+    throw new Error("the devnet has ended before it was ready");
+  }
+
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), "roundtable-evm-test-"));
+    const starting = start("--evm", "--seats", "2");
+    bytecode = compile();
+    await starting;
+  });
+  afterAll(async () => {
+    await stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  const keyOf = (at: number): Hex => present(devnet.accounts[at], "an account").privateKey;
+  const socketUrl = (): string => devnet.rpc.replace("http", "ws");
+  /** Without retries, which would hide a rate limit. */
+  const clientOf = (at: number) =>
+    createWalletClient({
+      account: privateKeyToAccount(keyOf(at)),
+      chain: {
+        id: devnet.chainId,
+        name: "Devnet",
+        nativeCurrency: { name: "Ether", symbol: "ETH", decimals: 18 },
+        rpcUrls: { default: { http: [devnet.rpc] } },
+      },
+      transport: http(devnet.rpc, { retryCount: 0, timeout: PATIENCE.timeout }),
+      pollingInterval: 100,
+    }).extend(publicActions);
+
+  test("funds ten accounts, and prints their keys", async () => {
+    expect(devnet.accounts).toHaveLength(10);
+    expect(await clientOf(0).getChainId()).toBe(devnet.chainId);
+    for (const { address, privateKey } of devnet.accounts) {
+      expect(privateKeyToAccount(privateKey).address).toBe(address);
+      expect(await clientOf(0).getBalance({ address })).toBe(parseEther("10000"));
+    }
+  });
+
+  test("viem deploys, writes, reads, and gets events and a revert reason", async () => {
+    const client = clientOf(2);
+    const deployed = await client.waitForTransactionReceipt({ hash: await client.deployContract({ abi, bytecode }) });
+    const counter = { abi, address: present(deployed.contractAddress ?? undefined, "the contract's address") };
+    const listener = createPublicClient({ transport: webSocket(socketUrl(), { reconnect: false }) });
+    onTestFinished(async () => (await listener.transport.getRpcClient()).close());
+    const pushed: unknown[] = [];
+    await listener.transport.subscribe({
+      params: ["logs", { address: counter.address }],
+      onData: ({ result }) => pushed.push(result),
+    });
+    const hash = await client.writeContract({ ...counter, functionName: "add", args: [5n] });
+    expect(await client.waitForTransactionReceipt({ hash })).toMatchObject({ status: "success" });
+    expect(await client.readContract({ ...counter, functionName: "count" })).toBe(5n);
+    expect(await client.getContractEvents({ ...counter, fromBlock: 0n })).toMatchObject([{ args: { count: 5n } }]);
+    await expect.poll(() => pushed, PATIENCE).toMatchObject([{ transactionHash: hash }]);
+    await expect(client.writeContract({ ...counter, functionName: "add", args: [0n] })).rejects.toThrow(
+      /reverted with the following reason:\s+add something/,
+    );
+  });
+
+  test("ethers deploys, writes, reads, and gets events and a revert reason", async () => {
+    const provider = new JsonRpcProvider(devnet.rpc, undefined, { cacheTimeout: -1 });
+    provider.pollingInterval = 100;
+    const listener = new WebSocketProvider(socketUrl());
+    onTestFinished(async () => void (await Promise.all([provider.destroy(), listener.destroy()])));
+    const counter = await new ContractFactory(SIGNATURES, bytecode, new Wallet(keyOf(3), provider)).deploy();
+    const pushed: bigint[] = [];
+    await new Contract(counter.target, SIGNATURES, listener).on("Added", (count) => pushed.push(count));
+    await counter.waitForDeployment();
+    await (await counter.getFunction("add").send(7)).wait();
+    expect(await counter.getFunction("count")()).toBe(7n);
+    expect(await counter.queryFilter("Added")).toHaveLength(1);
+    await expect.poll(() => pushed, PATIENCE).toEqual([7n]);
+    await expect(counter.getFunction("add").send(0)).rejects.toMatchObject({ reason: "add something" });
+  });
+
+  test("executes 200 transactions that arrive at once with shuffled nonces", async () => {
+    const client = clientOf(4);
+    const to = `0x${"ab".repeat(20)}` as const;
+    // 77 and 200 are coprime, so each nonce occurs once.
+    const nonces = Array.from({ length: 200 }, (_, at) => (77 * at + 13) % 200);
+    const statuses = await Promise.all(
+      nonces.map(async (nonce) => {
+        const hash = await client.sendTransaction({ to, value: 1n, nonce });
+        return (await client.waitForTransactionReceipt({ hash, checkReplacement: false })).status;
+      }),
+    );
+    expect(statuses).toEqual(nonces.map(() => "success"));
+    expect(await client.getBalance({ address: to })).toBe(200n);
+  });
+
+  test("runs the programs of the guide", async () => {
+    const guide = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
+    const outputs = Array.from(guide.matchAll(/^```js\n(.*?)^```/gms), async ([, program = ""], at) => {
+      const env = { ...process.env, RPC_URL: devnet.rpc, PRIVATE_KEY: keyOf(5 + at) };
+      return (await run(process.execPath, ["--input-type=module", "-e", program], { cwd: ROOT, env })).stdout;
+    });
+    const final = expect.stringMatching(/^Final in block \d+\n$/);
+    expect(await Promise.all(outputs)).toEqual([final, final]);
+  });
+
+  test("refuses a page of another site, also by WebSocket", async () => {
+    const headers = { origin: "https://example.org" };
+    expect((await fetch(devnet.rpc, { method: "POST", headers, body: "{}" })).status).toBe(403);
+    const [fault] = await once(new WebSocket(socketUrl(), { headers }), "error");
+    expect(fault.message).toContain("403");
+  });
+
+  test("resumes the chain from its folder", async () => {
+    const before = await clientOf(0).getBlock();
+    await stop();
+    await start();
+    const client = clientOf(2);
+    const hash = await client.sendTransaction({ to: client.account.address, value: 1n });
+    const { blockNumber } = await client.waitForTransactionReceipt({ hash });
+    expect(await client.getBlock({ blockNumber })).toMatchObject({ parentHash: before.hash });
+  });
+});

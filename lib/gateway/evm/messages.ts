@@ -1,0 +1,52 @@
+/** What a table's thread and its EVM worker tell each other. A response has its request's `id`. */
+import type { Bytes } from "@/lib/base/bytes";
+import type { EvmGenesis, TableBlock } from "@/lib/evm/chain/types";
+
+export interface WorkerPlan {
+  readonly genesis: EvmGenesis;
+  /** The path of the SQLite file. */
+  readonly file: string;
+}
+
+export interface Salted {
+  readonly payload: Bytes;
+  readonly salt: Bytes;
+}
+
+export type ToWorker =
+  | { readonly type: "append"; readonly blocks: readonly TableBlock[]; readonly tableTip: number }
+  /** `socket` is null for a request over HTTP. */
+  | { readonly type: "request"; readonly id: number; readonly socket: number | null; readonly text: string }
+  | { readonly type: "disconnect"; readonly socket: number }
+  | { readonly type: "submitted"; readonly id: number; readonly reasons: readonly (string | null)[] }
+  | { readonly type: "receipt"; readonly id: number; readonly receipt: unknown }
+  | { readonly type: "close" };
+
+export type FromWorker =
+  /** Sent after the start and after each `append`: the worker can take the blocks after this height. */
+  | { readonly type: "appended"; readonly tableHeight: number }
+  | { readonly type: "response"; readonly id: number; readonly text: string }
+  | { readonly type: "notification"; readonly socket: number; readonly text: string }
+  | { readonly type: "submit"; readonly id: number; readonly txs: readonly Salted[] }
+  | { readonly type: "getReceipt"; readonly id: number; readonly tableId: string };
+
+/** Requests that wait for the other thread's response. */
+export function createCalls<T>() {
+  const open = new Map<number, (value: T) => void>();
+  let lastId = 0;
+  return {
+    ask: (send: (id: number) => void): Promise<T> =>
+      new Promise((resolve) => {
+        open.set(++lastId, resolve);
+        send(lastId);
+      }),
+    settle(id: number, value: T): void {
+      open.get(id)?.(value);
+      open.delete(id);
+    },
+    settleAll(value: T): void {
+      for (const resolve of open.values()) resolve(value);
+      open.clear();
+    },
+  };
+}

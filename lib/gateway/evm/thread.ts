@@ -1,0 +1,129 @@
+/** One run of a table's EVM worker: starts the thread, feeds it, and serves what it asks of the table. */
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { Worker } from "node:worker_threads";
+import type { TableArchive } from "@/lib/gateway/archive/archive";
+import { receiptOf } from "@/lib/gateway/receipt";
+import type { GatewayTable } from "@/lib/gateway/table";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { createFeed } from "./feed";
+import { createCalls, type FromWorker, type Salted, type ToWorker, type WorkerPlan } from "./messages";
+
+export interface ThreadDeps {
+  readonly table: GatewayTable;
+  readonly archive: TableArchive;
+  readonly plan: WorkerPlan;
+  notify(socket: number, text: string): void;
+  warn(fault: unknown): void;
+}
+
+export interface Thread {
+  /** Resolves when the chain has first caught up with the archive, or the thread has ended. */
+  readonly started: Promise<void>;
+  readonly ended: Promise<void>;
+  /** Before the chain has caught up, its nonces and balances are out of date. */
+  isServing(): boolean;
+  /** Resolves to null if the thread ends first. */
+  request(text: string, socket: number | null): Promise<string | null>;
+  disconnect(socket: number): void;
+  close(): Promise<void>;
+}
+
+/** How long a transaction may wait for room in the mempool. */
+const SUBMIT_MS = 20_000;
+/** A worker that has not closed its file after this time is terminated. */
+const CLOSE_MS = 2_000;
+
+export function startThread(deps: ThreadDeps): Thread {
+  const { table, archive, plan, warn } = deps;
+  const { namespace } = plan.genesis.params;
+  const worker = spawnWorker(plan);
+  const tell = (message: ToWorker): void => worker.postMessage(message);
+  const requests = createCalls<string | null>();
+  let state: "starting" | "serving" | "ended" = "starting";
+  let onStarted = (): void => {};
+  const started = new Promise<void>((resolve) => {
+    onStarted = resolve;
+  });
+  const feed = createFeed({
+    grown: table.grown,
+    archive,
+    namespace,
+    append: (blocks) => tell({ type: "append", blocks, tableTip: tipOf(deps) }),
+    onCaughtUp() {
+      if (state === "starting") state = "serving";
+      onStarted();
+    },
+    onFault: warn,
+  });
+
+  async function take(message: FromWorker): Promise<void> {
+    switch (message.type) {
+      case "appended":
+        return feed.appended(message.tableHeight);
+      case "response":
+        return requests.settle(message.id, message.text);
+      case "notification":
+        return deps.notify(message.socket, message.text);
+      case "submit":
+        return tell({ type: "submitted", id: message.id, reasons: await submit(deps, message.txs) });
+      case "getReceipt":
+        return tell({ type: "receipt", id: message.id, receipt: await receipt(deps, message.tableId) });
+    }
+  }
+  worker.on("message", take).on("error", warn);
+  const ended = new Promise((resolve) => worker.once("exit", resolve)).then(() => {
+    state = "ended";
+    feed.close();
+    requests.settleAll(null);
+    onStarted();
+  });
+  return {
+    started,
+    ended,
+    isServing: () => state === "serving",
+    request: async (text, socket) =>
+      state === "ended" ? null : requests.ask((id) => tell({ type: "request", id, socket, text })),
+    disconnect: (socket) => tell({ type: "disconnect", socket }),
+    close() {
+      feed.close();
+      tell({ type: "close" });
+      const timer = setTimeout(() => void worker.terminate(), CLOSE_MS);
+      return ended.finally(() => clearTimeout(timer));
+    },
+  };
+}
+
+function tipOf({ table, archive }: ThreadDeps): number {
+  const { tip, behindBy } = table.observer.view();
+  return Math.max(archive.tip.height, tip.height + behindBy);
+}
+
+async function submit({ table, plan, warn }: ThreadDeps, txs: readonly Salted[]): Promise<readonly (string | null)[]> {
+  const given = txs.map(({ payload, salt }) => ({ payload, salt, namespace: plan.genesis.params.namespace }));
+  try {
+    const outcomes = await table.submit(given, performance.now() + SUBMIT_MS);
+    return outcomes.map((outcome) => (outcome.ok ? null : `${outcome.error.code}: ${outcome.error.detail}`));
+  } catch (fault) {
+    warn(fault);
+    return txs.map(() => "not-ready: the gateway cannot submit at present");
+  }
+}
+
+async function receipt({ archive, warn }: ThreadDeps, tableId: string): Promise<unknown> {
+  const found = await receiptOf(archive, tableId as TxId).catch(warn);
+  return found?.ok ? found.value : null;
+}
+
+/**
+ * The package has the worker as a bundle (tools/build/assemble.ts). In a checkout the launcher of all commands compiles
+ * it, because Node 20 cannot run TypeScript.
+ */
+function spawnWorker(workerData: WorkerPlan, folder = dirname(fileURLToPath(import.meta.url))): Worker {
+  const [bundle, launcher] = [join(folder, "evmWorker.mjs"), join(folder, "lib/cli/run.mjs")];
+  if (existsSync(bundle)) return new Worker(bundle, { workerData });
+  if (existsSync(launcher) || folder === dirname(folder))
+    return new Worker(launcher, { workerData, argv: [join(folder, "lib/gateway/evm/worker.ts")] });
+  return spawnWorker(workerData, dirname(folder));
+}

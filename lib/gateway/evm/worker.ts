@@ -1,0 +1,64 @@
+/**
+ * The worker thread of one table's Ethereum chain: engine, chain and JSON-RPC. It is the only part of the gateway that
+ * loads the engine. An exception ends the thread, and host.ts starts a new one from the stored chain.
+ */
+import { parentPort, workerData } from "node:worker_threads";
+import { present } from "@/lib/base/assert";
+import { openChain } from "@/lib/evm/chain/chain";
+import { loadEngine } from "@/lib/evm/engine/engine";
+import { createRpc } from "@/lib/evm/rpc/rpc";
+import { createCalls, type FromWorker, type ToWorker, type WorkerPlan } from "./messages";
+import { openSqliteStorage } from "./sqliteStorage";
+
+const port = present(parentPort, "the port of a worker thread");
+const say = (message: FromWorker): void => port.postMessage(message);
+const { genesis, file }: WorkerPlan = workerData;
+
+const storage = openSqliteStorage(file);
+const chain = openChain(await loadEngine(), storage, genesis);
+const submissions = createCalls<readonly (string | null)[]>();
+const receipts = createCalls<unknown>();
+let tableTip = chain.tableHeight();
+const rpc = createRpc({
+  chain,
+  storage,
+  submit: (txs) => submissions.ask((id) => say({ type: "submit", id, txs })),
+  tableReceipt: (tableId) => receipts.ask((id) => say({ type: "getReceipt", id, tableId })),
+  tableTip: () => tableTip,
+});
+const sockets = new Map<number, ReturnType<typeof rpc.connect>>();
+
+function connectionOf(socket: number): ReturnType<typeof rpc.connect> {
+  const connection = sockets.get(socket) ?? rpc.connect((text) => say({ type: "notification", socket, text }));
+  sockets.set(socket, connection);
+  return connection;
+}
+
+function take(message: ToWorker): void {
+  switch (message.type) {
+    case "append":
+      tableTip = message.tableTip;
+      rpc.onDerived(chain.append(message.blocks));
+      return say({ type: "appended", tableHeight: chain.tableHeight() });
+    case "request": {
+      const { id, socket } = message;
+      const handler = socket === null ? rpc : connectionOf(socket);
+      return void handler.handle(message.text).then((text) => say({ type: "response", id, text }));
+    }
+    case "disconnect":
+      sockets.get(message.socket)?.close();
+      return void sockets.delete(message.socket);
+    case "submitted":
+      return submissions.settle(message.id, message.reasons);
+    case "receipt":
+      return receipts.settle(message.id, message.receipt);
+    case "close":
+      rpc.close();
+      storage.close();
+      // In a worker this ends only the thread.
+      process.exit(0);
+  }
+}
+
+port.on("message", take);
+say({ type: "appended", tableHeight: chain.tableHeight() });

@@ -1,0 +1,63 @@
+/** The JSON-RPC endpoint of a table with the parameter `evm`. Like submissions, it is served without the router. */
+import type { IncomingMessage } from "node:http";
+import { type OpenAPIHono, z } from "@hono/zod-openapi";
+import { err, ok, type Result } from "@/lib/base/result";
+import type { EvmHost } from "@/lib/gateway/evm/host";
+import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
+import { RPC_COST, rpcTableIn } from "@/lib/network/server/gatewayDoor";
+import { type AppDeps, admit } from "./admission";
+import { describeEndpoint } from "./describe";
+import { problemReply, type Reply, UNCACHED } from "./endpoint";
+import { sealedTable } from "./finalRoutes";
+import { type Caller, clientOf } from "./limits";
+import { parametersIn, tableParam } from "./parameters";
+import { type Exchange, receiveBody } from "./uploads";
+
+export const RPC_PATH = "/tables/:table/rpc";
+/** Several transactions of 128 KiB in hexadecimal. */
+export const RPC_BYTES_MAX = 1024 * 1024;
+
+const parameters = z.strictObject({ table: tableParam });
+
+export function describeRpcRoute(app: OpenAPIHono): void {
+  const message = z.looseObject({ jsonrpc: z.literal("2.0") });
+  const messages = z.union([message, z.array(message)]);
+  describeEndpoint(app, {
+    id: "callRpc",
+    method: "post",
+    path: "/tables/{table}/rpc",
+    what: "Answers an Ethereum JSON-RPC request or batch, if the table has the parameter `evm`. The path also takes WebSocket connections.",
+    takes: parameters.shape,
+    body: { "application/json": { schema: messages } },
+    answer: messages,
+  });
+}
+
+/** Admits a request or a WebSocket. Both can submit, so both need an API key if submitting does. */
+export async function reachRpc(
+  deps: AppDeps,
+  { url = "", headers, socket }: IncomingMessage,
+): Promise<Result<{ readonly caller: Caller; readonly evm: EvmHost }, ApiRefusal>> {
+  const caller = admit(deps, { method: "POST", headers, socket }, RPC_COST);
+  if (!caller.ok) return caller;
+  const asked = parametersIn(parameters, { table: rpcTableIn(url) ?? "" }, new URL(url, "http://gateway").searchParams);
+  if (!asked.ok) return asked;
+  const name = asked.value.table;
+  const unreached = await deps.tables.reach(name, { archive: false, observer: true });
+  const found = unreached === undefined ? sealedTable(deps.tables, name) : err(unreached);
+  if (!found.ok) return found;
+  const { table, archive } = found.value;
+  if (archive.config.params.evm !== undefined) return ok({ caller: caller.value, evm: table.evm });
+  return err(refuse("unknown-endpoint", `table ${name} has no Ethereum chain, because its genesis has no parameter evm`));
+}
+
+export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Reply> {
+  const reached = await reachRpc(deps, exchange.request);
+  if (!reached.ok) return problemReply(reached.error);
+  exchange.client = clientOf(reached.value.caller);
+  const body = await receiveBody(exchange, RPC_BYTES_MAX);
+  if (!body.ok) return problemReply(body.error);
+  const text = await reached.value.evm.handle(new TextDecoder().decode(body.value));
+  const length = String(Buffer.byteLength(text));
+  return { status: 200, headers: { "content-type": "application/json", "content-length": length, ...UNCACHED }, text };
+}

@@ -1,0 +1,92 @@
+/** JSON-RPC over WebSocket. A connection counts as a stream, and each message costs as much as a request over HTTP. */
+import { IncomingMessage } from "node:http";
+import type { Duplex } from "node:stream";
+import { type WebSocket, WebSocketServer } from "ws";
+import { err } from "@/lib/base/result";
+import type { EvmHost } from "@/lib/gateway/evm/host";
+import { errorsFor } from "@/lib/gateway/evm/unavailable";
+import { refuseSocket } from "@/lib/network/server/front/forwardSocket";
+import { isRpcUpgrade, RPC_COST } from "@/lib/network/server/gatewayDoor";
+import { type AppDeps, faultRefusal } from "./admission";
+import { problemReply } from "./endpoint";
+import { type Caller, clientOf } from "./limits";
+import { RPC_BYTES_MAX, reachRpc } from "./rpcRoute";
+
+/**
+ * Node gives every request with an Upgrade header to the server's `upgrade` listener. Some HTTP clients offer HTTP/2 in
+ * that header, and their requests must still reach the router.
+ */
+export class GatewayRequest extends IncomingMessage {
+  get upgrade(): boolean {
+    return this.method === "CONNECT" || isRpcUpgrade(this);
+  }
+  set upgrade(_offered: boolean) {}
+}
+
+/** A client that has not answered a ping after this time is disconnected. */
+const PING_MS = 20_000;
+/** A client with more unread bytes than this is disconnected. */
+const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
+/** About what the objects of an open request take. */
+const REQUEST_BYTES = 16 * 1024;
+/** RFC 6455 §7.4: the service is restarting. */
+const RESTARTING = 1012;
+
+export function createRpcSockets(deps: AppDeps) {
+  const server = new WebSocketServer({ noServer: true, maxPayload: RPC_BYTES_MAX });
+
+  async function upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+    socket.on("error", () => socket.destroy());
+    const reached = await reachRpc(deps, request).catch((fault) => err(faultRefusal(deps, fault)));
+    if (socket.destroyed) return;
+    if (!reached.ok) return refuseSocket(socket, problemReply(reached.error));
+    const place = deps.limits.take(request);
+    if (!place.ok) return refuseSocket(socket, problemReply(place.error));
+    socket.once("close", place.value);
+    server.handleUpgrade(request, socket, head, (client) => serve(deps, client, reached.value));
+  }
+
+  function close(): void {
+    server.close();
+    for (const client of server.clients) client.terminate();
+  }
+  return { upgrade, close };
+}
+
+function serve({ limits }: AppDeps, client: WebSocket, { caller, evm }: { caller: Caller; evm: EvmHost }): void {
+  const { submissions, responses } = limits.memory;
+
+  /** Unread messages count against the client's memory, over all of its connections. */
+  function send(text: string): void {
+    if (text === "") return;
+    const lease = client.bufferedAmount > UNREAD_BYTES_MAX ? null : responses.tryTake(clientOf(caller), text.length);
+    if (lease === null) client.terminate();
+    else client.send(text, () => lease.release());
+  }
+  const connection = evm.connect({ send, drop: () => client.close(RESTARTING) });
+
+  async function answer(text: string): Promise<string> {
+    const tooMuch = limits.charge(caller, RPC_COST);
+    if (tooMuch !== undefined) return errorsFor(text, "limit", tooMuch.detail);
+    const lease = submissions.tryTake(clientOf(caller), REQUEST_BYTES + text.length);
+    if (lease === null) return errorsFor(text, "limit", "too many open requests; send fewer requests in parallel");
+    return connection.handle(text).finally(() => lease.release());
+  }
+
+  let isAlive = true;
+  const pinging = setInterval(() => {
+    if (isAlive) client.ping();
+    else client.terminate();
+    isAlive = false;
+  }, PING_MS).unref();
+  client.on("pong", () => {
+    isAlive = true;
+  });
+  client.on("message", (data) => void answer(String(data)).then(send));
+  // After a protocol error the library closes the connection itself.
+  client.on("error", () => undefined);
+  client.on("close", () => {
+    clearInterval(pinging);
+    connection.close();
+  });
+}

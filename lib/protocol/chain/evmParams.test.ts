@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { toHex } from "@/lib/base/bytes";
+import { type EvmParams, evmPart } from "./evmParams";
+import { pack, unpack } from "./packing";
+import { PRESETS, paramsFault, unboundedParams } from "./params";
+import { unboundedParamsPart } from "./paramsCodec";
+
+const account = (byte: string, balance = "256") => ({ address: `0x${byte.repeat(20)}` as const, balance });
+const evm: EvmParams = { namespace: 7, fork: "osaka", gasLimit: 2 ** 24, blockSeconds: 1, accounts: [account("ab")] };
+const base = unboundedParams(PRESETS.fast);
+
+test("has the bytes of the specification", () => {
+  const fields = ["00000007", "00", "01000000", "01", "00000001", "ab".repeat(20), "0100".padStart(32, "0")];
+  expect(toHex(pack(evmPart, evm))).toBe(fields.join(""));
+});
+
+test("is sorted, and survives the encoding of a genesis", () => {
+  const accounts = [account("ab", String(2n ** 128n - 1n)), account("01")];
+  const params = unboundedParams({ ...PRESETS.fast, evm: { ...evm, accounts } });
+  expect(paramsFault(params, 4)).toBeUndefined();
+  expect(unpack(unboundedParamsPart, pack(unboundedParamsPart, params))).toEqual(params);
+});
+
+test.each<[Partial<EvmParams>, RegExp]>([
+  [{ namespace: 2 ** 32 - 1 }, /namespace/],
+  [{ gasLimit: 999_999 }, /gasLimit/],
+  [{ accounts: [account("ab"), account("ab")] }, /repeated/],
+  [{ accounts: [account("AB")] }, /malformed/],
+  [{ accounts: [account("ab", "01")] }, /balance/],
+  [{ accounts: [account("ab", String(2n ** 128n))] }, /balance/],
+])("refuses %j", (change, fault) => {
+  expect(paramsFault({ ...base, evm: { ...evm, ...change } }, 4)).toMatch(fault);
+});
+
+test("needs genesis version 3", () => {
+  expect(paramsFault({ ...PRESETS.fast, evm }, 4)).toMatch(/version 3/);
+});
