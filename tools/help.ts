@@ -32,7 +32,7 @@ export const ALL_SUMMARIES = {
   "sim:mutants": "Plants known bugs in a copy of the sources and counts the seeds needed to find each bug.",
   "sim:model": "Checks every reachable state of a small model of the voting rules.",
   sdk: "Builds the roundtable-sdk package.",
-  wasm: "Compiles the WebAssembly module for VRF proofs and signatures. Requires Rust.",
+  wasm: "Compiles the WebAssembly modules for VRF proofs, signatures and the EVM. Requires Rust.",
   layers: "Generates the import rules in lib/layers.biome.json from lib/layers.ts.",
   docs: "Regenerates the marked blocks of docs/reference from the code.",
 } as const;

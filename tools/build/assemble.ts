@@ -12,7 +12,7 @@ import { type Contents, LIST } from "@/lib/cli/build/offers";
 import { ownParts } from "@/lib/cli/build/parts";
 import { ROOT } from "@/lib/cli/tools";
 import { packSdk } from "./sdkPackage";
-import { WASM_FOLDER } from "./wasm";
+import { wasmLicenses } from "./wasm";
 
 const BUILT = resolve(ROOT, ".next");
 const COMMAND = "lib/cli/commands/roundtable.ts";
@@ -37,7 +37,7 @@ export async function assemblePackage(folder: string): Promise<void> {
   for (const name of readdirSync(BUILT)) if (NEEDED.test(name)) copy(join(BUILT, name), join(dist, ".next", name));
   copy(ownParts(BUILT), join(dist, ".next", "static"));
   copy(resolve(ROOT, "public"), join(dist, "public"));
-  copy(resolve(WASM_FOLDER, "LICENSES.txt"), join(dist, "LICENSES.txt"));
+  writeFileSync(join(dist, "LICENSES.txt"), wasmLicenses());
   if (folder !== ROOT) copyBeside(folder);
   removePrivate(join(dist, ".next"));
   // The nearest package.json marks the folder that is served.

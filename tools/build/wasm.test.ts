@@ -1,13 +1,22 @@
+import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import evm from "@/lib/evm/engine/wasm/module.json" with { type: "json" };
 import { FILE_POLICY } from "@/lib/network/server/http/policy";
 import built from "@/lib/protocol/crypto/wasm/module.json" with { type: "json" };
-import { wasmSourcesFingerprint } from "./wasm";
+import { WASM_MODULES, wasmSourcesFingerprint } from "./wasm";
 
 test("the committed WebAssembly was made of today's sources; else run `npm run wasm`", () => {
-  expect(built.sources).toBe(wasmSourcesFingerprint());
+  expect(built.sources).toBe(wasmSourcesFingerprint(WASM_MODULES.curve.folder));
+  expect(evm.sources).toBe(wasmSourcesFingerprint(WASM_MODULES.evm.folder));
 });
 
-test("it can call nothing but the source of random bytes", () => {
+test("the EVM's module can only read the state and fail, so it has no clock and no random bytes", () => {
+  const module = new WebAssembly.Module(gunzipSync(Buffer.from(evm.base64, "base64")));
+  const names = WebAssembly.Module.imports(module).map(({ name }) => name);
+  expect(names.toSorted()).toEqual(["copy", "fail", "find"]);
+});
+
+test("the curve's module can call nothing but the source of random bytes", () => {
   const module = new WebAssembly.Module(Buffer.from(built.base64, "base64"));
   expect(WebAssembly.Module.imports(module)).toMatchObject([{ module: "host", name: "random" }]);
 });

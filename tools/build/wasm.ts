@@ -1,65 +1,110 @@
 /**
- * Compiles lib/protocol/crypto/wasm. The result is committed, so Rust is not needed to run or test the project. A given
- * Rust version produces the same bytes in any folder, so the committed module can be checked against the sources.
+ * Compiles the WebAssembly modules. The results are committed, so Rust is not needed to run or test the project. A given
+ * Rust version produces the same bytes in any folder, so a committed module can be checked against its sources.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { ROOT } from "@/lib/cli/tools";
 
-export const WASM_FOLDER = resolve(ROOT, "lib/protocol/crypto/wasm");
+interface WasmModule {
+  readonly folder: string;
+  /** The name of cargo's output. */
+  readonly file: string;
+  readonly isGzipped: boolean;
+}
+
+export const WASM_MODULES = {
+  curve: { folder: resolve(ROOT, "lib/protocol/crypto/wasm"), file: "roundtable_curve.wasm", isGzipped: false },
+  evm: { folder: resolve(ROOT, "lib/evm/engine/wasm"), file: "roundtable_evm.wasm", isGzipped: true },
+} as const satisfies Record<string, WasmModule>;
+
 export const WASM_TARGET = "wasm32-unknown-unknown";
-const SOURCES = ["Cargo.toml", "Cargo.lock", "exports.rs"];
 const OUT = resolve(ROOT, ".cache/wasm");
+const LICENSE_FILES = ["LICENSE-MIT", "LICENSE", "LICENSE.txt", "LICENSES/MIT.txt"];
+const MAX_OUTPUT_BYTES = 64 * 2 ** 20;
 
 interface Crate {
   readonly name: string;
   readonly version: string;
   readonly manifest_path: string;
+  readonly license: string | null;
+  readonly authors: readonly string[];
+  readonly repository: string | null;
 }
 
 /**
- * Returns the contents of the generated files, by file name.
+ * Returns the contents of the generated files, by path.
  * @throws Error if Rust or its WebAssembly target is missing
  */
-export function compileWasm(): Readonly<Record<string, string>> {
-  const crates = linkedCrates();
+export function compileWasm({ folder, file, isGzipped }: WasmModule): Readonly<Record<string, string>> {
+  const crates = linkedCrates(folder);
   // Panic messages contain source paths, which must not depend on the machine.
   const flags = crates.map(({ manifest_path, name }) => `--remap-path-prefix=${dirname(manifest_path)}=${name}`);
-  output("cargo", ["build", "--locked", "--release", "--target", WASM_TARGET, "--target-dir", OUT], flags);
-  const base64 = readFileSync(join(OUT, WASM_TARGET, "release/roundtable_curve.wasm"), "base64");
-  const built = { compiler: output("rustc", ["--version"]).trim(), sources: wasmSourcesFingerprint(), base64 };
-  return { "module.json": `${JSON.stringify(built, null, 2)}\n`, "LICENSES.txt": crates.map(licenseOf).join("\n") };
+  output(folder, "cargo", ["build", "--locked", "--release", "--target", WASM_TARGET, "--target-dir", OUT], flags);
+  const code = readFileSync(join(OUT, WASM_TARGET, "release", file));
+  const path = join(folder, "module.json");
+  const built = {
+    compiler: output(folder, "rustc", ["--version"]).trim(),
+    sources: wasmSourcesFingerprint(folder),
+    base64: (isGzipped ? gzipped(code, path) : code).toString("base64"),
+  };
+  return {
+    [path]: `${JSON.stringify(built, null, 2)}\n`,
+    [join(folder, "LICENSES.txt")]: crates.map(licenseOf).join("\n"),
+  };
+}
+
+/** The output of zlib depends on its version and on the CPU, so unchanged code keeps its committed compression. */
+function gzipped(code: Buffer, committedPath: string): Buffer {
+  if (existsSync(committedPath)) {
+    const committed = Buffer.from(JSON.parse(readFileSync(committedPath, "utf8")).base64, "base64");
+    if (gunzipSync(committed).equals(code)) return committed;
+  }
+  return gzipSync(code, { level: 9 });
 }
 
 /** The SHA-256 of the Rust sources, independent of the checkout's line endings. */
-export function wasmSourcesFingerprint(): string {
-  const texts = SOURCES.map((name) => readFileSync(join(WASM_FOLDER, name), "utf8").replaceAll("\r\n", "\n"));
+export function wasmSourcesFingerprint(folder: string): string {
+  const rust = readdirSync(folder).filter((name) => name.endsWith(".rs"));
+  const names = ["Cargo.toml", "Cargo.lock", ...rust.toSorted()];
+  const texts = names.map((name) => readFileSync(join(folder, name), "utf8").replaceAll("\r\n", "\n"));
   return createHash("sha256").update(JSON.stringify(texts)).digest("hex");
 }
 
+/** The licenses of the crates in all modules. */
+export const wasmLicenses = (): string =>
+  Object.values(WASM_MODULES)
+    .map(({ folder }) => readFileSync(join(folder, "LICENSES.txt"), "utf8"))
+    .join("\n");
+
 /** The crates that are linked into the module, without build-time dependencies. */
-function linkedCrates(): readonly Crate[] {
-  const metadata = output("cargo", ["metadata", "--locked", "--format-version=1", `--filter-platform=${WASM_TARGET}`]);
-  const { packages } = JSON.parse(metadata) as { readonly packages: readonly Crate[] };
+function linkedCrates(folder: string): readonly Crate[] {
+  const metadata = ["metadata", "--locked", "--format-version=1", `--filter-platform=${WASM_TARGET}`];
+  const { packages } = JSON.parse(output(folder, "cargo", metadata)) as { readonly packages: readonly Crate[] };
   const tree = ["tree", "--locked", "--prefix=none", "--edges=normal,no-proc-macro", `--target=${WASM_TARGET}`];
-  const linked = output("cargo", tree).split("\n");
+  const linked = output(folder, "cargo", tree).split("\n");
   return packages.filter(({ name, version }) => linked.includes(`${name} v${version}`));
 }
 
-/** Uses the MIT license if a crate offers a choice. */
-function licenseOf({ name, version, manifest_path }: Crate): string {
-  const folder = dirname(manifest_path);
-  const file = ["LICENSE-MIT", "LICENSE"].find((each) => existsSync(join(folder, each)));
-  if (file === undefined) throw new Error(`The crate ${name} has no LICENSE-MIT or LICENSE file.`);
-  return `===== ${name} ${version} =====\n\n${readFileSync(join(folder, file), "utf8").trim()}\n`;
+/** Uses the MIT license if a crate offers a choice. Quotes the manifest of a crate that has no license file. */
+function licenseOf({ name, version, manifest_path, license, authors, repository }: Crate): string {
+  const file = LICENSE_FILES.map((each) => join(dirname(manifest_path), each)).find(existsSync);
+  if (file === undefined && license === null) throw new Error(`The crate ${name} names no license.`);
+  const text =
+    file === undefined
+      ? `License: ${license}\nAuthors: ${authors.join(", ")}\nSource and license text: ${repository}`
+      : readFileSync(file, "utf8").replaceAll("\r\n", "\n").trim();
+  return `===== ${name} ${version} =====\n\n${text}\n`;
 }
 
-const output = (program: string, args: readonly string[], flags: readonly string[] = []): string =>
+const output = (cwd: string, program: string, args: readonly string[], flags: readonly string[] = []): string =>
   execFileSync(program, args, {
-    cwd: WASM_FOLDER,
+    cwd,
     encoding: "utf8",
+    maxBuffer: MAX_OUTPUT_BYTES,
     stdio: ["ignore", "pipe", "inherit"],
     env: { ...process.env, CARGO_ENCODED_RUSTFLAGS: flags.join("\x1f") },
   });

@@ -1,11 +1,10 @@
 /**
- * `npm run wasm`: compiles the WebAssembly module. With `--check`, it fails if the output differs from the committed
+ * `npm run wasm`: compiles the WebAssembly modules. With `--check`, it fails if the output differs from the committed
  * files.
  */
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { EXIT_UNAVAILABLE } from "@/tools/browser/stage";
-import { compileWasm, WASM_FOLDER, WASM_TARGET } from "@/tools/build/wasm";
+import { compileWasm, WASM_MODULES, WASM_TARGET } from "@/tools/build/wasm";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
@@ -15,11 +14,10 @@ const OPTIONS = {
 process.exitCode = await runWith("wasm", OPTIONS, async ({ check }) => {
   const files = compiled();
   if (files === null) return EXIT_UNAVAILABLE;
-  for (const [name, text] of Object.entries(files)) {
-    const path = join(WASM_FOLDER, name);
+  for (const [path, text] of Object.entries(files)) {
     if (!check) writeFileSync(path, text);
     else if (readFileSync(path, "utf8").replaceAll("\r\n", "\n") !== text) {
-      console.error(`${name} differs from this compiler's output. module.json names the compiler that built it.`);
+      console.error(`${path} differs from this compiler's output. module.json names the compiler that built it.`);
       return 1;
     }
   }
@@ -28,7 +26,7 @@ process.exitCode = await runWith("wasm", OPTIONS, async ({ check }) => {
 
 function compiled(): ReturnType<typeof compileWasm> | null {
   try {
-    return compileWasm();
+    return Object.fromEntries(Object.values(WASM_MODULES).flatMap((each) => Object.entries(compileWasm(each))));
   } catch (failure) {
     console.error(
       `${String(failure)}\nThis command requires Rust and its WebAssembly target: rustup target add ${WASM_TARGET}`,

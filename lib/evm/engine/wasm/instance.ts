@@ -1,0 +1,63 @@
+/** Compiles the module and calls its exports. `npm run wasm` builds module.json from the Rust sources in this folder. */
+import { fromBytes } from "ox/Hex";
+import type { Bytes } from "@/lib/base/bytes";
+import type { Engine, StateReader } from "@/lib/evm/engine/types";
+import { encodeFields, type Field, type FieldReader, LENGTH_BYTES, readFields } from "./fields";
+import built from "./module.json" with { type: "json" };
+
+export type Invoke = (name: keyof Engine, fields: readonly Field[], reader?: StateReader) => FieldReader;
+
+type Exports = Record<keyof Engine, () => number> & {
+  readonly memory: WebAssembly.Memory;
+  allocate(length: number): number;
+};
+
+export async function loadModule(): Promise<Invoke> {
+  const module = await WebAssembly.compile(await inflate(built.base64));
+  let idle: Invoke | undefined;
+  return (name, fields, reader) => {
+    // An exception leaves the instance's stack and heap in an unknown state, so only a call that returns gives it back.
+    const invoke = idle ?? instantiate(module);
+    idle = undefined;
+    const result = invoke(name, fields, reader);
+    idle = invoke;
+    return result;
+  };
+}
+
+function inflate(base64: string): Promise<ArrayBuffer> {
+  const text = atob(base64);
+  const gzipped = new Uint8Array(text.length);
+  for (let i = 0; i < gzipped.length; i++) gzipped[i] = text.charCodeAt(i);
+  return new Response(new Blob([gzipped]).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
+}
+
+function instantiate(module: WebAssembly.Module): Invoke {
+  let currentReader: StateReader | undefined;
+  let found: Bytes = new Uint8Array();
+  // A memory that grows has a new buffer. An address above 2 GiB arrives as a negative number.
+  const memory = (at: number, length: number): Bytes => new Uint8Array(exported.memory.buffer, at >>> 0, length);
+  const host = {
+    find(at: number, length: number): number {
+      const key = memory(at, length).slice();
+      const value = currentReader?.get(key);
+      if (value === undefined) throw new Error(`The EVM's state lacks the key ${fromBytes(key)}.`);
+      found = value;
+      return value.length;
+    },
+    copy: (at: number): void => memory(at, found.length).set(found),
+    fail(at: number, length: number): never {
+      throw new Error(`The EVM engine ${new TextDecoder().decode(memory(at, length))}`);
+    },
+  };
+  const exported = new WebAssembly.Instance(module, { host }).exports as Exports;
+  return (name, fields, reader) => {
+    const input = encodeFields(fields);
+    memory(exported.allocate(input.length), input.length).set(input);
+    currentReader = reader;
+    const at = exported[name]() >>> 0;
+    currentReader = undefined;
+    const length = new DataView(exported.memory.buffer).getUint32(at, true);
+    return readFields(memory(at + LENGTH_BYTES, length).slice());
+  };
+}
