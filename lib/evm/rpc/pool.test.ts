@@ -1,0 +1,202 @@
+import { parseEther, parseGwei, type TransactionSerializable } from "viem";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { Bytes } from "@/lib/base/bytes";
+import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
+import { createHeld, checkEntry, entryOf, storedEntries } from "./held";
+import * as limits from "./limits";
+import { hexOf } from "./params";
+import { createTestServer } from "./testing/testServer";
+import { decodeFields } from "./transaction";
+
+const [alice, bob] = ACCOUNTS;
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "Date"] }));
+afterEach(() => void vi.useRealTimers());
+
+const pay = (nonce: number, fields: object = {}) => sign(alice, { nonce, to: bob.address, value: 1n, ...fields });
+const payments = (count: number) => Promise.all(Array.from({ length: count }, (_, nonce) => pay(nonce)));
+const pass = (ms = 2) => vi.advanceTimersByTimeAsync(ms);
+
+async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
+  const server = await createTestServer(params);
+  /** Sends in one turn. Resolves to the hashes, or the messages of the errors. */
+  async function sendAll(...raws: Bytes[]): Promise<string[]> {
+    const answers = Promise.all(raws.map((raw) => server.send(raw).catch((error: Error) => error.message)));
+    await pass();
+    return answers;
+  }
+  async function order(payloads?: readonly Bytes[]) {
+    server.order(payloads);
+    await pass();
+  }
+  const nonce = async (tag = "latest") => Number(await server.call("eth_getTransactionCount", alice.address, tag));
+  return { ...server, sendAll, order, nonce, stored: () => storedEntries(server.storage).length };
+}
+
+test("holds a transaction behind a gap, shows it as pending, and submits it when the gap is filled", async () => {
+  const { sendAll, table, call, nonce, order, stored } = await setUp();
+  const [hash] = await sendAll(await pay(1));
+  await pass(1000);
+  expect(table.submissions).toEqual([]);
+  expect(await call("eth_getTransactionByHash", hash)).toMatchObject({ hash, nonce: "0x1", blockHash: null });
+  expect([await nonce("pending"), await call("eth_getTransactionReceipt", hash)]).toEqual([0, null]);
+  await sendAll(await pay(0));
+  await sendAll(await pay(2));
+  expect([table.submissions, await nonce("pending"), await nonce()]).toEqual([[2, 1], 3, 0]);
+  await order();
+  expect([await nonce(), stored()]).toEqual([3, 0]);
+});
+
+test("200 transactions with shuffled nonces make one submission and execute in one table block", async () => {
+  const { sendAll, table, nonce, order } = await setUp();
+  await sendAll(...(await Promise.all(Array.from({ length: 200 }, (_, i) => pay((i * 77 + 13) % 200)))));
+  await order();
+  expect([table.submissions, await nonce()]).toEqual([[200], 200]);
+});
+
+test("every transaction executes although the table reverses each block", async () => {
+  const { sendAll, table, nonce, order, stored } = await setUp();
+  const count = limits.SKIPS_MAX + 4;
+  await sendAll(...(await payments(count)));
+  for (let i = 0; i < count; i++) await order(table.mempool.splice(0).reverse());
+  expect([await nonce(), stored(), table.mempool]).toEqual([count, 0, []]);
+});
+
+test("a skipped transaction waits for the submission that it overtook, which is repeated when it is lost", async () => {
+  const { sendAll, table, nonce, order } = await setUp();
+  await sendAll(...(await payments(3)));
+  await order(table.mempool.splice(0).slice(1));
+  await pass(2 * limits.LOST_MS);
+  expect(table.submissions).toEqual([3]);
+  for (let i = 0; i < limits.LOST_TABLE_BLOCKS; i++) await order([]);
+  await pass(1000);
+  await order();
+  expect([table.submissions, await nonce()]).toEqual([[3, 3], 3]);
+});
+
+test("a new transaction does not follow submissions that are going to be skipped", async () => {
+  const { sendAll, table, nonce, order } = await setUp();
+  await sendAll(...(await payments(3)));
+  const sent = table.mempool.splice(0);
+  await order(sent.slice(0, 2).reverse());
+  await sendAll(await pay(3));
+  await order(sent.slice(2));
+  await order();
+  expect([table.submissions, await nonce()]).toEqual([[3, 1, 2], 4]);
+});
+
+test("a returned hash survives a crash, and executes once", async () => {
+  const { sendAll, table, nonce, order, restart, stored } = await setUp();
+  await sendAll(await pay(0), await pay(1), await pay(3));
+  table.mempool.pop();
+  restart();
+  await pass();
+  await order();
+  expect([await nonce(), stored()]).toEqual([2, 1]);
+  await sendAll(await pay(2));
+  await order();
+  expect([await nonce(), stored()]).toEqual([4, 0]);
+});
+
+test("a failing disk refuses the transaction and keeps the one that it would replace", async () => {
+  const { sendAll, table, storage, call } = await setUp();
+  const [old] = await sendAll(await pay(1));
+  vi.spyOn(storage, "write").mockImplementationOnce(() => {
+    throw new Error("disk full");
+  });
+  const answers = await sendAll(await pay(0), await pay(1, { maxFeePerGas: parseGwei("200") }));
+  expect(answers).toEqual(Array(2).fill("the transaction could not be stored: disk full"));
+  await pass(1000);
+  expect([table.submissions, storedEntries(storage).map(({ hash }) => hash)]).toEqual([[], [old]]);
+  expect(await call("eth_getTransactionByHash", old)).not.toBeNull();
+});
+
+test("retries a refused submission after a pause, and gives up in the end", async () => {
+  const { sendAll, table, order, nonce, stored } = await setUp();
+  table.refusal = "mempool-full";
+  await sendAll(await pay(0));
+  await pass(limits.RETRY_MS_MIN - 10);
+  expect(table.submissions).toEqual([1]);
+  table.refusal = null;
+  await pass(1000);
+  await order();
+  expect(await nonce()).toBe(1);
+  table.refusal = "mempool-full";
+  await sendAll(await pay(1));
+  for (let i = 0; i < limits.REFUSALS_MAX + 2; i++) {
+    vi.setSystemTime(Date.now() + limits.RETRY_MS_MAX);
+    await pass(limits.RETRY_MS_MIN + 2);
+  }
+  expect([table.submissions.length, stored()]).toEqual([2 + limits.REFUSALS_MAX, 0]);
+});
+
+test("drops a transaction that its sender can no longer pay, and lets its successor expire", async () => {
+  const { sendAll, table, order, call, stored } = await setUp();
+  const waiting = call("eth_sendRawTransactionSync", hexOf(await pay(1, { value: parseEther("9000") }))).catch(String);
+  await sendAll(await pay(0), await pay(2));
+  await order([await pay(0, { value: parseEther("5000") }), ...table.mempool.splice(0)]);
+  expect(await waiting).toContain("insufficient funds");
+  await pass(5000);
+  expect([table.submissions, stored()]).toEqual([[3], 1]);
+  vi.setSystemTime(Date.now() + limits.POOL_LIFETIME_MS);
+  await pass(1000);
+  expect(stored()).toBe(0);
+});
+
+test("holds a transaction until the base fee has fallen to its fee cap", async () => {
+  const { sendAll, table, order, chain, nonce } = await setUp();
+  await sendAll(await pay(0, { maxFeePerGas: chain.nextBaseFee() - 1n }));
+  await pass(1000);
+  expect(table.submissions).toEqual([]);
+  await order([await sign(bob, { nonce: 0, to: bob.address })]);
+  await pass(1000);
+  await order();
+  expect(await nonce()).toBe(1);
+});
+
+test("a replacement needs 10 % more", async () => {
+  const { sendAll, call } = await setUp();
+  const offers = await Promise.all(["100", "100", "109", "110"].map((fee) => pay(1, { maxFeePerGas: parseGwei(fee) })));
+  const [first, again, low, second] = await sendAll(...offers);
+  expect([again, low]).toEqual(["already known", "replacement transaction underpriced"]);
+  expect(await call("eth_getTransactionByHash", first)).toBeNull();
+  expect(await call("eth_getTransactionByHash", second)).toMatchObject({ hash: second });
+});
+
+test("a request that waits for its receipt ends with code 4 and the hash", async () => {
+  const { call } = await setUp();
+  const waiting = call("eth_sendRawTransactionSync", hexOf(await pay(1)), 500).catch((error: unknown) => error);
+  await pass(510);
+  expect(await waiting).toMatchObject({ code: 4, data: expect.stringMatching(/^0x[0-9a-f]{64}$/) });
+});
+
+test.each<[string, TransactionSerializable]>([
+  ["nonce too low", { nonce: 0, value: 2n }],
+  ["nonce too high", { nonce: 1 + limits.SENDER_TRANSACTIONS_MAX }],
+  ["insufficient funds for gas * price + value", { value: parseEther("10000") }],
+  ["intrinsic gas too low", { gas: 20_999n }],
+  ["insufficient gas for floor data gas cost", { data: "0x01", gas: 21_016n }],
+  ["transaction gas limit too high", { gas: 2n ** 24n + 1n }],
+  ["exceeds block gas limit", { gas: 30_000_001n }],
+  ["invalid chain id", { chainId: 1 }],
+  ["transaction underpriced", { maxFeePerGas: 6n }],
+  ["oversized data", { data: `0x${"00".repeat(limits.TRANSACTION_BYTES_MAX)}` }],
+])("refuses with %s", async (text, fields) => {
+  const { sendAll, order, stored } = await setUp();
+  await order([await pay(0)]);
+  expect(await sendAll(await pay(1, fields))).toEqual([expect.stringContaining(text)]);
+  expect(stored()).toBe(0);
+});
+
+test("transactions behind a gap can fill only half of the pool", async () => {
+  const { chain } = await setUp();
+  const held = createHeld(chain);
+  const fields = decodeFields(await pay(0));
+  const entry = (from: typeof alice, nonce: bigint, bytes: number) =>
+    entryOf({ raw: new Uint8Array(bytes), from: from.address, hash: `${from.address}${nonce}` }, { ...fields, nonce }, 0);
+  held.insert(entry(bob, 1n, limits.POOL_BYTES_MAX / 2));
+  expect(() => checkEntry(held, entry(alice, 1n, 100), 7n)).toThrow("txpool is full");
+  expect(() => checkEntry(held, entry(alice, 0n, 100), 7n)).not.toThrow();
+  held.insert(entry(bob, 2n, limits.POOL_BYTES_MAX / 2));
+  expect(() => checkEntry(held, entry(alice, 0n, 100), 7n)).toThrow("txpool is full");
+});
