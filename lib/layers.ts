@@ -85,13 +85,14 @@ export const LAYERS = {
     what: "derives an Ethereum chain from one namespace of a table, and stores it",
     program: "worker",
     folders: ["base", "protocol/crypto", "protocol/chain", "evm/engine"],
-    packages: ["ox"],
+    // viem signs transactions in the folder `testing`.
+    packages: ["ox", "viem"],
   },
   "lib/evm/rpc": {
     what: "Ethereum's JSON-RPC methods on the derived chain, and the transactions that wait for a block",
     program: "worker",
     folders: ["base", "protocol/chain", "evm/engine", "evm/chain"],
-    packages: ["ox", "zod"],
+    packages: ["ox"],
   },
   "lib/gateway": {
     what: "tables over HTTP: an observer and an archive of each, and the server that answers from them",

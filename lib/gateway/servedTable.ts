@@ -72,7 +72,15 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   const halted = folder.halted();
   if (halted !== null) warn("halted", halted);
   const wasHalted = halted !== null;
-  const table: GatewayTable = createTable({ room: about.name, folder: folder.path, observer, archive, isShared, wasHalted, warn });
+  const table: GatewayTable = createTable({
+    room: about.name,
+    folder: folder.path,
+    observer,
+    archive,
+    isShared,
+    wasHalted,
+    warn,
+  });
   table.halts.add(folder.keepHalted);
   const turn = createTurn(table, observer);
   observer.on("final", () => attendance.progressed(turn));

@@ -155,7 +155,13 @@ export function createTable(deps: TableDeps): GatewayTable {
   });
   observer.on("halted", ({ height }) => halt(archiving, `two final blocks at height ${height}`));
   archiving.halts.add(() => accepted?.close());
-  observer.onSealed((sealed) => void table.follow(sealed).then(() => onSession(archiving)).then(evm.start));
+  observer.onSealed(
+    (sealed) =>
+      void table
+        .follow(sealed)
+        .then(() => onSession(archiving))
+        .then(evm.start),
+  );
   return table;
 }
 

@@ -27,11 +27,19 @@ export const announcementOf = (url: string, { code, networkId, secret, evm }: Ke
   api: `${url}/api/v1/tables/${code}`,
   networkId,
   code,
-  ...(evm && { rpc: `${url}/api/v1/tables/${code}/rpc`, chainId: chainIdOf(networkId), accounts: DEVELOPMENT_ACCOUNTS }),
+  ...(evm && {
+    rpc: `${url}/api/v1/tables/${code}/rpc`,
+    chainId: chainIdOf(networkId),
+    accounts: DEVELOPMENT_ACCOUNTS,
+  }),
 });
 
 /** @param folder null if the table is not kept */
-export const announcementText = ({ link, api, ...ethereum }: Announcement, table: KeptTable, folder: string | null): string =>
+export const announcementText = (
+  { link, api, ...ethereum }: Announcement,
+  table: KeptTable,
+  folder: string | null,
+): string =>
   [
     `The devnet is ready: ${countOf(table.seats, "validator")} and a gateway, preset ${table.preset}.`,
     "",

@@ -109,8 +109,19 @@ async function run(devnet: Devnet): Promise<number> {
   }
 }
 
-async function createTable(hub: Hub, { seats, preset, evm }: Wanted, origin: string): Promise<Result<PlannedTable, string>> {
-  const asked = parse(createRoomSchema, { name: "Devnet", seats, preset, version: 3, api: true, ...(evm && { params: EVM_PARAMS }) });
+async function createTable(
+  hub: Hub,
+  { seats, preset, evm }: Wanted,
+  origin: string,
+): Promise<Result<PlannedTable, string>> {
+  const asked = parse(createRoomSchema, {
+    name: "Devnet",
+    seats,
+    preset,
+    version: 3,
+    api: true,
+    ...(evm && { params: EVM_PARAMS }),
+  });
   const created = asked.ok ? await createRoom(hub, asked.value, origin) : asked;
   if (!created.ok) return err(`The table cannot be created: ${created.error.detail}.`);
   return ok({ code: created.value.code, seats, preset, secret: created.value.starter, ...(evm && { evm }) });

@@ -8,7 +8,16 @@ import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { Contract, ContractFactory, JsonRpcProvider, Wallet, WebSocketProvider } from "ethers";
 import solc from "solc";
-import { createPublicClient, createWalletClient, type Hex, http, parseAbi, parseEther, publicActions, webSocket } from "viem";
+import {
+  createPublicClient,
+  createWalletClient,
+  type Hex,
+  http,
+  parseAbi,
+  parseEther,
+  publicActions,
+  webSocket,
+} from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";

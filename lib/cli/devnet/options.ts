@@ -17,7 +17,10 @@ const OPTIONS = {
   seats: { type: "integer", what: "number of validators", min: 1, max: SEATS_MAX, default: 4 },
   preset: { type: "choice", what: "timing of the table", of: Object.keys(PRESETS), default: "live" },
   data: { type: "text", what: "folder in which the table is kept and resumed (default: nothing is kept)", default: "" },
-  evm: { type: "flag", what: "add an Ethereum chain with JSON-RPC and funded accounts; the default preset is then fast" },
+  evm: {
+    type: "flag",
+    what: "add an Ethereum chain with JSON-RPC and funded accounts; the default preset is then fast",
+  },
   json: { type: "flag", what: "print one line of JSON when the table is ready, and log to standard error" },
 } as const satisfies Record<string, OptionSpec>;
 

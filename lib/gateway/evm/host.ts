@@ -106,7 +106,8 @@ async function handle(state: State, text: string, socket: number | null): Promis
 function start(state: State): void {
   const { table, clients } = state;
   const { archive } = table;
-  if (archive === null || archive.first > 1 || state.thread !== null || state.restart !== null || state.isClosed) return;
+  if (archive === null || archive.first > 1 || state.thread !== null || state.restart !== null || state.isClosed)
+    return;
   const plan = planOf(archive, state.folder);
   if (plan === null) return;
   const notify = (socket: number, text: string): void => clients.get(socket)?.send(text);

@@ -48,7 +48,9 @@ export async function reachRpc(
   if (!found.ok) return found;
   const { table, archive } = found.value;
   if (archive.config.params.evm !== undefined) return ok({ caller: caller.value, evm: table.evm });
-  return err(refuse("unknown-endpoint", `table ${name} has no Ethereum chain, because its genesis has no parameter evm`));
+  return err(
+    refuse("unknown-endpoint", `table ${name} has no Ethereum chain, because its genesis has no parameter evm`),
+  );
 }
 
 export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Reply> {

@@ -41,7 +41,8 @@ export function evmFault({ namespace, gasLimit, accounts }: EvmParams): string |
   const [min, max] = GAS_LIMIT_RANGE;
   if (!Number.isInteger(gasLimit) || gasLimit < min || gasLimit > max)
     return `got evm.gasLimit ${gasLimit}, want an integer from ${min} to ${max}`;
-  if (accounts.length > EVM_ACCOUNTS_MAX) return `got ${accounts.length} evm.accounts, want at most ${EVM_ACCOUNTS_MAX}`;
+  if (accounts.length > EVM_ACCOUNTS_MAX)
+    return `got ${accounts.length} evm.accounts, want at most ${EVM_ACCOUNTS_MAX}`;
   for (const [at, { address, balance }] of accounts.entries()) {
     if (!isEvmAddress(address)) return `got a malformed address in evm.accounts, want 0x and 40 lower-case hex digits`;
     if (address <= (accounts[at - 1]?.address ?? ""))
@@ -79,7 +80,10 @@ const accountPart = struct<FundedAccount>({
   balance: mapped(
     hexOf<string>(BALANCE_BYTES),
     (digits) => BigInt(`0x${digits}`).toString(),
-    (balance) => BigInt(balance).toString(16).padStart(2 * BALANCE_BYTES, "0"),
+    (balance) =>
+      BigInt(balance)
+        .toString(16)
+        .padStart(2 * BALANCE_BYTES, "0"),
   ),
 });
 
