@@ -4,7 +4,20 @@ import { concat, fromBytes, fromNumber, type Hex } from "ox/Hex";
 import * as Rlp from "ox/Rlp";
 import { describe, expect, test } from "vitest";
 import { SYSTEM_CONTRACTS } from "./systemContracts";
-import { address, BLOCK, bytes, createTestState, engine, FUNDS, lower, SENDER, STORE_PAIRS, sign, WALLET, word } from "./testing/testState";
+import {
+  address,
+  BLOCK,
+  bytes,
+  createTestState,
+  engine,
+  FUNDS,
+  lower,
+  SENDER,
+  STORE_PAIRS,
+  sign,
+  WALLET,
+  word,
+} from "./testing/testState";
 import type { SkipReason } from "./types";
 
 const EMPTY_ROOT = "0x56e81f171bcc55a6ff8345e692c0f86e5b48e01b996cadc001622fb5e363b421";

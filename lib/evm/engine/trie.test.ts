@@ -27,7 +27,9 @@ function nodeOf(entries: readonly Entry[]): Item {
 }
 
 const storageRootOf = (slots: ReadonlyMap<Hex, Hex>): Hex =>
-  keccak256(Rlp.fromHex(nodeOf([...slots].map(([slot, value]) => [keccak256(slot).slice(2), Rlp.fromHex(trimLeft(value))]))));
+  keccak256(
+    Rlp.fromHex(nodeOf([...slots].map(([slot, value]) => [keccak256(slot).slice(2), Rlp.fromHex(trimLeft(value))]))),
+  );
 
 test("one slot gives the root that Ethereum's clients give", () => {
   const { run, deploy, account } = createTestState();
@@ -41,7 +43,9 @@ test("random writes and deletions give the specified roots, and leave exactly th
   // Both contracts get the same writes, one block apart, so that one deletes nodes that the other still has.
   const [first, second] = [deploy(STORE_PAIRS), deploy(STORE_PAIRS)];
   // Paths that start with the same nibbles produce extension nodes.
-  const slots = Array.from({ length: 6000 }, (_, i) => word(i)).filter((slot) => /^0x(00|1a[0-3])/.test(keccak256(slot)));
+  const slots = Array.from({ length: 6000 }, (_, i) => word(i)).filter((slot) =>
+    /^0x(00|1a[0-3])/.test(keccak256(slot)),
+  );
   const model = new Map<Hex, Hex>();
   let [seed, previous]: [number, Hex] = [1, "0x"];
   function random(bound: number): number {
@@ -51,7 +55,8 @@ test("random writes and deletions give the specified roots, and leave exactly th
   for (let block = 0; block < 60; block++) {
     const lagging = storageRootOf(model);
     const isDeleting = block % 20 >= 10;
-    const chosen = block % 20 === 19 ? slots : Array.from({ length: 6 }, () => present(slots[random(slots.length)], "a slot"));
+    const chosen =
+      block % 20 === 19 ? slots : Array.from({ length: 6 }, () => present(slots[random(slots.length)], "a slot"));
     const pairs = chosen.map((slot) => [slot, word(isDeleting ? 0 : random(3))] as const);
     for (const [slot, value] of pairs) value === word(0) ? model.delete(slot) : model.set(slot, value);
     const data = concat(...pairs.flat());

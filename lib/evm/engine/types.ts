@@ -83,7 +83,12 @@ export interface Call {
 }
 
 export type CallResult =
-  | { readonly type: "success" | "revert"; readonly output: Hex; readonly gasUsed: number; readonly gasRefunded: number }
+  | {
+      readonly type: "success" | "revert";
+      readonly output: Hex;
+      readonly gasUsed: number;
+      readonly gasRefunded: number;
+    }
   /** For example `out of gas`. */
   | { readonly type: "halt"; readonly detail: string }
   | { readonly type: "invalid"; readonly reason: SkipReason };
@@ -98,7 +103,9 @@ export interface Account {
 /** Addresses and hashes are in lower case. Every method throws what the reader throws, and if the reader lacks a node. */
 export interface Engine {
   /** The first state: these accounts, and the system contracts that the fork requires. */
-  genesis(accounts: readonly { readonly address: Hex; readonly balance: bigint }[]): Pick<Execution, "stateRoot" | "changes">;
+  genesis(
+    accounts: readonly { readonly address: Hex; readonly balance: bigint }[],
+  ): Pick<Execution, "stateRoot" | "changes">;
   /** Null for bytes that are no canonical, validly signed transaction of an accepted type. */
   recover(raw: Bytes): SignedTransaction | null;
   /** Runs the fork's system calls and the transactions. A transaction whose gas exceeds the block's limit is skipped. */

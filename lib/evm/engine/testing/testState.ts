@@ -29,7 +29,7 @@ export const BLOCK: BlockContext = {
 };
 
 /** Stores each pair of words in the call data as a slot and its value. */
-export const STORE_PAIRS = "0x5f5b80361460155780602001358135556040016001565b00";
+export const STORE_PAIRS = "0x5f5b80361460165780602001358135556040016001565b00";
 
 export function sign(fields: TransactionLike): Bytes {
   const fees = (fields.type ?? 2) < 2 ? { gasPrice: 10n } : { maxFeePerGas: 10n, maxPriorityFeePerGas: 2n };
@@ -53,7 +53,9 @@ export function createTestState() {
   /** Executes one block. The nonces continue the sender's, unless a transaction has its own. */
   function run(...transactions: readonly TransactionLike[]): Execution {
     const { nonce } = engine.account(state(), SENDER);
-    const signed = transactions.map((each, i) => present(engine.recover(sign({ nonce: nonce + i, ...each })), "a sender"));
+    const signed = transactions.map((each, i) =>
+      present(engine.recover(sign({ nonce: nonce + i, ...each })), "a sender"),
+    );
     number++;
     const execution = engine.execute(state(), { ...BLOCK, number }, signed);
     apply(execution);
