@@ -46,6 +46,11 @@ const FORMATS = [
     "cli/devnet/keptTable.ts DEVNET_VERSION",
     "The devnet exits with code 1 and leaves the file unchanged.",
   ],
+  [
+    "Storage of an Ethereum chain",
+    "evm/chain/records.ts EVM_STORAGE_VERSION",
+    "The chain does not open, and its records stay unchanged.",
+  ],
   ["Trace file of a tab", "trace/traceFile.ts FILE_VERSION", "The file is rejected, with the line and the reason."],
   [
     "Trace file of a simulation",

@@ -41,7 +41,8 @@ export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGen
   const recover = cachingRecover(engine);
   const derivation: Derivation = { engine, recover, blockSeconds: genesis.params.blockSeconds };
   const recent = new Map<number, EvmBlock>();
-  let tip = storage.get("marks", MARK.version) === undefined ? start(engine, storage, genesis) : resume(storage, genesis);
+  let tip =
+    storage.get("marks", MARK.version) === undefined ? start(engine, storage, genesis) : resume(storage, genesis);
   let storedHeight = tip.tableHeight;
 
   function append(sources: readonly TableBlock[]): Derived {
@@ -73,7 +74,10 @@ export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGen
     const found = cached ?? header(which);
     if (found === null) return null;
     const { number } = found;
-    const whole = recent.get(number) ?? { ...found, transactions: BODY.decode(storage.get("bodies", NUMBER.encode(number))) };
+    const whole = recent.get(number) ?? {
+      ...found,
+      transactions: BODY.decode(storage.get("bodies", NUMBER.encode(number))),
+    };
     remember(recent, number, whole, CACHED_BLOCKS_MAX);
     return whole;
   }

@@ -84,7 +84,8 @@ export function deriveFrom(derivation: Derivation, draft: Draft, source: TableBl
 
   // E6
   const kept = Math.min(QUEUE_LENGTH_MAX, countWithin(draft.queue, QUEUE_BYTES_MAX));
-  for (const queued of draft.queue.slice(kept)) draft.skipped.push({ transaction: signed(queued), reason: "queue-full" });
+  for (const queued of draft.queue.slice(kept))
+    draft.skipped.push({ transaction: signed(queued), reason: "queue-full" });
   draft.queue = draft.queue.slice(0, kept);
 }
 

@@ -2,7 +2,18 @@
 import type { Hex } from "ox/Hex";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { Log, SignedTransaction } from "@/lib/evm/engine/types";
-import { bytesUpTo, codec, flag, hexOf, listUpTo, mapped, type Part, struct, u32, u64 } from "@/lib/protocol/chain/codec";
+import {
+  bytesUpTo,
+  codec,
+  flag,
+  hexOf,
+  listUpTo,
+  mapped,
+  type Part,
+  struct,
+  u32,
+  u64,
+} from "@/lib/protocol/chain/codec";
 import type { EvmHeader, EvmTransaction } from "./types";
 
 export const EVM_STORAGE_VERSION = 1;
