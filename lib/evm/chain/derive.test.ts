@@ -61,7 +61,7 @@ test("E3, E5: rubbish and invalid transactions make no block and change no state
     first,
     await pay(2),
     await sign(alice, { nonce: 1, to: bob.address, chainId: 1 }),
-    await sign(alice, { nonce: 1, to: bob.address, maxFeePerGas: 1n }),
+    await sign(alice, { nonce: 1, to: bob.address, gasPrice: 1n }),
   ]);
   expect(reasons(derived)).toEqual(["nonce-too-low", "nonce-too-high", "wrong-chain", "fee-too-low"]);
   expect(derived.blocks).toEqual([]);

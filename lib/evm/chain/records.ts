@@ -26,7 +26,7 @@ export interface Queued extends SignedTransaction {
   readonly tableIndex: number;
 }
 
-export interface Progress {
+interface Progress {
   readonly tableHeight: number;
   /** The number of the newest block. */
   readonly head: number;
