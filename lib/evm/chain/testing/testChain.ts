@@ -3,13 +3,13 @@ import type { Hex } from "ox/Hex";
 import { parseEther, parseGwei, type TransactionSerializable } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
+import { openChain } from "@/lib/evm/chain/chain";
+import { chainIdOf } from "@/lib/evm/chain/chainId";
+import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
+import type { Derived, EvmGenesis, TableBlock } from "@/lib/evm/chain/types";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { ascii, taggedHash } from "@/lib/protocol/crypto/hash";
-import { openChain } from "../chain";
-import { chainIdOf } from "../chainId";
-import { createMemoryStorage } from "../memoryStorage";
-import type { Derived, EvmGenesis, TableBlock } from "../types";
 
 const idOf = (text: string): string => toHex(taggedHash("test", ascii(text)));
 
