@@ -56,4 +56,5 @@ export const SKIP_TEXTS = {
   "gas-limit": "exceeds block gas limit",
   "wrong-chain": "invalid chain id for signer",
   invalid: "invalid transaction",
+  "queue-full": "too many transactions wait for a block",
 } as const;

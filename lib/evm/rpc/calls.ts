@@ -142,7 +142,8 @@ const PANICS = new Map([
 function revertReason(output: Hex): string | null {
   const body = output.slice(10);
   /** NaN if the output ends before the word does. */
-  const word = (at: number) => (body.length >= 2 * at + 64 ? Number(`0x${body.slice(2 * at, 2 * at + 64)}`) : Number.NaN);
+  const word = (at: number) =>
+    body.length >= 2 * at + 64 ? Number(`0x${body.slice(2 * at, 2 * at + 64)}`) : Number.NaN;
   const first = word(0);
   if (Number.isNaN(first)) return null;
   if (output.startsWith("0x4e487b71")) return PANICS.get(first) ?? `unknown panic code: ${quantity(first)}`;

@@ -1,5 +1,13 @@
 import { BrowserProvider, Contract, ContractFactory, Wallet } from "ethers";
-import { createWalletClient, custom, defineChain, keccak256, parseGwei, publicActions, serializeTransaction } from "viem";
+import {
+  createWalletClient,
+  custom,
+  defineChain,
+  keccak256,
+  parseGwei,
+  publicActions,
+  serializeTransaction,
+} from "viem";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
@@ -11,9 +19,16 @@ async function setUp() {
   const server = await createTestServer();
   server.table.automatic = true;
   const nativeCurrency = { name: "Ether", symbol: "ETH", decimals: 18 };
-  const chain = defineChain({ id: server.chain.chainId, name: "test", nativeCurrency, rpcUrls: { default: { http: [] } } });
+  const chain = defineChain({
+    id: server.chain.chainId,
+    name: "test",
+    nativeCurrency,
+    rpcUrls: { default: { http: [] } },
+  });
   const transport = custom(server.provider, { retryCount: 0 });
-  const client = createWalletClient({ account: alice.signer, chain, transport, pollingInterval: 5 }).extend(publicActions);
+  const client = createWalletClient({ account: alice.signer, chain, transport, pollingInterval: 5 }).extend(
+    publicActions,
+  );
   return { ...server, client };
 }
 
@@ -43,7 +58,12 @@ test("the returned fields of each type of transaction encode to its hash", async
   const accessList = [{ address: bob.address, storageKeys: [keccak256("0x")] }];
   const gasPrice = parseGwei("2");
   const types = [];
-  for (const fields of [{ gasPrice }, { gasPrice, accessList }, { accessList }, { authorizationList: [authorization] }]) {
+  for (const fields of [
+    { gasPrice },
+    { gasPrice, accessList },
+    { accessList },
+    { authorizationList: [authorization] },
+  ]) {
     const receipt = await client.sendTransactionSync({ to: alice.address, gas: 100_000n, ...fields });
     const tx = await client.getTransaction({ hash: receipt.transactionHash });
     expect(keccak256(serializeTransaction({ ...tx, data: tx.input }, tx))).toBe(tx.hash);
@@ -67,7 +87,9 @@ test("ethers deploys, writes, reads, finds events, and recognizes errors", async
   expect(await store.queryFilter("Set")).toMatchObject([{ transactionHash: receipt?.hash }]);
   expect((await provider.getBlock("finalized", true))?.prefetchedTransactions).toMatchObject([{ hash: receipt?.hash }]);
   await expect(store.getFunction("set")(0)).rejects.toMatchObject({ code: "CALL_EXCEPTION", reason: "zero" });
-  await expect(wallet.sendTransaction({ to: alice.address, nonce: 0 })).rejects.toMatchObject({ code: "NONCE_EXPIRED" });
+  await expect(wallet.sendTransaction({ to: alice.address, nonce: 0 })).rejects.toMatchObject({
+    code: "NONCE_EXPIRED",
+  });
   const tooMuch = { to: alice.address, value: 10n ** 30n };
   await expect(wallet.sendTransaction(tooMuch)).rejects.toMatchObject({ code: "INSUFFICIENT_FUNDS" });
   provider.destroy();

@@ -14,7 +14,8 @@ interface Budget {
 
 /** Starts the requests of a batch in order, and then waits for all, so that its transactions share one write. */
 export async function answer(text: string, lookup: Lookup): Promise<string> {
-  if (text.length > REQUEST_BYTES_MAX) return invalidRequest(`request too large: the limit is ${REQUEST_BYTES_MAX} bytes`);
+  if (text.length > REQUEST_BYTES_MAX)
+    return invalidRequest(`request too large: the limit is ${REQUEST_BYTES_MAX} bytes`);
   let body: unknown;
   try {
     body = JSON.parse(text);
@@ -24,7 +25,8 @@ export async function answer(text: string, lookup: Lookup): Promise<string> {
   const budget = { deadline: performance.now() + BATCH_MS_MAX, bytes: RESPONSE_BYTES_MAX };
   if (!Array.isArray(body)) return answerOne(body, lookup, budget);
   if (body.length === 0) return invalidRequest("empty batch");
-  if (body.length > BATCH_REQUESTS_MAX) return invalidRequest(`batch too large: the limit is ${BATCH_REQUESTS_MAX} requests`);
+  if (body.length > BATCH_REQUESTS_MAX)
+    return invalidRequest(`batch too large: the limit is ${BATCH_REQUESTS_MAX} requests`);
   const responses = await Promise.all(body.map((request) => answerOne(request, lookup, budget)));
   const answered = responses.filter((response) => response !== "");
   return answered.length === 0 ? "" : `[${answered.join(",")}]`;

@@ -14,7 +14,12 @@ export function feeMethods(chain: EvmChain): Methods {
     eth_maxPriorityFeePerGas: () => quantity(SUGGESTED_TIP),
     eth_blobBaseFee: () => "0x1",
     eth_feeHistory: ([count, newest, percentiles]) =>
-      feeHistory(chain, parseCount(count, "blockCount"), parseBlockNumber(chain, newest), parsePercentiles(percentiles)),
+      feeHistory(
+        chain,
+        parseCount(count, "blockCount"),
+        parseBlockNumber(chain, newest),
+        parsePercentiles(percentiles),
+      ),
   };
 }
 

@@ -30,7 +30,9 @@ export function formatHeader(header: EvmHeader) {
 }
 
 export function formatBlock(block: EvmBlock, full: boolean) {
-  const transactions = block.transactions.map((tx, index) => (full ? formatTransaction(tx, { block, index }) : tx.hash));
+  const transactions = block.transactions.map((tx, index) =>
+    full ? formatTransaction(tx, { block, index }) : tx.hash,
+  );
   return { ...formatHeader(block), size: quantity(block.size), transactions, uncles: [], withdrawals: [] };
 }
 

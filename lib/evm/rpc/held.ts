@@ -104,7 +104,9 @@ export function checkEntry(held: Held, entry: Entry, baseFee: bigint): void {
   const { nonce, balance } = held.account(from);
   if (entry.nonce < nonce) throw refused(`nonce too low: next nonce ${nonce}, tx nonce ${entry.nonce}`);
   if (entry.nonce >= nonce + SENDER_TRANSACTIONS_MAX)
-    throw refused(`nonce too high: next nonce ${nonce}, tx nonce ${entry.nonce}, limit ${SENDER_TRANSACTIONS_MAX} ahead`);
+    throw refused(
+      `nonce too high: next nonce ${nonce}, tx nonce ${entry.nonce}, limit ${SENDER_TRANSACTIONS_MAX} ahead`,
+    );
   const rival = held.at(from, entry.nonce);
   const queued = held.costOf(from) - (rival?.cost ?? 0n);
   if (queued + cost > balance) {

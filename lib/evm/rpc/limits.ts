@@ -39,6 +39,8 @@ export const RETRY_MS_MAX = 30_000;
 export const REFUSALS_MAX = 30;
 /** How often the derivation may skip a transaction while its sender's nonce stays the same. */
 export const SKIPS_MAX = 16;
+/** The pause when the queue of a chain with one block a second was full. */
+export const QUEUE_PAUSE_MS = 2000;
 /** A submission counts as lost when both have passed without an outcome. The time doubles with each loss. */
 export const LOST_MS = 30_000;
 export const LOST_TABLE_BLOCKS = 8;

@@ -4,7 +4,16 @@ import type { EvmBlock, EvmChain } from "@/lib/evm/chain/types";
 import { invalidParams, overLimit, refused } from "./errors";
 import { bloomBits, formatLog } from "./format";
 import { FILTER_TERMS_MAX, LOGS_MAX, SEARCH_MS_MAX } from "./limits";
-import { isAbsent, isLatest, parseAddress, parseBlockNumber, parseHash, parseList, parseRecord, quantity } from "./params";
+import {
+  isAbsent,
+  isLatest,
+  parseAddress,
+  parseBlockNumber,
+  parseHash,
+  parseList,
+  parseRecord,
+  quantity,
+} from "./params";
 
 export interface LogQuery {
   /** Null stands for the newest block at the time of the search. */
@@ -54,7 +63,9 @@ export function getLogs(chain: EvmChain, query: LogQuery) {
 /** Reads whole blocks until the range ends or a limit is exceeded. `next` is the first block that it has not read. */
 export function scanLogs(chain: EvmChain, query: LogQuery, from: number, to: number) {
   const deadline = performance.now() + SEARCH_MS_MAX;
-  const groups = [query.addresses, ...query.topics].filter((terms) => terms.size > 0).map((terms) => [...terms].map(bloomBits));
+  const groups = [query.addresses, ...query.topics]
+    .filter((terms) => terms.size > 0)
+    .map((terms) => [...terms].map(bloomBits));
   const logs: ReturnType<typeof formatLog>[] = [];
   let next = from;
   for (; next <= to && logs.length <= LOGS_MAX && (next === from || performance.now() < deadline); next++) {
@@ -68,10 +79,12 @@ export function scanLogs(chain: EvmChain, query: LogQuery, from: number, to: num
 }
 
 const EMPTY_BLOOM = `0x${"0".repeat(512)}`;
-const hasBit = (bloom: Hex, bit: number) => (Number.parseInt(bloom.charAt(2 + (bit >> 2)), 16) & (8 >> (bit & 3))) !== 0;
+const hasBit = (bloom: Hex, bit: number) =>
+  (Number.parseInt(bloom.charAt(2 + (bit >> 2)), 16) & (8 >> (bit & 3))) !== 0;
 
 export function logsIn(block: EvmBlock, { addresses, topics }: LogQuery) {
-  const allows = (terms: ReadonlySet<Hex>, term: Hex | undefined) => term !== undefined && (terms.size === 0 || terms.has(term));
+  const allows = (terms: ReadonlySet<Hex>, term: Hex | undefined) =>
+    term !== undefined && (terms.size === 0 || terms.has(term));
   const found = [];
   let logIndex = 0;
   for (const [index, tx] of block.transactions.entries()) {

@@ -20,7 +20,8 @@ export const isRecord = (value: unknown): value is Readonly<Record<string, unkno
 export const invalid = (name: string, wanted: string) => invalidParams(`invalid argument ${name}: want ${wanted}`);
 
 export function parseData(value: unknown, name: string, byteLength?: number): Hex {
-  const fits = (text: string) => (byteLength === undefined ? text.length % 2 === 0 : text.length === 2 + 2 * byteLength);
+  const fits = (text: string) =>
+    byteLength === undefined ? text.length % 2 === 0 : text.length === 2 + 2 * byteLength;
   if (typeof value !== "string" || !fits(value) || !/^0x[0-9a-f]*$/i.test(value))
     throw invalid(name, `0x and ${byteLength === undefined ? "an even number of" : 2 * byteLength} hex digits`);
   return `0x${value.slice(2).toLowerCase()}`;
@@ -77,7 +78,9 @@ export function parseBlock(chain: EvmChain, value: unknown): number | Hex {
   if (!isRecord(value)) return parseBlockNumber(chain, value);
   if (isAbsent(value.blockHash) === isAbsent(value.blockNumber))
     throw invalid("block", "either blockHash or blockNumber");
-  return isAbsent(value.blockHash) ? parseBlockNumber(chain, value.blockNumber) : parseHash(value.blockHash, "blockHash");
+  return isAbsent(value.blockHash)
+    ? parseBlockNumber(chain, value.blockNumber)
+    : parseHash(value.blockHash, "blockHash");
 }
 
 export function parseState(chain: EvmChain, value: unknown): { readonly header: EvmHeader; readonly state: State } {

@@ -2,7 +2,7 @@ import { parseEther, parseGwei, type TransactionSerializable } from "viem";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
-import { createHeld, checkEntry, entryOf, storedEntries } from "./held";
+import { checkEntry, createHeld, entryOf, storedEntries } from "./held";
 import * as limits from "./limits";
 import { hexOf } from "./params";
 import { createTestServer } from "./testing/testServer";
@@ -10,7 +10,9 @@ import { decodeFields } from "./transaction";
 
 const [alice, bob] = ACCOUNTS;
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "Date"] }));
+beforeEach(
+  () => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval", "Date"] }),
+);
 afterEach(() => void vi.useRealTimers());
 
 const pay = (nonce: number, fields: object = {}) => sign(alice, { nonce, to: bob.address, value: 1n, ...fields });
@@ -193,7 +195,11 @@ test("transactions behind a gap can fill only half of the pool", async () => {
   const held = createHeld(chain);
   const fields = decodeFields(await pay(0));
   const entry = (from: typeof alice, nonce: bigint, bytes: number) =>
-    entryOf({ raw: new Uint8Array(bytes), from: from.address, hash: `${from.address}${nonce}` }, { ...fields, nonce }, 0);
+    entryOf(
+      { raw: new Uint8Array(bytes), from: from.address, hash: `${from.address}${nonce}` },
+      { ...fields, nonce },
+      0,
+    );
   held.insert(entry(bob, 1n, limits.POOL_BYTES_MAX / 2));
   expect(() => checkEntry(held, entry(alice, 1n, 100), 7n)).toThrow("txpool is full");
   expect(() => checkEntry(held, entry(alice, 0n, 100), 7n)).not.toThrow();

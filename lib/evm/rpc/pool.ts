@@ -127,7 +127,7 @@ function onDerived(pool: PoolState, { blocks, skipped }: Derived): void {
   for (const { transaction, reason } of skipped) {
     const entry = held.get(transaction.hash);
     if (entry === undefined) continue;
-    const fault = noteSkip(entry, reason, held.account(entry.from).nonce);
+    const fault = noteSkip(entry, reason, held.account(entry.from).nonce, Date.now());
     if (fault === null) touch(pool, entry.from);
     else drop(pool, entry, fault);
   }
@@ -155,7 +155,9 @@ function flush(pool: PoolState): void {
     }
     const [baseFee, nowMs] = [deps.chain.nextBaseFee(), Date.now()];
     const candidates = senders.flatMap((sender) => dueEntries(held, sender, baseFee, nowMs));
-    const changes = [...pool.rows].map(([hash, entry]) => (entry ? rowOf(entry) : (["pending", bytesOf(hash), null] as const)));
+    const changes = [...pool.rows].map(([hash, entry]) =>
+      entry ? rowOf(entry) : (["pending", bytesOf(hash), null] as const),
+    );
     if (changes.length > 0) deps.storage.write(changes, pool.arrivals.length > 0);
     pool.rows.clear();
     due = candidates;

@@ -111,7 +111,8 @@ export function accountMethods(chain: EvmChain, pool: Pool): Methods {
   return {
     eth_getBalance: ([address, block]) => quantity(engine.account(stateOf(block), parseAddress(address)).balance),
     eth_getCode: ([address, block]) => engine.code(stateOf(block), parseAddress(address)),
-    eth_getStorageAt: ([address, slot, block]) => engine.storage(stateOf(block), parseAddress(address), parseSlot(slot)),
+    eth_getStorageAt: ([address, slot, block]) =>
+      engine.storage(stateOf(block), parseAddress(address), parseSlot(slot)),
     eth_getTransactionCount([value, block]) {
       const address = parseAddress(value);
       return quantity(block === "pending" ? pool.nextNonce(address) : engine.account(stateOf(block), address).nonce);

@@ -7,7 +7,10 @@ import { createTestServer, requestOf, SET_TOPIC, STORE_ABI, STORE_CODE, ZERO_ERR
 const [alice, bob] = ACCOUNTS;
 const STORE = getContractAddress({ from: alice.address, nonce: 0n }).toLowerCase() as `0x${string}`;
 const NO_HASH = pad("0x01");
-const set = (value: bigint) => ({ to: STORE, data: encodeFunctionData({ abi: STORE_ABI, functionName: "set", args: [value] }) });
+const set = (value: bigint) => ({
+  to: STORE,
+  data: encodeFunctionData({ abi: STORE_ABI, functionName: "set", args: [value] }),
+});
 const signSet = (nonce: number, value: bigint) => sign(alice, { nonce, gas: 100_000n, ...set(value) });
 
 afterEach(() => void vi.restoreAllMocks());
@@ -56,12 +59,27 @@ test("answers a batch in order, and no notification", async () => {
 
 test("no malformed parameter causes an internal error", async () => {
   const { post } = await setUp();
-  const values = [null, -1, "0x", "0x02c0", "0xc0", `0x${"f".repeat(64)}`, "0x1", STORE, [[]], {}, { gas: "0x1", value: NO_HASH }];
-  const methods = `getBalance getCode getStorageAt getProof getTransactionCount call estimateGas feeHistory getLogs newFilter
+  const values = [
+    null,
+    -1,
+    "0x",
+    "0x02c0",
+    "0xc0",
+    `0x${"f".repeat(64)}`,
+    "0x1",
+    STORE,
+    [[]],
+    {},
+    { gas: "0x1", value: NO_HASH },
+  ];
+  const methods =
+    `getBalance getCode getStorageAt getProof getTransactionCount call estimateGas feeHistory getLogs newFilter
     getFilterChanges getBlockByNumber getBlockByHash getBlockReceipts getTransactionByHash getTransactionReceipt
     getTransactionByBlockNumberAndIndex sendRawTransaction sendRawTransactionSync`.split(/\s+/);
   for (const method of methods) {
-    const batch = values.flatMap((a) => values.map((b) => requestOf(`eth_${method}`, [a, b], JSON.stringify([method, a, b]))));
+    const batch = values.flatMap((a) =>
+      values.map((b) => requestOf(`eth_${method}`, [a, b], JSON.stringify([method, a, b]))),
+    );
     const responses: { error?: { code: number } }[] = await post(batch);
     expect(responses.filter(({ error }) => error?.code === -32603 || error?.code === -32601)).toEqual([]);
   }
@@ -73,14 +91,26 @@ test("refuses the rest of a batch that is over its size or its time", async () =
   const large = await post(Array(140).fill(requestOf("eth_getBlockByNumber", ["latest", true])));
   expect([large[0].result.number, large[139].error.code]).toEqual(["0x2", -32003]);
   slowClock(limits.BATCH_MS_MAX * 0.6);
-  expect(await post(Array(2).fill(requestOf("eth_blockNumber")))).toMatchObject([{ result: "0x2" }, { error: { code: -32002 } }]);
+  expect(await post(Array(2).fill(requestOf("eth_blockNumber")))).toMatchObject([
+    { result: "0x2" },
+    { error: { code: -32002 } },
+  ]);
 });
 
 test("reads the state by tag, number, hash and the objects of EIP-1898", async () => {
   const { call, chain } = await setUp();
   const nonceAt = (block: unknown) => call("eth_getTransactionCount", alice.signer.address, block);
   const { hash, parentHash } = chain.head();
-  for (const block of ["latest", "safe", "finalized", "pending", "0x1", hash, { blockHash: hash }, { blockNumber: "0x1" }])
+  for (const block of [
+    "latest",
+    "safe",
+    "finalized",
+    "pending",
+    "0x1",
+    hash,
+    { blockHash: hash },
+    { blockNumber: "0x1" },
+  ])
     expect(await nonceAt(block)).toBe("0x1");
   for (const block of ["earliest", { blockHash: parentHash }]) expect(await nonceAt(block)).toBe("0x0");
   await expect(nonceAt("0x2")).rejects.toThrow("header not found");
@@ -100,9 +130,15 @@ test("links a transaction to the table's receipt, and reports a distant table as
 test("a revert has code 3, gas ends an endless loop, and an estimate suffices", async () => {
   const { call, order } = await setUp();
   for (const method of ["eth_call", "eth_estimateGas"])
-    await expect(call(method, set(0n))).rejects.toMatchObject({ code: 3, message: "execution reverted: zero", data: ZERO_ERROR });
+    await expect(call(method, set(0n))).rejects.toMatchObject({
+      code: 3,
+      message: "execution reverted: zero",
+      data: ZERO_ERROR,
+    });
   await expect(call("eth_call", { ...set(1n), gas: "0xffffffffff" })).rejects.toThrow("out of gas");
-  await expect(call("eth_estimateGas", { ...set(1n), gas: "0x10000" })).rejects.toThrow("gas required exceeds allowance (65536)");
+  await expect(call("eth_estimateGas", { ...set(1n), gas: "0x10000" })).rejects.toThrow(
+    "gas required exceeds allowance (65536)",
+  );
   expect(await call("eth_estimateGas", { from: alice.address, to: bob.address, value: "0x1" })).toBe("0x5208");
   const gas = BigInt(await call("eth_estimateGas", set(5n)));
   const executed = order([await sign(alice, { nonce: 1, gas, ...set(5n) })]).blocks[0]?.transactions[0];
@@ -127,7 +163,10 @@ test("finds logs by address, topics and block, and numbers them through their bl
   expect(await values({ blockHash: chain.head().parentHash })).toEqual([2, 3]);
   const [first, second] = await call("eth_getBlockReceipts", "0x2");
   expect(second.logs).toEqual(await call("eth_getLogs", { fromBlock, topics: [[], pad("0x03")] }));
-  expect(second).toMatchObject({ logs: [{ logIndex: "0x1" }], cumulativeGasUsed: toHex(Number(first.gasUsed) + Number(second.gasUsed)) });
+  expect(second).toMatchObject({
+    logs: [{ logIndex: "0x1" }],
+    cumulativeGasUsed: toHex(Number(first.gasUsed) + Number(second.gasUsed)),
+  });
   slowClock(limits.SEARCH_MS_MAX * 0.6);
   await expect(values({ fromBlock })).rejects.toThrow("query timeout exceeded. Try with this block range [0x0, 0x1].");
 });
@@ -148,7 +187,11 @@ test("too many logs are refused with a range that works, and a filter returns th
 
 test("filters report each change once, are limited in number, and expire", async () => {
   const { call, order, send, chain } = await setUp();
-  const ids = [await call("eth_newBlockFilter"), await call("eth_newPendingTransactionFilter"), await call("eth_newFilter", {})];
+  const ids = [
+    await call("eth_newBlockFilter"),
+    await call("eth_newPendingTransactionFilter"),
+    await call("eth_newFilter", {}),
+  ];
   const poll = () => Promise.all(ids.map((id) => call("eth_getFilterChanges", id)));
   const hash = await send(await signSet(1, 2n));
   order();
@@ -166,7 +209,8 @@ test("a connection gets notifications until it unsubscribes or closes", async ()
   const { rpc, order, send, chain } = await setUp();
   const received: unknown[] = [];
   const connection = rpc().connect((text) => received.push(JSON.parse(text).params));
-  const ask = async (method: string, ...params: unknown[]) => JSON.parse(await connection.handle(JSON.stringify(requestOf(method, params))));
+  const ask = async (method: string, ...params: unknown[]) =>
+    JSON.parse(await connection.handle(JSON.stringify(requestOf(method, params))));
   const pending = (await ask("eth_subscribe", "newPendingTransactions")).result;
   const heads = (await ask("eth_subscribe", "newHeads")).result;
   const logs = (await ask("eth_subscribe", "logs", { address: STORE })).result;

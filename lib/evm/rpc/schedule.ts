@@ -4,10 +4,18 @@
  * refusal or a loss), and each cause is bounded.
  */
 import type { Hex } from "ox/Hex";
-import type { SkipReason } from "@/lib/evm/engine/types";
+import type { Derived } from "@/lib/evm/chain/types";
 import { SKIP_TEXTS } from "./admission";
 import type { Entry, Held } from "./held";
-import { LOST_MS, LOST_TABLE_BLOCKS, REFUSALS_MAX, RETRY_MS_MAX, RETRY_MS_MIN, SKIPS_MAX } from "./limits";
+import {
+  LOST_MS,
+  LOST_TABLE_BLOCKS,
+  QUEUE_PAUSE_MS,
+  REFUSALS_MAX,
+  RETRY_MS_MAX,
+  RETRY_MS_MIN,
+  SKIPS_MAX,
+} from "./limits";
 
 /** The sender's transactions to submit now, in nonce order. The list ends before the first that would be skipped. */
 export function dueEntries(held: Held, sender: Hex, baseFee: bigint, nowMs: number): Entry[] {
@@ -32,9 +40,15 @@ export function dueEntries(held: Held, sender: Hex, baseFee: bigint, nowMs: numb
 }
 
 /** @returns the reason to drop the transaction, or null if a later submission may execute */
-export function noteSkip(entry: Entry, reason: SkipReason, accountNonce: number): string | null {
-  if (reason !== "nonce-too-high" && reason !== "fee-too-low") return SKIP_TEXTS[reason];
+export function noteSkip(
+  entry: Entry,
+  reason: Derived["skipped"][number]["reason"],
+  accountNonce: number,
+  nowMs: number,
+): string | null {
+  if (reason !== "nonce-too-high" && reason !== "fee-too-low" && reason !== "queue-full") return SKIP_TEXTS[reason];
   if (entry.flight === null) return null;
+  if (reason === "queue-full") entry.retryAtMs = nowMs + QUEUE_PAUSE_MS;
   entry.skippedSerial = entry.flight.serial;
   entry.flight = null;
   entry.skips = { accountNonce, count: entry.skips.accountNonce === accountNonce ? entry.skips.count + 1 : 1 };

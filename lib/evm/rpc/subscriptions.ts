@@ -44,7 +44,9 @@ export function createSubscriptions(chain: EvmChain) {
         eth_subscribe([name, options]) {
           if (closed) throw refused("the connection is closed");
           if (own.size >= CONNECTION_SUBSCRIPTIONS_MAX || all.size >= SUBSCRIPTIONS_MAX)
-            throw overLimit(`too many subscriptions: ${CONNECTION_SUBSCRIPTIONS_MAX} for a connection, ${SUBSCRIPTIONS_MAX} in all`);
+            throw overLimit(
+              `too many subscriptions: ${CONNECTION_SUBSCRIPTIONS_MAX} for a connection, ${SUBSCRIPTIONS_MAX} in all`,
+            );
           const id = randomId();
           all.set(id, { topic: parseTopic(chain, name, options), send });
           own.add(id);

@@ -55,7 +55,22 @@ export function decodeFields(raw: Bytes): Fields {
   const [v, r, s] = [integer(next()), integer(next()), integer(next())];
   const chainId = typedChainId ?? (v >= 35n ? (v - 35n) / 2n : null); // EIP-155
   const recipient = to === "0x" ? null : to;
-  return { type, chainId, nonce, tipCap, feeCap, gas, to: recipient, value, input, accessList, authorizations, v, r, s };
+  return {
+    type,
+    chainId,
+    nonce,
+    tipCap,
+    feeCap,
+    gas,
+    to: recipient,
+    value,
+    input,
+    accessList,
+    authorizations,
+    v,
+    r,
+    s,
+  };
 }
 
 export const effectiveGasPrice = ({ feeCap, tipCap }: Pick<Fields, "feeCap" | "tipCap">, baseFee: bigint): bigint =>

@@ -8,7 +8,12 @@ import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { hexOf } from "../params";
 import { createRpc } from "../rpc";
 
-export const requestOf = (method: string, params: unknown = [], id: unknown = 1) => ({ jsonrpc: "2.0", id, method, params });
+export const requestOf = (method: string, params: unknown = [], id: unknown = 1) => ({
+  jsonrpc: "2.0",
+  id,
+  method,
+  params,
+});
 
 export async function createTestServer(params: Partial<EvmParams> = {}) {
   const { chain, storage } = await createTestChain(params);
@@ -70,7 +75,10 @@ export async function createTestServer(params: Partial<EvmParams> = {}) {
     call,
     rpc: () => rpc,
     send: (raw: Bytes) => call("eth_sendRawTransaction", hexOf(raw)),
-    provider: { request: ({ method, params }: { method: string; params?: unknown }) => call(method, ...(Array.isArray(params) ? params : [])) },
+    provider: {
+      request: ({ method, params }: { method: string; params?: unknown }) =>
+        call(method, ...(Array.isArray(params) ? params : [])),
+    },
     /** Closing writes nothing, so the new server finds what it would find after a crash. */
     restart() {
       rpc.close();
@@ -79,7 +87,11 @@ export async function createTestServer(params: Partial<EvmParams> = {}) {
   };
 }
 
-export const STORE_ABI = parseAbi(["function get() view returns (uint256)", "function set(uint256)", "event Set(uint256 indexed value)"]);
+export const STORE_ABI = parseAbi([
+  "function get() view returns (uint256)",
+  "function set(uint256)",
+  "event Set(uint256 indexed value)",
+]);
 export const SET_TOPIC = toEventSelector("Set(uint256)");
 export const ZERO_ERROR = encodeErrorResult({ abi: parseAbi(["error Error(string)"]), args: ["zero"] });
 
