@@ -94,6 +94,12 @@ export const LAYERS = {
     folders: ["base", "protocol/chain", "evm/engine", "evm/chain"],
     packages: ["ox"],
   },
+  "lib/evm/rpc/testing": {
+    what: "a JSON-RPC server with a sequencer in memory, for tests",
+    program: "worker",
+    folders: ["base", "protocol/chain", "evm/engine", "evm/chain", "evm/rpc"],
+    packages: ["ox", "viem", "vitest"],
+  },
   "lib/gateway": {
     what: "tables over HTTP: an observer and an archive of each, and the server that answers from them",
     program: "page",

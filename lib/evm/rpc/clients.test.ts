@@ -53,7 +53,7 @@ test("viem deploys, writes, reads, finds events and proofs, and gets a revert's 
 });
 
 test("the returned fields of each type of transaction encode to its hash", async () => {
-  const { client } = await setUp();
+  const { client, call } = await setUp();
   const authorization = await client.signAuthorization({ account: bob.signer, contractAddress: alice.address });
   const accessList = [{ address: bob.address, storageKeys: [keccak256("0x")] }];
   const gasPrice = parseGwei("2");
@@ -67,7 +67,7 @@ test("the returned fields of each type of transaction encode to its hash", async
     const receipt = await client.sendTransactionSync({ to: alice.address, gas: 100_000n, ...fields });
     const tx = await client.getTransaction({ hash: receipt.transactionHash });
     expect(keccak256(serializeTransaction({ ...tx, data: tx.input }, tx))).toBe(tx.hash);
-    expect(await client.request({ method: "eth_getTransactionByHash", params: [tx.hash] })).toHaveProperty(
+    expect(await call("eth_getTransactionByHash", tx.hash)).toHaveProperty(
       "gasPrice",
       `0x${receipt.effectiveGasPrice.toString(16)}`,
     );

@@ -1,5 +1,6 @@
-import { parseEther, parseGwei, type TransactionSerializable } from "viem";
+import { parseEther, parseGwei } from "viem";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
 import { checkEntry, createHeld, entryOf, storedEntries } from "./held";
@@ -87,6 +88,44 @@ test("a new transaction does not follow submissions that are going to be skipped
   expect([table.submissions, await nonce()]).toEqual([[3, 1, 2], 4]);
 });
 
+test("every transaction executes although the table shuffles, delays, repeats and loses submissions", async () => {
+  const raws = await payments(30);
+  for (let seed = 1; seed <= 5; seed++) {
+    const { sendAll, table, nonce, order, restart, stored, rpc } = await setUp();
+    let state = seed;
+    const below = (bound: number) => {
+      state = (state * 48_271) % 2_147_483_647;
+      return state % bound;
+    };
+    const take = (from: Bytes[], count: number) =>
+      Array.from({ length: count }, () => from.splice(below(from.length || 1), 1)).flat();
+    const unsent = [...raws];
+    for (let step = 0; step < 3000 && (await nonce()) < raws.length; step++) {
+      await sendAll(...take(unsent, 3));
+      await order(take(table.mempool, 20).flatMap((raw) => Array<Bytes>([0, 2][below(40)] ?? 1).fill(raw)));
+      if (below(30) === 0) restart();
+      await pass(1000);
+    }
+    await order();
+    expect([await nonce(), stored(), table.mempool], `seed ${seed}`).toEqual([raws.length, 0, []]);
+    rpc().close();
+  }
+});
+
+test("pauses after a full queue, and gives up on a transaction that is always skipped", async () => {
+  const { sendAll, table, chain, rpc, stored } = await setUp();
+  const raw = await pay(0);
+  await sendAll(raw);
+  const transaction = present(chain.recover(raw), "the transaction");
+  for (let count = 1; count <= limits.SKIPS_MAX; count++) {
+    rpc().onDerived({ blocks: [], skipped: [{ transaction, reason: "queue-full" }] });
+    await pass(limits.QUEUE_PAUSE_MS - 1);
+    expect(table.submissions.length).toBe(count);
+    await pass(500);
+  }
+  expect([table.submissions.length, stored()]).toEqual([limits.SKIPS_MAX, 0]);
+});
+
 test("a returned hash survives a crash, and executes once", async () => {
   const { sendAll, table, nonce, order, restart, stored } = await setUp();
   await sendAll(await pay(0), await pay(1), await pay(3));
@@ -172,7 +211,7 @@ test("a request that waits for its receipt ends with code 4 and the hash", async
   expect(await waiting).toMatchObject({ code: 4, data: expect.stringMatching(/^0x[0-9a-f]{64}$/) });
 });
 
-test.each<[string, TransactionSerializable]>([
+test.each<[string, object]>([
   ["nonce too low", { nonce: 0, value: 2n }],
   ["nonce too high", { nonce: 1 + limits.SENDER_TRANSACTIONS_MAX }],
   ["insufficient funds for gas * price + value", { value: parseEther("10000") }],

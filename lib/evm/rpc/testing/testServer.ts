@@ -4,9 +4,9 @@ import { encodeErrorResult, parseAbi, toEventSelector } from "viem";
 import { onTestFinished } from "vitest";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { createTestChain, tableBlock } from "@/lib/evm/chain/testing/testChain";
+import { hexOf } from "@/lib/evm/rpc/params";
+import { createRpc } from "@/lib/evm/rpc/rpc";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
-import { hexOf } from "../params";
-import { createRpc } from "../rpc";
 
 export const requestOf = (method: string, params: unknown = [], id: unknown = 1) => ({
   jsonrpc: "2.0",
