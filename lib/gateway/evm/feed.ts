@@ -6,10 +6,10 @@ import { present } from "@/lib/base/assert";
 import type { TableBlock } from "@/lib/evm/chain/types";
 import { provenHeads } from "@/lib/gateway/answers";
 import type { ArchivableBlock, TableArchive } from "@/lib/gateway/archive/archive";
-import type { GatewayTable } from "@/lib/gateway/table";
+import type { HostedTable } from "./hostedTable";
 
 export interface FeedDeps {
-  readonly grown: GatewayTable["grown"];
+  readonly grown: HostedTable["grown"];
   readonly archive: TableArchive;
   readonly namespace: number;
   append(blocks: readonly TableBlock[]): void;

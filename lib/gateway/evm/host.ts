@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
-import type { GatewayTable } from "@/lib/gateway/table";
+import type { HostedTable } from "./hostedTable";
 import type { WorkerPlan } from "./messages";
 import { startThread, type Thread } from "./thread";
 import { errorsFor } from "./unavailable";
@@ -26,7 +26,7 @@ interface Client {
 }
 
 interface State {
-  readonly table: GatewayTable;
+  readonly table: HostedTable;
   readonly folder: string;
   readonly warn: (detail: string) => void;
   readonly clients: Map<number, Client>;
@@ -48,7 +48,7 @@ const PAUSE_MS = { first: 1_000, longest: 30_000 };
 const IDLE_MS = 60_000;
 
 /** @param folder the table's folder */
-export function createEvmHost(table: GatewayTable, folder: string, warn: State["warn"]): EvmHost {
+export function createEvmHost(table: HostedTable, folder: string, warn: State["warn"]): EvmHost {
   const state: State = {
     table,
     folder,

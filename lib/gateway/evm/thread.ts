@@ -5,13 +5,13 @@ import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { receiptOf } from "@/lib/gateway/receipt";
-import type { GatewayTable } from "@/lib/gateway/table";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { createFeed } from "./feed";
+import type { HostedTable } from "./hostedTable";
 import { createCalls, type FromWorker, type Salted, type ToWorker, type WorkerPlan } from "./messages";
 
 export interface ThreadDeps {
-  readonly table: GatewayTable;
+  readonly table: HostedTable;
   readonly archive: TableArchive;
   readonly plan: WorkerPlan;
   notify(socket: number, text: string): void;

@@ -1,0 +1,14 @@
+/** What the Ethereum chain uses of a gateway's table (lib/gateway/table.ts). */
+import type { Listeners } from "@/lib/base/listeners";
+import type { Result } from "@/lib/base/result";
+import type { ArchivableBlock, TableArchive } from "@/lib/gateway/archive/archive";
+import type { Observer } from "@/lib/gateway/observer";
+import type { ApiRefusal } from "@/lib/gateway/problems";
+import type { GivenTransaction } from "@/lib/gateway/submissions";
+
+export interface HostedTable {
+  readonly archive: TableArchive | null;
+  readonly observer: Observer;
+  readonly grown: Listeners<ArchivableBlock>;
+  submit(txs: readonly GivenTransaction[], untilMs: number): Promise<readonly Result<unknown, ApiRefusal>[]>;
+}
