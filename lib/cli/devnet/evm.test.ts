@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { Contract, ContractFactory, JsonRpcProvider, Wallet, WebSocketProvider } from "ethers";
+import Sqlite from "libsql";
 import solc from "solc";
 import {
   createPublicClient,
@@ -25,6 +26,7 @@ import { present } from "@/lib/base/assert";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import type { Announcement } from "./announcement";
+import { EVM_PARAMS } from "./ethereum";
 
 const SOURCE = `contract Counter {
   uint public count;
@@ -174,6 +176,24 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     expect((await fetch(devnet.rpc, { method: "POST", headers, body: "{}" })).status).toBe(403);
     const [fault] = await once(new WebSocket(socketUrl(), { headers }), "error");
     expect(fault.message).toContain("403");
+  });
+
+  test("restarts the chain after a storage failure, and answers with an error meanwhile", async () => {
+    const client = clientOf(7);
+    const socket = new WebSocket(socketUrl());
+    await once(socket, "open");
+    const database = new Sqlite(join(folder, "gateway", devnet.code, `evm-${devnet.networkId}.db`));
+    database.exec("pragma busy_timeout = 10000; begin immediate");
+    const closed = once(socket, "close");
+    // The worker fails when it stores this block.
+    await fetch(`${devnet.api}/transactions`, { method: "POST", body: JSON.stringify({ text: "no transaction", namespace: EVM_PARAMS.evm.namespace }) });
+    expect((await closed)[0]).toBe(1012);
+    await expect(client.getBlock()).rejects.toMatchObject({ code: -32_002 });
+    database.exec("rollback");
+    database.close();
+    await expect.poll(() => client.getBlock(), PATIENCE).toBeDefined();
+    const hash = await client.sendTransaction({ to: client.account.address, value: 1n });
+    expect(await client.waitForTransactionReceipt({ hash })).toMatchObject({ status: "success" });
   });
 
   test("resumes the chain from its folder", async () => {
