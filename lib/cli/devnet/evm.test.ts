@@ -14,7 +14,7 @@ import {
   createWalletClient,
   type Hex,
   http,
-  parseAbi,
+  keccak256, parseAbi,
   parseEther,
   publicActions,
   webSocket,
@@ -180,20 +180,22 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
 
   test("restarts the chain after a storage failure, and answers with an error meanwhile", async () => {
     const client = clientOf(7);
+    const request = await client.prepareTransactionRequest({ to: client.account.address, value: 1n });
+    const signed = await client.signTransaction(request);
     const socket = new WebSocket(socketUrl());
     await once(socket, "open");
     const database = new Sqlite(join(folder, "gateway", devnet.code, `evm-${devnet.networkId}.db`));
     database.exec("pragma busy_timeout = 10000; begin immediate");
     const closed = once(socket, "close");
-    // The worker fails when it stores this block.
-    await fetch(`${devnet.api}/transactions`, { method: "POST", body: JSON.stringify({ text: "no transaction", namespace: EVM_PARAMS.evm.namespace }) });
+    // The worker fails when it stores the block of this transaction, which is submitted without JSON-RPC.
+    const body = JSON.stringify({ payload: signed.slice(2), namespace: EVM_PARAMS.evm.namespace });
+    await fetch(`${devnet.api}/transactions`, { method: "POST", body });
     expect((await closed)[0]).toBe(1012);
     await expect(client.getBlock()).rejects.toMatchObject({ code: -32_002 });
     database.exec("rollback");
     database.close();
-    await expect.poll(() => client.getBlock(), PATIENCE).toBeDefined();
-    const hash = await client.sendTransaction({ to: client.account.address, value: 1n });
-    expect(await client.waitForTransactionReceipt({ hash })).toMatchObject({ status: "success" });
+    const receipt = () => client.getTransactionReceipt({ hash: keccak256(signed) });
+    await expect.poll(receipt, PATIENCE).toMatchObject({ status: "success" });
   });
 
   test("resumes the chain from its folder", async () => {

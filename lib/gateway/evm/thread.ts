@@ -72,7 +72,8 @@ export function startThread(deps: ThreadDeps): Thread {
         return tell({ type: "receipt", id: message.id, receipt: await receipt(deps, message.tableId) });
     }
   }
-  worker.on("message", take).on("error", warn);
+  // An error of libsql arrives as a plain object.
+  worker.on("message", take).on("error", (fault) => warn(fault instanceof Error ? fault : JSON.stringify(fault)));
   const ended = new Promise((resolve) => worker.once("exit", resolve)).then(() => {
     state = "ended";
     feed.close();
