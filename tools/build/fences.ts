@@ -18,7 +18,18 @@ export const FENCES_FILE = "lib/layers.biome.json";
 
 const FOLDERS: readonly (readonly [string, Layer])[] = Object.entries(LAYERS);
 const ANY_TEST = "**/*.test.{ts,tsx}";
-const TEST_PACKAGES = ["vitest", "fast-check", "fake-indexeddb", "culori", "viem", "ethers", "solc", "libsql", "ws", "node:*"];
+const TEST_PACKAGES = [
+  "vitest",
+  "fast-check",
+  "fake-indexeddb",
+  "culori",
+  "viem",
+  "ethers",
+  "solc",
+  "libsql",
+  "ws",
+  "node:*",
+];
 
 export function fences(): readonly Override[] {
   const pure = FOLDERS.filter(([, layer]) => layer.program === "core").map(([folder]) => folder);
