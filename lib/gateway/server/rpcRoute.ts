@@ -21,7 +21,7 @@ const parameters = z.strictObject({ table: tableParam });
 
 export function describeRpcRoute(app: OpenAPIHono): void {
   const message = z.looseObject({ jsonrpc: z.literal("2.0") });
-  const messages = z.union([message, z.array(message)]);
+  const messages = z.union([message, z.array(message)]).openapi("JsonRpc");
   describeEndpoint(app, {
     id: "callRpc",
     method: "post",
