@@ -123,8 +123,8 @@ describe("the table", () => {
     expect(upward).toEqual([]);
   });
 
-  /** The packages that several folders may import: the schema library, the query builder, SQLite and Ethereum's encodings. */
-  const SHARED = ["zod", "kysely", "libsql", "ox"];
+  /** The packages that several folders may import: the schema library, the query builder, SQLite and two for Ethereum. */
+  const SHARED = ["zod", "kysely", "libsql", "ox", "viem"];
 
   test("gives each package one home among the folders", () => {
     const homes = layers

@@ -1,0 +1,73 @@
+/** The JSON-RPC endpoint where no chain can run, and the blocks that the feed passes on. */
+import { once } from "node:events";
+import { get } from "node:http";
+import { expect, onTestFinished, test } from "vitest";
+import { WebSocket } from "ws";
+import { present } from "@/lib/base/assert";
+import { createListeners } from "@/lib/base/listeners";
+import type { ArchivableBlock } from "@/lib/gateway/archive/archive";
+import { startLateGateway } from "@/lib/gateway/testing/lateGateway";
+import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
+import { createFeed } from "./feed";
+
+/** A gateway whose archive has the blocks from `first` to 2. */
+async function serve(first: number) {
+  const chain = await lateChain(0, 0);
+  for (const text of ["a", "b"]) await chain.add([txOf(text)]);
+  const gateway = await startLateGateway(chain, first);
+  onTestFinished(gateway.close);
+  return { ...gateway, chain, api: `${gateway.url}/api/v1/tables/${chain.table.networkId}` };
+}
+
+test("a table without evm has no JSON-RPC endpoint", async () => {
+  const { api } = await serve(1);
+  const response = await fetch(`${api}/rpc`, { method: "POST", body: "{}" });
+  expect(await response.json()).toMatchObject({ status: 404, detail: expect.stringContaining("no parameter evm") });
+  const [fault] = await once(new WebSocket(`${api}/rpc`), "error");
+  expect(fault.message).toContain("404");
+});
+
+test("a request that offers HTTP/2 still reaches the router", async () => {
+  const { api } = await serve(1);
+  const [response] = await once(get(`${api}/head`, { headers: { connection: "upgrade", upgrade: "h2c" } }), "response");
+  expect(response.resume().statusCode).toBe(200);
+});
+
+test("an archive that starts at an anchor gives each request of a batch an error", async () => {
+  const { table } = await serve(2);
+  const error = { code: -32_002, message: expect.stringContaining("starts at height 2") };
+  expect(JSON.parse(await table.evm.handle('[{"id":1},{"id":"b"}]'))).toMatchObject([
+    { id: 1, error },
+    { id: "b", error },
+  ]);
+});
+
+test("the feed holds a block back until a certificate proves it, and until the worker is ready", async () => {
+  const { table, chain } = await serve(1);
+  const archive = present(table.archive, "an archive");
+  const grown = createListeners<ArchivableBlock>((fault) => expect.fail(String(fault)));
+  const seen: unknown[] = [];
+  const feed = createFeed({
+    grown,
+    archive,
+    namespace: 0,
+    append: (blocks) => seen.push(blocks.map(({ height }) => height)),
+    onCaughtUp: () => seen.push("waiting"),
+    onFault: (fault) => seen.push(fault),
+  });
+  onTestFinished(feed.close);
+  async function grow(isCertified: boolean): Promise<void> {
+    const made = await chain.add([]);
+    const block = isCertified ? made : { ...made, certificate: null };
+    await archive.append(block);
+    grown.tell(block);
+  }
+  feed.appended(0);
+  await expect.poll(() => seen).toEqual([[1, 2]]);
+  await grow(false);
+  feed.appended(2);
+  await expect.poll(() => seen).toEqual([[1, 2], "waiting"]);
+  await grow(true);
+  await expect.poll(() => seen.at(-1)).toEqual([3, 4]);
+});
