@@ -79,7 +79,8 @@ export const LAYERS = {
     what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
     program: "worker",
     folders: ["base"],
-    packages: ["ox"],
+    // ethers signs transactions in the folder `testing`.
+    packages: ["ox", "ethers"],
   },
   "lib/evm/chain": {
     what: "derives an Ethereum chain from one namespace of a table, and stores it",
