@@ -1,10 +1,9 @@
 /** Unmodified viem and ethers against `roundtable devnet --evm`. */
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { Contract, ContractFactory, JsonRpcProvider, Wallet, WebSocketProvider } from "ethers";
 import Sqlite from "libsql";
@@ -25,9 +24,10 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
-import { programArgs, ROOT } from "@/lib/cli/tools";
+import { ROOT } from "@/lib/cli/tools";
 import type { Announcement } from "./announcement";
 import { EVM_PARAMS } from "./ethereum";
+import { startEvmDevnet } from "./testing/evmDevnet";
 
 const SOURCE = `contract Counter {
   uint public count;
@@ -48,7 +48,6 @@ function compile(): Hex {
   return `0x${JSON.parse(solc.compile(JSON.stringify(input))).contracts.counter.Counter.evm.bytecode.object}`;
 }
 
-const DEVNET = programArgs("lib/cli/devnet/testing/withoutPages.ts");
 const run = promisify(execFile);
 
 describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
@@ -58,20 +57,9 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
   let stop = async (): Promise<unknown> => undefined;
 
   async function start(...args: readonly string[]): Promise<void> {
-    const child = spawn(process.execPath, [...DEVNET, "--json", "--data", folder, ...args], {
-      env: { ...process.env, PORT: "0", HOSTNAME: "127.0.0.1" },
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    const closed = once(child, "close");
-    stop = () => {
-      child.kill();
-      return closed;
-    };
-    for await (const line of createInterface({ input: child.stdout })) {
-      devnet = JSON.parse(line);
-      return void child.stdout.resume();
-    }
-    throw new Error("the devnet has ended before it was ready");
+    const child = startEvmDevnet(["--data", folder, ...args]);
+    stop = child.stop;
+    devnet = await child.ready;
   }
 
   beforeAll(async () => {
@@ -170,6 +158,14 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     });
     const final = expect.stringMatching(/^Final in block \d+\n$/);
     expect(await Promise.all(outputs)).toEqual([final, final]);
+  });
+
+  test("runs examples/dapp, which prints what the guide shows", async () => {
+    const guide = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
+    // The contracts' addresses are those of the first account's first two transactions.
+    const env = { ...process.env, RPC_URL: devnet.rpc, PRIVATE_KEY: keyOf(0) };
+    const { stdout } = await run(process.execPath, ["examples/dapp/swap.mjs"], { cwd: ROOT, env });
+    expect(stdout).toBe(guide.match(/^Token: [^`]+/m)?.[0]);
   });
 
   test("refuses a page of another site, also by WebSocket", async () => {
