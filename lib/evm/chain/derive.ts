@@ -4,7 +4,7 @@
  */
 import type { Hex } from "ox/Hex";
 import { assert, present } from "@/lib/base/assert";
-import type { BlockContext, Engine, SignedTransaction, StateChanges } from "@/lib/evm/engine/types";
+import type { BlockContext, Engine, Execution, SignedTransaction, StateChanges } from "@/lib/evm/engine/types";
 import type { Batch } from "./batch";
 import { chainIdOf } from "./chainId";
 import { baseFeeAfter, EMPTY_ROOT, GENESIS_BASE_FEE, sealHeader, sizeInBlock } from "./header";
@@ -15,7 +15,10 @@ import type { Derived, EvmBlock, EvmGenesis, EvmHeader, EvmTransaction, TableBlo
 /** EIP-7934 allows a block 8 MiB, of which 1 KiB is left for the header and the lists' prefixes (E5). */
 const TRANSACTION_BYTES_MAX = 8 * 1024 * 1024 - 1024;
 
-/** Of the transactions that wait for a later second (E6). */
+/** Bounds the time, and the memory for logs and new state, that one table block takes (E4). */
+const TABLE_BLOCK_GAS_MAX = 250_000_000;
+
+/** Of the transactions that wait for a later table block (E6). */
 export const QUEUE_LENGTH_MAX = 20_000;
 const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -79,8 +82,13 @@ export function deriveFrom(derivation: Derivation, draft: Draft, source: TableBl
   draft.tableHeight = source.height;
   draft.queue = draft.queue.concat(signedIn(source, derivation.recover));
 
-  const mayBuild = () => derivation.blockSeconds === 0 || secondOf(source.timestampMs) > draft.head.timestamp;
-  while (draft.queue.length > 0 && mayBuild()) executeNext(derivation, draft, source);
+  const isTime = () => derivation.blockSeconds === 0 || secondOf(source.timestampMs) > draft.head.timestamp;
+  let expected = draft.queue.length;
+  for (let gas = 0; draft.queue.length > 0 && gas < TABLE_BLOCK_GAS_MAX && isTime(); ) {
+    const { outcomes, gasUsed } = executeNext(derivation, draft, source, expected);
+    gas += gasUsed;
+    expected = outcomes.length;
+  }
 
   // E6
   const kept = Math.min(QUEUE_LENGTH_MAX, countWithin(draft.queue, QUEUE_BYTES_MAX));
@@ -98,10 +106,10 @@ function signedIn(source: TableBlock, recover: Engine["recover"]): Queued[] {
 }
 
 /** Takes one block's worth of transactions from the queue, and adds a block if any of them is valid (E5). */
-function executeNext({ engine }: Derivation, draft: Draft, source: TableBlock): void {
+function executeNext(derivation: Derivation, draft: Draft, source: TableBlock, expected: number): Execution {
   const context = contextAfter(draft.head, source);
-  const candidates = draft.queue.slice(0, countWithin(draft.queue, TRANSACTION_BYTES_MAX));
-  const execution = engine.execute(stateIn(draft.batch, draft.head.stateRoot), context, candidates);
+  const candidates = draft.queue;
+  const execution = executeCandidates(derivation, draft, context, 2 * expected);
   assert(execution.outcomes.length > 0, "the engine includes or skips the first transaction");
   draft.queue = draft.queue.slice(execution.outcomes.length);
 
@@ -116,7 +124,7 @@ function executeNext({ engine }: Derivation, draft: Draft, source: TableBlock): 
     }
   }
   // Without a block, the changes of the system calls are discarded too.
-  if (transactions.length === 0) return;
+  if (transactions.length === 0) return execution;
 
   const { stateRoot, transactionsRoot, receiptsRoot, logsBloom, gasUsed } = execution;
   draft.head = sealHeader(
@@ -126,6 +134,19 @@ function executeNext({ engine }: Derivation, draft: Draft, source: TableBlock): 
   addBlock(draft.batch, draft.head, transactions, execution.changes);
   draft.blocks.push({ ...draft.head, transactions });
   draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head);
+  return execution;
+}
+
+/**
+ * Has the result of executing all candidates of E5. Copying them all to the engine for each block would take quadratic
+ * time, so the engine gets only the first `count`, and starts again with more if these do not fill the block.
+ */
+function executeCandidates(derivation: Derivation, draft: Draft, context: BlockContext, count: number): Execution {
+  const first = draft.queue.slice(0, count);
+  const candidates = first.slice(0, countWithin(first, TRANSACTION_BYTES_MAX));
+  const execution = derivation.engine.execute(stateIn(draft.batch, draft.head.stateRoot), context, candidates);
+  const isComplete = execution.outcomes.length < count || count >= draft.queue.length;
+  return isComplete ? execution : executeCandidates(derivation, draft, context, 8 * count);
 }
 
 /** E7 */

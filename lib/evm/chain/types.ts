@@ -48,7 +48,7 @@ export interface EvmBlock extends EvmHeader {
 /** What one `append` has added. */
 export interface Derived {
   readonly blocks: readonly EvmBlock[];
-  /** Signed transactions that were ordered but not executed. `queue-full` occurs only with `blockSeconds: 1` (E6). */
+  /** Signed transactions that were ordered but not executed. For `queue-full`, see E6. */
   readonly skipped: readonly { readonly transaction: SignedTransaction; readonly reason: SkipReason | "queue-full" }[];
 }
 

@@ -20,8 +20,11 @@ export interface FundedAccount {
   readonly balance: string;
 }
 
-/** Smallest and largest accepted `gasLimit`, both inclusive. */
-const GAS_LIMIT_RANGE = [1_000_000, 1_000_000_000] as const;
+/**
+ * Smallest and largest accepted `gasLimit`, both inclusive. A block can load 24 KiB of code for 2,600 gas, and all of it
+ * must fit into the 4 GiB of the engine's WebAssembly memory.
+ */
+const GAS_LIMIT_RANGE = [1_000_000, 100_000_000] as const;
 /** The last namespace is reserved for changes of the validator set (P29). */
 const NAMESPACE_MAX = 0xffff_fffe;
 export const EVM_ACCOUNTS_MAX = 128;

@@ -1,0 +1,89 @@
+/** What a table block can make a node do, if a faulty proposer or a rich sender fills it. */
+import { concat, fromNumber, type Hex } from "ox/Hex";
+import { expect, test } from "vitest";
+import type { Engine } from "@/lib/evm/engine/types";
+import { openChain } from "./chain";
+import { chainIdOf } from "./chainId";
+import { createMemoryStorage } from "./memoryStorage";
+import { ACCOUNTS, createTestChain, sign, tableBlock, testGenesis } from "./testing/testChain";
+
+const [alice, bob] = ACCOUNTS;
+const chainId = chainIdOf(testGenesis().networkId);
+const GAS_MAX = 2n ** 24n;
+const signAll = (count: number, fields: { to?: Hex; data?: Hex; gas: bigint }) =>
+  Promise.all(
+    Array.from({ length: count }, (_, nonce) => sign(alice, { chainId, nonce, maxFeePerGas: 10n ** 12n, ...fields })),
+  );
+
+test("the work for transactions that each claim a whole block grows only with their number", async () => {
+  const { engine } = (await createTestChain()).chain;
+  let passed = 0;
+  const execute: Engine["execute"] = (state, block, transactions) => {
+    passed += transactions.length;
+    return engine.execute(state, block, transactions);
+  };
+  const chain = openChain({ ...engine, execute }, createMemoryStorage(), testGenesis({ gasLimit: 1_000_000 }));
+  const invalid = Array(5_000).fill(await sign(bob, { nonce: 9, to: bob.address }));
+  const greedy = await signAll(50, { to: bob.address, gas: 1_000_000n });
+  const last = await sign(bob, { nonce: 0, to: bob.address });
+  const { blocks, skipped } = chain.append([tableBlock(1, [...greedy, ...invalid, last])]);
+  expect(blocks.map(({ transactions }) => transactions.length)).toEqual([...Array(49).fill(1), 2]);
+  expect(skipped).toHaveLength(5_000);
+  expect(passed).toBeLessThan(20_000);
+});
+
+test("E4: a table block's gas is bounded, and the other transactions wait, also across a restart", async () => {
+  const { order, reopen } = await createTestChain();
+  // INVALID uses all gas at once.
+  const burners = await signAll(20, { data: "0xfe", gas: GAS_MAX });
+  expect(order(burners).blocks).toHaveLength(15);
+  const { blocks } = reopen().append([tableBlock(2, [])]);
+  expect(blocks.flatMap(({ transactions }) => transactions.map(({ raw }) => raw))).toEqual(burners.slice(15));
+});
+
+const word = (value: bigint): Hex => fromNumber(value, { size: 32 });
+const ONES = 2n ** 256n - 1n;
+
+test.each<[string, Hex, boolean]>([
+  ["memory at 2³² − 1", "0x5f63ffffffff52", false],
+  ["memory at 2²⁵⁶ − 1", "0x5f5f1952", false],
+  ["a copy of 2³² + 1 bytes", "0x6401000000015f5f37", false],
+  ["an empty log at 2²⁵⁶ − 1", "0x5f5f19a0", true],
+  ["return data at 2³²", "0x5f6401000000005f3e", false],
+  ["a jump to 2³² + 7", "0x640100000007565b", false],
+  ["creation without end", "0x385f5f39385f5ff0", true],
+  ["code that looks like a delegation", "0x61ef015f526002601ef3", false],
+  ["the hash of block 2²⁵⁶ − 1", "0x5f1940", true],
+])("a contract with %s does not stop the derivation", async (_name, data, success) => {
+  const { order } = await createTestChain();
+  expect(order(await signAll(1, { data, gas: GAS_MAX })).blocks).toMatchObject([{ transactions: [{ success }] }]);
+});
+
+test("precompiles survive extreme lengths", async () => {
+  const { order } = await createTestChain();
+  const calls = [2n ** 32n, ONES].flatMap((length) =>
+    [5, 9, 10, 12, 14, 15].map((to) => ({
+      to: fromNumber(to, { size: 20 }),
+      data: concat(word(0n), word(length), word(0n)),
+    })),
+  );
+  const signed = await Promise.all(calls.map((call, nonce) => sign(alice, { nonce, gas: 100_000n, ...call })));
+  expect(order(signed).blocks[0]?.transactions.map(({ success }) => success)).toEqual(calls.map(() => false));
+});
+
+test("the largest fees, values and gas limits are skipped", async () => {
+  const { order } = await createTestChain();
+  const fee = 2n ** 128n - 1n;
+  const extremes = [
+    { maxFeePerGas: fee, maxPriorityFeePerGas: fee },
+    // The product with the gas is 2¹²⁸, which is zero in 128 bits.
+    { gasPrice: 2n ** 112n, gas: 2n ** 16n },
+    { value: ONES },
+    { gas: 2n ** 64n - 1n },
+  ];
+  const signed = await Promise.all(
+    extremes.map((fields) => sign(alice, { chainId, nonce: 0, to: bob.address, ...fields })),
+  );
+  const { blocks, skipped } = order(signed);
+  expect([blocks.length, skipped.length]).toEqual([0, extremes.length]);
+});
