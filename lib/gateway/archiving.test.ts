@@ -42,6 +42,7 @@ async function serveAgain({ archive, folder, network, table }: TestGateway) {
       folder,
       archive,
       isShared: false,
+      runsEvm: false,
       attendance: createAttendance(() => 0),
       async openSession(_options, { onSealed }) {
         startSession = () => onSealed(network.sealed);

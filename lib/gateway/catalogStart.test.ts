@@ -26,6 +26,7 @@ test("a table whose archive opens slowly holds up no request for another table",
     release = resolve;
   });
   const catalog = createCatalog({
+    runsEvm: false,
     origin: "http://127.0.0.1",
     folder,
     archive: {

@@ -74,6 +74,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     attendance,
     tell,
     isShared: settings.databaseUrl !== undefined,
+    // A standalone gateway serves only the tables that its operator has named.
+    runsEvm: settings.runsEvm || directory === null,
     isStandalone: directory === null,
     directory: directory ?? directoryAt(origin, fetch),
     openSession: (session, handlers) =>

@@ -38,6 +38,8 @@ export interface ServedTableDeps {
   readonly archive: Archive;
   /** Whether other gateways write into the same archive. */
   readonly isShared: boolean;
+  /** Whether it derives the Ethereum chain of a table that has one. */
+  readonly runsEvm: boolean;
   readonly attendance: Attendance;
   readonly openSession: typeof openObserverSession;
   readonly tell: (name: string, event: HeadlessEvent) => void;
@@ -74,7 +76,7 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   const wasHalted = halted !== null;
   const table: GatewayTable = createTable({
     room: about.name,
-    folder: folder.path,
+    evmFolder: deps.runsEvm ? folder.path : null,
     observer,
     archive,
     isShared,

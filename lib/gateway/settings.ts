@@ -18,6 +18,8 @@ export interface Settings {
   readonly trustsProxy: boolean;
   /** How often the web server in front has had to start this process again. */
   readonly restarts: number;
+  /** Whether a web server's gateway runs the Ethereum chains of the tables that visitors create. */
+  readonly runsEvm: boolean;
   /** A Postgres database in place of the SQLite file. */
   readonly databaseUrl: string | undefined;
 }
@@ -59,6 +61,7 @@ export function readSettings(env: Environment, portDefault: number): Result<Sett
     // A web server's gateway inherits the variable, but the proxy is in front of the web server.
     trustsProxy: env.TRUST_PROXY === "1" && !env.ROUNDTABLE_FRONT_PASS,
     restarts: Number(env.ROUNDTABLE_GATEWAY_RESTARTS || 0),
+    runsEvm: env.GATEWAY_EVM === "1",
     databaseUrl,
   });
 }

@@ -80,8 +80,8 @@ export type Outcome = Result<Submitted, ApiRefusal>;
 
 export interface TableDeps extends ArchivingDeps {
   readonly room: string;
-  /** The table's folder, for the file of its Ethereum chain. */
-  readonly folder: string;
+  /** The table's folder, for the file of its Ethereum chain; null if the gateway runs no such chains. */
+  readonly evmFolder: string | null;
 }
 
 export function createTable(deps: TableDeps): GatewayTable {
@@ -143,7 +143,7 @@ export function createTable(deps: TableDeps): GatewayTable {
       await observer.close();
     },
   };
-  const evm = createEvmHost(table, deps.folder, (detail) => warn("evm", detail));
+  const evm = createEvmHost(table, deps.evmFolder, (detail) => warn("evm", detail));
   const submitNew = withoutDuplicates(createDuplicateCheck(table));
   table.grown.add(({ txIds }) => accepted?.forget(txIds));
   observer.on("expired", ({ ids }) => accepted?.forget(ids));

@@ -52,6 +52,7 @@ const ENVIRONMENT = [
   ["GATEWAY_PORT", "TCP port to listen on (default PORT + 1, normally 3001)"],
   ["GATEWAY_HOST", "address to listen on (default 127.0.0.1, reachable only from this machine)"],
   ["GATEWAY_KEY_FILE", "the default of --key; also read by the web server's gateway"],
+  ["GATEWAY_EVM", "set to 1 to let the web server's gateway run the Ethereum chains of all tables"],
   ...PASSPHRASE_VARIABLES,
   ["API_KEYS", "API keys as name=secret,…; a request with a key has ten times the rate limit"],
   ["API_WRITE", 'set to "keys" to require an API key for submitting (default: no key is required)'],

@@ -5,7 +5,7 @@ import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
 import { LOG_VARIABLES } from "@/lib/cli/log";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
-import { listenAddress } from "@/lib/network/server/http/reach";
+import { isLoopback, listenAddress } from "@/lib/network/server/http/reach";
 import { readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -67,11 +67,14 @@ export function readEnvironment(env: NodeJS.ProcessEnv): Result<Environment, str
   // The system chooses the ports of STUN and of the gateway, so that several devnets can run on one machine.
   const stunPort = readStunPort(env.ICE_SERVERS, env.STUN_PORT || "0");
   if (!stunPort.ok) return stunPort;
+  const hostname = listenAddress(env.HOSTNAME, machineName(), "127.0.0.1");
   const gatewayEnv = {
     ...env,
     // Programs reach the gateway through the web server.
     GATEWAY_HOST: "127.0.0.1",
     GATEWAY_PORT: "0",
+    // On loopback, only the user of this machine can create a table.
+    GATEWAY_EVM: isLoopback(hostname) ? "1" : env.GATEWAY_EVM,
     // A devnet must not write into a database that the shell names for another purpose.
     DATABASE_URL: "",
     // The printed curl line has no API key.
@@ -81,6 +84,5 @@ export function readEnvironment(env: NodeJS.ProcessEnv): Result<Environment, str
   };
   const settings = readSettings(gatewayEnv, 0);
   if (!settings.ok) return settings;
-  const hostname = listenAddress(env.HOSTNAME, machineName(), "127.0.0.1");
   return ok({ hostname, port: port.value, stunPort: stunPort.value, settings: settings.value, gatewayEnv });
 }

@@ -27,7 +27,7 @@ interface Client {
 
 interface State {
   readonly table: HostedTable;
-  readonly folder: string;
+  readonly folder: string | null;
   readonly warn: (detail: string) => void;
   readonly clients: Map<number, Client>;
   thread: Thread | null;
@@ -47,8 +47,8 @@ const START_MS = 10_000;
 const PAUSE_MS = { first: 1_000, longest: 30_000 };
 const IDLE_MS = 60_000;
 
-/** @param folder the table's folder */
-export function createEvmHost(table: HostedTable, folder: string, warn: State["warn"]): EvmHost {
+/** @param folder the table's folder; null if the operator has not allowed Ethereum chains */
+export function createEvmHost(table: HostedTable, folder: string | null, warn: State["warn"]): EvmHost {
   const state: State = {
     table,
     folder,
@@ -83,6 +83,8 @@ export function createEvmHost(table: HostedTable, folder: string, warn: State["w
 }
 
 async function handle(state: State, text: string, socket: number | null): Promise<string> {
+  if (state.folder === null)
+    return errorsFor(text, "unavailable", "this gateway runs no Ethereum chains; its operator can set GATEWAY_EVM=1");
   if (state.openRequests >= OPEN_REQUESTS_MAX)
     return errorsFor(text, "limit", `the table has ${OPEN_REQUESTS_MAX} open requests; try again later`);
   const first = state.table.archive?.first ?? 1;
@@ -111,7 +113,8 @@ function start(state: State): void {
   const plan = planOf(archive, state.folder);
   if (plan === null) return;
   const notify = (socket: number, text: string): void => clients.get(socket)?.send(text);
-  const thread = startThread({ table, archive, plan, notify, warn: (fault) => warnOnce(state, fault) });
+  const drop = (socket: number): void => clients.get(socket)?.drop();
+  const thread = startThread({ table, archive, plan, notify, drop, warn: (fault) => warnOnce(state, fault) });
   state.thread = thread;
   let isIdle = false;
   const looking = setInterval(() => {
@@ -129,9 +132,9 @@ function start(state: State): void {
   });
 }
 
-function planOf({ sealed, config: { networkId } }: TableArchive, folder: string): WorkerPlan | null {
+function planOf({ sealed, config: { networkId } }: TableArchive, folder: string | null): WorkerPlan | null {
   const { genesisTimeMs, params } = sealed.genesis;
-  if (params.evm === undefined) return null;
+  if (params.evm === undefined || folder === null) return null;
   return { genesis: { networkId, genesisTimeMs, params: params.evm }, file: join(folder, `evm-${networkId}.db`) };
 }
 

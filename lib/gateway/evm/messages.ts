@@ -27,6 +27,8 @@ export type FromWorker =
   | { readonly type: "appended"; readonly tableHeight: number }
   | { readonly type: "response"; readonly id: number; readonly text: string }
   | { readonly type: "notification"; readonly socket: number; readonly text: string }
+  /** The socket has lost notifications, so its client must be disconnected. */
+  | { readonly type: "overflow"; readonly socket: number }
   | { readonly type: "submit"; readonly id: number; readonly txs: readonly Salted[] }
   | { readonly type: "getReceipt"; readonly id: number; readonly tableId: string };
 

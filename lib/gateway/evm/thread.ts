@@ -15,6 +15,7 @@ export interface ThreadDeps {
   readonly archive: TableArchive;
   readonly plan: WorkerPlan;
   notify(socket: number, text: string): void;
+  drop(socket: number): void;
   warn(fault: unknown): void;
 }
 
@@ -66,6 +67,8 @@ export function startThread(deps: ThreadDeps): Thread {
         return requests.settle(message.id, message.text);
       case "notification":
         return deps.notify(message.socket, message.text);
+      case "overflow":
+        return deps.drop(message.socket);
       case "submit":
         return tell({ type: "submitted", id: message.id, reasons: await submit(deps, message.txs) });
       case "getReceipt":

@@ -8,6 +8,7 @@ import { openChain } from "@/lib/evm/chain/chain";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import { createRpc } from "@/lib/evm/rpc/rpc";
 import { createCalls, type FromWorker, type ToWorker, type WorkerPlan } from "./messages";
+import { createNotifier } from "./notifier";
 import { openSqliteStorage } from "./sqliteStorage";
 
 const port = present(parentPort, "the port of a worker thread");
@@ -26,10 +27,11 @@ const rpc = createRpc({
   tableReceipt: (tableId) => receipts.ask((id) => say({ type: "getReceipt", id, tableId })),
   tableTip: () => tableTip,
 });
+const notifier = createNotifier(say);
 const sockets = new Map<number, ReturnType<typeof rpc.connect>>();
 
 function connectionOf(socket: number): ReturnType<typeof rpc.connect> {
-  const connection = sockets.get(socket) ?? rpc.connect((text) => say({ type: "notification", socket, text }));
+  const connection = sockets.get(socket) ?? rpc.connect(notifier.senderFor(socket));
   sockets.set(socket, connection);
   return connection;
 }
@@ -38,7 +40,10 @@ function take(message: ToWorker): void {
   switch (message.type) {
     case "append":
       tableTip = message.tableTip;
-      rpc.onDerived(chain.append(message.blocks));
+      // The other thread sends blocks only after it has read `appended`, and so all notifications before it.
+      notifier.reset();
+      // One at a time, because an append holds all of its results in memory.
+      for (const block of message.blocks) rpc.onDerived(chain.append([block]));
       return say({ type: "appended", tableHeight: chain.tableHeight() });
     case "request": {
       const { id, socket } = message;

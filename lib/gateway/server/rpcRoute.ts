@@ -3,6 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { EvmHost } from "@/lib/gateway/evm/host";
+import { errorsFor } from "@/lib/gateway/evm/unavailable";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { RPC_COST, rpcTableIn } from "@/lib/network/server/gatewayDoor";
 import { type AppDeps, admit } from "./admission";
@@ -10,6 +11,7 @@ import { describeEndpoint } from "./describe";
 import { problemReply, type Reply, UNCACHED } from "./endpoint";
 import { sealedTable } from "./finalRoutes";
 import { type Caller, clientOf } from "./limits";
+import { SMALL_BYTES } from "./memory";
 import { parametersIn, tableParam } from "./parameters";
 import { type Exchange, receiveBody } from "./uploads";
 
@@ -53,13 +55,27 @@ export async function reachRpc(
   );
 }
 
+const NO_ROOM = "too many large responses are unread; send fewer requests in parallel";
+
+/** A short request can have a response of many megabytes, which stays in memory until the client has read it. */
+function hold(exchange: Exchange, bytes: number): boolean {
+  if (bytes <= SMALL_BYTES) return true;
+  const lease = exchange.memory.submissions.tryTake(exchange.client, bytes);
+  if (lease === null) return false;
+  exchange.lease.release();
+  exchange.lease = lease;
+  return true;
+}
+
 export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Reply> {
   const reached = await reachRpc(deps, exchange.request);
   if (!reached.ok) return problemReply(reached.error);
   exchange.client = clientOf(reached.value.caller);
   const body = await receiveBody(exchange, RPC_BYTES_MAX);
   if (!body.ok) return problemReply(body.error);
-  const text = await reached.value.evm.handle(new TextDecoder().decode(body.value));
+  const request = new TextDecoder().decode(body.value);
+  const response = await reached.value.evm.handle(request);
+  const text = hold(exchange, response.length) ? response : errorsFor(request, "limit", NO_ROOM);
   const length = String(Buffer.byteLength(text));
   return { status: 200, headers: { "content-type": "application/json", "content-length": length, ...UNCACHED }, text };
 }

@@ -5,6 +5,7 @@ import { type WebSocket, WebSocketServer } from "ws";
 import { err } from "@/lib/base/result";
 import type { EvmHost } from "@/lib/gateway/evm/host";
 import { errorsFor } from "@/lib/gateway/evm/unavailable";
+import type { ApiRefusal } from "@/lib/gateway/problems";
 import { refuseSocket } from "@/lib/network/server/front/forwardSocket";
 import { isRpcUpgrade, RPC_COST } from "@/lib/network/server/gatewayDoor";
 import { type AppDeps, faultRefusal } from "./admission";
@@ -25,6 +26,7 @@ export class GatewayRequest extends IncomingMessage {
 
 /** A client that has not answered a ping after this time is disconnected. */
 const PING_MS = 20_000;
+const PAUSE_MS = 1_000;
 /** A client with more unread bytes than this is disconnected. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
 /** About what the objects of an open request take. */
@@ -65,8 +67,18 @@ function serve({ limits }: AppDeps, client: WebSocket, { caller, evm }: { caller
   }
   const connection = evm.connect({ send, drop: () => client.close(RESTARTING) });
 
-  async function answer(text: string): Promise<string> {
+  /** A refusal also takes CPU time, so a client over its limit is not read for a while. */
+  function charge(): ApiRefusal | undefined {
     const tooMuch = limits.charge(caller, RPC_COST);
+    if (tooMuch !== undefined && !client.isPaused) {
+      client.pause();
+      setTimeout(() => client.resume(), PAUSE_MS).unref();
+    }
+    return tooMuch;
+  }
+
+  async function answer(text: string): Promise<string> {
+    const tooMuch = charge();
     if (tooMuch !== undefined) return errorsFor(text, "limit", tooMuch.detail);
     const lease = submissions.tryTake(clientOf(caller), REQUEST_BYTES + text.length);
     if (lease === null) return errorsFor(text, "limit", "too many open requests; send fewer requests in parallel");
@@ -81,6 +93,10 @@ function serve({ limits }: AppDeps, client: WebSocket, { caller, evm }: { caller
   }, PING_MS).unref();
   client.on("pong", () => {
     isAlive = true;
+  });
+  // The library answers each ping, also if the client reads nothing.
+  client.on("ping", () => {
+    if (charge() !== undefined || client.bufferedAmount > UNREAD_BYTES_MAX) client.terminate();
   });
   client.on("message", (data) => void answer(String(data)).then(send));
   // After a protocol error the library closes the connection itself.

@@ -53,7 +53,7 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
   const observed: Observed = { first, windowFrom: 0, status: { type: "unknown" }, submitted: [] };
   const observer = observerOf(chain, observed);
   const room = chain.table.genesis.roomCode;
-  const table = createTable({ room, folder, observer, archive, isShared: false, wasHalted: false, warn });
+  const table = createTable({ room, evmFolder: folder, observer, archive, isShared: false, wasHalted: false, warn });
   await table.follow(chain.sealed);
   await table.archived(observer.view().tip.height);
   const settings = readSettings({}, 0);

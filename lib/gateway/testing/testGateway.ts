@@ -58,7 +58,8 @@ export async function startTestGateway(
   const observer = observerOf(network, network.hosts[0] as TestHost);
   const room = network.sealed.genesis.roomCode;
   const warn = (code: string, detail: string) => void warnings.push(`${code}: ${detail}`);
-  const table = createTable({ room, folder, observer, archive, isShared: false, wasHalted: false, warn });
+  const evmFolder = env.GATEWAY_EVM === "1" ? folder : null;
+  const table = createTable({ room, evmFolder, observer, archive, isShared: false, wasHalted: false, warn });
   await network.until(() => table.archive !== null);
   const settings = readSettings(env, 3001);
   if (!settings.ok) throw new Error(settings.error);

@@ -1,0 +1,106 @@
+/** The gateway's keys and limits at the JSON-RPC endpoint, with the real worker. */
+import { once } from "node:events";
+import { readdirSync } from "node:fs";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { WebSocket } from "ws";
+import { toHex } from "@/lib/base/bytes";
+import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
+import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { clientOf, createLimits } from "./limits";
+import { listen } from "./server";
+
+const [alice] = ACCOUNTS;
+const accounts = [{ address: alice.address, balance: String(10n ** 22n) }];
+const evm = { namespace: 7, fork: "osaka", gasLimit: 30_000_000, blockSeconds: 0, accounts } as const;
+const { maxLogSize, dedupWindow, awayMs } = unboundedParams(PRESETS.fast);
+const PARAMS = { maxLogSize, dedupWindow, awayMs, evm } as const;
+const requestOf = (method: string, ...params: unknown[]) => JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+const NUMBER = requestOf("eth_blockNumber");
+
+let gateway: TestGateway;
+beforeAll(async () => {
+  gateway = await startTestGateway({ GATEWAY_EVM: "1" }, PARAMS);
+  await vi.waitFor(async () => expect(await gateway.tell("/rpc", NUMBER)).toMatchObject({ result: "0x0" }), 30_000);
+}, 40_000);
+afterAll(() => gateway.close());
+
+/** Another server for the same table, with fresh limits whose clock stands still. */
+async function serve(changes: Partial<TestGateway["deps"]["settings"]> = {}) {
+  const settings = { ...gateway.deps.settings, port: 0, ...changes };
+  const limits = createLimits(settings, () => 0);
+  const server = await listen({ ...gateway.deps, settings, limits });
+  onTestFinished(() => server.close());
+  return { limits, url: `${server.url}/tables/${gateway.table.room}/rpc` };
+}
+
+async function connect(url: string, headers = {}): Promise<WebSocket> {
+  const socket = new WebSocket(url.replace("http", "ws"), { headers });
+  await once(socket, "open");
+  onTestFinished(() => socket.terminate());
+  return socket;
+}
+
+test("a gateway that is not allowed to run chains starts none, and says so", async () => {
+  const shared = await startTestGateway({}, PARAMS);
+  onTestFinished(() => shared.close());
+  const error = { code: -32_002, message: expect.stringContaining("GATEWAY_EVM=1") };
+  expect(await shared.tell("/rpc", NUMBER)).toMatchObject({ error });
+  expect(readdirSync(shared.folder).filter((name) => name.startsWith("evm-"))).toEqual([]);
+});
+
+test("API_WRITE=keys applies to requests and to WebSockets", async () => {
+  const { url } = await serve({ writesNeedKey: true, keys: new Map([["secret", "app"]]) });
+  expect((await fetch(url, { method: "POST", body: NUMBER })).status).toBe(401);
+  await expect(connect(url)).rejects.toThrow("401");
+  const socket = await connect(url, { authorization: "Bearer secret" });
+  socket.send(NUMBER);
+  expect(JSON.parse(String((await once(socket, "message"))[0]))).toMatchObject({ result: "0x0" });
+});
+
+test("a large response needs room in its client's memory", async () => {
+  const { url, limits } = await serve();
+  // Reverts with 64 KiB.
+  const body = requestOf("eth_call", { data: "0x620100005ffd" });
+  const ask = async () => (await (await fetch(url, { method: "POST", body })).json()).error.code;
+  expect(await ask()).toBe(3);
+  const { submissions, bytes } = limits.memory;
+  await expect.poll(() => submissions.used).toBe(0);
+  const client = clientOf({ address: "127.0.0.1", key: null });
+  expect(submissions.tryTake(client, bytes.perClient - 64 * 1024)).not.toBeNull();
+  expect(await ask()).toBe(-32_005);
+});
+
+test("a WebSocket over its rate limit is not read for a while, and a flood of pings ends it", async () => {
+  const { url, limits } = await serve();
+  const [talker, pinger] = [await connect(url), await connect(url)];
+  while (limits.charge({ address: "127.0.0.1", key: null }, 1 / 20) === undefined);
+  const refusal = async () => {
+    talker.send(NUMBER);
+    expect(JSON.parse(String((await once(talker, "message"))[0])).error.code).toBe(-32_005);
+  };
+  const fromMs = performance.now();
+  await refusal();
+  await refusal();
+  expect(performance.now() - fromMs).toBeGreaterThan(900);
+  pinger.ping();
+  await once(pinger, "close");
+});
+
+test("a block with too many notifications disconnects the subscriber, and is derived", async () => {
+  const { url } = await serve();
+  const socket = await connect(url);
+  socket.send(`[${Array(128).fill(requestOf("eth_subscribe", "logs"))}]`);
+  await once(socket, "message");
+  let received = 0;
+  socket.on("message", () => received++);
+  const closed = once(socket, "close");
+  const chainId = Number((await gateway.tell<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
+  // One log of 256 KiB.
+  const raw = await sign(alice, { chainId, nonce: 0, data: "0x620400005fa0", gas: 3_000_000n });
+  const sent = await gateway.tell("/rpc", requestOf("eth_sendRawTransactionSync", `0x${toHex(raw)}`));
+  expect(sent).toMatchObject({ result: { status: "0x1" } });
+  await closed;
+  expect(received).toBeLessThan(32);
+  expect(gateway.warnings).toEqual([]);
+}, 30_000);
