@@ -34,10 +34,10 @@ export function admit(chain: EvmChain, raw: Bytes): { readonly signed: SignedTra
 function checkGas({ gas, to, input, accessList, authorizations }: Fields, blockGasLimit: number): void {
   const data = bytesOf(input);
   if (to === null && data.length > INIT_CODE_BYTES_MAX)
-    throw refused(`max initcode size exceeded: code size ${data.length}, limit ${INIT_CODE_BYTES_MAX}`);
-  if (gas > blockGasLimit) throw refused("exceeds block gas limit");
+    throw refused(`max initcode size exceeded: code size ${data.length} limit ${INIT_CODE_BYTES_MAX}`);
   if (gas > TRANSACTION_GAS_MAX)
     throw refused(`transaction gas limit too high (cap: ${TRANSACTION_GAS_MAX}, tx: ${gas})`);
+  if (gas > blockGasLimit) throw refused("exceeds block gas limit");
   const tokens = data.reduce((sum, byte) => sum + (byte === 0 ? 1 : 4), 0);
   const creation = to === null ? 32_000 + 2 * Math.ceil(data.length / 32) : 0;
   const access = accessList.reduce((sum, { storageKeys }) => sum + 2400 + 1900 * storageKeys.length, 0); // EIP-2930

@@ -48,10 +48,12 @@ export function callMethods(chain: EvmChain): Methods {
     // The newest block of an idle chain can be hours old, and the transaction will run with the time of the next block.
     eth_estimateGas(params) {
       const { state, call, feeCap, run } = prepare(params, isLatest(params[1]));
-      if (feeCap === 0n) return quantity(estimate(run, call.gas));
+      // Like geth, it ignores a gas limit that no transaction can have.
+      const allowance = call.gas < TRANSFER_GAS ? Math.min(TRANSACTION_GAS_MAX, chain.head().gasLimit) : call.gas;
+      if (feeCap === 0n) return quantity(estimate(run, allowance));
       const available = chain.engine.account(state, call.from).balance - call.value;
       if (available < feeCap * BigInt(TRANSFER_GAS)) throw refused(SKIP_TEXTS["insufficient-funds"]);
-      return quantity(estimate(run, Math.min(call.gas, Number(available / feeCap))));
+      return quantity(estimate(run, Math.min(allowance, Number(available / feeCap))));
     },
   };
 }
@@ -118,9 +120,20 @@ function estimate(run: (gas: number) => CallResult, allowance: number): number {
   return enough;
 }
 
+/** geth's texts for the engine's, where they differ. */
+const HALT_TEXTS = new Map([
+  ["opcode not found", "invalid opcode"],
+  ["invalid 0xFE opcode", "invalid opcode: INVALID"],
+  ["out of offset", "return data out of bounds"],
+  ["stack overflow", "stack limit reached"],
+  ["create collision", "contract address collision"],
+  ["create contract size limit", "max code size exceeded"],
+  ["create contract starting with 0xEF", "invalid code: must not begin with 0xef"],
+]);
+
 function errorOf(result: CallResult): RpcError {
   if (result.type === "invalid") return refused(SKIP_TEXTS[result.reason]);
-  if (result.type === "halt") return refused(result.detail);
+  if (result.type === "halt") return refused(HALT_TEXTS.get(result.detail) ?? result.detail);
   const reason = revertReason(result.output);
   return new RpcError(CODES.reverted, `execution reverted${reason === null ? "" : `: ${reason}`}`, result.output);
 }

@@ -108,7 +108,8 @@ export function checkEntry(held: Held, entry: Entry, baseFee: bigint): void {
       `nonce too high: next nonce ${nonce}, tx nonce ${entry.nonce}, limit ${SENDER_TRANSACTIONS_MAX} ahead`,
     );
   const rival = held.at(from, entry.nonce);
-  const queued = held.costOf(from) - (rival?.cost ?? 0n);
+  // As in geth, the message leaves out the other transactions if this one alone costs too much.
+  const queued = cost > balance ? 0n : held.costOf(from) - (rival?.cost ?? 0n);
   if (queued + cost > balance) {
     const costs = `${queued > 0n ? `queued cost ${queued}, ` : ""}tx cost ${cost}, overshot ${queued + cost - balance}`;
     throw refused(`insufficient funds for gas * price + value: balance ${balance}, ${costs}`);

@@ -218,12 +218,12 @@ test.each<[string, object]>([
   ["intrinsic gas too low", { gas: 20_999n }],
   ["insufficient gas for floor data gas cost", { data: "0x01", gas: 21_016n }],
   ["transaction gas limit too high", { gas: 2n ** 24n + 1n }],
-  ["exceeds block gas limit", { gas: 30_000_001n }],
+  ["exceeds block gas limit", { gas: 10_000_001n }],
   ["invalid chain id", { chainId: 1 }],
   ["transaction underpriced", { maxFeePerGas: 6n }],
   ["oversized data", { data: `0x${"00".repeat(limits.TRANSACTION_BYTES_MAX)}` }],
 ])("refuses with %s", async (text, fields) => {
-  const { sendAll, order, stored } = await setUp();
+  const { sendAll, order, stored } = await setUp({ gasLimit: 10_000_000 });
   await order([await pay(0)]);
   expect(await sendAll(await pay(1, fields))).toEqual([expect.stringContaining(text)]);
   expect(stored()).toBe(0);

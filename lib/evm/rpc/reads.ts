@@ -90,7 +90,7 @@ export function blockMethods(chain: EvmChain, pool: Pool): Methods {
     },
     eth_getRawTransactionByHash([hash]) {
       const { tx } = find(hash);
-      return tx && hexOf(tx.raw);
+      return tx ? hexOf(tx.raw) : "0x";
     },
     eth_getTransactionReceipt([hash]) {
       const place = locate(chain, parseHash(hash));
@@ -104,6 +104,9 @@ export function locate(chain: EvmChain, hash: Hex): Place | null {
   const block = found && chain.block(found.number);
   return found && block && { block, index: found.index };
 }
+
+const EMPTY_CODE_HASH = "0xc5d2460186f7233c927e7db2dcc703c0e500b653ca82273b7bfad8045d85a470";
+const ZERO_HASH = `0x${"0".repeat(64)}`;
 
 export function accountMethods(chain: EvmChain, pool: Pool): Methods {
   const { engine } = chain;
@@ -123,13 +126,15 @@ export function accountMethods(chain: EvmChain, pool: Pool): Methods {
       const slots = keys.map(parseSlot);
       const account = engine.account(state, address);
       const proof = engine.proof(state, address, slots);
+      // geth gives both hashes as zero for an account that does not exist. No stored account is empty (EIP-161).
+      const exists = account.nonce > 0 || account.balance > 0n || account.codeHash !== EMPTY_CODE_HASH;
       return {
         address,
         accountProof: proof.account,
         balance: quantity(account.balance),
-        codeHash: account.codeHash,
+        codeHash: exists ? account.codeHash : ZERO_HASH,
         nonce: quantity(account.nonce),
-        storageHash: account.storageRoot,
+        storageHash: exists ? account.storageRoot : ZERO_HASH,
         storageProof: slots.map((slot, i) => ({
           // geth returns a key of 32 bytes as it is, and a shorter key as a quantity.
           key: String(keys[i]).length === slot.length ? slot : quantity(BigInt(slot)),
