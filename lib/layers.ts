@@ -96,10 +96,10 @@ export const LAYERS = {
     packages: ["ox"],
   },
   "lib/evm/rpc/testing": {
-    what: "a JSON-RPC server with a sequencer in memory, for tests",
+    what: "a JSON-RPC server with a sequencer in memory, and random transactions and requests, for tests",
     program: "worker",
     folders: ["base", "protocol/chain", "evm/engine", "evm/chain", "evm/rpc"],
-    packages: ["ox", "viem", "vitest"],
+    packages: ["ox", "viem", "vitest", "@noble/curves"],
   },
   "lib/gateway": {
     what: "tables over HTTP: an observer and an archive of each, and the server that answers from them",

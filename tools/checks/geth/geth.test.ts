@@ -1,0 +1,115 @@
+/** An independent check of the Ethereum chain: stock geth executes its blocks, and must answer requests alike. */
+import { isDeepStrictEqual } from "node:util";
+import { expect, test } from "vitest";
+import { assert } from "@/lib/base/assert";
+import { ACCOUNTS, GENESIS_TIME_MS, tableBlock } from "@/lib/evm/chain/testing/testChain";
+import type { EvmChain } from "@/lib/evm/chain/types";
+import { CODES } from "@/lib/evm/rpc/errors";
+import { hexOf, quantity } from "@/lib/evm/rpc/params";
+import {
+  blockRequests,
+  callOf,
+  otherRequests,
+  type Request,
+  SPECIAL_CALLS,
+  sendRequests,
+  stateRequests,
+} from "@/lib/evm/rpc/testing/requests";
+import { createTestServer, requestOf } from "@/lib/evm/rpc/testing/testServer";
+import { actionOf, at, createTraffic, randomOf } from "@/lib/evm/rpc/testing/traffic";
+import { findGeth, startGeth } from "./node";
+
+const COUNT = Number(process.env.ROUNDTABLE_GETH_TRANSACTIONS ?? 10_000);
+/** The first run builds geth. */
+const OPTIONS = { tags: "long", timeout: 30 * 60_000 };
+/** Each server's estimate is at most 1.5 % too high. */
+const ESTIMATE_ERROR = 0.015;
+
+test("geth accepts every block of random transactions, and gives the same answers", OPTIONS, async ({ skip }) => {
+  const program = await findGeth();
+  if (program === null) return skip("This test needs Go on the PATH, or the path of a geth executable in GETH.");
+  const server = await createTestServer({ blockSeconds: 1 });
+  const { chain } = server;
+  const geth = await startGeth(program, chain);
+  const random = randomOf(1);
+
+  const blocks = [chain.block(0), ...(await derive(chain, random))].filter((block) => block !== null);
+  for (const block of blocks.slice(1))
+    expect(await geth.follow(block), `block ${block.number}`).toEqual({
+      payload: expect.objectContaining({ result: expect.objectContaining({ status: "VALID" }) }),
+      choice: expect.objectContaining({
+        result: expect.objectContaining({ payloadStatus: expect.objectContaining({ status: "VALID" }) }),
+      }),
+    });
+  // geth indexes transactions in the background.
+  const lastHash = blocks.at(-1)?.transactions.at(-1)?.hash;
+  const indexed = async () => (await geth.post(requestOf("eth_getTransactionReceipt", [lastHash]))).result;
+  await expect.poll(indexed, { timeout: 60_000 }).toBeTruthy();
+
+  const found = new Map<string, string>();
+  async function compare(requests: readonly Request[]): Promise<void> {
+    for (const [method, ...params] of requests) {
+      const request = requestOf(method, params);
+      const [theirs, ours] = await Promise.all([geth.post(request), server.post(request)]);
+      if (method === "eth_estimateGas" && Math.abs(ours.result / theirs.result - 1) <= ESTIMATE_ERROR) continue;
+      // For a failed call, geth surrounds the reason with addresses and amounts.
+      const failedCall = /^eth_(call|estimateGas)$/.test(method) && ours.error?.code === CODES.refused;
+      if (failedCall && theirs.error?.message.includes(ours.error.message)) theirs.error.message = ours.error.message;
+      for (const line of differences(ours, theirs, method))
+        found.set(line.replace(/\b(0x[\da-f]+|\d+)\b/gi, "N"), `${line} for ${JSON.stringify(params).slice(0, 240)}`);
+    }
+  }
+  const head = chain.head().number;
+  await compare(blocks.flatMap(blockRequests));
+  await compare(
+    ["latest", quantity(Math.max(0, head - 100)), { blockHash: blocks.at(-2)?.hash }].flatMap(stateRequests),
+  );
+  await compare(otherRequests(head));
+  const calls = [...SPECIAL_CALLS, ...Array.from({ length: 200 }, () => callOf(actionOf(random, chain)))];
+  await compare(calls.map((call) => ["eth_call", call, "latest"]));
+  // With "latest", the chain's server would estimate in the next block, unlike geth.
+  await compare(calls.map((call) => ["eth_estimateGas", call, quantity(head)]));
+  const nonce = Number(await server.call("eth_getTransactionCount", ACCOUNTS[0].address, "latest"));
+  await compare(await sendRequests(chain, nonce));
+  expect([...found.values()].join("\n")).toBe("");
+});
+
+/** Orders COUNT valid transactions among invalid ones, in table blocks that are 0 to 2 s apart. */
+async function derive(chain: EvmChain, random: ReturnType<typeof randomOf>) {
+  const traffic = createTraffic(random, chain);
+  const blocks = [];
+  let timeMs = GENESIS_TIME_MS;
+  // After the last transaction, empty table blocks drain the queue.
+  for (let idle = 0; idle < 20; ) {
+    const payloads = [];
+    for (let left = random.below(44); left > 0 && traffic.sent.length < COUNT; left--)
+      payloads.push(...(await traffic.next()));
+    if (traffic.sent.length === COUNT) idle++;
+    timeMs += random.below(2000);
+    blocks.push(...chain.append([tableBlock(chain.tableHeight() + 1, payloads, timeMs)]).blocks);
+  }
+  const included = blocks.flatMap(({ transactions }) => transactions);
+  expect(included.length).toBe(COUNT);
+  assert(
+    isDeepStrictEqual(
+      included.map(({ raw }) => hexOf(raw)),
+      traffic.sent.map(hexOf),
+    ),
+    "the valid ones are included",
+  );
+  expect(new Set(included.map(({ success }) => success))).toEqual(new Set([true, false]));
+  // A mistake in the hand-assembled code would make both implementations fail alike.
+  const loggers = new Set(included.flatMap(({ logs }) => logs.map(({ address }) => address)));
+  for (const name of ["store", "slots", "proxy", "context"] as const) expect(loggers).toContain(at(name).toLowerCase());
+  return blocks;
+}
+
+/** One line for each leaf in which two JSON values differ. */
+function differences(ours: unknown, theirs: unknown, path: string): string[] {
+  if (isDeepStrictEqual(ours, theirs)) return [];
+  if (typeof ours !== "object" || typeof theirs !== "object" || ours === null || theirs === null)
+    return [`${path}: ours ${JSON.stringify(ours)?.slice(0, 200)}, geth ${JSON.stringify(theirs)?.slice(0, 200)}`];
+  const keys = new Set([...Object.keys(ours), ...Object.keys(theirs)]);
+  if (Array.isArray(ours) !== Array.isArray(theirs)) return [`${path}: only one value is a list`];
+  return [...keys].flatMap((key) => differences(Reflect.get(ours, key), Reflect.get(theirs, key), `${path}.${key}`));
+}
