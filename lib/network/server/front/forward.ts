@@ -105,7 +105,7 @@ const HOP_BY_HOP = new Set([
   "upgrade",
 ]);
 
-function withoutHops(headers: IncomingHttpHeaders): IncomingHttpHeaders {
+export function withoutHops(headers: IncomingHttpHeaders): IncomingHttpHeaders {
   const kept: IncomingHttpHeaders = {};
   for (const name in headers) if (!HOP_BY_HOP.has(name)) kept[name] = headers[name];
   const { connection = "keep-alive" } = headers;

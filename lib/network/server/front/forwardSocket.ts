@@ -3,6 +3,7 @@ import { type IncomingHttpHeaders, type IncomingMessage, STATUS_CODES, request a
 import { type Duplex, pipeline } from "node:stream";
 import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayPlace } from "@/lib/network/server/gatewayDoor";
 import { headersOf, problemOf, type Refusal } from "@/lib/network/signaling/problem";
+import { withoutHops } from "./forward";
 
 /** The gateway may first have to start the table's observer. */
 const HANDSHAKE_MS = 30_000;
@@ -18,8 +19,13 @@ export interface Handshake {
 export function forwardSocket(place: GatewayPlace | null, address: string, { request, socket, head }: Handshake): void {
   if (socket.destroyed) return;
   if (place === null) return refuseHandshake(socket, GATEWAY_DOWN);
-  const { "content-length": _length, "transfer-encoding": _encoding, ...given } = request.headers;
-  const headers = { ...given, [CLIENT_HEADER]: `${place.pass} ${address}` };
+  const { "content-length": _length, ...given } = withoutHops(request.headers);
+  const headers = {
+    ...given,
+    connection: "upgrade",
+    upgrade: "websocket",
+    [CLIENT_HEADER]: `${place.pass} ${address}`,
+  };
   const { host, port } = place;
   const upstream = send({ agent: false, host, port, path: request.url ?? "/", headers, timeout: HANDSHAKE_MS });
   socket.once("close", () => upstream.destroy());
