@@ -7,6 +7,7 @@ import { present } from "@/lib/base/assert";
 import { openChain } from "@/lib/evm/chain/chain";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import { createRpc } from "@/lib/evm/rpc/rpc";
+import { createBacklog } from "./backlog";
 import { createCalls, type FromWorker, type ToWorker, type WorkerPlan } from "./messages";
 import { createNotifier } from "./notifier";
 import { openSqliteStorage } from "./sqliteStorage";
@@ -65,5 +66,10 @@ function take(message: ToWorker): void {
   }
 }
 
-port.on("message", take);
+const inTurn = createBacklog();
+port.on("message", (message: ToWorker) => {
+  // A socket's end must follow its requests.
+  if (message.type === "request" || message.type === "disconnect") inTurn(() => take(message));
+  else take(message);
+});
 say({ type: "appended", tableHeight: chain.tableHeight() });

@@ -4,14 +4,14 @@ import { readdirSync } from "node:fs";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { toHex } from "@/lib/base/bytes";
-import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
+import { ACCOUNTS, sign, testGenesis } from "@/lib/evm/chain/testing/testChain";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { clientOf, createLimits } from "./limits";
 import { listen } from "./server";
 
-const [alice] = ACCOUNTS;
-const accounts = [{ address: alice.address, balance: String(10n ** 22n) }];
+const [alice, bob] = ACCOUNTS;
+const accounts = testGenesis().params.accounts;
 const evm = { namespace: 7, fork: "osaka", gasLimit: 30_000_000, blockSeconds: 0, accounts } as const;
 const { maxLogSize, dedupWindow, awayMs } = unboundedParams(PRESETS.fast);
 const PARAMS = { maxLogSize, dedupWindow, awayMs, evm } as const;
@@ -104,3 +104,18 @@ test("a block with too many notifications disconnects the subscriber, and is der
   expect(received).toBeLessThan(32);
   expect(gateway.warnings).toEqual([]);
 }, 30_000);
+
+test("a block does not wait for all the expensive calls that have arrived before it", {
+  tags: ["long"],
+  timeout: 60_000,
+}, async () => {
+  const chainId = Number((await gateway.tell<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
+  const raw = await sign(bob, { chainId, nonce: 0, to: alice.address });
+  const { evm: host } = gateway.table;
+  const loop = requestOf("eth_call", { data: "0x5b5f56" });
+  const count = requestOf("eth_getTransactionCount", bob.address, "latest");
+  const sent = host.handle(requestOf("eth_sendRawTransaction", `0x${toHex(raw)}`));
+  const calls = Array.from({ length: 100 }, () => host.handle(loop));
+  expect(JSON.parse(await host.handle(count))).toMatchObject({ result: "0x1" });
+  await Promise.all([sent, ...calls]);
+});
