@@ -140,11 +140,12 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     const to = `0x${"ab".repeat(20)}` as const;
     // 77 and 200 are coprime, so each nonce occurs once.
     const nonces = Array.from({ length: 200 }, (_, at) => (77 * at + 13) % 200);
+    const hashes = await Promise.all(nonces.map((nonce) => client.sendTransaction({ to, value: 1n, nonce })));
+    // Concurrent waits of one viem client can miss the last block (docs/guides/ethereum.md).
+    const last = present(hashes[nonces.indexOf(199)], "the last transaction");
+    await client.waitForTransactionReceipt({ hash: last, checkReplacement: false });
     const statuses = await Promise.all(
-      nonces.map(async (nonce) => {
-        const hash = await client.sendTransaction({ to, value: 1n, nonce });
-        return (await client.waitForTransactionReceipt({ hash, checkReplacement: false })).status;
-      }),
+      hashes.map(async (hash) => (await client.getTransactionReceipt({ hash })).status),
     );
     expect(statuses).toEqual(nonces.map(() => "success"));
     expect(await client.getBalance({ address: to })).toBe(200n);
