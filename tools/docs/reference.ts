@@ -18,6 +18,7 @@ import { commandEntry, variableTable } from "./commands";
 import { formatTable } from "./formats";
 import { endpointEntry, fieldTable, limitTable, metricTable, readGateway } from "./gateway";
 import { code, paragraphs, table } from "./markdown";
+import { rpcLimitTable } from "./rpcLimits";
 import { readDeclared } from "./types";
 
 const FOLDER = "docs/reference";
@@ -74,6 +75,7 @@ async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly str
     limits: () => limitTable(gateway),
     metrics: (of) => metricTable(of === "validator" ? validatorMetrics : gateway.metrics),
     formats: formatTable,
+    "rpc-limits": rpcLimitTable,
     "sdk-errors": () =>
       table(
         ["Code", "Retryable", "Meaning"],

@@ -1,0 +1,63 @@
+/** The table of limits in docs/reference/json-rpc.md. */
+import * as limits from "@/lib/evm/rpc/limits";
+import { table } from "./markdown";
+
+export const rpcLimitTable = (): string => table(["what", "limit", "when it is exceeded"], ROWS);
+
+const count = (value: number): string => value.toLocaleString("en-US");
+
+const ROWS = [
+  ["request body", `${limits.REQUEST_BYTES_MAX / 2 ** 20} MiB`, "−32600"],
+  ["requests in a batch", `${count(limits.BATCH_REQUESTS_MAX)}`, "−32600"],
+  [
+    "response to a request or a batch",
+    `${limits.RESPONSE_BYTES_MAX / 2 ** 20} MiB`,
+    "−32003 for the remaining requests",
+  ],
+  ["time to start the requests of a batch", `${limits.BATCH_MS_MAX / 1_000} s`, "−32002 for the remaining requests"],
+  [
+    "gas of a call or an estimate",
+    `${count(limits.TRANSACTION_GAS_MAX)}, or the block's gas limit if that is lower`,
+    "the call gets that much gas",
+  ],
+  ["time of a gas estimate's search", `${limits.SEARCH_MS_MAX / 1_000} s`, "returns the least gas that has succeeded"],
+  ["addresses in a call's access list, and keys for each", "10,000", "−32602"],
+  ["storage keys in `eth_getProof`", `${count(limits.PROOF_SLOTS_MAX)}`, "−32602"],
+  [
+    "blocks in `eth_feeHistory`",
+    `${count(limits.FEE_BLOCKS_MAX)}, and ${limits.SEARCH_MS_MAX / 1_000} s`,
+    "returns fewer blocks",
+  ],
+  ["percentiles in `eth_feeHistory`", `${count(limits.FEE_PERCENTILES_MAX)}`, "−32602"],
+  ["logs from more than one block", `${count(limits.LOGS_MAX)}, and ${limits.SEARCH_MS_MAX / 1_000} s`, "−32005"],
+  ["addresses of a log filter, and alternatives for a topic", `${count(limits.FILTER_TERMS_MAX)}`, "−32602"],
+  ["filters", `${count(limits.FILTERS_MAX)}`, "−32005"],
+  ["time between two polls of a filter", `${limits.FILTER_IDLE_MS / 60_000} minutes`, "the filter is removed"],
+  [
+    "hashes in one poll",
+    `${count(limits.FILTER_HASHES_MAX)}`,
+    "blocks follow in the next poll; older pending transactions are lost",
+  ],
+  [
+    "subscriptions",
+    `${count(limits.CONNECTION_SUBSCRIPTIONS_MAX)} for a connection, ${count(limits.SUBSCRIPTIONS_MAX)} in all`,
+    "−32005",
+  ],
+  ["size of a transaction", `${limits.TRANSACTION_BYTES_MAX / 1_024} KiB`, "`oversized data`"],
+  ["gas limit of a transaction", `${count(limits.TRANSACTION_GAS_MAX)} (EIP-7825)`, "`transaction gas limit too high`"],
+  [
+    "a sender's transactions in the pool",
+    `${count(limits.SENDER_TRANSACTIONS_MAX)} nonces, from the account's nonce on`,
+    "`nonce too high`",
+  ],
+  [
+    "all transactions in the pool",
+    `${count(limits.POOL_TRANSACTIONS_MAX)} or ${limits.POOL_BYTES_MAX / 2 ** 20} MiB; half of that for a transaction that would be held`,
+    "`txpool is full`",
+  ],
+  [
+    "wait of `eth_sendRawTransactionSync`",
+    `${limits.SYNC_WAIT_MS_MAX / 1_000} s; default ${limits.SYNC_WAIT_MS_DEFAULT / 1_000} s`,
+    "4",
+  ],
+];
