@@ -96,10 +96,10 @@ export const LAYERS = {
     packages: ["ox"],
   },
   "lib/evm/rpc/testing": {
-    what: "a JSON-RPC server with a sequencer in memory, and random transactions and requests, for tests",
+    what: "a JSON-RPC server with a sequencer in memory, for tests",
     program: "worker",
     folders: ["base", "protocol/chain", "evm/engine", "evm/chain", "evm/rpc"],
-    packages: ["ox", "viem", "vitest", "@noble/curves"],
+    packages: ["ox", "viem", "vitest"],
   },
   "lib/gateway": {
     what: "tables over HTTP: an observer and an archive of each, and the server that answers from them",
@@ -169,7 +169,19 @@ export const LAYERS = {
     what: "the developers' commands: tests, simulation campaigns, chaos, benchmarks, packaging",
     program: "page",
     folders: ["lib"],
-    packages: ["node:*", "next", "playwright", "esbuild", "tar", "tsx", "typescript", "ws", "vitest"],
+    packages: [
+      "node:*",
+      "next",
+      "playwright",
+      "esbuild",
+      "tar",
+      "tsx",
+      "typescript",
+      "ws",
+      "vitest",
+      "viem",
+      "@noble/curves",
+    ],
   },
   components: {
     what: "parts of the page: they draw, they do not decide",

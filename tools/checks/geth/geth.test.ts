@@ -6,6 +6,8 @@ import { ACCOUNTS, GENESIS_TIME_MS, tableBlock } from "@/lib/evm/chain/testing/t
 import type { EvmChain } from "@/lib/evm/chain/types";
 import { CODES } from "@/lib/evm/rpc/errors";
 import { hexOf, quantity } from "@/lib/evm/rpc/params";
+import { createTestServer, requestOf } from "@/lib/evm/rpc/testing/testServer";
+import { findGeth, startGeth } from "./node";
 import {
   blockRequests,
   callOf,
@@ -14,10 +16,8 @@ import {
   SPECIAL_CALLS,
   sendRequests,
   stateRequests,
-} from "@/lib/evm/rpc/testing/requests";
-import { createTestServer, requestOf } from "@/lib/evm/rpc/testing/testServer";
-import { actionOf, at, createTraffic, randomOf } from "@/lib/evm/rpc/testing/traffic";
-import { findGeth, startGeth } from "./node";
+} from "./requests";
+import { actionOf, at, createTraffic, randomOf } from "./traffic";
 
 const COUNT = Number(process.env.ROUNDTABLE_GETH_TRANSACTIONS ?? 10_000);
 /** The first run builds geth. */
