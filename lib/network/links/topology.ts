@@ -10,7 +10,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import type { Member } from "./roster";
 
-/** As many links as everybody tries to have, and an observer at most, unless it links with all seats. */
+/** Every node tries to have this many links. An observer dials no more, unless it links with all seats. */
 export const LINKS_WANTED = 3;
 /** Peers of each {@link Standing} without a seat that one tab accepts links from. */
 export const SERVED_MAX = 8;
