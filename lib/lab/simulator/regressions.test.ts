@@ -145,7 +145,7 @@ test("P5: the table goes on after a round whose early commitment was lost before
 
 /**
  * A proposer was three heights behind when the early commitment arrived, and dropped it. While it caught up, its peers
- * answered two of its Status messages, so they ignored the two that asked for the commitment. That round fails.
+ * answered two of its Status messages. If these count against the two that then ask for the commitment, the round fails.
  */
 const ledThroughHeights: Dials = {
   ...calmDials(4, unboundedParams({ ...PRESETS.fast, idleMs: 700, delegation: "whitepaper", awayMs: 0, sealedMax: 3 })),
@@ -164,6 +164,6 @@ const ledThroughHeights: Dials = {
   envelopes: { count: 3, malformed: 0, flood: 0, lies: 0, answerMs: 800, crashAtAnswer: 0, isFloodProbed: false },
 };
 
-test("P13: the table goes on after a round whose proposer had used up its answers while it caught up", () => {
+test("P13: a proposer that has just caught up gets the commitment in time", () => {
   expect(run(17_611, ledThroughHeights).violation).toBeNull();
 });

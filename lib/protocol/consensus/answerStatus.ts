@@ -29,7 +29,11 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   // A height counts only with its certificate; height 1 needs none.
   if (peer.seat !== null && (status.tipCertificate !== null || status.height === 1))
     noteFinalHeight(context, peer.seat, status.height - 1);
-  if (status.height <= current.height && mayAnswer(context, from, peer)) answer(context, from, status);
+  if (status.height > current.height) return;
+  const isLevel = status.height === current.height;
+  if (mayAnswer(context, from, peer, isLevel ? "level" : "behind")) answer(context, from, status);
+  // No proposal can be made without the commitment, and a commitment is about as short as the Status that asks for it.
+  else if (isLevel && !status.seen.commitment) sendCommitment(context, from, status.round);
 }
 
 /**
@@ -46,11 +50,13 @@ function learnIdleFrom(context: StepContext, { height, restFrom }: Status): void
   if (believed > context.state.restFrom) draftState(context).restFrom = believed;
 }
 
-function mayAnswer(context: StepContext, id: PeerId, peer: PeerState): boolean {
+/** The two kinds are counted separately, so that a peer that has just caught up still gets what it missed of this height. */
+function mayAnswer(context: StepContext, id: PeerId, peer: PeerState, kind: keyof PeerState["answeredAtMs"]): boolean {
   const { monotonicMs } = context.now;
-  const recent = peer.answeredAtMs.filter((at) => monotonicMs - at < 1_000);
+  const recent = peer.answeredAtMs[kind].filter((at) => monotonicMs - at < 1_000);
   if (recent.length >= STATUS_ANSWERS_PER_SECOND_MAX) return false;
-  draftState(context).peers = new Map(context.state.peers).set(id, { ...peer, answeredAtMs: [...recent, monotonicMs] });
+  const answeredAtMs = { ...peer.answeredAtMs, [kind]: [...recent, monotonicMs] };
+  draftState(context).peers = new Map(context.state.peers).set(id, { ...peer, answeredAtMs });
   return true;
 }
 
@@ -84,11 +90,14 @@ function sendRound(
   round: Round,
   seen: Pick<Status["seen"], "commitment" | "proposal">,
 ): void {
-  const at = roundOf(context, round);
   const bundle = seen.proposal ? null : bundleOf(context, round);
   if (bundle !== null) emit(context, { type: "send", to, message: { type: "proposal", bundle } });
-  else if (at.commitment !== null && !seen.commitment)
-    emit(context, { type: "send", to, message: { type: "commitment", commitment: at.commitment } });
+  else if (!seen.commitment) sendCommitment(context, to, round);
+}
+
+function sendCommitment(context: StepContext, to: PeerId, round: Round): void {
+  const { commitment } = roundOf(context, round);
+  if (commitment !== null) emit(context, { type: "send", to, message: { type: "commitment", commitment } });
 }
 
 /**

@@ -164,11 +164,11 @@ export interface PeerState {
   readonly uncollected: number;
   /** When that number last changed, on the monotonic clock. */
   readonly uncollectedMs: number;
-  /** When its last Status messages were answered, newest last, at most {@link STATUS_ANSWERS_PER_SECOND_MAX}. */
-  readonly answeredAtMs: readonly number[];
+  /** When its last Status messages were answered, newest last: those for a lower height, and those for the current one. */
+  readonly answeredAtMs: Readonly<Record<"behind" | "level", readonly number[]>>;
 }
 
-/** P13: how many Status messages of one peer are answered within a second. */
+/** P13: how many Status messages of one peer and one kind are answered in full within a second. */
 export const STATUS_ANSWERS_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
 export const FUTURE_ROUNDS_MAX = 16;

@@ -216,6 +216,16 @@ describe("P13: the answer to a Status", () => {
     expect([answered(2), answered(2), answered(2)]).toEqual([true, true, false]);
   });
 
+  test("is only the missing commitment once the limit is reached", () => {
+    const seat = inRoundTwo();
+    const ask = (commitment: boolean) => {
+      const seen = { commitment, proposal: false, attest: [], nullify: [], finality: [] };
+      return brief(seat.hear(2, status({ round: 2, seen })));
+    };
+    expect([ask(false), ask(false)]).toEqual([0, 1].map(() => expect.arrayContaining(["proposal 2"])));
+    expect([ask(false), ask(true)]).toEqual([["commitment 2"], []]);
+  });
+
   test("is not given to one who has left", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, nullified(QUORUM, { round: 0 }));
@@ -234,6 +244,14 @@ describe("P13: across heights", () => {
   test("who has decided answers one who has not with the finality certificate, and with nothing else", () => {
     const effects = decided(createTestSeat({ seat: 1 })).hear(2, status({ height: 1 }));
     expect(effects).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);
+  });
+
+  test("P23: a peer that used up its answers while it was behind is still answered once it has caught up", () => {
+    const seat = decided(createTestSeat({ seat: 1 }));
+    seat.hear(3, nullified(QUORUM, { height: 2, round: 0 }));
+    expect([0, 1, 2].map(() => seat.hear(2, status({ height: 1 })).length)).toEqual([1, 1, 0]);
+    const level = status({ height: 2, tipId: made.blockId, tipCertificate: certificate });
+    expect(sentTo(seat.hear(2, level), 2)).toContainEqual(expect.objectContaining({ type: "certificate" }));
   });
 
   test("an observer serves like a seat", () => {

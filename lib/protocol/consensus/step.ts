@@ -85,7 +85,7 @@ function apply(context: StepContext, input: Input): void {
         isNear: false,
         uncollected: 0,
         uncollectedMs: 0,
-        answeredAtMs: [],
+        answeredAtMs: { behind: [], level: [] },
       });
       draftState(context).peers = peers;
       postponeIdle(context, context.state.current.height); // P14: a new connection counts as activity.

@@ -6,10 +6,9 @@ import type { PeerId } from "@/lib/base/peer";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Status } from "@/lib/protocol/chain/status";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
-import { drawOf } from "./ownCodec";
-import { fail, heightBook, hostBook } from "./state";
+import { fail, hostBook } from "./state";
 
-/** A host answers at most this many Status messages per second from one peer. */
+/** A host answers at most this many Status messages per second from one peer for its current height, and as many for lower heights. */
 const ANSWERS_PER_SECOND = 2;
 
 /** The host's state before the input, as far as the check needs it. */
@@ -27,21 +26,16 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   if (peer === undefined) return null;
   if (message.type === "hello") return { greeted: message.sealed === null || peer.network === "ours", answers: false };
   if (message.type !== "status" || message.status.height > node.core.current.height) return null;
-  const answers = mayAnswer(world, host, from);
-  const { height, round, seen } = message.status;
-  const seat = node.core.peers.get(from)?.seat ?? null;
-  const lacksFirstCommitment = height === node.core.current.height && round === 0 && !seen.commitment;
-  if (!answers && lacksFirstCommitment && seat !== null && host.seat === drawOf(world, height, 0)?.committer)
-    heightBook(world.oracle, height).refused.add(seat);
-  return { greeted: true, answers };
+  const kind = message.status.height === node.core.current.height ? "level" : "behind";
+  return { greeted: true, answers: mayAnswer(world, host, `${from}/${kind}`) };
 }
 
-function mayAnswer(world: World, host: Host, from: PeerId): boolean {
+function mayAnswer(world: World, host: Host, key: string): boolean {
   const { answered } = hostBook(world.oracle, host.index);
   const nowMs = Math.round(world.nowMs * host.clock.rate);
-  const recent = (answered.get(from) ?? []).filter((atMs) => nowMs - atMs < 1_000);
+  const recent = (answered.get(key) ?? []).filter((atMs) => nowMs - atMs < 1_000);
   if (recent.length >= ANSWERS_PER_SECOND) return false;
-  answered.set(from, [...recent, nowMs]);
+  answered.set(key, [...recent, nowMs]);
   return true;
 }
 

@@ -107,15 +107,12 @@ function mayLackAnswers(world: World, height: Height, round: Round): boolean {
 }
 
 function isGood(world: World, height: Height, round: Round): boolean {
-  const { rounds, refused } = heightBook(world.oracle, height);
-  const entries = rounds.get(round)?.entries;
+  const entries = heightBook(world.oracle, height).rounds.get(round)?.entries;
   const reliedOn = world.hosts.filter((host) => isReliedOn(world, host, height));
   if (entries === undefined || !reliedOn.every(({ index }) => entries.get(index)?.voting === true)) return false;
   const draw = drawOf(world, height, round);
   const reliable = (seat: Seat): boolean => reliedOn.some((host) => seatAt(world, height, host) === seat);
   if (draw === null || !reliable(draw.committer) || !reliable(draw.proposer)) return false;
-  // P13: a proposer that missed the early commitment while it caught up may also have used up its two answers a second.
-  if (round === 0 && refused.has(draw.proposer)) return false;
   const all = [...entries.values()];
   const first = Math.min(...all.map(({ atMs }) => atMs));
   // P5: the commitment of round 0 is sent during the previous height, so it may have been lost before the network healed.

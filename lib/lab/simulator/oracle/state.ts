@@ -124,8 +124,6 @@ export interface SetBook {
 
 /** The votes, proposals and certificates of one height. */
 export interface HeightBook {
-  /** The seats that lacked the commitment of round 0, and whose Status its committer ignored because of the rate limit. */
-  readonly refused: Set<Seat>;
   /** "seat/round/kind" → the one value the seat has signed there, restarts included. */
   readonly slots: Map<string, string>;
   /** "kind/round/value" → bit mask of the seats that signed it. */
@@ -191,7 +189,7 @@ export interface HostBook {
   readonly heard: Map<string, string>;
   /** The seats from which the host has received conflicting votes. The host must accuse them. */
   readonly conflicts: Set<Seat>;
-  /** For each peer, the times of the last two Status messages that the host answered (P13). */
+  /** "peer/kind" → the times of the last two Status messages that the host answered (P13). */
   readonly answered: Map<string, readonly number[]>;
 }
 
@@ -236,7 +234,6 @@ export function heightBook({ heights }: Oracle, height: Height): HeightBook {
   let book = heights.get(height);
   if (book === undefined) {
     book = {
-      refused: new Set(),
       slots: new Map(),
       votes: new Map(),
       proposals: new Map(),
