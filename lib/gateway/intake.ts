@@ -76,12 +76,12 @@ function enqueue(state: State, client: string, txs: readonly GivenTransaction[],
 const fits = ({ used, window }: State, { txs, bytes }: Request): boolean =>
   used.txs === 0 || (used.txs + txs.length <= window.txs && used.bytes + bytes <= window.bytes);
 
-function pass(state: State, { txs, bytes, untilMs, resolve, reject }: Request): void {
+function pass(state: State, { client, txs, bytes, untilMs, resolve, reject }: Request): void {
   const { used } = state;
   used.txs += txs.length;
   used.bytes += bytes;
   void state.table
-    .submit(txs, untilMs - ANSWER_MS)
+    .submit(txs, untilMs - ANSWER_MS, client)
     .then(resolve, reject)
     .then(() => {
       used.txs -= txs.length;

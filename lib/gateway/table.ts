@@ -47,8 +47,9 @@ export interface GatewayTable {
   /**
    * Submits in order, and resolves to one outcome for each transaction.
    * @param untilMs how long transactions may wait for room in the mempool, by `performance.now()`
+   * @param client the sender, whose pending envelopes are limited (P38)
    */
-  submit(txs: readonly GivenTransaction[], untilMs: number): Promise<readonly Outcome[]>;
+  submit(txs: readonly GivenTransaction[], untilMs: number, client?: string): Promise<readonly Outcome[]>;
   /** Whether another gateway on the same database has accepted a transaction. */
   isPendingElsewhere(id: TxId): Promise<boolean>;
   /**
@@ -126,10 +127,11 @@ export function createTable(deps: TableDeps): GatewayTable {
       observer: observer.fault() !== null,
       archive: archiving.fault !== null,
     }),
-    async submit(txs, untilMs) {
+    async submit(txs, untilMs, client) {
       const refusal = observerRefusal(table);
       const submitAll = isUnbounded ? submitNew : submitTo;
-      const outcomes = refusal === undefined ? await submitAll(table, txs, untilMs) : refuseAll(txs, refusal);
+      const outcomes =
+        refusal === undefined ? await submitAll(table, txs, { untilMs, client }) : refuseAll(txs, refusal);
       submissions.tell(outcomes);
       if (accepted && networkId !== null) await accepted.add(networkId, idsIn(outcomes));
       return outcomes;
@@ -199,10 +201,16 @@ export function readyFault({ room, archive, observer, isCutOff }: GatewayTable):
   return undefined;
 }
 
+/** The arguments of {@link GatewayTable.submit} that apply to all of its transactions. */
+interface Terms {
+  readonly untilMs: number;
+  readonly client: string | undefined;
+}
+
 /** For genesis version 3: submits only the transactions that the archive lacks. */
 const withoutDuplicates =
   (findDuplicates: ReturnType<typeof createDuplicateCheck>) =>
-  async (table: GatewayTable, txs: readonly GivenTransaction[], untilMs: number): Promise<readonly Outcome[]> => {
+  async (table: GatewayTable, txs: readonly GivenTransaction[], terms: Terms): Promise<readonly Outcome[]> => {
     const found = await findDuplicates(txs);
     if (!found.ok) return refuseAll(txs, found.error);
     const { archived, searched } = found.value;
@@ -210,7 +218,7 @@ const withoutDuplicates =
     const outcomes =
       searched === null || table.isCutOff()
         ? refuseAll(fresh, searched === null ? BEHIND : CUT_OFF)
-        : await submitTo(table, fresh, untilMs, searched);
+        : await submitTo(table, fresh, terms, searched);
     if (archived.length === 0) return outcomes;
     let next = 0;
     return archived.map((id) =>
@@ -226,14 +234,14 @@ const withoutDuplicates =
 async function submitTo(
   { observer }: GatewayTable,
   given: readonly GivenTransaction[],
-  untilMs: number,
+  { untilMs, client }: Terms,
   retryFrom?: number,
 ): Promise<readonly Outcome[]> {
   if (!observer.isDurable()) return refuseAll(given, NOT_KEPT);
   const txs = given.map(({ payload, namespace, salt }) => ({ payload, namespace, salt, retryFrom }));
   const withinMs = Math.max(0, Math.floor(untilMs - performance.now()));
   try {
-    const { results } = await observer.ask({ type: "submitAll", txs, withinMs });
+    const { results } = await observer.ask({ type: "submitAll", txs, withinMs, client });
     return results.map((result, at) => {
       if (result.ok) return ok({ id: result.id, duplicate: result.duplicate });
       const { code, detail } = result.rejection;

@@ -171,9 +171,15 @@ export type Question =
   | ({ readonly type: "submit" } & Submission)
   /**
    * Submits in order, and answers when every transaction is accepted or refused. Transactions that still wait for room in
-   * the mempool after `withinMs` are refused with `pool-full`, and so are envelopes beyond a namespace's quota (P38).
+   * the mempool after `withinMs` are refused with `pool-full`, and so are envelopes beyond the quota of their namespace
+   * or of `client`, the gateway's name for the sender (P38).
    */
-  | { readonly type: "submitAll"; readonly txs: readonly Submission[]; readonly withinMs?: number }
+  | {
+      readonly type: "submitAll";
+      readonly txs: readonly Submission[];
+      readonly withinMs?: number;
+      readonly client?: string | undefined;
+    }
   | { readonly type: "transaction"; readonly txId: TxId }
   | { readonly type: "block"; readonly height: Height }
   /** Consecutive final blocks: at most 256, or `count`, and about 1.5 MiB, none beyond the last. */

@@ -100,3 +100,11 @@ test("the gateway refuses envelopes beyond a namespace's quota, and the SDK send
   const blocks = await whole((range) => client.getNamespaceBlocks({ ...range, namespace: 9 }));
   expect(blocks.flatMap(({ voided = [] }) => voided.map(({ id }) => id))).toEqual(ids);
 });
+
+test("the gateway refuses envelopes beyond a client's quota, in whichever namespaces they are", async () => {
+  const payload = toHex(Uint8Array.of(...ENVELOPE_TAG, 0));
+  const transactions = Array.from({ length: 600 }, (_, i) => ({ payload, namespace: 100 + i }));
+  const { results } = await gateway.tell<{ results: object[] }>("/transactions/batch", { transactions });
+  expect(results.filter((result) => "id" in result)).toHaveLength(384);
+  expect(results[384]).toMatchObject({ code: "pool-full", detail: expect.stringContaining("384 of this client") });
+});

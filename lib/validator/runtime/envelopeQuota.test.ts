@@ -18,8 +18,10 @@ async function start(sealedMax = SEALED_MAX) {
   const isFinal = (tx: Transaction): boolean => origin.tables.ids.includes(txIdOf(network.table.networkId, tx));
   return {
     runner: origin.runner,
-    outcomes: async (txs: readonly Transaction[]) =>
-      (await origin.runner.submitAll(txs)).map((answer) => (answer.ok ? "accepted" : answer.rejection.code)),
+    outcomes: async (txs: readonly Transaction[], client?: string) =>
+      (await origin.runner.submitAll(txs, undefined, client)).map((answer) =>
+        answer.ok ? "accepted" : answer.rejection.code,
+      ),
     healUntilFinal(tx: Transaction): Promise<void> {
       for (const other of [1, 2, 3]) network.link(0, other);
       return network.until(() => isFinal(tx));
@@ -46,9 +48,28 @@ test("P38: a flood gets one block of envelopes, and leaves room for other namesp
   expect(accepted(await outcomes(flood(1, SEALED_MAX, 100)))).toBe(SEALED_MAX);
 });
 
-test("P38: a flood in many namespaces gets two blocks of envelopes", async () => {
+test("P38: a client that floods many namespaces leaves room for other clients", async () => {
+  const { outcomes, healUntilFinal } = await start();
+  const counts = [];
+  for (const namespace of [1, 2, 3, 4]) counts.push(accepted(await outcomes(flood(namespace, 20), "mallory")));
+  expect(counts).toEqual([8, 4, 0, 0]);
+  const honest = flood(5, 2);
+  expect(await outcomes(honest, "ada")).toEqual(["accepted", "accepted"]);
+  await healUntilFinal(present(honest.at(-1), "an envelope"));
+  expect(accepted(await outcomes(flood(3, 20), "mallory"))).toBe(SEALED_MAX);
+});
+
+test("P38: a client's envelopes count before they are stored", async () => {
   const { outcomes } = await start();
-  const counts = await Promise.all([1, 2, 3, 4, 5, 6].map(async (each) => accepted(await outcomes(flood(each, 20)))));
+  const requests = Array.from({ length: 20 }, (_, namespace) => outcomes(flood(namespace, 1), "mallory"));
+  expect(accepted((await Promise.all(requests)).flat())).toBe(1.5 * SEALED_MAX);
+});
+
+test("P38: a flood by many clients in many namespaces gets two blocks of envelopes", async () => {
+  const { outcomes } = await start();
+  const counts = await Promise.all(
+    [1, 2, 3, 4, 5, 6].map(async (each) => accepted(await outcomes(flood(each, 20), `client ${each}`))),
+  );
   expect(counts).toEqual([8, 4, 2, 1, 1, 0]);
 });
 

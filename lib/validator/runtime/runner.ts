@@ -54,7 +54,7 @@ export interface Runner {
   /** @param retryFrom for a retry of a submission that got no answer: the log size before the first attempt (P19) */
   submit(tx: Transaction, retryFrom?: number): Promise<SubmitAnswer>;
   /** Submits in order. Transactions that still wait for room in the mempool after `withinMs` are refused. */
-  submitAll(submissions: readonly Submission[], withinMs?: number): Promise<readonly SubmitAnswer[]>;
+  submitAll(submissions: readonly Submission[], withinMs?: number, client?: string): Promise<readonly SubmitAnswer[]>;
   pause(): void;
   resume(): void;
   /** Leaves idle mode for a while: rounds follow each other without transactions (P14). */
@@ -101,7 +101,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     },
     packet: (peer, priority, bytes) => receive(runtime, peer, priority, bytes),
     submit: (tx, retryFrom) => submit(runtime, tx, retryFrom),
-    submitAll: (submissions, withinMs) => submitAll(runtime, submissions, withinMs),
+    submitAll: (submissions, withinMs, client) => submitAll(runtime, submissions, withinMs, client),
     pause: () => pause(runtime),
     resume: () => resume(runtime),
     exitIdle: () => dispatch(runtime, { type: "rouse" }),

@@ -77,9 +77,10 @@ export function submitAll(
   runtime: ValidatorRuntime,
   submissions: readonly Submission[],
   withinMs?: number,
+  client?: string,
 ): Promise<readonly SubmitAnswer[]> {
   const first = runtime.nextRequest;
-  const quota = envelopeQuota(runtime);
+  const quota = envelopeQuota(runtime, client);
   const answers = submissions.map(({ namespace, salt, payload, retryFrom }) =>
     submit(runtime, { version: TRANSACTION_VERSION, namespace, salt, payload }, retryFrom, quota),
   );

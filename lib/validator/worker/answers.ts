@@ -83,7 +83,7 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
       return { type: "submit", txId: answer.id, duplicate: answer.duplicate };
     }
     case "submitAll":
-      return { type: "submitAll", results: await runner.submitAll(question.txs, question.withinMs) };
+      return { type: "submitAll", results: await runner.submitAll(question.txs, question.withinMs, question.client) };
     case "transaction": {
       const status = await statusOf(runner.node, store, question.txId);
       const { height, logIndex } = runner.node.kept;
