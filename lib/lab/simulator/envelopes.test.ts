@@ -8,6 +8,7 @@ import { judgeSecrecy } from "@/lib/lab/simulator/oracle/envelopes";
 import { judgeOpenings, readWhole } from "@/lib/lab/simulator/oracle/readers";
 import { createWorld } from "@/lib/lab/simulator/world/build";
 import { calmDials, type Dials } from "@/lib/lab/simulator/world/dials";
+import { put } from "@/lib/lab/simulator/world/heap";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import type { Opening } from "@/lib/protocol/envelope/opener";
 import { play, run } from "./run";
@@ -19,6 +20,16 @@ play(played);
 
 test("an envelope opens with real HPKE and real signatures", () => {
   expect(run(1, { ...calm, tier: "real" })).toMatchObject({ violation: null, counts: { "envelopes opened": 1 } });
+});
+
+test("P38: if 256 heights could pass before the answers, the table waits and the envelope opens", () => {
+  const params = withSealing(version3({ ...PRESETS.fast, idleMs: 10 }), 4);
+  // With this seed, the validators answer after 8, 12, 87 and 161 seconds. The third answer restores the quorum.
+  const slow = { ...envelopes, count: 0, answerMs: 200_000 };
+  const world = createWorld(1, { ...calmDials(4, params), chaosMs: 90_000, envelopes: slow });
+  put(world.heap, 500, { type: "envelope", number: 0 });
+  play(world);
+  expect(readWhole(world).flatMap(({ openings }) => openings.flatMap((each) => each?.state ?? []))).toEqual(["opened"]);
 });
 
 test("a run with envelopes is repeated exactly (S12)", () => {

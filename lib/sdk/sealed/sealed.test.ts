@@ -81,6 +81,24 @@ test("a block that waits for answers holds back the later blocks", async () => {
   expect(answerReads()).toBe(reads + 1);
 });
 
+test("a flood of unanswered envelopes delays only its own namespace, and by at most 256 heights", async () => {
+  const chain = await sealingChain();
+  const flood = (mark: string) => ["a", "b", "c"].map((text) => envelopeOf(chain, mark + text, 8));
+  await chain.add([...flood("first"), txOf("behind the flood", 8), txOf("plain", 7)]);
+  await chain.add(flood("second"));
+  await addAnswered(chain, [envelopeOf(chain, "sealed", 7)]);
+  const { client } = serve(chain);
+  expect((await watched(client, 4)).flatMap(textsOf)).toEqual(["plain", "sealed"]);
+
+  const flooded = () => client.getNamespaceBlocks({ namespace: 8, count: 1 });
+  while (chain.blocks.length < 256) await chain.add([]);
+  expect(await codeOf(flooded())).toBe("timeout");
+  await chain.add([]);
+  const [block] = await flooded();
+  expect(block && textsOf(block)).toEqual(["behind the flood"]);
+  expect(block?.voided).toHaveLength(3);
+});
+
 test.each<[string, (body: Answer[]) => Answer[]]>([
   ["omits", (body) => body.slice(1)],
   ["reorders", (body) => body.toReversed()],
