@@ -81,14 +81,19 @@ export function judgeVigilance({ oracle }: World, host: Host): void {
 const keptOf = (accused: ReadonlySet<string>, seat: Seat): number =>
   [...accused].filter((key) => key.startsWith(`${seat}/`)).length;
 
-/** S9: evidence made after healing has reached all correct hosts at the end. */
+/**
+ * S9: evidence made after healing has reached all correct hosts at the end, if any of them has it. An accuser that leaves
+ * for good before its messages arrive takes the only copy with it.
+ */
 export function judgeKnowledge(world: World): void {
   const slackMs = 4 * world.dials.network.healedDelayMs + 200;
   for (const [key, atMs] of world.oracle.accusations) {
     if (atMs > world.nowMs - slackMs) continue;
-    for (const host of world.hosts) {
+    const correct = world.hosts.filter(isCorrect);
+    if (!correct.some(({ node }) => node?.core.accused.has(key))) continue;
+    for (const host of correct) {
       const accused = host.node?.core.accused;
-      if (!isCorrect(host) || accused === undefined || accused.has(key)) continue;
+      if (accused === undefined || accused.has(key)) continue;
       if (keptOf(accused, Number(key.split("/")[0])) < KEPT_PER_SEAT)
         fail("S9", `host ${host.index} has never heard of the accusation ${key}`);
     }

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { play } from "@/lib/lab/simulator/run";
+import { createWorld } from "@/lib/lab/simulator/world/build";
+import { calmDials } from "@/lib/lab/simulator/world/dials";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { judgeKnowledge } from "./evidence";
+
+test("S9: evidence must reach every host, unless its only holder has left for good", () => {
+  const world = createWorld(1, calmDials(4, PRESETS.fast));
+  play(world);
+  const accuser = present(world.hosts[0], "a host");
+  const node = present(accuser.node, "a running node");
+  node.core = { ...node.core, accused: new Set(["2/1"]) };
+  world.oracle.accusations.set("2/1", -1_000);
+  expect(() => judgeKnowledge(world)).toThrow("host 1 has never heard of the accusation 2/1");
+  accuser.node = null;
+  expect(() => judgeKnowledge(world)).not.toThrow();
+});
