@@ -14,7 +14,9 @@ import type { FloodFigures, FloodPhase } from "./results";
 const FLOODED = 9;
 const BATCH = 256;
 /** More envelopes than a table of four orders in a second. They are made in advance, because sealing is slow. */
-const ENVELOPES_PER_SECOND = 1_000;
+const ENVELOPES_PER_SECOND = 1_500;
+/** A rate that leaves the devnet's thread some idle time, so that the result shows waiting and not competition for CPU time. */
+const PACED = { perSecond: 100, batch: 10 };
 
 export const measureFlood = (seconds: number): Promise<FloodFigures> =>
   withDevnet(4, [], async (client, connect) => {
@@ -23,11 +25,14 @@ export const measureFlood = (seconds: number): Promise<FloodFigures> =>
     const bytes = envelopes[0]?.length ?? 0;
     await probe(client, ms / 2, async () => 0);
     const quiet = await probe(client, ms, async () => 0);
+    const paced = await probe(client, ms, (untilMs) =>
+      flood(connect(), untilMs, () => envelopes.splice(0, PACED.batch), PACED.perSecond),
+    );
     const malformed = await probe(client, ms, (untilMs) => flood(connect(), untilMs, () => envelopes.splice(0, BATCH)));
     const ordinary = await probe(client, ms, (untilMs) =>
       flood(connect(), untilMs, () => Array.from({ length: BATCH }, () => randomBytes(bytes))),
     );
-    return { quiet, malformed, ordinary };
+    return { quiet, paced, malformed, ordinary };
   });
 
 /** The most expensive kind: the signature is valid, but each slot is encrypted to the next seat's key. */
@@ -41,14 +46,21 @@ async function garbledEnvelopes(client: Client, count: number): Promise<Uint8Arr
   return Array.from({ length: count }, () => seal(primitives, table, plain, randomBytes(32)).payload);
 }
 
-/** Submits as fast as the gateway accepts. Resolves to the number of accepted transactions. */
-async function flood(client: Client, untilMs: number, next: () => readonly Uint8Array[]): Promise<number> {
+/** Submits as fast as the gateway accepts, up to `perSecond`. Resolves to the number of accepted transactions. */
+async function flood(
+  client: Client,
+  untilMs: number,
+  next: () => readonly Uint8Array[],
+  perSecond = Number.POSITIVE_INFINITY,
+): Promise<number> {
+  const startMs = performance.now();
   let count = 0;
   while (performance.now() < untilMs) {
     const batch = next();
     if (batch.length === 0) throw new Error("The flood has run out of envelopes.");
     const outcomes = await client.submitBatch(batch.map((payload) => ({ payload, namespace: FLOODED })));
     count += outcomes.filter((outcome) => "id" in outcome).length;
+    await pause(Math.max(0, startMs + (1_000 * count) / perSecond - performance.now()));
   }
   return count;
 }

@@ -22,7 +22,7 @@ export interface FloodPhase {
   readonly failedRounds: number;
 }
 
-export type FloodFigures = Readonly<Record<"quiet" | "malformed" | "ordinary", FloodPhase>>;
+export type FloodFigures = Readonly<Record<"quiet" | "paced" | "malformed" | "ordinary", FloodPhase>>;
 
 export interface SealedResults extends Origin {
   readonly command: string;
@@ -50,10 +50,19 @@ export function sealedTable({ command, tables, flood }: Omit<SealedResults, keyo
   ])}\n\n${floodTable(flood)}`;
 }
 
-function floodTable({ quiet, malformed, ordinary }: FloodFigures): string {
-  const row = (name: string, of: (phase: FloodPhase) => string) => [name, of(quiet), of(malformed), of(ordinary)];
+function floodTable({ quiet, paced, malformed, ordinary }: FloodFigures): string {
+  const row = (name: string, of: (phase: FloodPhase) => string) => [
+    name,
+    ...[quiet, paced, malformed, ordinary].map(of),
+  ];
   return markdownTable([
-    ["another namespace, 4 seats", "no flood", "flood of malformed envelopes", "flood of ordinary data"],
+    [
+      "another namespace, 4 seats",
+      "no flood",
+      "malformed envelopes, paced",
+      "malformed envelopes, full speed",
+      "ordinary data, full speed",
+    ],
     row("flood accepted", ({ floodTps }) => tps(floodTps)),
     row("unsealed, until readable, p50", ({ unsealedMs }) => `${unsealedMs} ms`),
     row("sealed, until readable, p50", ({ sealedMs }) => `${sealedMs} ms`),
