@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { chownSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sql } from "kysely";
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startRelay } from "@/lib/network/server/testing/databaseRelay";
 import {
   newDatabase,
@@ -83,6 +83,15 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     expect(await refusal(`postgres://postgres@${at}/none`)).toContain("createdb");
     expect(await refusal(`${server.url}?sslmode=require`)).toContain("use sslmode=prefer");
     expect(await writes(await open(`postgresql://ada:p%40ss%2F%20sesame@${at}/postgres`))).toBe("written");
+
+    const file = join(server.folder, "mounted.pgpass");
+    writeFileSync(file, `\uFEFF*:1:*:ada:wrong\r\n# Comment\r\n${at}:*:ada:p@ss/ sesame\r\n`, { mode: 0o440 });
+    vi.stubEnv("PGPASSFILE", file);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await writes(await open(`postgres://ada@${at}/postgres`))).toBe("written");
+    writeFileSync(`${file}2`, "*:*:*:ben:sesame\n");
+    vi.stubEnv("PGPASSFILE", `${file}2`);
+    expect(await refusal(`postgres://ada@${at}/postgres`)).toContain("has no entry for");
   });
 
   test.skipIf(spawnSync("openssl", ["version"]).status !== 0)("is verified as each sslmode says", async () => {

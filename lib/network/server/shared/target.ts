@@ -5,6 +5,7 @@
 import type { ClientConfig } from "pg";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type Keywords, readKeywords } from "./databaseUrl";
+import { passwordFromFile } from "./passwordFile";
 
 export interface Target {
   /** In the order in which they are tried. */
@@ -68,7 +69,7 @@ export function readTarget(url: string, env: Environment): Result<Target, string
     tls: tls.value,
     needsWritable: attributes === "read-write" || attributes === "primary",
     connectMs: connectSeconds > 0 ? 1_000 * connectSeconds : undefined,
-    session: sessionOf(setting),
+    session: sessionOf(setting, env),
     warnings: warningsOf(keywords.value),
   });
 }
@@ -141,9 +142,9 @@ function impliedMode(setting: Setting): string {
 /** node-postgres takes these from a URL and sends them to the server. */
 const SESSION_TIMEOUTS = ["statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout"];
 
-const sessionOf = (setting: Setting): ClientConfig => ({
+const sessionOf = (setting: Setting, { PGPASSFILE, PGPASSWORD }: Environment): ClientConfig => ({
   user: setting("user"),
-  password: setting("password"),
+  password: setting("password") ?? (PGPASSFILE && !PGPASSWORD ? passwordFromFile(PGPASSFILE) : undefined),
   database: setting("dbname"),
   options: setting("options"),
   application_name: setting("application_name"),
