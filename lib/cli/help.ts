@@ -8,7 +8,7 @@ export const SUMMARIES = {
   start: "Starts the web server, building the app first if necessary.",
   devnet: "Starts a local network for development: the web server, validators and a gateway.",
   validator: "Runs a validator or an observer without a browser.",
-  keys: "Creates a key file for a validator or a submitter, or prints its public identity.",
+  keys: "Creates a key file for a validator or a submitter, prints its public identity, or encrypts it.",
   genesis: "Writes the genesis file of a table with known validators.",
   seats: "Lists and changes the validator set through a running validator.",
   gateway: "Runs the HTTP API of a table: transaction submission, blocks and proofs.",

@@ -8,22 +8,40 @@ import { Writable } from "node:stream";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
+import { type KeyPair, readKeyFile } from "@/lib/validator/headless/keys/keyFile";
 
 export const PASSPHRASE_VARIABLES = [
   ["ROUNDTABLE_PASSPHRASE_FILE", "environment variable: file whose first line is the passphrase of the key file"],
   ["ROUNDTABLE_PASSPHRASE", "environment variable: the passphrase itself (default: ask at the terminal)"],
 ] as const;
 
-/** @param isNew if true, a typed passphrase must be typed twice */
-export async function readPassphrase(path: string, isNew = false): Promise<Result<string, string>> {
-  const { ROUNDTABLE_PASSPHRASE_FILE: file = "", ROUNDTABLE_PASSPHRASE: given = "" } = process.env;
+/** The environment variable with a passphrase. The same name with `_FILE` names a file instead, and takes precedence. */
+type Variable = "ROUNDTABLE_PASSPHRASE" | "ROUNDTABLE_NEW_PASSPHRASE";
+
+/** Reads the secret keys of a key file, with its passphrase if it has one, and prints the warnings about the file. */
+export const openKeyFile = (path: string): Promise<Result<KeyPair, string>> =>
+  readKeyFile(
+    path,
+    () => readPassphrase("ROUNDTABLE_PASSPHRASE", [`Passphrase of ${path}: `]),
+    (sentence) => console.warn(`warning: ${sentence}`),
+  );
+
+/** A typed passphrase must be typed twice. */
+export const readNewPassphrase = (path: string, variable: Variable): Promise<Result<string, string>> =>
+  readPassphrase(variable, [`New passphrase of ${path}: `, "Repeat the passphrase: "]);
+
+export const isConfigured = (variable: Variable): boolean =>
+  Boolean(process.env[`${variable}_FILE`] || process.env[variable]);
+
+async function readPassphrase(variable: Variable, prompts: readonly string[]): Promise<Result<string, string>> {
+  const { [`${variable}_FILE`]: file = "", [variable]: given = "" } = process.env;
   if (file !== "") return firstLineOf(file);
   if (given !== "") return ok(given);
   if (!process.stdin.isTTY)
-    return err("a passphrase is needed. Set ROUNDTABLE_PASSPHRASE_FILE or ROUNDTABLE_PASSPHRASE, or use a terminal");
-  const [typed = "", again] = await ask([`Passphrase of ${path}: `, ...(isNew ? ["Repeat the passphrase: "] : [])]);
+    return err(`a passphrase is needed. Set ${variable}_FILE or ${variable}, or use a terminal`);
+  const [typed = "", again] = await ask(prompts);
   if (typed === "") return err("no passphrase was entered");
-  return isNew && again !== typed ? err("the two passphrases differ") : ok(typed);
+  return prompts.length > 1 && again !== typed ? err("the two passphrases differ") : ok(typed);
 }
 
 async function firstLineOf(file: string): Promise<Result<string, string>> {

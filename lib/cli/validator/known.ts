@@ -1,7 +1,7 @@
 /** The options of a validator with a key file and a genesis file (P36), and the checks that they belong together. */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { OptionSpec } from "@/lib/cli/arguments";
-import { readPassphrase } from "@/lib/cli/keys/passphrase";
+import { openKeyFile } from "@/lib/cli/keys/passphrase";
 import { readTable, type TableWanted } from "@/lib/cli/tableOptions";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
@@ -9,7 +9,7 @@ import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 import { isBound } from "@/lib/validator/headless/keys/binding";
 import { readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 import { identityLine } from "@/lib/validator/headless/keys/identityLine";
-import { type KeyPair, readKeyFile } from "@/lib/validator/headless/keys/keyFile";
+import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 
 export const KNOWN_OPTIONS = {
   genesis: { type: "text", what: "genesis file of the table; the validator signs no other genesis", default: "" },
@@ -44,7 +44,7 @@ export async function readIdentity(
     return genesis === undefined || watch
       ? ok(undefined)
       : err("A validator with --genesis needs its key file: add --key FILE, or --watch to join as an observer.");
-  const keys = await readKeyFile(keyPath, () => readPassphrase(keyPath));
+  const keys = await openKeyFile(keyPath);
   // A child process has no use for the passphrase.
   delete process.env.ROUNDTABLE_PASSPHRASE;
   // The key of a bound folder may have got its seat after the genesis. Opening the folder checks that it is this key.

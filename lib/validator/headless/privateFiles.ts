@@ -2,7 +2,7 @@
  * Files and folders that hold keys are accessible to their owner only: mode 600 and 700. Windows has no such modes; there
  * a file inherits the access rights of its folder.
  */
-import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
+import { accessSync, chmodSync, constants, existsSync, mkdirSync, type Stats, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { codeOf } from "./processes";
 
@@ -46,5 +46,33 @@ export function makePrivate(path: string): void {
     if ((mode & OTHERS_BITS) !== 0) chmodSync(path, mode & OWNER_BITS);
   } catch (fault) {
     if (!UNCHANGEABLE.includes(codeOf(fault))) throw fault;
+  }
+}
+
+/**
+ * Who can use a secret file.
+ * - `private`: its owner, or also a group with which the file was shared on purpose: the file is read-only or belongs to
+ *   root, as with systemd's credentials and Kubernetes' `fsGroup`.
+ * - `mounted`: every user can read it, but it belongs to root and this process cannot change it. Kubernetes and Docker
+ *   mount secrets like this by default, in a container that has no other users.
+ * - `open`: anything else.
+ */
+export function exposureOf(
+  path: string,
+  { mode, uid }: Pick<Stats, "mode" | "uid">,
+  canWrite = isWritable,
+): "private" | "mounted" | "open" {
+  if (process.platform === "win32" || (mode & OTHERS_BITS) === 0) return "private";
+  if ((mode & (constants.S_IWGRP | constants.S_IWOTH)) !== 0) return "open";
+  if ((mode & constants.S_IRWXO) === 0) return uid === 0 || (mode & constants.S_IWUSR) === 0 ? "private" : "open";
+  return uid === 0 && !canWrite(path) ? "mounted" : "open";
+}
+
+function isWritable(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
   }
 }

@@ -1,10 +1,12 @@
-/** Reads and creates the JSON files of this folder: key files, genesis files and bindings. */
-import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
-import { open, rm } from "node:fs/promises";
+/** Reads, creates and replaces the JSON files of this folder: key files, genesis files and bindings. */
+import { randomUUID } from "node:crypto";
+import { closeSync, fstatSync, openSync, readFileSync, type Stats } from "node:fs";
+import { chmod, chown, open, realpath, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { parseSaved, textOfFile } from "@/lib/protocol/lightClient/savedJson";
+import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
 import { syncFolder } from "@/lib/validator/headless/syncFolder";
 
@@ -24,8 +26,8 @@ const FILE_BYTES_MAX = 1024 * 1024;
 
 export interface Document {
   readonly json: unknown;
-  /** The file's permission bits. */
-  readonly mode: number;
+  /** Of the file that was read, and not of a symbolic link to it. */
+  readonly stats: Stats;
 }
 
 /** Reads a file and checks its field `format`. An error does not repeat the path, and never quotes a key file. */
@@ -37,7 +39,7 @@ export function readDocument(path: string, format: Format): Result<Document, str
   if (!parsed.ok) return err(parsed.error.replace(/^got invalid JSON \(.*?(position \d+|$).*/s, damaged));
   const json = parsed.value;
   const got = typeof json === "object" && json !== null && "format" in json ? json.format : undefined;
-  if (got === format) return ok({ json, mode: read.value.mode });
+  if (got === format) return ok({ json, stats: read.value.stats });
   if (got === KEY_FORMAT || got === GENESIS_FORMAT) return err(`got ${KINDS[got]}, want ${KINDS[format]}`);
   if (typeof got !== "string") return err(`got JSON without the field "format", want ${KINDS[format]}`);
   return err(`got the format ${JSON.stringify(got.slice(0, 40))}, want "${format}"`);
@@ -46,13 +48,13 @@ export function readDocument(path: string, format: Format): Result<Document, str
 const damaged = (_message: string, place: string): string =>
   `the file is damaged or of another kind: got invalid JSON${place === "" ? "" : ` at ${place}`}`;
 
-function readBounded(path: string): Result<{ bytes: Uint8Array; mode: number }, string> {
+function readBounded(path: string): Result<{ bytes: Uint8Array; stats: Stats }, string> {
   try {
     const file = openSync(path, "r");
     try {
-      const { size, mode } = fstatSync(file);
-      if (size > FILE_BYTES_MAX) return err(`got a file of ${size} bytes, want at most ${FILE_BYTES_MAX}`);
-      return ok({ bytes: readFileSync(file), mode });
+      const stats = fstatSync(file);
+      if (stats.size > FILE_BYTES_MAX) return err(`got a file of ${stats.size} bytes, want at most ${FILE_BYTES_MAX}`);
+      return ok({ bytes: readFileSync(file), stats });
     } finally {
       closeSync(file);
     }
@@ -78,5 +80,36 @@ export async function createDocument(path: string, json: object, mode: number): 
   } catch (fault) {
     if (isCreated) await rm(path, { force: true });
     return err(codeOf(fault) === "EEXIST" ? "the file already exists, and is not overwritten" : fileFault(fault));
+  }
+}
+
+/**
+ * Replaces a file atomically and durably, and keeps its owner, its mode and the symbolic links to it.
+ * @param check reads the new file before it replaces the old one
+ */
+export async function replaceDocument(
+  path: string,
+  json: object,
+  check: (draft: string) => Promise<Result<unknown, string>>,
+): Promise<Result<null, string>> {
+  let draft: string | undefined;
+  try {
+    const target = await realpath(path);
+    const { uid, gid, mode } = await stat(target);
+    const name = `${target}.${randomUUID()}.new`;
+    const created = await createDocument(name, json, FILE_MODE);
+    if (!created.ok) return created;
+    draft = name;
+    const checked = await check(draft);
+    if (!checked.ok) return checked;
+    await chown(draft, uid, gid);
+    await chmod(draft, mode & 0o777);
+    await rename(draft, target);
+    await syncFolder(dirname(target));
+    return ok(null);
+  } catch (fault) {
+    return err(fileFault(fault));
+  } finally {
+    if (draft !== undefined) await rm(draft, { force: true });
   }
 }

@@ -1,17 +1,30 @@
 /** Key files, genesis files and the binding of a data folder, on the samples of each format and on damaged copies. */
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { ok, type Result } from "@/lib/base/result";
+import { err, ok, type Result } from "@/lib/base/result";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { openFolder } from "@/lib/validator/headless/folder";
+import { exposureOf } from "@/lib/validator/headless/privateFiles";
 import { openIdentity, publicKeysOf } from "@/lib/validator/worker/identity";
 import { type FolderUse, withKeyFile } from "./binding";
+import { replaceDocument } from "./document";
 import { createGenesisFile, readGenesisFile } from "./genesisFile";
 import { identityLine, parseIdentity } from "./identityLine";
-import { createKeyFile, generateKeyPair, readKeyFile, readPublicIdentity } from "./keyFile";
+import { createKeyFile, encryptKeyFile, generateKeyPair, readKeyFile, readPublicIdentity } from "./keyFile";
 
 const home = mkdtempSync(join(tmpdir(), "roundtable-keys-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
@@ -61,6 +74,49 @@ describe("a key file", () => {
     const path = fileWith(PLAIN);
     chmodSync(path, 0o644);
     expect(errorOf(await readKeyFile(path, given("")))).toContain("other users have access to it (mode 644)");
+  });
+
+  test.skipIf(IS_WINDOWS).each([
+    ["systemd's credential", 0o440, 0, false, "private"],
+    ["a read-only file of a group", 0o440, 1000, false, "private"],
+    ["root's file for a service's group", 0o640, 0, false, "private"],
+    ["Kubernetes' default", 0o644, 0, false, "mounted"],
+    ["Docker's default", 0o444, 0, false, "mounted"],
+    ["a user's copy for the group", 0o640, 1000, true, "open"],
+    ["a user's read-only copy", 0o444, 1000, false, "open"],
+    ["root's own copy", 0o644, 0, true, "open"],
+    ["a file that the group can write", 0o660, 0, false, "open"],
+  ])("as %s has the right exposure", (_, mode, uid, canWrite, exposure) => {
+    expect(exposureOf("", { mode, uid }, () => canWrite)).toBe(exposure);
+  });
+
+  test.skipIf(IS_WINDOWS)("is read through Kubernetes' links, and encrypting keeps the link and the mode", async () => {
+    const folder = newPath();
+    const [stored, path] = [join(folder, "..2030_01_31"), join(folder, "ada.key")];
+    mkdirSync(stored, { recursive: true });
+    writeFileSync(join(stored, "ada.key"), PLAIN, { mode: 0o440 });
+    symlinkSync("..2030_01_31", join(folder, "..data"));
+    symlinkSync("..data/ada.key", path);
+    const keys = valueOfResult(await readKeyFile(path, given(""), expect.unreachable));
+    valueOfResult(await encryptKeyFile(path, keys, "green tea\n"));
+    expect(await readKeyFile(path, given("green tea"))).toEqual(ok(keys));
+    expect(readFileSync(path, "utf8")).not.toContain(JSON.parse(PLAIN).secret);
+    expect([lstatSync(path).isSymbolicLink(), statSync(path).mode & 0o777]).toEqual([true, 0o440]);
+    expect(readdirSync(stored)).toEqual(["ada.key"]);
+  });
+
+  test("stays as it was if its replacement cannot be read back", async () => {
+    const path = fileWith(PLAIN);
+    const before = readdirSync(home);
+    expect(await replaceDocument(path, {}, async () => err("damaged"))).toEqual(err("damaged"));
+    expect([readFileSync(path, "utf8"), readdirSync(home)]).toEqual([PLAIN, before]);
+  });
+
+  test.each([
+    ["Windows-1252", Buffer.from("grüner Tee", "latin1")],
+    ["UTF-16 without a byte order mark", Buffer.from("пароль", "utf16le")],
+  ])("is not created with a passphrase in %s", async (_, bytes) => {
+    expect(errorOf(await createKeyFile(newPath(), bytes.toString()))).toContain("is not UTF-8");
   });
 
   const { secret } = JSON.parse(PLAIN);

@@ -3,6 +3,7 @@
  * plain or encrypted with a passphrase (scrypt and AES-256-GCM). The public identity is always readable.
  */
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from "node:crypto";
+import type { Stats } from "node:fs";
 import * as z from "zod/mini";
 import { type Bytes, concatBytes, fromHex, isHex, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -10,8 +11,8 @@ import { parse } from "@/lib/network/signaling/fields";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { publicKeyOf } from "@/lib/protocol/crypto/signer";
-import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
-import { createDocument, KEY_FORMAT, readDocument } from "./document";
+import { exposureOf, FILE_MODE } from "@/lib/validator/headless/privateFiles";
+import { createDocument, KEY_FORMAT, readDocument, replaceDocument } from "./document";
 import { identityLine, type PublicIdentity, parseIdentity } from "./identityLine";
 
 /** The content of a key file. A submitter uses only `signingKey` and `secretKey`. */
@@ -30,7 +31,12 @@ const TAG_BYTES = 16;
 const COST = { N: 2 ** 17, r: 8, p: 1 } as const;
 /** A file may name a higher cost than ours, up to 1 GiB of memory. */
 const COSTS = [2 ** 14, 2 ** 15, 2 ** 16, 2 ** 17, 2 ** 18, 2 ** 19, 2 ** 20] as const;
-const OTHERS_BITS = 0o077;
+/**
+ * Decoders replace every byte that is not UTF-8 with U+FFFD, so different passphrases in a Windows code page become the
+ * same text. UTF-16 without a byte order mark leaves control characters.
+ */
+const MISREAD = /\uFFFD|[^\P{Cc}\t\r\n]/u;
+const NOT_UTF8 = "is not UTF-8 text";
 
 /** The error does not quote the value, which may be a secret. */
 const hex = (bytes: number) =>
@@ -62,25 +68,70 @@ export const generateKeyPair = (): KeyPair => keyPairOf(concatBytes(vrfKeygen(),
 /** Writes a new key file with mode 600. An existing file is never overwritten. */
 export async function createKeyFile(path: string, passphrase: string | null): Promise<Result<KeyPair, string>> {
   const keys = generateKeyPair();
-  const identity = identityLine(keys);
-  const secret = concatBytes(keys.secretKey, keys.vrfSecret);
-  const content =
-    passphrase === null ? { secret: toHex(secret) } : { encrypted: await encrypt(secret, passphrase, identity) };
-  const created = await createDocument(path, { format: KEY_FORMAT, identity, ...content }, FILE_MODE);
+  const content = await contentOf(keys, passphrase);
+  const created = content.ok ? await createDocument(path, content.value, FILE_MODE) : content;
   return created.ok ? ok(keys) : err(`Cannot create the key file ${path}: ${created.error}.`);
 }
 
-/** Reads the secret keys. An error is a sentence that names the file and the cause. */
-export async function readKeyFile(path: string, passphrase: PassphraseSource): Promise<Result<KeyPair, string>> {
+/** Replaces a key file with one that holds its `keys` under `passphrase`. After a crash, one of the two files is whole. */
+export async function encryptKeyFile(
+  path: string,
+  keys: KeyPair,
+  passphrase: string,
+): Promise<Result<KeyPair, string>> {
+  const content = await contentOf(keys, passphrase);
+  const readBack = (draft: string) => readKeyFile(draft, async () => ok(passphrase));
+  const replaced = content.ok ? await replaceDocument(path, content.value, readBack) : content;
+  return replaced.ok ? ok(keys) : err(`Cannot encrypt the key file ${path}: ${replaced.error}.`);
+}
+
+async function contentOf(keys: KeyPair, passphrase: string | null): Promise<Result<object, string>> {
+  const head = { format: KEY_FORMAT, identity: identityLine(keys) };
+  const secret = concatBytes(keys.secretKey, keys.vrfSecret);
+  if (passphrase === null) return ok({ ...head, secret: toHex(secret) });
+  if (MISREAD.test(passphrase))
+    return err(`the new passphrase ${NOT_UTF8}. Save its file as UTF-8, or switch the terminal to UTF-8`);
+  const line = withoutLineEnd(passphrase);
+  if (line === "") return err("the new passphrase is empty");
+  return ok({ ...head, encrypted: await encrypt(secret, line, head.identity) });
+}
+
+/** A secret store often passes on the line end of the file from which a secret was made. */
+const withoutLineEnd = (passphrase: string): string => passphrase.replace(/[\r\n]+$/, "");
+
+/**
+ * Reads the secret keys. An error is a sentence that names the file and the cause.
+ * @param warn gets a sentence if the keys are usable but poorly protected
+ */
+export async function readKeyFile(
+  path: string,
+  source: PassphraseSource,
+  warn: (sentence: string) => void = () => undefined,
+): Promise<Result<KeyPair, string>> {
   const file = readFields(path);
   if (!file.ok) return unusable(path, file.error);
-  const { identity, content, mode } = file.value;
-  // Windows has no such modes.
-  if (process.platform !== "win32" && (mode & OTHERS_BITS) !== 0)
-    return unusable(path, `other users have access to it (mode ${(mode & 0o777).toString(8)}). Run: chmod 600 ${path}`);
-  const secret = typeof content === "string" ? ok(fromHex(content)) : await decrypt(content, passphrase, identity);
+  const { identity, content, stats } = file.value;
+  const exposure = exposureOf(path, stats);
+  const exposed = `other users have access to it (mode ${(stats.mode & 0o777).toString(8)})`;
+  if (exposure === "open") return unusable(path, `${exposed}. Run: chmod 600 ${path}`);
+  if (exposure === "mounted") warn(`The key file ${path} is used although ${exposed}. Mount it with mode 440.`);
+  const passphrase = typeof content === "string" ? ok("") : await source();
+  if (!passphrase.ok) return unusable(path, passphrase.error);
+  const secret =
+    typeof content === "string" ? ok(fromHex(content)) : await decrypt(content, passphrase.value, identity);
   const keys = secret.ok ? matching(secret.value, identity) : secret;
-  return keys.ok ? keys : unusable(path, keys.error);
+  if (!keys.ok) return unusable(path, keys.error);
+  // Release 1.1.0 encrypted with such passphrases.
+  if (MISREAD.test(passphrase.value))
+    warn(
+      `The passphrase of ${path} ${NOT_UTF8} and was misread, so other passphrases may open the key too. Set a new passphrase with the command "keys encrypt".`,
+    );
+  return keys;
+}
+
+export function isEncrypted(path: string): boolean {
+  const file = readFields(path);
+  return file.ok && typeof file.value.content !== "string";
 }
 
 /** Reads the public identity, which needs no passphrase. */
@@ -97,7 +148,7 @@ const unusable = (path: string, why: string) => err(`Cannot use the key file ${p
 interface Fields {
   readonly identity: PublicIdentity;
   readonly content: string | Encrypted;
-  readonly mode: number;
+  readonly stats: Stats;
 }
 
 function readFields(path: string): Result<Fields, string> {
@@ -111,7 +162,7 @@ function readFields(path: string): Result<Fields, string> {
   const content = secret ?? encrypted;
   if (content === undefined || (secret !== undefined && encrypted !== undefined))
     return err('the file is damaged: want exactly one of the fields "secret" and "encrypted"');
-  return ok({ identity: identity.value, content, mode: document.value.mode });
+  return ok({ identity: identity.value, content, stats: document.value.stats });
 }
 
 function matching(secret: Bytes, identity: PublicIdentity): Result<KeyPair, string> {
@@ -141,20 +192,23 @@ async function encrypt(secret: Bytes, passphrase: string, identity: string): Pro
 
 async function decrypt(
   { N, r, p, salt, nonce, ciphertext }: Encrypted,
-  source: PassphraseSource,
+  passphrase: string,
   identity: PublicIdentity,
 ): Promise<Result<Bytes, string>> {
-  const passphrase = await source();
-  if (!passphrase.ok) return passphrase;
-  const key = await derive(passphrase.value, fromHex(salt), { N, r, p });
   const sealed = fromHex(ciphertext);
-  const decipher = createDecipheriv("aes-256-gcm", key, fromHex(nonce));
-  decipher.setAAD(Buffer.from(identityLine(identity))).setAuthTag(sealed.subarray(-TAG_BYTES));
-  try {
-    return ok(concatBytes(decipher.update(sealed.subarray(0, -TAG_BYTES)), decipher.final()));
-  } catch {
-    return err("the passphrase is wrong, or the encrypted keys are damaged");
+  // Release 1.1.0 encrypted with the line end, if the passphrase had one.
+  for (const spelling of new Set([withoutLineEnd(passphrase), passphrase])) {
+    const key = await derive(spelling, fromHex(salt), { N, r, p });
+    const decipher = createDecipheriv("aes-256-gcm", key, fromHex(nonce));
+    decipher.setAAD(Buffer.from(identityLine(identity))).setAuthTag(sealed.subarray(-TAG_BYTES));
+    try {
+      return ok(concatBytes(decipher.update(sealed.subarray(0, -TAG_BYTES)), decipher.final()));
+    } catch {
+      // The tag does not match.
+    }
   }
+  const wrong = "the passphrase is wrong, or the encrypted keys are damaged";
+  return err(MISREAD.test(passphrase) ? `${wrong}. The given passphrase ${NOT_UTF8}` : wrong);
 }
 
 /** The passphrase is normalized, because keyboards differ in how they encode an accented letter. */
