@@ -1,0 +1,31 @@
+/** The systemd units are valid, and use real options. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { programArgs, ROOT } from "@/lib/cli/tools";
+
+const FOLDER = join(ROOT, "examples/systemd");
+const hasSystemd = spawnSync("systemd-analyze", ["--version"]).status === 0;
+
+describe.each(readdirSync(FOLDER))("%s", (name) => {
+  const unit = readFileSync(join(FOLDER, name), "utf8");
+
+  test("uses only options and variables that its command has", () => {
+    const [line = "", command] = /^ExecStart=roundtable (\w+).*/m.exec(unit) ?? [];
+    const help = execFileSync(process.execPath, [...programArgs(`lib/cli/commands/${command}.ts`), "--help"]);
+    const used = [...(line.match(/--[\w-]+/g) ?? []), ...(unit.match(/(?<=Environment=)\w+/g) ?? [])];
+    expect(String(help).match(/(?<=^ +)\S+/gm)).toEqual(expect.arrayContaining(used));
+  });
+
+  test.runIf(hasSystemd)("passes systemd-analyze verify without a remark", () => {
+    const home = mkdtempSync(join(tmpdir(), "roundtable-systemd-"));
+    onTestFinished(() => rmSync(home, { recursive: true }));
+    // The check needs an executable, and the command is not installed here.
+    writeFileSync(join(home, name), unit.replace("ExecStart=roundtable", `ExecStart=${process.execPath}`));
+    const { status, stderr } = spawnSync("systemd-analyze", ["verify", join(home, name)], { encoding: "utf8" });
+    // An unknown or invalid setting is only a warning. Other warnings may be about the units of this machine.
+    expect([status, stderr.split("\n").filter((remark) => remark.includes(name))]).toEqual([0, []]);
+  });
+});
