@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { readTcpOnly } from "./peerOptions";
 import { readWanted } from "./validator/options";
 
 const read = (args: string) => readWanted(["--room", "7QK4MZ2X", ...args.split(" ")]);
@@ -15,6 +16,14 @@ test("addresses can be repeated and separated by commas", () => {
     ],
   };
   expect(read(args)).toMatchObject({ ok: true, value: { addresses } });
+});
+
+test("--no-webrtc and ROUNDTABLE_WEBRTC=0 turn WebRTC off, and another value is refused", () => {
+  expect(read("--no-webrtc")).toMatchObject({ value: { addresses: { isTcpOnly: true } } });
+  const [off, on, other] = ["0", "1", "off"].map((value) =>
+    readTcpOnly({ NODE_ENV: "test", ROUNDTABLE_WEBRTC: value }),
+  );
+  expect([off, on, other]).toMatchObject([{ value: true }, { value: false }, { ok: false }]);
 });
 
 test.each([

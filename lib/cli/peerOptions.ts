@@ -1,4 +1,4 @@
-/** The options with which headless validators and gateways find each other without the web server. */
+/** The options with which headless validators and gateways find each other without the web server, and without WebRTC. */
 import { err, ok, type Result } from "@/lib/base/result";
 import {
   ADDRESSES_MAX,
@@ -16,9 +16,21 @@ export const PEER_OPTIONS = {
   },
   advertise: { type: "list", what: "HOST:PORT at which peers reach this process, if not at --listen; repeatable" },
   peer: { type: "list", what: "HOST:PORT of a peer to connect to without the web server; repeatable" },
+  "no-webrtc": { type: "flag", what: "link with peers only over TCP, for a table without browser tabs" },
 } as const satisfies Record<string, OptionSpec>;
 
-type Name = keyof typeof PEER_OPTIONS;
+export const WEBRTC_VARIABLE = [
+  "ROUNDTABLE_WEBRTC",
+  "environment variable: 0 has the effect of --no-webrtc; also read by the web server's gateway",
+] as const;
+
+/** Whether the environment turns WebRTC off. */
+export function readTcpOnly({ ROUNDTABLE_WEBRTC: given = "" }: NodeJS.ProcessEnv): Result<boolean, string> {
+  const value = given.trim();
+  return ["", "0", "1"].includes(value) ? ok(value === "0") : err(`got ROUNDTABLE_WEBRTC ${given}, want 0 or 1`);
+}
+
+type Name = keyof typeof COUNT_MAX;
 
 const COUNT_MAX = { listen: 1, advertise: ADDRESSES_MAX, peer: 64 } as const;
 
@@ -31,7 +43,10 @@ export function readPeerAddresses(given: Options<typeof PEER_OPTIONS>): Result<P
   if (!peers.ok) return peers;
   if (advertise.value.length > 0 && !listen.value[0]?.port)
     return err("--advertise needs --listen with a fixed port, to which the advertised address leads");
-  return ok({ listen: listen.value[0], advertise: advertise.value, peers: peers.value });
+  const tcpOnly = readTcpOnly(process.env);
+  if (!tcpOnly.ok) return tcpOnly;
+  const addresses = { listen: listen.value[0], advertise: advertise.value, peers: peers.value };
+  return ok(given["no-webrtc"] || tcpOnly.value ? { ...addresses, isTcpOnly: true } : addresses);
 }
 
 function readAddresses(name: Name, texts: readonly string[]): Result<Address[], string> {

@@ -17,7 +17,7 @@ import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGat
 import { helpText } from "@/lib/cli/help";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
-import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
+import { PEER_OPTIONS, readPeerAddresses, WEBRTC_VARIABLE } from "@/lib/cli/peerOptions";
 import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { passwordIn, readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { typed } from "@/lib/cli/tools";
@@ -62,6 +62,7 @@ const ENVIRONMENT = [
   ["DATABASE_URL", "postgres://… URL; stores the archive in Postgres instead of SQLite"],
   ...LOG_VARIABLES,
   SUPERVISE_VARIABLE,
+  WEBRTC_VARIABLE,
 ] as const;
 
 const USAGE = helpText(

@@ -13,6 +13,7 @@ import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
 import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
 import { helpText } from "@/lib/cli/help";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
+import { readTcpOnly } from "@/lib/cli/peerOptions";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, serve } from "@/lib/cli/server/serve";
 import { shellEnded } from "@/lib/cli/server/shell";
@@ -58,6 +59,8 @@ async function start(args: readonly string[], log: Log): Promise<number> {
   if (!stunPort.ok) return giveUp(stunPort.error);
   const settings = readSettings(process.env, port.value + 1);
   if (!settings.ok) return giveUp(settings.error);
+  const tcpOnly = readTcpOnly(process.env);
+  if (!tcpOnly.ok) return giveUp(tcpOnly.error);
   // The gateway reads the file again in its own process. This check reports a bad file before the server starts.
   const gatewayKey = await readGatewayKey();
   if (!gatewayKey.ok) return giveUp(gatewayKey.error);
@@ -85,6 +88,7 @@ async function start(args: readonly string[], log: Log): Promise<number> {
     hsts: hsts.value,
     stunPort: stunPort.value,
     settings: settings.value,
+    hasGateway: tcpOnly.value || isWebRtcInstalled(),
     database,
     log,
   });
@@ -109,6 +113,7 @@ interface Served {
   readonly hsts: string | null;
   readonly stunPort: number | null;
   readonly settings: Settings;
+  readonly hasGateway: boolean;
   readonly database: SharedDatabase | null;
   readonly log: Log;
 }
@@ -122,7 +127,7 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
   const stun = stunPort === null ? null : await listenStun(stunPort, hostname, trustsProxy);
   if (stun?.ok) hub.stun = stun.value;
   // The folder includes the port, because servers started in the same folder on other ports have other tables.
-  const gateway = isWebRtcInstalled()
+  const gateway = served.hasGateway
     ? keepGateway(origin, resolve(".data", "gateway", String(port)), settings, async (room) =>
         listTables(await hub.rooms.find(room)),
       )

@@ -38,7 +38,8 @@ export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? pro
 export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale): Promise<number> {
   const environment = readEnvironment(process.env);
   if (!environment.ok) return giveUp(environment.error);
-  if (!isWebRtcInstalled()) return giveUp("A devnet needs the package @roamhq/wrtc, which is not installed.");
+  if (!wanted.isTcpOnly && !isWebRtcInstalled())
+    return giveUp("The package @roamhq/wrtc is not installed. Install it, or add --no-webrtc.");
   const { hostname, port } = environment.value;
   if (wanted.evm && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
   // Pages read this variable to decide whether other devices can open a link (app/origins.ts).
@@ -75,19 +76,20 @@ async function run(devnet: Devnet): Promise<number> {
   const hub = theHub(null, { lobbies: null, moments: join(folder.path, "moments") });
   const table = folder.kept === null ? await createTable(hub, wanted, origin) : ok(folder.kept);
   if (!table.ok) return giveUp(table.error);
-  const stun = stunPort === null ? null : await listenStun(stunPort, hostname, false);
+  const stun = stunPort === null || wanted.isTcpOnly ? null : await listenStun(stunPort, hostname, false);
   if (stun?.ok) hub.stun = stun.value;
   if (stun?.ok === false) devnet.log("warn", stun.error);
 
   const { code, seats, secret } = table.value;
   const output = logOutputOf(wanted);
   const directory = async (room: string) => listTables(await hub.rooms.find(room));
-  const launch = { env: devnet.gatewayEnv, output };
+  const launch = { env: { ...devnet.gatewayEnv, ROUNDTABLE_WEBRTC: wanted.isTcpOnly ? "0" : "1" }, output };
   const gateway = keepGateway(origin, join(folder.path, "gateway"), devnet.settings, directory, launch);
   hub.gateway = gateway;
   const served = gateway.serve(code);
   const place = { origin, folder: folder.path, isTemporary: folder.isTemporary, gatewayPid: gateway.pid };
-  const validators = keepValidators({ ...place, code, seats, networkId: folder.kept?.networkId ?? null }, output);
+  const networkId = folder.kept?.networkId ?? null;
+  const validators = keepValidators({ ...place, code, seats, networkId, isTcpOnly: wanted.isTcpOnly }, output);
   const stop = serve(listening, {
     hub,
     trustsProxy: process.env.TRUST_PROXY === "1",

@@ -13,6 +13,7 @@ export interface Plan {
   readonly seats: number;
   readonly folder: string;
   readonly isTemporary: boolean;
+  readonly isTcpOnly: boolean;
   readonly gatewayPid: number | null;
 }
 

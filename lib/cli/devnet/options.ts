@@ -4,6 +4,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
 import { LOG_VARIABLES } from "@/lib/cli/log";
+import { readTcpOnly } from "@/lib/cli/peerOptions";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { listenAddress } from "@/lib/network/server/http/reach";
 import { readStunPort } from "@/lib/network/server/stun/stunSocket";
@@ -22,6 +23,7 @@ const OPTIONS = {
     what: "add an Ethereum chain with JSON-RPC and funded accounts; the default preset is then fast",
   },
   "no-sealing": { type: "flag", what: "make a new table that takes no sealed transactions" },
+  "no-webrtc": { type: "flag", what: "open no UDP socket; browser tabs cannot follow the table then" },
   json: { type: "flag", what: "print one line of JSON when the table is ready, and log to standard error" },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -41,16 +43,26 @@ export interface Wanted {
   readonly evm: boolean;
   /** Whether a new table of 4 to 16 seats takes sealed transactions. */
   readonly sealing: boolean;
+  readonly isTcpOnly: boolean;
   readonly json: boolean;
 }
 
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
-  const { data, "no-sealing": noSealing, ...options } = parsed.value;
+  const tcpOnly = readTcpOnly(process.env);
+  if (!tcpOnly.ok) return tcpOnly;
+  const { data, "no-sealing": noSealing, "no-webrtc": noWebRtc, ...options } = parsed.value;
   const given = (["seats", "preset"] as const).filter((name) => args.some((arg) => arg.split("=")[0] === `--${name}`));
   const preset = options.evm && !given.includes("preset") ? "fast" : options.preset;
-  return ok({ ...options, preset, given, sealing: !noSealing, folder: data === "" ? null : data });
+  return ok({
+    ...options,
+    preset,
+    given,
+    sealing: !noSealing,
+    isTcpOnly: noWebRtc || tcpOnly.value,
+    folder: data === "" ? null : data,
+  });
 }
 
 export interface Environment {

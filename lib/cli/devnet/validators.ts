@@ -45,9 +45,17 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
   // One after another, so that the seats have the order of the names.
   for (const [index, name] of [...unfinalized].entries()) {
     if (stopping.signal.aborted) break;
-    const { origin, code: roomCode, networkId } = plan;
+    const { origin, code: roomCode, networkId, isTcpOnly } = plan;
     const folder = validatorFolder(plan.folder, index);
-    const opened = await openHeadless({ origin, roomCode, networkId, folder, name, watch: false });
+    const opened = await openHeadless({
+      origin,
+      roomCode,
+      networkId,
+      folder,
+      name,
+      watch: false,
+      addresses: { isTcpOnly },
+    });
     if (!opened.ok) {
       console.error(opened.error);
       end(1);

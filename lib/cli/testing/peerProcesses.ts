@@ -14,6 +14,7 @@ type Told<T extends HeadlessEvent["event"]> = Extract<HeadlessEvent, { event: T 
 export interface PeerProcess {
   readonly name: string;
   readonly folder: string;
+  readonly pid: number | undefined;
   /** The events of a validator, oldest first. */
   of<T extends HeadlessEvent["event"]>(type: T): readonly Told<T>[];
   /** The content of its `peers.json`. */
@@ -56,6 +57,7 @@ function watch(name: string, folder: string, child: ChildProcess): PeerProcess {
   return {
     name,
     folder,
+    pid: child.pid,
     of: <T extends HeadlessEvent["event"]>(type: T) => told.filter((each): each is Told<T> => each.event === type),
     remembered() {
       const file = openPeersFile(folder, () => undefined);

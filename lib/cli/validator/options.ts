@@ -5,7 +5,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES } from "@/lib/cli/log";
-import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
+import { PEER_OPTIONS, readPeerAddresses, WEBRTC_VARIABLE } from "@/lib/cli/peerOptions";
 import { SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
@@ -37,6 +37,7 @@ export const USAGE = usage("validator", OPTIONS, [
   ...MONITOR_VARIABLES,
   ...LOG_VARIABLES,
   SUPERVISE_VARIABLE,
+  WEBRTC_VARIABLE,
 ]);
 
 export type Wanted = HeadlessOptions & { readonly keyPath?: string } & Pick<TableWanted, "authorization"> &
@@ -57,6 +58,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     listen,
     advertise,
     peer,
+    "no-webrtc": noWebRtc,
     keep,
     ...flags
   } = parsed.value;
@@ -64,7 +66,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const table = readKnownTable(genesis, { room, server });
   if (!table.ok) return table;
   const { query, ...place } = table.value;
-  const addresses = readPeerAddresses({ listen, advertise, peer });
+  const addresses = readPeerAddresses({ listen, advertise, peer, "no-webrtc": noWebRtc });
   if (!addresses.ok) return addresses;
   const shown = name === "" ? machineName() : tidyName(name);
   const fault = nameFault(shown === "" ? name : shown);

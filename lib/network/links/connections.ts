@@ -24,7 +24,7 @@ import {
 } from "./peerSet";
 import type { ConnectionId } from "./ports";
 import { type Member, supersedes } from "./roster";
-import { withFeatures } from "./sdp";
+import { sealedBody, withFeatures } from "./sdp";
 import { offers } from "./topology";
 import { isRelayed, loseWay, onRelayed, sealedLinks } from "./ways";
 
@@ -34,7 +34,7 @@ const RETRY_FIRST_MS = 60_000;
 const STABLE_MS = 10_000;
 
 /**
- * Starts a connection; undefined if a budget is used up.
+ * Starts a connection; undefined if a budget is used up, or if the offer needs WebRTC and this process has none.
  * @param offer the received offer; absent when this side offers
  */
 export function connect(
@@ -50,7 +50,12 @@ export function connect(
   const id = offer?.id ?? toHex(world.randomBytes(16));
   const role = offer === undefined ? "offerer" : "answerer";
   const isSealed = offer?.isSealed ?? needsSealed(set, member);
-  const links = isSealed ? sealedLinks(set, member.session, id) : deps.links;
+  const links = isSealed ? sealedLinks(set, member.session, id, skipsWires(set, member)) : deps.links;
+  if (links === null) {
+    // An answer of the wrong type ends the peer's WebRTC attempt at once, and its next attempt is a sealed link.
+    path.send(member.session, "answer", id, withFeatures(sealedBody(toHex(world.randomBytes(32)))));
+    return undefined;
+  }
   const reporting = (): Connection => present(connections.get(id), "the connection that reports");
   const peerLink = createPeerLink(
     {
@@ -88,13 +93,14 @@ export function connect(
   return connection;
 }
 
-/** Dials those by WebRTC to whom this side has made a link through a neighbour, now and then. */
+/** Now and then, dials a peer directly to which this side has made a link through a neighbour. */
 export function retryDirectly(set: PeerSet): void {
   const nowMs = set.deps.world.nowMs();
   for (const each of [...set.connections.values()]) {
     const { member, liveSinceMs, retryMs } = each;
     const isDue = liveSinceMs !== null && nowMs - liveSinceMs >= retryMs && isRelayed(set, each);
     if (!isDue || !offers(set.deps.self.session, member.session)) continue;
+    if (set.deps.links === null && !set.wires?.dialable(set.addresses.get(member.session) ?? "").length) continue;
     each.retryMs = 2 * (nowMs - liveSinceMs);
     connect(set, member, each.purpose);
   }
@@ -111,12 +117,19 @@ export function drop(set: PeerSet, connection: Connection, reason: LinkDownReaso
  * an address that this process dials, and with a seat that WebRTC did not reach. After an attempt that failed the other kind is tried.
  */
 function needsSealed(set: PeerSet, member: Member): boolean {
-  if (introductionOf(set, member.session) !== undefined) return true;
+  if (set.deps.links === null || introductionOf(set, member.session) !== undefined) return true;
   const addresses = set.addresses.get(member.session);
   if (addresses === undefined || connectionsTo(set, member.session).some((each) => isRelayed(set, each))) return false;
   const hasFailed = failuresOf(set.dials, keyOf(member)) % 2 === 1;
   if (set.wires !== null && set.wires.dialable(addresses).length > 0) return !hasFailed;
   return hasFailed && isSeat(set) && member.seatKey !== null && set.direct.size > 0;
+}
+
+/** Without WebRTC, a seat that TCP has not reached twice is dialled through a neighbour in every second attempt. */
+function skipsWires(set: PeerSet, member: Member): boolean {
+  if (set.deps.links !== null || !isSeat(set) || member.seatKey === null) return false;
+  const failures = failuresOf(set.dials, keyOf(member));
+  return failures > 0 && failures % 2 === 0 && !connectionsTo(set, member.session).some((each) => isRelayed(set, each));
 }
 
 export const REPLACED: LinkDownReason = { code: "replaced", detail: "a newer connection replaced this one" };

@@ -31,7 +31,8 @@ import type { Self, Standing } from "./topology";
 
 export interface PeersDeps {
   readonly self: Self;
-  readonly links: LinkFactory;
+  /** Makes WebRTC links; null if the operator has turned WebRTC off. */
+  readonly links: LinkFactory | null;
   readonly openData: OpenData;
   readonly path: SignalPath;
   readonly keys: SessionKeys;

@@ -69,6 +69,14 @@ describe("two seats that WebRTC does not connect", () => {
   });
 });
 
+test("a peer without WebRTC ends a WebRTC attempt long before its timeout", async () => {
+  const table = createMemoryTable(1);
+  const tabs = [...openSeats(table, 6), table.open("server", "server", false)];
+  const isRefused = ({ events }: Tab) =>
+    events.some((event) => event.type === "unreached" && event.reason.detail.includes("different link type"));
+  expect(await table.whenReady(() => tabs.some(isRefused), 1_000)).toBe(true);
+});
+
 describe("a sealed link", () => {
   const WAY = "a way";
 

@@ -24,7 +24,7 @@ const HEADER_BYTES = 1 + SESSION_BYTES + 16;
 
 /** Makes this end of a sealed link with `to`. */
 export const sealedLinks =
-  (set: PeerSet, to: SessionId, id: ConnectionId): LinkFactory =>
+  (set: PeerSet, to: SessionId, id: ConnectionId, prefersNeighbour: boolean): LinkFactory =>
   (initiator, events) => {
     const { wires, direct, addresses, deps } = set;
     const header = headerOf(ROUTE.onward, to, id);
@@ -32,9 +32,10 @@ export const sealedLinks =
       find() {
         const introduction = introductionOf(set, to);
         if (introduction !== undefined) return [introduction.way];
+        const neighbours = [...direct].flatMap(([session, { member }]) => (member.seatKey === null ? [] : [session]));
+        if (prefersNeighbour && neighbours.length > 0) return neighbours;
         const wired = wires?.dial(addresses.get(to) ?? "", id) ?? [];
-        if (wired.length > 0) return wired;
-        return [...direct].flatMap(([session, { member }]) => (member.seatKey === null ? [] : [session]));
+        return wired.length > 0 ? wired : neighbours;
       },
       send: (way: string, message: Bytes) =>
         direct.has(way as SessionId)

@@ -13,6 +13,8 @@ export interface PeerAddresses {
   /** Announced to peers instead of the addresses at which the process listens. */
   readonly advertise?: readonly Address[] | undefined;
   readonly peers?: readonly Address[] | undefined;
+  /** Never load or use WebRTC. */
+  readonly isTcpOnly?: boolean;
 }
 
 /** Addresses of one peer that are announced and tried. */

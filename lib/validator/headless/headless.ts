@@ -15,7 +15,7 @@ import { openFolder, type SeatFolder } from "./folder";
 import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
-import { loadWebRtc } from "./webrtc";
+import { loadWebRtc, warningOfSockets } from "./webrtc";
 import { listenForWires, type WireOptions } from "./wires";
 
 export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn"> {
@@ -71,7 +71,7 @@ export async function openHeadless(
   load = loadWebRtc,
   listen = listenForWires,
 ): Promise<Result<Headless, string>> {
-  const rtc = await load();
+  const rtc = options.addresses?.isTcpOnly ? ok(null) : await load();
   if (!rtc.ok) return rtc;
   const folder = await enterAs(options);
   if (!folder.ok) return folder;
@@ -81,7 +81,13 @@ export async function openHeadless(
     return listening;
   }
   const wires = listening.value;
-  const platform = nodePlatform(options.origin, rtc.value, folder.value, wires?.open, options.fetch);
+  const platform = nodePlatform(
+    options.origin,
+    rtc.value && warningOfSockets(rtc.value, options),
+    folder.value,
+    wires?.open,
+    options.fetch,
+  );
   const { roomCode, networkId, checkpoint = null, name, watch, inOrder = false } = options;
   const session = createSession({
     platform,

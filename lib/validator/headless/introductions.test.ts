@@ -16,6 +16,7 @@ import { encodeSignal } from "@/lib/network/links/signalJson";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { SIGNAL_VERSION, signPresence } from "@/lib/network/signaling/presence";
+import { PULSE_MS } from "@/lib/port/mesh";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { createChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
@@ -57,6 +58,7 @@ interface Wish {
   readonly networkId?: NetworkId;
   /** A port to announce instead of the true one. */
   readonly advertise?: number;
+  readonly isTcpOnly?: boolean;
   /** Replaces the honest greeting. */
   readonly lie?: (honest: Greeting) => Greeting;
 }
@@ -87,15 +89,17 @@ async function start(seat: SigningKey | null, wish: Wish = {}) {
   const mesh = createMesh({
     self: { session, seatKey },
     // WebRTC that never connects.
-    links: () => ({
-      signal() {},
-      send() {},
-      close() {},
-      bufferedBytes: 0,
-      isReached: false,
-      roundTripMs: null,
-      data: null,
-    }),
+    links: wish.isTcpOnly
+      ? null
+      : () => ({
+          signal() {},
+          send() {},
+          close() {},
+          bufferedBytes: 0,
+          isReached: false,
+          roundTripMs: null,
+          data: null,
+        }),
     openData: () => null,
     openWires(events) {
       const wires = open(events);
@@ -170,6 +174,17 @@ test("one address is enough to link with all, and each peer remembers the valida
   await expectRemembered(observer, 3);
   for (const seat of [ada, ben, cleo]) await expectRemembered(seat, 2);
   expect(ada.file().validators().get(hexOf(CLEO))).toEqual([`127.0.0.1:${cleo.port}`]);
+});
+
+test("without WebRTC, two validators that cannot reach each other link through a third", async () => {
+  const cleo = await start(CLEO, { isTcpOnly: true });
+  const elsewhere = await start(null, { networkId: "22".repeat(32) as NetworkId });
+  const wish = { peers: [cleo.port], advertise: elsewhere.port, isTcpOnly: true };
+  const peers = [await start(ADA, wish), await start(BEN, wish), cleo];
+  await vi.waitFor(() => {
+    for (const { pulse } of peers) pulse(PULSE_MS);
+    expect(peers.map(({ mesh }) => mesh.neighbours().length)).toEqual([2, 2, 2]);
+  }, PATIENCE);
 });
 
 test("a validator that restarts keeps its port, and links at once although its peer has backed off", async () => {

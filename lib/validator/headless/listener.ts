@@ -18,12 +18,12 @@ export interface Listener {
 
 /**
  * Without `listen`, takes the last port if it is free, and listens on loopback if the server is on loopback. The result
- * is then null if the system allows no listening.
+ * is then null if the system allows no listening, and WebRTC remains.
  * @param origin of the server
  */
 export async function openListener(
   origin: string,
-  { listen, advertise = [], peers = [] }: PeerAddresses,
+  { listen, advertise = [], peers = [], isTcpOnly }: PeerAddresses,
   lastPort: number | null,
 ): Promise<Result<Listener | null, string>> {
   const advertised = await resolveAll(advertise);
@@ -32,7 +32,8 @@ export async function openListener(
   const host = listen?.host ?? (isServerLocal ? "127.0.0.1" : undefined);
   let bound = await bind(host, listen?.port || (lastPort ?? 0));
   if (!bound.ok && !listen?.port) bound = await bind(host, 0);
-  if (!bound.ok) return listen === undefined ? ok(null) : err(listenFault(listen, bound.error));
+  if (!bound.ok && listen === undefined && !isTcpOnly) return ok(null);
+  if (!bound.ok) return err(listenFault(listen ?? { host: host ?? "::", port: 0 }, bound.error));
   const server = bound.value;
   const { address, port } = server.address() as AddressInfo;
   const own = hostsOf(address).map((each) => ({ host: each, port }));

@@ -19,7 +19,7 @@ const FRAME_MS = 100;
 /** @param origin of the server, without a slash at the end */
 export function nodePlatform(
   origin: string,
-  rtc: WebRtc,
+  rtc: WebRtc | null,
   { seats, memory }: SeatFolder,
   openWires?: OpenWires,
   serverFetch = createServerFetch({ origin }),

@@ -2,7 +2,6 @@
  * Assembles the mesh of a session: WebRTC links, signed envelopes that set them up, and the port that passes bytes to
  * the worker.
  */
-import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { createDataPath } from "@/lib/network/links/dataPath";
@@ -52,6 +51,7 @@ export interface TabLinks {
 export function createLinks(deps: LinksDeps): TabLinks {
   const { platform, session, seatKey, sessionKey, verifier, port } = deps;
   const { room, signaling, checks } = deps;
+  const { rtc } = platform;
   const toWorker: MeshBatchPort = batchPort(port);
   let iceServers: IceServers = [];
   let own: Presence | null = null;
@@ -68,12 +68,13 @@ export function createLinks(deps: LinksDeps): TabLinks {
   });
   const mesh = createMesh({
     self: { session, seatKey, linksWithAll: deps.linksWithAll },
-    links: (initiator, events) =>
-      createLinkFactory({
-        rtc: present(platform.rtc, "WebRTC of a tab that has joined"),
-        iceServers: iceServers as readonly RTCIceServer[],
-        after: platform.after,
-      })(initiator, events),
+    links:
+      rtc &&
+      ((initiator, events) =>
+        createLinkFactory({ rtc, iceServers: iceServers as readonly RTCIceServer[], after: platform.after })(
+          initiator,
+          events,
+        )),
     async channelHalf() {
       const { createChannelHalf } = await import("@/lib/protocol/crypto/sealedChannel");
       return createChannelHalf(platform.randomBytes(32));

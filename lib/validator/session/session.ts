@@ -73,7 +73,7 @@ export function createSession(options: SessionOptions): Session {
 
   async function open(wish: Wish): Promise<void> {
     // A seat without links would only delay the others.
-    if (platform.rtc === null) return store.setState({ trouble: NO_WEBRTC });
+    if (platform.rtc === null && platform.openWires === undefined) return store.setState({ trouble: NO_WEBRTC });
     try {
       active = await openActiveSession(options, wish, store, drawn.tell);
     } catch (error) {

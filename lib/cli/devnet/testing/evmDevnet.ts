@@ -7,6 +7,7 @@ import { programArgs } from "@/lib/cli/tools";
 
 export interface EvmDevnet {
   readonly ready: Promise<Required<Announcement>>;
+  readonly pid: number | undefined;
   /** Also ends a devnet that is not ready yet. */
   stop(): Promise<unknown>;
 }
@@ -27,6 +28,7 @@ export function startEvmDevnet(args: readonly string[]): EvmDevnet {
   }
   return {
     ready: readAnnouncement(),
+    pid: child.pid,
     stop() {
       child.kill();
       return closed;

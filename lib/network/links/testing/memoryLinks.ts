@@ -111,6 +111,10 @@ function createEnd(network: Network, host: string, initiator: boolean, events: L
     },
     signal(signal) {
       if (end.isClosed) return;
+      if (signal.type !== "candidate" && signal.isSealed) {
+        close(network, end);
+        return end.events.closed("got an answer for a different link type");
+      }
       if (signal.type === "candidate") end.hasCandidate = true;
       else end.remote = signal;
       if (signal.type !== "candidate" && signal.sdp.includes("a=candidate:")) end.hasCandidate = true;

@@ -39,7 +39,7 @@ export interface MemoryTable {
   /** Behaviour of the signaling server; tests change it while it runs. */
   readonly server: Server;
   /** A tab with a fresh session; the same seat name is the same seat key. */
-  open(name: string, seat: string | null): Tab;
+  open(name: string, seat: string | null, hasWebRtc?: boolean): Tab;
   /** Whether it came true in time. */
   whenReady(isDone: () => boolean, withinMs: number): Promise<boolean>;
 }
@@ -67,7 +67,7 @@ export function createMemoryTable(seed: number, server: Partial<Server> = {}, sh
     time,
     network: table.network,
     server: table.server,
-    open: (name, seat) => open(table, name, seat),
+    open: (name, seat, hasWebRtc = true) => open(table, name, seat, hasWebRtc),
     whenReady: (isDone, withinMs) => time.runUntilDone(isDone, time.nowMs() + withinMs),
   };
 }
@@ -115,7 +115,7 @@ interface Table {
   readonly presences: Map<SessionId, MeshPresence>;
 }
 
-function open(table: Table, name: string, seat: string | null): Tab {
+function open(table: Table, name: string, seat: string | null, hasWebRtc: boolean): Tab {
   const { time, network } = table;
   const session = toHex(time.randomBytes(32)) as SessionId;
   const seatKey = seat === null ? null : seatKeyOf(seat);
@@ -126,7 +126,7 @@ function open(table: Table, name: string, seat: string | null): Tab {
   let onPageHide = (): void => undefined;
   const mesh: Mesh = createMesh({
     self: { session, seatKey },
-    links: network.host(name),
+    links: hasWebRtc ? network.host(name) : null,
     openData: () => null,
     path: {
       send(to, kind, connectionId, body) {

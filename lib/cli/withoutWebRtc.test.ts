@@ -1,0 +1,49 @@
+/** With `--no-webrtc`, real processes finalize blocks without a UDP socket and without the native module. */
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { expect, onTestFinished, test } from "vitest";
+import { freePorts } from "@/lib/network/server/testing/freePorts";
+import { startEvmDevnet } from "./devnet/testing/evmDevnet";
+import { createPeerProcesses } from "./testing/peerProcesses";
+
+const PATIENCE = { timeout: 60_000 };
+
+test.runIf(process.platform === "linux")(
+  "a devnet, an observer and a gateway use only TCP",
+  { timeout: 4 * PATIENCE.timeout },
+  async () => {
+    const devnet = startEvmDevnet(["--evm", "--seats", "2", "--no-webrtc"]);
+    onTestFinished(async () => void (await devnet.stop()));
+    const processes = createPeerProcesses();
+    onTestFinished(processes.close);
+    const { link, code } = await devnet.ready;
+    const [port = 0] = await freePorts(1);
+    const observer = processes.validator("observer", link, "--watch", "--no-webrtc");
+    const gateway = processes.gateway(port, link, "--no-webrtc");
+    await expect.poll(() => observer.of("block").length, PATIENCE).toBeGreaterThan(0);
+    const block = `http://127.0.0.1:${port}/api/v1/tables/${code}/blocks/1`;
+    await expect.poll(async () => (await fetch(block)).status, PATIENCE).toBe(200);
+
+    const pids = [devnet.pid, observer.pid, gateway.pid].flatMap(withDescendants);
+    expect(pids.length).toBeGreaterThanOrEqual(5);
+    expect(pids.filter((pid) => readFileSync(`/proc/${pid}/maps`, "utf8").includes("wrtc.node"))).toEqual([]);
+    expect(pids.filter(hasUdpSocket)).toEqual([]);
+  },
+);
+
+function withDescendants(pid: number | undefined): readonly string[] {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];
+  return [String(pid), ...children.map(Number).flatMap(withDescendants)];
+}
+
+function hasUdpSocket(pid: string): boolean {
+  const tables = readdirSync(`/proc/${pid}/net`).filter((name) => /^udp6?$/.test(name));
+  const rows = tables.flatMap((name) => readFileSync(`/proc/${pid}/net/${name}`, "utf8").split("\n"));
+  const sockets = rows.map((row) => `socket:[${row.trim().split(/\s+/)[9]}]`);
+  return readdirSync(`/proc/${pid}/fd`).some((descriptor) => {
+    try {
+      return sockets.includes(readlinkSync(`/proc/${pid}/fd/${descriptor}`));
+    } catch {
+      return false; // The process has just closed the descriptor.
+    }
+  });
+}
