@@ -93,7 +93,10 @@ const SealSwitch = ({ isOn, onChange }: { readonly isOn: boolean; readonly onCha
     <input type="checkbox" checked={isOn} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
     <span>
       <span className="font-medium">Seal</span>
-      <span className="block text-muted text-xs">No validator can read the payment until its place is final.</span>
+      <span className="block text-muted text-xs">
+        No validator can read the payment until its place is final. A dishonest validator can still front-run it, by
+        making the chain skip it and submitting it again.
+      </span>
     </span>
   </label>
 );

@@ -15,7 +15,11 @@ const STAGES = {
   opening: { tone: "wait", text: "Opening", note: "its place is final" },
   lost: { tone: "warn", text: "Dropped", note: "the table has not ordered its envelope; send it again" },
   void: { tone: "warn", text: "Void", note: "not executed, because " },
-  skipped: { tone: "warn", text: "Skipped", note: "public, but not executed: its nonce, fee or funds did not fit" },
+  skipped: {
+    tone: "warn",
+    text: "Skipped",
+    note: "its nonce, fee or funds did not fit; it is public, and anyone can submit it again",
+  },
 } as const;
 
 export const SentCard = ({ sent }: { readonly sent: readonly Sent[] }) => (
