@@ -1,11 +1,20 @@
 /** Opens the Ethereum chain of a table on a storage. derive.ts has the rules; this file stores and reads their results. */
+import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import type { Engine, SignedTransaction } from "@/lib/evm/engine/types";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { type Batch, createBatch } from "./batch";
-import { type Derivation, type Draft, deriveFrom, deriveGenesis, QUEUE_LENGTH_MAX, type Tip } from "./derive";
+import {
+  contextAfter,
+  type Derivation,
+  type Draft,
+  deriveFrom,
+  deriveGenesis,
+  QUEUE_LENGTH_MAX,
+  type Tip,
+} from "./derive";
 import { refusalOf } from "./faucet";
 import { baseFeeAfter } from "./header";
 import {
@@ -95,6 +104,11 @@ export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGen
     recover,
     head: () => tip.head,
     nextBaseFee: () => baseFeeAfter(tip.head),
+    nextContext(nowMs) {
+      const timestampMs = Math.max(nowMs, tableTimeMs, 1000 * (tip.head.timestamp + blockSeconds));
+      const placeholder = keccak256(tip.head.hash).slice(2);
+      return contextAfter(tip.head, { timestampMs, seed: placeholder, blockId: placeholder });
+    },
     faucetRefusal: (address, nowMs) => refusalOf(tip.faucet, address, Math.max(nowMs, tableTimeMs)),
     header,
     block,

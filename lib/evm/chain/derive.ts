@@ -193,7 +193,10 @@ function executeCandidates(derivation: Derivation, draft: Draft, context: BlockC
 }
 
 /** E7 */
-const contextAfter = (parent: EvmHeader, source: TableBlock): BlockContext => ({
+export const contextAfter = (
+  parent: EvmHeader,
+  source: Pick<TableBlock, "timestampMs" | "seed" | "blockId">,
+): BlockContext => ({
   chainId: parent.chainId,
   number: parent.number + 1,
   parentHash: parent.hash,

@@ -102,6 +102,11 @@ export interface EvmChain {
   head(): EvmHeader;
   /** The base fee of the next block. */
   nextBaseFee(): bigint;
+  /**
+   * The context of the next block, if the table made it at this time, or at the table's time if that is later. The table's
+   * next seed and block ID are unknown, so `prevRandao` and `parentBeaconBlockRoot` are placeholders that no block has had.
+   */
+  nextContext(nowMs: number): BlockContext;
   /** Why the faucet would refuse a request at this time, or at the table's time if that is later; null if it would not. */
   faucetRefusal(address: Hex, nowMs: number): FaucetRefusal | null;
   /** By number or by hash. */

@@ -1,23 +1,15 @@
 /** `eth_call` and `eth_estimateGas`. Both run untrusted code, so gas bounds each run and time bounds the search. */
 import type { Hex } from "ox/Hex";
-import type { EvmChain, EvmHeader } from "@/lib/evm/chain/types";
-import type { BlockContext, Call, CallResult } from "@/lib/evm/engine/types";
+import type { EvmChain } from "@/lib/evm/chain/types";
+import type { AccountOverride, CallResult } from "@/lib/evm/engine/types";
 import { SKIP_TEXTS } from "./admission";
-import { parseAccessList, parseAuthorizations, parseOverrides } from "./callFields";
-import { CODES, invalidParams, RpcError, refused } from "./errors";
+import { type CallRequest, parseCall } from "./callFields";
+import { CODES, RpcError, refused } from "./errors";
+import { SUGGESTED_TIP } from "./fees";
 import { SEARCH_MS_MAX, TRANSACTION_GAS_MAX } from "./limits";
-import {
-  bytesOf,
-  isAbsent,
-  isLatest,
-  type Methods,
-  parseAddress,
-  parseData,
-  parseQuantity,
-  parseRecord,
-  parseState,
-  quantity,
-} from "./params";
+import { type NextBlock, nextBlock, type Setting } from "./nextBlock";
+import { bytesOf, isLatest, type Methods, parseState, quantity } from "./params";
+import type { Pool } from "./pool";
 import { effectiveGasPrice } from "./transaction";
 
 const TRANSFER_GAS = 21_000;
@@ -25,85 +17,94 @@ const CALL_STIPEND = 2300;
 /** The search ends when the estimate is at most this much too high, as in geth. */
 const ESTIMATE_ERROR = 0.015;
 
-export function callMethods(chain: EvmChain): Methods {
-  function prepare([request, block, stateOverrides, blockOverrides]: readonly unknown[], inNextBlock: boolean) {
-    if (Object.keys(parseRecord(blockOverrides ?? {}, "block overrides")).length > 0)
-      throw invalidParams("block overrides are not supported");
-    const overrides = parseOverrides(stateOverrides);
+type Run = (gas: number) => CallResult;
+
+export function callMethods(chain: EvmChain, pool: Pool): Methods {
+  function prepare([transaction, block, ...overrides]: readonly unknown[], inNextBlock: boolean) {
+    const request = parseCall(chain, transaction, ...overrides);
     const { header, state } = parseState(chain, block);
-    const context = inNextBlock ? nextContext(chain, header) : header;
-    const { call, feeCap } = parseCall(request, context);
-    const balance = () =>
-      overrides.findLast(({ address }) => address === call.from)?.balance ??
-      chain.engine.account(state, call.from).balance;
-    const run = (gas: number) => chain.engine.call(state, context, { ...call, gas, overrides });
-    return { call, feeCap, balance, run };
+    const pending = () => pool.pendingOf(request.call.from, Number(request.nonce ?? Number.POSITIVE_INFINITY));
+    const next: NextBlock | null = inNextBlock ? nextBlock(chain, state, pending()) : null;
+    const runIn = (setting: Setting) => runner(chain, request, setting, inNextBlock);
+    const later = next && (() => runIn(next.later()).run);
+    return { request, later, ...runIn(next ?? { state, context: header }) };
   }
 
   return {
     eth_call(params) {
-      const { call, run } = prepare(params, params[1] === "pending");
-      const result = run(call.gas);
+      const { request, run } = prepare(params, params[1] === "pending");
+      const result = run(request.call.gas);
       if (result.type !== "success") throw errorOf(result);
       return result.output;
     },
-    // The newest block of an idle chain can be hours old, and the transaction will run with the time of the next block.
     eth_estimateGas(params) {
-      const { call, feeCap, balance, run } = prepare(params, isLatest(params[1]));
-      // Like geth, it ignores a gas limit that no transaction can have.
-      const allowance = call.gas < TRANSFER_GAS ? Math.min(TRANSACTION_GAS_MAX, chain.head().gasLimit) : call.gas;
-      if (feeCap === 0n) return quantity(estimate(run, allowance));
-      const available = balance() - call.value;
-      if (available < feeCap * BigInt(TRANSFER_GAS)) throw refused(SKIP_TEXTS["insufficient-funds"]);
-      return quantity(estimate(run, Math.min(allowance, Number(available / feeCap))));
+      const { request, balance, run, later } = prepare(params, isLatest(params[1]));
+      const allowance = allowanceOf(chain, request, balance);
+      const deadline = performance.now() + SEARCH_MS_MAX;
+      const first = run(allowance);
+      const lacksGas =
+        (first.type === "halt" && first.detail.includes("out of gas")) ||
+        (first.type === "invalid" && first.reason === "intrinsic-gas");
+      if (lacksGas) throw refused(`gas required exceeds allowance (${allowance})`);
+      if (first.type !== "success") throw errorOf(first);
+      const gas = search(run, first, allowance, deadline);
+      // Blocks can share a second, and many contracts do more work if time has passed since their last call.
+      const runLater = later?.();
+      if (runLater === undefined || runLater(gas).type === "success") return quantity(gas);
+      const second = runLater(allowance);
+      // If no gas suffices later, for example after a deadline, the estimate is for the block in which the call can succeed.
+      return quantity(second.type === "success" ? Math.max(gas, search(runLater, second, allowance, deadline)) : gas);
     },
   };
 }
 
-function nextContext(chain: EvmChain, head: EvmHeader): BlockContext {
-  const timestamp = Math.max(head.timestamp + chain.genesis.params.blockSeconds, Math.floor(Date.now() / 1000));
-  return { ...head, number: head.number + 1, parentHash: head.hash, timestamp, baseFeePerGas: chain.nextBaseFee() };
+/**
+ * As in geth, a call without a fee sees a gas price and a base fee of zero. No transaction does, so in the next block such a
+ * call gets the suggested price, and its sender gets the ether for that gas.
+ */
+function runner(chain: EvmChain, request: CallRequest, { state, context }: Setting, inNextBlock: boolean) {
+  const { call, feeCap, nonce } = request;
+  const own = call.overrides.findLast(({ address }) => address === call.from);
+  const account = chain.engine.account(state, call.from);
+  const balance = own?.balance ?? account.balance;
+  const isSponsored = inNextBlock && feeCap === 0n;
+  const { baseFeePerGas } = context;
+  const gasPrice = isSponsored ? baseFeePerGas + SUGGESTED_TIP : effectiveGasPrice(request, baseFeePerGas);
+  if (gasPrice >= 2n ** 128n) throw refused(SKIP_TEXTS["insufficient-funds"]);
+  const run: Run = (gas) => {
+    const funded = balance + BigInt(gas) * gasPrice;
+    const sender: AccountOverride = {
+      ...{ address: call.from, code: null, clearsStorage: false, slots: [] },
+      balance: isSponsored && funded < 2n ** 256n ? funded : null,
+      // The nonce decides the address of a new contract, and whether the sender's own authorization is valid.
+      nonce: own?.nonce ?? (nonce !== null && nonce > account.nonce ? nonce : null),
+    };
+    const overrides = inNextBlock ? [...call.overrides, sender] : call.overrides;
+    return chain.engine.call(state, context, { ...call, gas, gasPrice, overrides });
+  };
+  return { run, balance };
 }
 
-function parseCall(value: unknown, context: BlockContext): { readonly call: Call; readonly feeCap: bigint } {
-  const request = parseRecord(value, "transaction");
-  const optional = <T>(name: string, parse: (value: unknown, name: string) => T) =>
-    isAbsent(request[name]) ? undefined : parse(request[name], name);
-  const amount = (name: string) => optional(name, parseQuantity);
-  if (Array.isArray(request.blobVersionedHashes) && request.blobVersionedHashes.length > 0)
-    throw invalidParams("blobs are not supported");
-  const [input, data] = [optional("input", parseData), optional("data", parseData)];
-  if (input !== undefined && data !== undefined && input !== data)
-    throw invalidParams('both "data" and "input" are set and not equal');
-  const [price, maxFee, maxTip] = [amount("gasPrice"), amount("maxFeePerGas"), amount("maxPriorityFeePerGas")];
-  if (price !== undefined && (maxFee ?? maxTip) !== undefined)
-    throw refused("both gasPrice and (maxFeePerGas or maxPriorityFeePerGas) specified");
-  const feeCap = price ?? maxFee ?? 0n;
-  const call = {
-    from: optional("from", parseAddress) ?? `0x${"0".repeat(40)}`,
-    to: optional("to", parseAddress) ?? null,
-    data: input ?? data ?? "0x",
-    value: amount("value") ?? 0n,
-    gas: Math.min(Number(amount("gas") ?? 0n) || TRANSACTION_GAS_MAX, TRANSACTION_GAS_MAX, context.gasLimit),
-    gasPrice: effectiveGasPrice({ feeCap, tipCap: price ?? maxTip ?? 0n }, context.baseFeePerGas),
-    accessList: optional("accessList", parseAccessList) ?? [],
-    authorizations: optional("authorizationList", parseAuthorizations) ?? [],
-  } satisfies Call;
-  if (call.to === null && call.authorizations.length > 0)
-    throw refused("EIP-7702 transaction cannot be used to create contract");
-  if (call.gasPrice >= 2n ** 128n) throw refused(SKIP_TEXTS["insufficient-funds"]);
-  return { call, feeCap };
+/** The most gas that the transaction can have and its sender can pay. */
+function allowanceOf(chain: EvmChain, { call, feeCap }: CallRequest, balance: bigint): number {
+  // Like geth, it ignores a gas limit that no transaction can have.
+  const gas = call.gas < TRANSFER_GAS ? Math.min(TRANSACTION_GAS_MAX, chain.head().gasLimit) : call.gas;
+  if (feeCap === 0n) return gas;
+  const available = balance - call.value;
+  if (available < feeCap * BigInt(TRANSFER_GAS)) throw refused(SKIP_TEXTS["insufficient-funds"]);
+  return Math.min(gas, Number(available / feeCap));
 }
 
-/** A binary search. When its time is over, it returns the least gas that has succeeded. */
-function estimate(run: (gas: number) => CallResult, allowance: number): number {
-  const deadline = performance.now() + SEARCH_MS_MAX;
-  const first = run(allowance);
-  const lacksGas =
-    (first.type === "halt" && first.detail.includes("out of gas")) ||
-    (first.type === "invalid" && first.reason === "intrinsic-gas");
-  if (lacksGas) throw refused(`gas required exceeds allowance (${allowance})`);
-  if (first.type !== "success") throw errorOf(first);
+/**
+ * A binary search. When its time is over, it returns the least gas that has succeeded.
+ * @param first the result with the whole allowance
+ */
+function search(
+  run: Run,
+  first: Extract<CallResult, { gasUsed: number }>,
+  allowance: number,
+  deadline: number,
+): number {
   if (first.gasUsed === TRANSFER_GAS && run(TRANSFER_GAS).type === "success") return TRANSFER_GAS;
   let failing = first.gasUsed - 1;
   let enough = allowance;

@@ -6,7 +6,7 @@ import { invalid, type Methods, parseBlockNumber, parseCount, parseList, quantit
 import { decodeFields, effectiveGasPrice } from "./transaction";
 
 /** A tip buys nothing. Clients add it to their fee cap, which then still suffices when a burst raises the base fee. */
-const SUGGESTED_TIP = 1_000_000_000n;
+export const SUGGESTED_TIP = 1_000_000_000n;
 
 export function feeMethods(chain: EvmChain): Methods {
   return {
@@ -37,7 +37,7 @@ function parsePercentiles(value: unknown): number[] {
 function feeHistory(chain: EvmChain, count: number, newest: number, percentiles: readonly number[]) {
   const head = chain.head().number;
   if (newest > head) throw refused(`request beyond head block: requested ${newest}, head ${head}`);
-  if (count === 0) return { oldestBlock: "0x0", gasUsedRatio: null };
+  if (count === 0) return { oldestBlock: "0x0", baseFeePerGas: [], gasUsedRatio: [] };
   const deadline = performance.now() + SEARCH_MS_MAX;
   const rows = [];
   for (let number = newest; rows.length < Math.min(count, FEE_BLOCKS_MAX) && performance.now() < deadline; number--) {

@@ -69,6 +69,14 @@ export function createHeld(chain: EvmChain) {
       while (at(address, nonce)) nonce++;
       return nonce;
     },
+    pendingOf(address: Hex, until: number): Entry[] {
+      const pending: Entry[] = [];
+      for (let entry = at(address, account(address).nonce); entry && entry.nonce < until; ) {
+        pending.push(entry);
+        entry = at(address, entry.nonce + 1);
+      }
+      return pending;
+    },
     insert(entry: Entry): void {
       const sender: Sender = senders.get(entry.from) ?? { byNonce: new Map(), cost: 0n };
       assert(!sender.byNonce.has(entry.nonce), "a sender has one transaction for each nonce");

@@ -7,7 +7,7 @@ export const RESPONSE_BYTES_MAX = 25 * MIB;
 export const BATCH_REQUESTS_MAX = 1000;
 /** After this time, the remaining requests of a batch are refused, because the thread also has to derive blocks. */
 export const BATCH_MS_MAX = 3000;
-/** Of one search: for logs, for a gas estimate, or through the fees of past blocks. */
+/** Of one search: for logs, for a gas estimate, or through the fees of past blocks. Also of a sender's pending transactions. */
 export const SEARCH_MS_MAX = 1000;
 
 /** EIP-7825. It also bounds `eth_call` and `eth_estimateGas`. */

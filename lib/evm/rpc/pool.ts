@@ -31,6 +31,8 @@ export interface Pool {
   add(raw: Bytes): Promise<Hex>;
   get(hash: Hex): SignedTransaction | undefined;
   nextNonce(address: Hex): number;
+  /** The sender's transactions from the account's nonce on, up to a gap or to the nonce `until`. */
+  pendingOf(address: Hex, until: number): readonly SignedTransaction[];
   onDerived(derived: Derived): void;
   close(): void;
 }
@@ -71,6 +73,7 @@ export function openPool(deps: PoolDeps, events: PoolEvents): Pool {
     add: (raw) => add(pool, raw),
     get: held.get,
     nextNonce: held.nextNonce,
+    pendingOf: held.pendingOf,
     onDerived: (derived) => onDerived(pool, derived),
     close() {
       pool.closed = true;

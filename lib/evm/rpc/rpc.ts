@@ -43,7 +43,7 @@ export function createRpc(deps: RpcDeps): Rpc {
     ...blockMethods(chain, pool),
     ...accountMethods(chain, pool),
     ...feeMethods(chain),
-    ...callMethods(chain),
+    ...callMethods(chain, pool),
     ...sendingMethods(pool, waiters),
     ...filters.methods,
     ...funds.methods,

@@ -1,0 +1,61 @@
+/**
+ * The block in which a new transaction will run, as far as a server can know it: after the block's system calls, and after
+ * the sender's transactions in the pool. Nothing here is stored.
+ */
+import { keccak256 } from "ox/Hash";
+import { type Bytes, toHex } from "@/lib/base/bytes";
+import type { EvmChain } from "@/lib/evm/chain/types";
+import type { BlockContext, Engine, SignedTransaction, State } from "@/lib/evm/engine/types";
+import { overLimit } from "./errors";
+import { SEARCH_MS_MAX } from "./limits";
+
+/** What a call sees. */
+export interface Setting {
+  readonly state: State;
+  readonly context: BlockContext;
+}
+
+export interface NextBlock extends Setting {
+  /** The same place in the order, if the table orders the transaction a second later. */
+  later(): Setting;
+}
+
+/** @param pending the sender's earlier transactions, in nonce order @throws RpcError */
+export function nextBlock(chain: EvmChain, headState: State, pending: readonly SignedTransaction[]): NextBlock {
+  const deadline = performance.now() + SEARCH_MS_MAX;
+  const { engine } = chain;
+  let context = chain.nextContext(Date.now());
+  let { state, left } = execute(engine, { state: headState, context }, pending);
+  while (left.length > 0) {
+    if (performance.now() > deadline)
+      throw overLimit("the sender's pending transactions take too long to execute; try again later");
+    context = following(context, chain.genesis.params.blockSeconds);
+    ({ state, left } = execute(engine, { state, context }, left));
+  }
+  return {
+    state,
+    context,
+    later() {
+      const delayed = pending.length > 0 ? following(context, 1) : { ...context, timestamp: context.timestamp + 1 };
+      return { state: execute(engine, { state, context: delayed }, []).state, context: delayed };
+    },
+  };
+}
+
+/** `left` are the transactions that did not fit into the block. */
+function execute(engine: Engine, { state, context }: Setting, transactions: readonly SignedTransaction[]) {
+  const { stateRoot, changes, outcomes } = engine.execute(state, context, transactions);
+  const written = new Map(changes.written.map(([key, value]) => [toHex(key), value]));
+  const reader = { get: (key: Bytes) => written.get(toHex(key)) ?? state.reader.get(key) };
+  return { state: { root: stateRoot, reader }, left: transactions.slice(outcomes.length) };
+}
+
+/** The hashes of blocks that do not exist yet are unknown, so placeholders stand for them. */
+const following = (context: BlockContext, seconds: number): BlockContext => ({
+  ...context,
+  number: context.number + 1,
+  timestamp: context.timestamp + seconds,
+  parentHash: keccak256(context.parentHash),
+  prevRandao: keccak256(context.prevRandao),
+  parentBeaconBlockRoot: keccak256(context.parentBeaconBlockRoot),
+});
