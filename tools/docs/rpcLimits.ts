@@ -21,6 +21,7 @@ const ROWS = [
     "the call gets that much gas",
   ],
   ["time of a gas estimate's search", `${limits.SEARCH_MS_MAX / 1_000} s`, "returns the least gas that has succeeded"],
+  ["time to execute the sender's pending transactions first", `${limits.SEARCH_MS_MAX / 1_000} s`, "−32005"],
   ["items in each list of a call or of its state overrides", count(limits.CALL_ITEMS_MAX), "−32602"],
   ["storage keys in `eth_getProof`", `${count(limits.PROOF_SLOTS_MAX)}`, "−32602"],
   [
@@ -36,7 +37,7 @@ const ROWS = [
   [
     "hashes in one poll",
     `${count(limits.FILTER_HASHES_MAX)}`,
-    "blocks follow in the next poll; older pending transactions are lost",
+    "blocks follow in the next poll; −32005 if pending transactions were lost",
   ],
   [
     "subscriptions",

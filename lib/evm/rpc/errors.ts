@@ -30,6 +30,8 @@ export class RpcError extends Error {
 export const refused = (message: string): RpcError => new RpcError(CODES.refused, message);
 export const invalidParams = (message: string): RpcError => new RpcError(CODES.invalidParams, message);
 export const overLimit = (message: string): RpcError => new RpcError(CODES.limit, message);
-export const timedOut = (): RpcError => new RpcError(CODES.timeout, "request timed out");
+/** EIP-1474 gives this code to a resource that is unavailable, and geth gives it to a timeout. */
+export const unavailable = (message: string): RpcError => new RpcError(CODES.timeout, message);
+export const timedOut = (): RpcError => unavailable("request timed out");
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -4,7 +4,7 @@ import type { EvmChain } from "@/lib/evm/chain/types";
 import { overLimit, refused } from "./errors";
 import { FILTER_HASHES_MAX, FILTER_IDLE_MS, FILTERS_MAX } from "./limits";
 import { getLogs, type LogQuery, parseLogQuery, scanLogs } from "./logs";
-import { hexOf, type Methods, randomBytes } from "./params";
+import { hexOf, invalid, type Methods, randomBytes } from "./params";
 
 type Kind = { readonly type: "blocks" | "transactions" } | { readonly type: "logs"; readonly query: LogQuery };
 
@@ -18,8 +18,13 @@ interface Filter {
 /** The ID of a filter or subscription: a quantity of 16 bytes, which other clients cannot guess. */
 export const randomId = (): Hex => `0x1${hexOf(randomBytes(16)).slice(3)}`;
 
+function parseId(value: unknown): string {
+  if (typeof value !== "string") throw invalid("filter ID", "a string");
+  return value.toLowerCase();
+}
+
 export function createFilters(chain: EvmChain): { readonly methods: Methods; onAccepted(hash: Hex): void } {
-  const filters = new Map<unknown, Filter>();
+  const filters = new Map<string, Filter>();
   /** The newest hashes that the pool has accepted, by their serial numbers. */
   const accepted = new Map<number, Hex>();
   let acceptedCount = 0;
@@ -35,7 +40,7 @@ export function createFilters(chain: EvmChain): { readonly methods: Methods; onA
   }
 
   function poll(id: unknown): Filter {
-    const filter = filters.get(id);
+    const filter = filters.get(parseId(id));
     if (filter === undefined || isExpired(filter)) throw refused("filter not found");
     filter.polledAtMs = Date.now();
     return filter;
@@ -51,7 +56,12 @@ export function createFilters(chain: EvmChain): { readonly methods: Methods; onA
       return found.logs;
     }
     const ofBlocks = kind.type === "blocks";
-    const from = ofBlocks ? filter.next : Math.max(filter.next, acceptedCount - accepted.size);
+    const from = filter.next;
+    const lost = ofBlocks ? 0 : acceptedCount - accepted.size - from;
+    if (lost > 0) {
+      filter.next += lost;
+      throw overLimit(`the filter has lost its ${lost} oldest transactions; the next poll returns the newer ones`);
+    }
     filter.next = Math.min(ofBlocks ? head + 1 : acceptedCount, from + FILTER_HASHES_MAX);
     const hashAt = (at: number) => (ofBlocks ? chain.header(at)?.hash : accepted.get(at));
     return Array.from({ length: filter.next - from }, (_, i) => hashAt(from + i));
@@ -69,7 +79,7 @@ export function createFilters(chain: EvmChain): { readonly methods: Methods; onA
         if (kind.type !== "logs") throw refused("filter not found");
         return getLogs(chain, kind.query);
       },
-      eth_uninstallFilter: ([id]) => filters.delete(id),
+      eth_uninstallFilter: ([id]) => filters.delete(parseId(id)),
     },
     onAccepted(hash) {
       accepted.delete(acceptedCount - FILTER_HASHES_MAX);

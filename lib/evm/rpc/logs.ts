@@ -51,7 +51,10 @@ export function parseLogQuery(chain: EvmChain, value: unknown): LogQuery {
 /** All logs of the query. A single block is exempt from the limit, because a client cannot ask for less. */
 export function getLogs(chain: EvmChain, query: LogQuery) {
   const head = chain.head().number;
-  const [from, to] = [query.from ?? head, Math.min(query.to ?? head, head)];
+  const [from, to] = [query.from ?? head, query.to ?? head];
+  // A poller that has seen every block asks from the next block to `latest`, and no log is missing from an empty answer.
+  if (from > to && !(query.to === null && from === head + 1)) throw invalidParams("invalid block range params");
+  if (to > head) throw invalidParams("block range extends beyond current head block");
   const { logs, next } = scanLogs(chain, query, from, to);
   const advice = (last: number) => `Try with this block range [${quantity(from)}, ${quantity(Math.max(from, last))}].`;
   if (logs.length > LOGS_MAX && from < to)

@@ -40,8 +40,11 @@ export function parseQuantity(value: unknown, name: string): bigint {
 export const parseCount = (value: unknown, name: string): number =>
   typeof value === "number" && Number.isSafeInteger(value) && value >= 0 ? value : Number(parseQuantity(value, name));
 
+/** Up to 32 bytes, so also none. */
 export const parseSlot = (value: unknown): Hex =>
-  `0x${parseQuantity(value, "storage key").toString(16).padStart(64, "0")}`;
+  `0x${parseQuantity(value === "0x" ? "0x0" : value, "storage key")
+    .toString(16)
+    .padStart(64, "0")}`;
 
 export function parseList(value: unknown, name: string, lengthMax: number): readonly unknown[] {
   if (!Array.isArray(value) || value.length > lengthMax) throw invalid(name, `an array of at most ${lengthMax} items`);
@@ -65,11 +68,10 @@ export const isLatest = (value: unknown): boolean => isAbsent(value) || LATEST_T
 
 /** A tag or a number. The block need not exist. */
 export function parseBlockNumber(chain: EvmChain, value: unknown): number {
-  if (isLatest(value)) return chain.head().number;
+  if (LATEST_TAGS.includes(value)) return chain.head().number;
   if (value === "earliest") return 0;
-  const number = Number(parseQuantity(value, "block"));
-  if (!Number.isSafeInteger(number)) throw invalid("block", "a number below 2^53");
-  return number;
+  if (isAbsent(value)) throw invalid("block", "a number or a tag");
+  return Number(parseQuantity(value, "block"));
 }
 
 /** A tag, a number, a hash, or an object of EIP-1898. */
@@ -84,7 +86,7 @@ export function parseBlock(chain: EvmChain, value: unknown): number | Hex {
 }
 
 export function parseState(chain: EvmChain, value: unknown): { readonly header: EvmHeader; readonly state: State } {
-  const block = parseBlock(chain, value);
+  const block = parseBlock(chain, value ?? "latest");
   const head = chain.head();
   const header = block === head.number ? head : chain.header(block);
   if (header === null) throw refused(typeof block === "number" ? "header not found" : "header for hash not found");

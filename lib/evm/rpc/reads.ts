@@ -59,8 +59,8 @@ export function blockMethods(chain: EvmChain, pool: Pool): Methods {
   const byHash = (value: unknown) => chain.block(parseHash(value));
   const forms = (name: string, find: typeof byHash): Methods => ({
     [`eth_getBlockBy${name}`]([id, full]) {
-      const block = find(id);
-      return block && formatBlock(block, parseFlag(full, "fullTransactions"));
+      const [block, isFull] = [find(id), parseFlag(full, "fullTransactions")];
+      return block && formatBlock(block, isFull);
     },
     [`eth_getBlockTransactionCountBy${name}`]([id]) {
       const block = find(id);

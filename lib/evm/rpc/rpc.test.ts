@@ -1,6 +1,9 @@
 import { encodeFunctionData, getContractAddress, pad, toHex } from "viem";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
+import { refuseAll } from "./envelope";
+import { overLimit } from "./errors";
+import { createFilters } from "./filters";
 import * as limits from "./limits";
 import { createTestServer, requestOf, SET_TOPIC, STORE_ABI, STORE_CODE, ZERO_ERROR } from "./testing/testServer";
 
@@ -40,6 +43,7 @@ test.each<[string, string, number]>([
   ["no method", '{"jsonrpc":"2.0","id":1}', -32600],
   ["an object as ID", JSON.stringify(requestOf("eth_chainId", [], {})), -32600],
   ["named parameters", JSON.stringify(requestOf("eth_chainId", {})), -32602],
+  ["parameters that are no structure", JSON.stringify(requestOf("eth_chainId", "0x1")), -32600],
   ["an inherited name", JSON.stringify(requestOf("constructor")), -32601],
   ["a subscription without a connection", JSON.stringify(requestOf("eth_subscribe", ["newHeads"])), -32601],
   ["too long a batch", JSON.stringify(Array(limits.BATCH_REQUESTS_MAX + 1).fill(requestOf("eth_chainId"))), -32600],
@@ -57,6 +61,59 @@ test("answers a batch in order, and no notification", async () => {
     { id: "a", result: "0x0" },
     { id: null, error: { code: -32600 } },
   ]);
+});
+
+test.each(["9007199254740993", "-18446744073709551615", "1e999", "0.1000000000000000000001", '"1"', "null"])(
+  "the ID %s comes back unchanged, also in a refusal",
+  async (id) => {
+    const { rpc } = await createTestServer();
+    const request = `{"note":"\\"id\\":5","jsonrpc":"2.0","method":"eth_blockNumber","params":[],"id":${id}}`;
+    expect(await rpc().handle(request)).toBe(`{"jsonrpc":"2.0","id":${id},"result":"0x0"}`);
+    const refusal = `{"jsonrpc":"2.0","id":${id},"error":{"code":-32005,"message":"busy"}}`;
+    expect(refuseAll(`[${request},${request}]`, overLimit("busy"))).toBe(`[${refusal},${refusal}]`);
+  },
+);
+
+test("a large ID is found beside the longest string of escapes", async () => {
+  const { rpc } = await createTestServer();
+  const note = JSON.stringify('"'.repeat(limits.REQUEST_BYTES_MAX / 2 - 100));
+  expect(await rpc().handle(`{"note":${note},"jsonrpc":"2.0","method":"eth_accounts","id":1e30}`)).toContain("1e30");
+});
+
+test("a refusal answers no notification, and keeps the errors of malformed requests", () => {
+  const refuse = (text: string) => refuseAll(text, overLimit("busy"));
+  const notification = JSON.stringify({ jsonrpc: "2.0", method: "eth_chainId" });
+  expect([refuse(notification), refuse(`[${notification}]`)]).toEqual(["", ""]);
+  expect(JSON.parse(refuse("{"))).toMatchObject({ id: null, error: { code: -32700 } });
+  expect(JSON.parse(refuse(`[${notification},7]`))).toMatchObject([{ id: null, error: { code: -32600 } }]);
+});
+
+test.each<[string, unknown[], string]>([
+  ["eth_getLogs", [{ fromBlock: "0x0", toBlock: "0x2" }], "beyond current head block"],
+  ["eth_getLogs", [{ fromBlock: "0x2", toBlock: "0x2" }], "beyond current head block"],
+  ["eth_getLogs", [{ fromBlock: "0x3" }], "invalid block range"],
+  ["eth_getLogs", [{ toBlock: "0x0" }], "invalid block range"],
+  ["eth_getBlockByNumber", [null, false], "invalid argument block"],
+  ["eth_getBlockByNumber", ["0x9", "yes"], "fullTransactions"],
+  ["eth_getBlockReceipts", [], "invalid argument block"],
+  ["eth_feeHistory", ["0x1"], "invalid argument block"],
+  ["eth_uninstallFilter", [], "filter ID"],
+  ["eth_call", [{ chainId: "0x1" }], "chainId does not match"],
+  ["eth_call", [{ blobs: ["0x00"] }], "blobs are not supported"],
+  ["eth_estimateGas", [{ maxFeePerGas: "0x1", maxPriorityFeePerGas: "0x2" }], "higher than max fee"],
+])("%s with %j fails with: %s", async (method, params, text) => {
+  const { call } = await setUp();
+  await expect(call(method, ...params)).rejects.toThrow(text);
+});
+
+test.each<[string, unknown[], unknown]>([
+  ["eth_getLogs", [{ fromBlock: "0x2" }], []],
+  ["eth_getStorageAt", [STORE, "0x"], pad("0x00")],
+  ["eth_getBlockByNumber", ["0xfffffffffffffff", false], null],
+  ["eth_feeHistory", ["0x0", "latest", []], { oldestBlock: "0x0", baseFeePerGas: [], gasUsedRatio: [] }],
+])("%s with %j returns %j", async (method, params, result) => {
+  const { call } = await setUp();
+  expect(await call(method, ...params)).toEqual(result);
 });
 
 test("no malformed parameter causes an internal error", async () => {
@@ -207,6 +264,15 @@ test("filters report each change once, are limited in number, and expire", async
   expect(await call("eth_newBlockFilter")).toMatch(/^0x/);
 });
 
+test("a filter that has lost pending transactions says so, and then goes on", async () => {
+  const { methods, onAccepted } = createFilters((await createTestServer()).chain);
+  const id = methods.eth_newPendingTransactionFilter?.([]);
+  const hashes = Array.from({ length: limits.FILTER_HASHES_MAX + 2 }, (_, at) => toHex(at));
+  for (const hash of hashes) onAccepted(hash);
+  expect(() => methods.eth_getFilterChanges?.([id])).toThrow("lost its 2 oldest");
+  expect(methods.eth_getFilterChanges?.([id])).toEqual(hashes.slice(2));
+});
+
 test("a connection gets notifications until it unsubscribes or closes", async () => {
   const { rpc, order, send, chain } = await setUp();
   const received: unknown[] = [];
@@ -216,6 +282,7 @@ test("a connection gets notifications until it unsubscribes or closes", async ()
   const pending = (await ask("eth_subscribe", "newPendingTransactions")).result;
   const heads = (await ask("eth_subscribe", "newHeads")).result;
   const logs = (await ask("eth_subscribe", "logs", { address: STORE })).result;
+  await ask("eth_subscribe", "logs", { fromBlock: "0x9" });
   const hash = await send(await signSet(1, 2n));
   order();
   expect(received.splice(0)).toMatchObject([
@@ -226,7 +293,7 @@ test("a connection gets notifications until it unsubscribes or closes", async ()
   await ask("eth_unsubscribe", heads);
   order([await signSet(2, 3n)]);
   expect(received.splice(0)).toMatchObject([{ subscription: logs }]);
-  for (let count = 2; count < limits.CONNECTION_SUBSCRIPTIONS_MAX; count++) await ask("eth_subscribe", "newHeads");
+  for (let count = 3; count < limits.CONNECTION_SUBSCRIPTIONS_MAX; count++) await ask("eth_subscribe", "newHeads");
   expect(await ask("eth_subscribe", "newHeads")).toMatchObject({ error: { code: -32005 } });
   connection.close();
   order([await signSet(3, 4n)]);

@@ -79,7 +79,8 @@ function parseTopic(chain: EvmChain, name: unknown, options: unknown): Topic {
       return { ofBlock: (block) => [formatHeader(block)] };
     case "logs": {
       const query = parseLogQuery(chain, options ?? {});
-      return { ofBlock: (block) => logsIn(block, query) };
+      const isInRange = ({ number }: EvmBlock) => number >= (query.from ?? 0) && number <= (query.to ?? number);
+      return { ofBlock: (block) => (isInRange(block) ? logsIn(block, query) : []) };
     }
     case "newPendingTransactions": {
       const full = parseFlag(options, "fullTransactions");

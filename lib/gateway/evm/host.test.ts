@@ -38,7 +38,13 @@ test("a request that offers HTTP/2 still reaches the router", async () => {
 test("an archive that starts at an anchor gives each request of a batch an error", async () => {
   const { table } = await serve(2);
   const error = { code: -32_002, message: expect.stringContaining("starts at height 2") };
-  expect(JSON.parse(await table.evm.handle('[{"id":1},{"id":"b"}]'))).toMatchObject([
+  expect(
+    JSON.parse(
+      await table.evm.handle(
+        JSON.stringify([1, undefined, "b"].map((id) => ({ jsonrpc: "2.0", id, method: "eth_chainId" }))),
+      ),
+    ),
+  ).toMatchObject([
     { id: 1, error },
     { id: "b", error },
   ]);

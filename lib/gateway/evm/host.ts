@@ -4,12 +4,13 @@
  */
 import { join } from "node:path";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import { refuseAll } from "@/lib/evm/rpc/envelope";
+import { overLimit, unavailable } from "@/lib/evm/rpc/errors";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import type { Capacity, Runner } from "./capacity";
 import type { HostedTable } from "./hostedTable";
 import type { WorkerPlan } from "./messages";
 import { type Ending, startThread, type Thread } from "./thread";
-import { errorsFor } from "./unavailable";
 
 export interface EvmHost {
   /** Does nothing if the table has no `evm`, or the worker is running, waits for its restart or finds no free place. */
@@ -99,22 +100,24 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
 async function handle(state: State, text: string, socket: number | null): Promise<string> {
   const { chains } = state.capacity;
   if (chains === 0)
-    return errorsFor(text, "unavailable", "this gateway runs no Ethereum chains, because GATEWAY_EVM_CHAINS is 0");
+    return refuseAll(text, unavailable("this gateway runs no Ethereum chains, because GATEWAY_EVM_CHAINS is 0"));
   if (state.openRequests >= OPEN_REQUESTS_MAX)
-    return errorsFor(text, "limit", `the table has ${OPEN_REQUESTS_MAX} open requests; try again later`);
+    return refuseAll(text, overLimit(`the table has ${OPEN_REQUESTS_MAX} open requests; try again later`));
   const first = state.table.archive?.first ?? 1;
   if (first > 1)
-    return errorsFor(
+    return refuseAll(
       text,
-      "unavailable",
-      `the Ethereum chain needs every block of the table, but this gateway's archive starts at height ${first}; use another gateway`,
+      unavailable(
+        `the Ethereum chain needs every block of the table, but this gateway's archive starts at height ${first}; use another gateway`,
+      ),
     );
   state.usedMs = performance.now();
   if (start(state, true) === "no-place")
-    return errorsFor(
+    return refuseAll(
       text,
-      "limit",
-      `this gateway already runs its maximum of ${chains} Ethereum chains (GATEWAY_EVM_CHAINS); try again later`,
+      overLimit(
+        `this gateway already runs its maximum of ${chains} Ethereum chains (GATEWAY_EVM_CHAINS); try again later`,
+      ),
     );
   const { thread } = state;
   state.openRequests++;
@@ -125,8 +128,8 @@ async function handle(state: State, text: string, socket: number | null): Promis
   if (response === null) await nextTurn();
   state.openRequests--;
   if (response !== null) return response;
-  if (state.exceeded !== null) return errorsFor(text, "limit", state.exceeded);
-  return errorsFor(text, "unavailable", "the Ethereum chain is starting or catching up; try again later");
+  if (state.exceeded !== null) return refuseAll(text, overLimit(state.exceeded));
+  return refuseAll(text, unavailable("the Ethereum chain is starting or catching up; try again later"));
 }
 
 function start(state: State, isRequested = false): "no-place" | undefined {

@@ -2,8 +2,9 @@
 import type { IncomingMessage } from "node:http";
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { err, ok, type Result } from "@/lib/base/result";
+import { refuseAll } from "@/lib/evm/rpc/envelope";
+import { overLimit } from "@/lib/evm/rpc/errors";
 import type { EvmHost } from "@/lib/gateway/evm/host";
-import { errorsFor } from "@/lib/gateway/evm/unavailable";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { RPC_COST, rpcTableIn } from "@/lib/network/server/gatewayDoor";
 import { type AppDeps, admit } from "./admission";
@@ -75,7 +76,7 @@ export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Rep
   if (!body.ok) return problemReply(body.error);
   const request = new TextDecoder().decode(body.value);
   const response = await reached.value.evm.handle(request);
-  const text = hold(exchange, response.length) ? response : errorsFor(request, "limit", NO_ROOM);
+  const text = hold(exchange, response.length) ? response : refuseAll(request, overLimit(NO_ROOM));
   const length = String(Buffer.byteLength(text));
   return { status: 200, headers: { "content-type": "application/json", "content-length": length, ...UNCACHED }, text };
 }

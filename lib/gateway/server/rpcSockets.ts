@@ -3,8 +3,9 @@ import { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { err } from "@/lib/base/result";
+import { refuseAll } from "@/lib/evm/rpc/envelope";
+import { overLimit } from "@/lib/evm/rpc/errors";
 import type { EvmHost } from "@/lib/gateway/evm/host";
-import { errorsFor } from "@/lib/gateway/evm/unavailable";
 import type { ApiRefusal } from "@/lib/gateway/problems";
 import { refuseSocket } from "@/lib/network/server/front/forwardSocket";
 import { isRpcUpgrade, RPC_COST } from "@/lib/network/server/gatewayDoor";
@@ -79,9 +80,9 @@ function serve({ limits }: AppDeps, client: WebSocket, { caller, evm }: { caller
 
   async function answer(text: string): Promise<string> {
     const tooMuch = charge();
-    if (tooMuch !== undefined) return errorsFor(text, "limit", tooMuch.detail);
+    if (tooMuch !== undefined) return refuseAll(text, overLimit(tooMuch.detail));
     const lease = submissions.tryTake(clientOf(caller), REQUEST_BYTES + text.length);
-    if (lease === null) return errorsFor(text, "limit", "too many open requests; send fewer requests in parallel");
+    if (lease === null) return refuseAll(text, overLimit("too many open requests; send fewer requests in parallel"));
     return connection.handle(text).finally(() => lease.release());
   }
 

@@ -124,7 +124,6 @@ export const otherRequests = (head: number): Request[] => [
     ["eth_getBlockReceipts", tag],
     ["eth_feeHistory", 5, tag, []],
   ]),
-  ["eth_feeHistory", "0x0", "latest", []],
   ["eth_getBalance", FROM, quantity(head + 1)],
   ["eth_getBalance", FROM, { blockHash: UNKNOWN }],
   ["eth_getBlockByHash", UNKNOWN, true],
@@ -135,6 +134,10 @@ export const otherRequests = (head: number): Request[] => [
   ["eth_getLogs", {}],
   ["eth_getLogs", { blockHash: UNKNOWN }],
   ["eth_getLogs", { fromBlock: "0x2", toBlock: "0x1" }],
+  ["eth_getLogs", { fromBlock: "0x2", toBlock: quantity(head + 1) }],
+  ["eth_getLogs", { fromBlock: quantity(head + 2) }],
+  ["eth_getLogs", { toBlock: "0x1" }],
+  ["eth_getStorageAt", at("store"), "0x", "latest"],
   ["eth_getFilterChanges", "0x1"],
 ];
 
