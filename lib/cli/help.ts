@@ -12,6 +12,7 @@ export const SUMMARIES = {
   genesis: "Writes the genesis file of a table with known validators.",
   seats: "Lists and changes the validator set through a running validator.",
   gateway: "Runs the HTTP API of a table: transaction submission, blocks and proofs.",
+  backup: "Copies the data folder of a gateway, also while the gateway runs.",
   submit: "Submits each line of standard input to a table as a transaction.",
   follow: "Prints a table's transactions as they become final.",
   verify: "Verifies a transaction's receipt or proof file, normally without a server.",

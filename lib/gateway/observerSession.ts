@@ -39,6 +39,7 @@ export async function openObserverSession(
     warn,
     name: "gateway",
     watch: true,
+    allowsBackup: true,
     inOrder: true,
     linksWithAll: true,
   });

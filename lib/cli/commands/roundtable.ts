@@ -16,6 +16,7 @@ const COMMANDS = {
   genesis: () => import("./genesis"),
   seats: () => import("./seats"),
   gateway: () => import("./gateway"),
+  backup: () => import("./backup"),
   submit: () => import("./submit"),
   follow: () => import("./follow"),
   verify: () => import("./verify"),

@@ -140,9 +140,9 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
     log("warn", "The HTTP API for programs is disabled because the package @roamhq/wrtc is not installed.");
 
   await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM"), shellEnded()]);
-  void gateway?.end();
+  const ended = gateway?.end();
   stop();
-  await pages.close();
+  await Promise.all([pages.close(), ended]);
 }
 
 function giveUp(reason: string): number {

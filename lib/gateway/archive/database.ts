@@ -7,6 +7,7 @@ import { type ColumnDataType, CompiledQuery, Kysely, type SqliteDatabase, Sqlite
 import Sqlite from "libsql";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Result } from "@/lib/base/result";
+import { closeWhole } from "@/lib/gateway/closeWhole";
 import { codeIn, messageIn } from "@/lib/network/server/shared/faults";
 import { DatabaseFault, type DatabaseHealth, type Trouble } from "@/lib/network/server/shared/health";
 import {
@@ -188,7 +189,7 @@ function withFaults(file: Sqlite.Database, onFault: (fault: DatabaseFault) => vo
   return {
     close() {
       prepared.clear();
-      file.close();
+      closeWhole(file);
     },
     get inTransaction() {
       return file.inTransaction === true;

@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import Sqlite from "libsql";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Storage, StorageTable } from "@/lib/evm/chain/types";
+import { closeWhole } from "@/lib/gateway/closeWhole";
 import { makeFile, makeFolder } from "@/lib/validator/headless/privateFiles";
 
 const SETTINGS = ["busy_timeout = 2000", "journal_mode = WAL", "cache_size = -32768", "fullfsync = ON"];
@@ -68,7 +69,7 @@ export function openSqliteStorage(path: string, onUnreadable?: (fault: unknown) 
         throw fault;
       }
     },
-    close: () => void database.close(),
+    close: () => closeWhole(database),
   };
 }
 

@@ -11,7 +11,7 @@ import type { Seats } from "@/lib/validator/worker/seats";
 import { acquireLock } from "./fileLock";
 import { importFolder } from "./folders/importFolder";
 import { FILE_MODE, makeFolder, makePrivate } from "./privateFiles";
-import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "./seats/sqliteSeat";
+import { createSqliteSeat, openSqliteSeat, type SqliteOptions, type SqliteStore } from "./seats/sqliteSeat";
 
 export interface SeatFolder {
   readonly seats: Seats;
@@ -24,7 +24,7 @@ export interface SeatFolder {
  * Opens the folder, and takes over seats that earlier versions kept in folders of their own.
  * @throws StorageError `blocked` while another process uses it, `quota`, `failed`; errors of the file system
  */
-export async function openFolder(path: string): Promise<SeatFolder> {
+export async function openFolder(path: string, options: SqliteOptions = {}): Promise<SeatFolder> {
   const root = resolve(path);
   makeFolder(root);
   const lock = await acquireLock(join(root, "lock"));
@@ -38,7 +38,7 @@ export async function openFolder(path: string): Promise<SeatFolder> {
   const open = new Map<string, SqliteStore>();
   let isReleased = false;
   return {
-    seats: createSeats(root, open, () => isReleased),
+    seats: createSeats(root, open, () => isReleased, options),
     memory: createMemory(join(root, "memory.json")),
     async release() {
       isReleased = true;
@@ -67,7 +67,12 @@ function tighten(root: string): void {
 }
 
 /** Names a seat after its room and key. The lock of the data folder covers all seats. */
-function createSeats(root: string, open: Map<string, SqliteStore>, isReleased: () => boolean): Seats {
+function createSeats(
+  root: string,
+  open: Map<string, SqliteStore>,
+  isReleased: () => boolean,
+  options: SqliteOptions,
+): Seats {
   /** A validator that waits for a store may outlive its session. */
   const refuseReleased = (): void => {
     if (isReleased()) throw new StorageError("lost", "the folder was released");
@@ -94,12 +99,12 @@ function createSeats(root: string, open: Map<string, SqliteStore>, isReleased: (
       // Waits for the writes under way.
       await open.get(name)?.closed();
       refuseReleased();
-      return keep(name, await openSqliteSeat(`${name}.db`));
+      return keep(name, await openSqliteSeat(`${name}.db`, options));
     },
     async create(identity, publicKey) {
       refuseReleased();
       const name = nameOf(identity.roomCode, publicKey);
-      return keep(name, await createSqliteSeat(`${name}.db`, identity));
+      return keep(name, await createSqliteSeat(`${name}.db`, identity, options));
     },
     retire: async (name) => open.get(name)?.retire(),
     hold: async () => () => {},

@@ -30,6 +30,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly fetch?: typeof globalThis.fetch | undefined;
   /** The data folder; made if it is missing. */
   readonly folder: string;
+  /** Lets another process copy the store of an observer that never takes a seat. */
+  readonly allowsBackup?: boolean;
   readonly name: string;
   /** Never take a seat. */
   readonly watch: boolean;
@@ -137,7 +139,7 @@ function isNewcomer({ identity, genesis, standIn = false }: HeadlessOptions): bo
 }
 
 async function enterAs(options: HeadlessOptions): Promise<Result<SeatFolder, string>> {
-  const opened = await enter(options.folder);
+  const opened = await enter(options);
   if (!opened.ok) return opened;
   const bound = withKeyFile(opened.value, options);
   if (!bound.ok) await opened.value.release();
@@ -148,13 +150,14 @@ async function enterAs(options: HeadlessOptions): Promise<Result<SeatFolder, str
 const ENDING_MS = 3_000;
 const LOOK_MS = 200;
 
-async function enter(path: string, untilMs = Date.now() + ENDING_MS): Promise<Result<SeatFolder, string>> {
+async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS): Promise<Result<SeatFolder, string>> {
+  const { folder: path, allowsBackup } = options;
   try {
-    return ok(await openFolder(path));
+    return ok(await openFolder(path, { allowsBackup }));
   } catch (fault) {
     if (fault instanceof StorageError && fault.code === "blocked" && Date.now() < untilMs) {
       await new Promise((look) => setTimeout(look, LOOK_MS));
-      return enter(path, untilMs);
+      return enter(options, untilMs);
     }
     if (fault instanceof StorageError && fault.code === "blocked") {
       const why = fault.message.replace(/^blocked: /, "");

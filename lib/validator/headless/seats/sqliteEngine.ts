@@ -57,18 +57,33 @@ const SCHEMA = `create table if not exists seat.records (
 
 const WITHIN = "where tbl = ? and key >= ? and key < ?";
 
+export interface EngineOptions {
+  /** The file is full at so many pages of 4 KiB; left out, when the disk is. For tests. */
+  readonly pagesMax?: number | undefined;
+  /** Other processes may read the file meanwhile. Only for a gateway's observer, which has no votes. */
+  readonly allowsBackup?: boolean | undefined;
+}
+
 /**
  * Opens the file, or makes it.
- * @param pagesMax the file is full at so many; left out, when the disk is
  * @throws StorageError `blocked` while it is open elsewhere, `quota`, `failed`
  */
-export async function openSqliteEngine(path: string, pagesMax?: number): Promise<SqliteEngine> {
+export async function openSqliteEngine(
+  path: string,
+  { pagesMax, allowsBackup }: EngineOptions = {},
+): Promise<SqliteEngine> {
   const database: Connection = new Sqlite(":memory:", {});
   try {
-    // SQLite would create the file readable by all users. Its log gets the mode of the file.
-    makeFile(path);
     for (const setting of BEFORE_ATTACH) await database.exec(`pragma ${setting}`);
-    await database.exec(`attach '${path.replaceAll("'", "''")}' as seat`);
+    if (allowsBackup) {
+      // The lock on a second file keeps other engines out instead.
+      await attach(database, `${path}-guard`, "guard");
+      await database.exec(
+        "pragma guard.journal_mode = OFF; pragma guard.user_version = 0; pragma locking_mode = NORMAL",
+      );
+      await database.exec("pragma guard.locking_mode = EXCLUSIVE");
+    }
+    await attach(database, path, "seat");
     await refuseLaterFormat(database);
     for (const setting of SETTINGS) await database.exec(`pragma seat.${setting}`);
     if (pagesMax !== undefined) await database.exec(`pragma seat.max_page_count = ${pagesMax}`);
@@ -79,6 +94,12 @@ export async function openSqliteEngine(path: string, pagesMax?: number): Promise
     await detach(database).catch(() => undefined);
     throw explain(fault);
   }
+}
+
+function attach(database: Connection, path: string, name: string): Promise<void> {
+  // SQLite would create the file readable by all users. Its log gets the mode of the file.
+  makeFile(path);
+  return database.exec(`attach '${path.replaceAll("'", "''")}' as ${name}`);
 }
 
 async function refuseLaterFormat(database: Connection): Promise<void> {
@@ -211,6 +232,8 @@ async function detach(database: Connection): Promise<void> {
   try {
     await database.exec("detach seat");
   } finally {
+    // Most engines have no guard.
+    await database.exec("detach guard").catch(() => undefined);
     database.close();
   }
 }

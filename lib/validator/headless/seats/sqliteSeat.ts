@@ -16,13 +16,10 @@ import { only } from "@/lib/validator/storage/keys";
 import { open, put } from "@/lib/validator/storage/records";
 import { type Identity, StorageError } from "@/lib/validator/storage/store";
 import { birthOf, type IdentityRecord, identityRecord, recordOf } from "./identityRecord";
-import { explain, openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
+import { type EngineOptions, explain, openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
 import { isWalDamaged } from "./walDamage";
 
-export interface SqliteOptions extends DurableOptions {
-  /** The file is full at so many pages of 4 KiB; for tests. */
-  readonly pagesMax?: number;
-}
+export type SqliteOptions = DurableOptions & EngineOptions;
 
 export interface SqliteStore extends DurableStore {
   /** Resolves when the file of a closed store can be opened again. */
@@ -53,7 +50,7 @@ export async function openSqliteSeat(path: string, options: SqliteOptions = {}):
   // SQLite discards a damaged log, also if the write below fails. So a file of its own keeps the fact until then.
   const notice = `${path}-damaged`;
   if (isWalDamaged(`${path}-wal`)) await createDurably(notice);
-  const engine = await openSqliteEngine(path, options.pagesMax);
+  const engine = await openSqliteEngine(path, options);
   try {
     if (existsSync(notice)) {
       await engine.write(["marks"], "strict", async () => ({ changes: [FLOOR_LOST], value: undefined }));

@@ -1,0 +1,85 @@
+/**
+ * Copies a gateway's data folder, also while the gateway runs. The copy is a data folder itself. It includes the observers'
+ * stores, because an observer with an empty store may join at an anchor above the archive's last block.
+ */
+import { randomUUID } from "node:crypto";
+import { existsSync, readdirSync } from "node:fs";
+import { open, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import Sqlite from "libsql";
+import { fileFault } from "@/lib/base/fileFault";
+import { err, ok, type Result } from "@/lib/base/result";
+import { FILE_MODE, makeFile, makeFolder } from "@/lib/validator/headless/privateFiles";
+import { syncFolder } from "@/lib/validator/headless/syncFolder";
+import { tablesIn } from "./tableFolder";
+
+/** The files of a table's folder that are replaced whole, so that a plain copy is consistent. */
+const NOTES = ["sealed", "halted", "memory.json", "peers.json"];
+/** A gateway locks readers out only while it opens or closes a file. */
+const BUSY_MS = 5_000;
+
+/**
+ * Resolves to the names of the tables in the copy. The copy gets its name only when it is complete and on the disk.
+ * @param target a folder that does not exist yet
+ */
+export async function backUp(folder: string, target: string): Promise<Result<readonly string[], string>> {
+  if (existsSync(target)) return err(`${target} already exists, and is not overwritten`);
+  const draft = `${resolve(target)}.${randomUUID()}.partial`;
+  let current = folder;
+  try {
+    // Only a gateway writes this note, so a validator's folder with its votes is never taken for a table's folder.
+    const tables = tablesIn(folder).filter((name) => existsSync(join(folder, name, "sealed")));
+    if (tables.length === 0) return err(notOfGateway(folder));
+    current = target;
+    for (const name of tables) makeFolder(join(draft, name));
+    for (const file of filesOf(folder, tables)) {
+      current = file;
+      await copy(join(folder, file), join(draft, file));
+    }
+    current = target;
+    for (const name of [...tables, ""]) await syncFolder(join(draft, name));
+    await rename(draft, target);
+    await syncFolder(dirname(draft));
+    return ok(tables);
+  } catch (fault) {
+    // The first fault is the one to report.
+    await rm(draft, { recursive: true, force: true }).catch(() => undefined);
+    return err(`${current}: ${fileFault(fault)}`);
+  }
+}
+
+const notOfGateway = (folder: string): string =>
+  `${folder} holds no table of a gateway. The web server's gateway uses .data/gateway/<port>. A validator's folder must never be backed up`;
+
+/** Derived data comes first: the Ethereum chains follow the archive, and the archive follows the observers. */
+function filesOf(folder: string, tables: readonly string[]): readonly string[] {
+  const inTables = (isWanted: (name: string) => boolean): string[] =>
+    tables.flatMap((table) =>
+      readdirSync(join(folder, table))
+        .filter(isWanted)
+        .map((name) => join(table, name)),
+    );
+  return [
+    ...inTables((name) => /^evm-\w+\.db$/.test(name)),
+    ...["archive.db"].filter((name) => existsSync(join(folder, name))),
+    ...inTables((name) => /^[0-9A-Z]{8}-\w+\.db$/.test(name) || NOTES.includes(name)),
+  ];
+}
+
+async function copy(from: string, to: string): Promise<void> {
+  if (from.endsWith(".db")) snapshot(from, to);
+  else await writeFile(to, await readFile(from), { mode: FILE_MODE });
+  const file = await open(to, "r+");
+  await file.sync().finally(() => file.close());
+}
+
+/** Reads one consistent state, including the write-ahead log, and blocks no writer. */
+function snapshot(from: string, to: string): void {
+  makeFile(to);
+  const database = new Sqlite(from);
+  try {
+    database.exec(`pragma busy_timeout = ${BUSY_MS}; vacuum into '${to.replaceAll("'", "''")}'`);
+  } finally {
+    database.close();
+  }
+}
