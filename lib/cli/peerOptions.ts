@@ -25,9 +25,9 @@ export const WEBRTC_VARIABLE = [
 ] as const;
 
 /** Whether the environment turns WebRTC off. */
-export function readTcpOnly({ ROUNDTABLE_WEBRTC: given = "" }: NodeJS.ProcessEnv): Result<boolean, string> {
-  const value = given.trim();
-  return ["", "0", "1"].includes(value) ? ok(value === "0") : err(`got ROUNDTABLE_WEBRTC ${given}, want 0 or 1`);
+export function readTcpOnly(env: NodeJS.ProcessEnv): Result<boolean, string> {
+  const value = env.ROUNDTABLE_WEBRTC?.trim() ?? "";
+  return ["", "0", "1"].includes(value) ? ok(value === "0") : err(`got ROUNDTABLE_WEBRTC ${value}, want 0 or 1`);
 }
 
 type Name = keyof typeof COUNT_MAX;
