@@ -1,6 +1,5 @@
 /** The page's account: the only code that signs with its key. */
 import type { Hex } from "ox/Hex";
-import { getSignPayload as messagePayload } from "ox/PersonalMessage";
 import { sign } from "ox/Secp256k1";
 import { toHex } from "ox/Signature";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
@@ -26,8 +25,8 @@ export interface Account {
    * @param sendSealed takes the signed transaction instead of the node's pool, and resolves to its hash
    */
   send(request: TransactionRequest, sendSealed?: (raw: Hex) => Promise<Hex>): Promise<Hex>;
-  /** EIP-191 */
-  signMessage(message: Hex): Hex;
+  /** Signs the hash of a message (EIP-191) or of typed data (EIP-712). */
+  signHash(payload: Hex): Hex;
 }
 
 interface Key {
@@ -46,7 +45,7 @@ export function createAccount(node: Requester, key: Key, awaitTurn: (isSealed: b
         await awaitTurn(sendSealed !== undefined);
         return signAndSend(node, key, request, sendSealed);
       }),
-    signMessage: (message) => toHex(sign({ payload: messagePayload(message), privateKey: key.privateKey })),
+    signHash: (payload) => toHex(sign({ payload, privateKey: key.privateKey })),
   };
 }
 

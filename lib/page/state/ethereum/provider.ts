@@ -16,7 +16,15 @@ export class ProviderError extends Error {
 }
 
 /** From EIP-1193 and EIP-1474. */
-export const PROVIDER_CODES = { disconnected: 4900, unavailable: -32002, invalidRequest: -32600 } as const;
+export const PROVIDER_CODES = {
+  unsupported: 4200,
+  disconnected: 4900,
+  unavailable: -32002,
+  invalidRequest: -32600,
+} as const;
+
+/** EIP-1193 has its own error for the methods of a wallet that a provider lacks. */
+const WALLET_METHOD = /^(wallet_|personal_|eth_(sign|sendTransaction|decrypt|getEncryptionPublicKey))/;
 
 export interface Provider {
   readonly provider: EthereumProvider;
@@ -41,6 +49,11 @@ export function createProvider(chainId: number, send: (text: string, method: str
       if (method === "eth_chainId") return chain;
       if (method === "eth_accounts" || method === "eth_requestAccounts") return [...(signer?.accounts ?? [])];
       if (signer !== null && Object.hasOwn(signer.methods, method)) return signer.methods[method]?.(params);
+      if (WALLET_METHOD.test(method))
+        throw new ProviderError(
+          PROVIDER_CODES.unsupported,
+          `the page's wallet does not support ${method.slice(0, 100)}`,
+        );
       const { result, error } = JSON.parse(await send(requestText(method, params), method));
       if (error !== undefined) throw new ProviderError(error.code, error.message, error.data);
       return result;

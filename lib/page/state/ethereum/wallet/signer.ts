@@ -1,9 +1,11 @@
 /** The methods of a wallet, which the page's provider answers with the page's account. No method asks the user first. */
 import { fromString, type Hex } from "ox/Hex";
+import { getSignPayload as messageHash } from "ox/PersonalMessage";
+import { getSignPayload as typedDataHash } from "ox/TypedData";
 import * as z from "zod/mini";
 import type { Account } from "@/lib/page/state/ethereum/account";
 import type { Signer } from "@/lib/page/state/ethereum/node";
-import { ProviderError } from "@/lib/page/state/ethereum/provider";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
 import { addressField, hexField, quantityField } from "./answers";
 
 const optional = <T>(field: z.ZodMiniType<T>) =>
@@ -30,23 +32,36 @@ const transactionSchema = z.object({
   accessList: z.optional(z.tuple([])),
 });
 
+const typedDataSchema = z.object({
+  types: z.record(z.string(), z.array(z.object({ name: z.string(), type: z.string() }))),
+  primaryType: z.string(),
+  domain: z._default(z.looseObject({ chainId: z.optional(z.coerce.number()) }), {}),
+  message: z._default(z.looseObject({}), {}),
+});
+
 const INVALID_PARAMS = -32602;
 /** EIP-1193 */
 const UNAUTHORIZED = 4100;
+/** Wallets answer `wallet_switchEthereumChain` (EIP-3326) with this code, and clients then try to add the chain. */
+const UNKNOWN_CHAIN = 4902;
 
 export function signerOf(account: Account, chainId: number): Signer {
   function requireOwn(address: Hex | undefined): void {
     if (address !== undefined && address.toLowerCase() !== account.address.toLowerCase())
       throw new ProviderError(UNAUTHORIZED, `got the account ${address}, want ${account.address}`);
   }
+  function requireChain(given: bigint | number | undefined, code: number): null {
+    if (given === undefined || Number(given) === chainId) return null;
+    throw new ProviderError(code, `got chainId ${given}, want ${chainId}`);
+  }
+  const chainIn = (params: unknown) => read(z.object({ chainId: quantityField }), listOf(params)[0], "chain").chainId;
   return {
     accounts: [account.address],
     methods: {
       async eth_sendTransaction(params) {
         const asked = read(transactionSchema, listOf(params)[0], "transaction");
         requireOwn(asked.from);
-        if (asked.chainId !== undefined && asked.chainId !== BigInt(chainId))
-          throw new ProviderError(INVALID_PARAMS, `got chainId ${asked.chainId}, want ${chainId}`);
+        requireChain(asked.chainId, INVALID_PARAMS);
         const { input = asked.data, maxFeePerGas = asked.gasPrice } = asked;
         return account.send({ ...asked, data: input, maxFeePerGas });
       },
@@ -54,10 +69,34 @@ export function signerOf(account: Account, chainId: number): Signer {
         const [given, address] = listOf(params);
         const message = read(z.string(), given, "message");
         requireOwn(read(addressField, address, "address"));
-        return account.signMessage(hexField.safeParse(message).data ?? fromString(message));
+        return account.signHash(messageHash(hexField.safeParse(message).data ?? fromString(message)));
       },
+      async eth_signTypedData_v4(params) {
+        const [address, given] = listOf(params);
+        requireOwn(read(addressField, address, "address"));
+        const json = typeof given === "string" ? ofTypedData(() => JSON.parse(given, refuseRounded)) : given;
+        const typed = read(typedDataSchema, json, "typed data");
+        requireChain(typed.domain.chainId, INVALID_PARAMS);
+        return account.signHash(ofTypedData(() => typedDataHash(typed)));
+      },
+      wallet_switchEthereumChain: async (params) => requireChain(chainIn(params), UNKNOWN_CHAIN),
+      wallet_addEthereumChain: async (params) => requireChain(chainIn(params), PROVIDER_CODES.unsupported),
     },
   };
+}
+
+function ofTypedData<T>(step: () => T): T {
+  try {
+    return step();
+  } catch (fault) {
+    throw new ProviderError(INVALID_PARAMS, `invalid typed data: ${fault instanceof Error ? fault.message : fault}`);
+  }
+}
+
+/** The account must not sign another amount than the one that the JSON text has. */
+function refuseRounded(name: string, value: unknown): unknown {
+  if (typeof value !== "number" || Number.isSafeInteger(value)) return value;
+  throw new Error(`${name} must be an integer below 2^53, or a string`);
 }
 
 const listOf = (params: unknown): readonly unknown[] => (Array.isArray(params) ? params : []);

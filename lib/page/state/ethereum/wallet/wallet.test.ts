@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { BrowserProvider, verifyTypedData } from "ethers";
 import solc from "solc";
 import { createWalletClient, custom, pad, parseEther, toEventSelector, verifyMessage } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -191,6 +192,46 @@ test("viem signs and sends through the page's provider, which refuses another ac
   await expect(send({ from: BOB })).rejects.toMatchObject({ code: 4100 });
   for (const fields of [{ chainId: "0x1" }, { value: 1 }, { authorizationList: [] }])
     await expect(send(fields)).rejects.toMatchObject({ code: -32602 });
+});
+
+test("the page's provider signs typed data for viem and ethers, and knows one chain", async () => {
+  const { wallet, server, chainId } = await fundedWallet();
+  const { provider, setSigner } = createProvider(chainId, (text) => server.rpc().handle(text));
+  setSigner(signerOf(wallet.account, chainId));
+  const client = createWalletClient({ transport: custom(provider) });
+  const { address } = wallet.account;
+  const fields = (...list: string[]) =>
+    list.map((field) => ({ type: field.split(" ")[0] ?? "", name: field.split(" ")[1] ?? "" }));
+  const types = {
+    Order: fields("Leg[] legs", "string note", "bytes data"),
+    Leg: fields("address to", "uint256 amount", "int8 step"),
+  };
+  const domain = { name: "Pool", version: "1", chainId, verifyingContract: BOB } as const;
+  const message = { legs: [{ to: BOB, amount: 2n ** 200n + 1n, step: -5 }], note: "0x41 Grüße", data: "0x0102" };
+  const typed = { types, domain, primaryType: "Order", message } as const;
+  const signature = await client.signTypedData({ account: address, ...typed });
+  expect(verifyTypedData(domain, types, message, signature)).toBe(address);
+  expect(await (await new BrowserProvider(provider).getSigner()).signTypedData(domain, types, message)).toBe(signature);
+
+  const codeOf = (method: string, ...params: unknown[]) =>
+    provider.request({ method, params }).catch(({ code }) => code);
+  const text = (changes: object) =>
+    JSON.stringify({ types: { Move: fields("uint64 to") }, primaryType: "Move", message: { to: 1 }, ...changes });
+  expect(await codeOf("eth_signTypedData_v4", address, text({}))).toMatch(/^0x/);
+  expect(await codeOf("eth_signTypedData_v4", BOB, text({}))).toBe(4100);
+  for (const changes of [
+    { domain: { chainId: "0x1" } },
+    { primaryType: "Other" },
+    { message: {} },
+    { message: { to: 2 ** 60 } },
+    { message: { to: "-1" } },
+  ])
+    expect(await codeOf("eth_signTypedData_v4", address, text(changes))).toBe(-32602);
+  expect(await codeOf("eth_signTypedData_v4", address, "{")).toBe(-32602);
+  await client.switchChain({ id: chainId });
+  expect(await codeOf("wallet_switchEthereumChain", { chainId: "0x1" })).toBe(4902);
+  for (const method of ["wallet_addEthereumChain", "wallet_watchAsset", "eth_sign", "eth_signTransaction"])
+    expect(await codeOf(method, { chainId: "0x1" })).toBe(4200);
 });
 
 test.each([
