@@ -1,17 +1,19 @@
 "use client";
 /** The chain's RPC URL and ID, and a button that gives both to an installed wallet. */
 import { Wallet } from "lucide-react";
-import { useState } from "react";
+import { type FormEvent, useState } from "react";
 import { Row, Rows } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { Input } from "@/components/ui/field";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { addChain, type ExternalWallet, obstacleOf } from "@/lib/page/state/ethereum/wallet/externalWallets";
 import { useWalletOffer } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { Card, Copyable } from "./card";
 
 export function WalletCard({ node }: { readonly node: EthereumNode }) {
-  const { chain, gateway, wallets } = useWalletOffer(node);
+  const [key, setKey] = useState("");
+  const { chain, gateway, wallets } = useWalletOffer(node, key);
   const [outcome, setOutcome] = useState({ isRefused: false, text: "" });
   const obstacle = obstacleOf(chain, gateway, wallets.length);
   async function add(wallet: ExternalWallet): Promise<void> {
@@ -28,6 +30,7 @@ export function WalletCard({ node }: { readonly node: EthereumNode }) {
           <Copyable text={chain.rpcUrls[0]} what="the RPC URL" />
         </Row>
       </Rows>
+      {(gateway?.type === "needs-key" || key !== "") && <KeyForm onSubmit={setKey} />}
       <div className="mt-auto flex flex-wrap items-center gap-x-3 gap-y-2">
         {obstacle === null &&
           wallets.map((wallet) => (
@@ -41,5 +44,30 @@ export function WalletCard({ node }: { readonly node: EthereumNode }) {
         </p>
       </div>
     </Card>
+  );
+}
+
+function KeyForm({ onSubmit }: { readonly onSubmit: (key: string) => void }) {
+  const [text, setText] = useState("");
+  function submit(event: FormEvent): void {
+    event.preventDefault();
+    onSubmit(text.trim());
+  }
+  return (
+    <form onSubmit={submit} className="flex items-center gap-2">
+      <Input
+        aria-label="API key"
+        placeholder="API key"
+        value={text}
+        onChange={({ target }) => setText(target.value)}
+        autoComplete="off"
+        autoCapitalize="off"
+        spellCheck={false}
+        className="min-w-0 font-mono text-sm"
+      />
+      <Button type="submit" size="sm" className="shrink-0">
+        Use key
+      </Button>
+    </form>
   );
 }

@@ -5,6 +5,7 @@ import type { Metrics } from "@/lib/gateway/metrics";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import type { Tables } from "@/lib/gateway/tables";
+import { rpcTableIn } from "@/lib/network/server/gatewayDoor";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { Caller, Limits, RequestHead } from "./limits";
 import { siteRefusal } from "./sites";
@@ -26,10 +27,15 @@ export function admit({ limits, settings }: AppDeps, request: RequestHead, cost 
   if (!caller.ok) return caller;
   const tooMuch = limits.charge(caller.value, cost);
   if (tooMuch !== undefined) return err(tooMuch);
-  return request.method === "POST" && settings.writesNeedKey && caller.value.key === null ? err(NO_KEY) : caller;
+  if (request.method !== "POST" || !settings.writesNeedKey || caller.value.key !== null) return caller;
+  return err(rpcTableIn(request.url ?? "") === null ? NO_KEY : NO_RPC_KEY);
 }
 
 const NO_KEY = refuse("unauthorized", "submitting requires an API key: send it as Authorization: Bearer <key>");
+const NO_RPC_KEY = refuse(
+  "unauthorized",
+  "JSON-RPC requires an API key: add ?key=<key> to the URL, or send Authorization: Bearer <key>",
+);
 
 /** Reports what an endpoint has thrown, and returns the refusal for its client. */
 export function faultRefusal({ report }: AppDeps, fault: unknown): ApiRefusal {

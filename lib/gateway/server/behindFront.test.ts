@@ -80,6 +80,9 @@ test("each client's address has limits of its own, and nobody can claim another'
   expect((await ask("192.0.2.2")).status).toBe(200);
   expect((await ask("192.0.2.3", { "x-roundtable-client": "guess 192.0.2.9" })).status).toBe(429);
   expect((await ask("192.0.2.1", { authorization: `Bearer ${KEY}` })).status).toBe(200);
+  const rpc = `${at}/tables/${gateway.table.room}/rpc?key=${KEY}`;
+  const withKey = await fetch(rpc, { method: "POST", headers: { "x-forwarded-for": "192.0.2.3" }, body: "{}" });
+  expect(await withKey.json()).toMatchObject({ detail: expect.stringContaining("no parameter evm") });
 });
 
 test("without a gateway the web server says so, and delivers pages", async () => {

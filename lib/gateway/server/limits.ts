@@ -95,7 +95,7 @@ export function createLimits(
     memory,
     readerOf(context) {
       const request = headOf(context);
-      const key = holderOf({ keys }, credentialOf(request.headers));
+      const key = holderOf({ keys }, credentialOf(request));
       const response = connectionOf(context)?.outgoing;
       return {
         client: clientOf({ address: addressOf(request), key }),
@@ -106,7 +106,7 @@ export function createLimits(
     },
     callerOf(request) {
       const address = addressOf(request);
-      const credential = credentialOf(request.headers);
+      const credential = credentialOf(request);
       const key = holderOf({ keys }, credential);
       // A gateway without keys takes a token for one that was meant for a proxy.
       if (credential !== undefined && key === null && keys.size > 0)

@@ -80,6 +80,24 @@ test("API_WRITE=keys applies to requests and to WebSockets", async () => {
   expect(JSON.parse(String((await once(socket, "message"))[0]))).toMatchObject({ result: "0x0" });
 });
 
+test("a client that can set only a URL gives its key there, and no refusal repeats it", async () => {
+  const { url } = await serve({ writesNeedKey: true, keys: new Map([["se+cr/et=", "app"]]) });
+  for (const key of ["se+cr/et=", encodeURIComponent("se+cr/et=")]) {
+    const response = await fetch(`${url}?key=${key}`, { method: "POST", body: NUMBER });
+    expect(await response.json()).toMatchObject({ result: "0x0" });
+    await connect(`${url}?key=${key}`);
+  }
+  await expect(connect(`${url}?key=secret`)).rejects.toThrow("401");
+  for (const [address, status] of [
+    [`${url}?key=se+cr`, 401],
+    [`${url}?key=se+cr/et=&other=1`, 400],
+    [`${url.replace(/rpc$/, "transactions")}?key=se+cr/et=`, 401],
+  ] as const) {
+    const response = await fetch(address, { method: "POST", body: NUMBER });
+    expect([response.status, await response.text()]).toEqual([status, expect.not.stringMatching(/se.{1,3}cr/)]);
+  }
+});
+
 test("a large response needs room in its client's memory", async () => {
   const { url, limits } = await serve();
   // Reverts with 64 KiB.

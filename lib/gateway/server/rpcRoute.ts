@@ -20,7 +20,10 @@ export const RPC_PATH = "/tables/:table/rpc";
 /** Several transactions of 128 KiB in hexadecimal. */
 export const RPC_BYTES_MAX = 1024 * 1024;
 
-const parameters = z.strictObject({ table: tableParam });
+const parameters = z.strictObject({
+  table: tableParam,
+  key: z.string().optional().describe("An API key, for a client that can set only a URL, such as a wallet."),
+});
 
 export function describeRpcRoute(app: OpenAPIHono): void {
   const message = z.looseObject({ jsonrpc: z.literal("2.0") });

@@ -132,7 +132,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   // The gateway checks bodies itself, and adds CORS headers to its refusals.
   const fault = hostFault(request) ?? (isForPrograms || !hasBody(request) ? undefined : encodingFault(headers));
   // A request with a valid API key is rate-limited by the gateway, which allows more per key than per address.
-  if (fault === undefined && isForPrograms && front.hub.gateway?.knows(credentialOf(headers)))
+  if (fault === undefined && isForPrograms && front.hub.gateway?.knows(credentialOf(request)))
     return toGateway(front.hub, address, request, response);
   // The gateway also enforces its own limits on body size.
   const contentLength = isForPrograms ? undefined : headers["content-length"];

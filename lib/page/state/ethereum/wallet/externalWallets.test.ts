@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { walletChain } from "@/lib/page/selectors/walletChain";
-import { type ExternalWallet, obstacleOf, watchWallets } from "./externalWallets";
+import { type ExternalWallet, obstacleOf, probeGateway, watchWallets, withKey } from "./externalWallets";
 
 const provider = () => ({ request: async () => null });
 
@@ -16,6 +16,19 @@ test("window.ethereum is offered until a wallet announces itself, and the page's
     [{ id: "injected", name: "your wallet", provider: injected }],
     [{ id: "1", name: "Fox", provider: announced }],
   ]);
+});
+
+test("a gateway that requires a key is offered to wallets with the key in its URL", async () => {
+  const chain = walletChain({ origin: "https://table.example", code: "7QK4MZ2X", networkId: "ab", chainId: 1 });
+  const gateway = async (url: unknown) =>
+    new URL(String(url)).searchParams.get("key") === "a+b&c"
+      ? Response.json({ result: "0x1" })
+      : new Response(null, { status: 401 });
+  const obstacleWith = async (key: string) =>
+    obstacleOf(withKey(chain, key), await probeGateway(gateway, withKey(chain, key)), 1);
+  expect(await obstacleWith("")).toContain("requires an API key");
+  expect(await obstacleWith("wrong")).toContain("does not know this API key");
+  expect(await obstacleWith("a+b&c")).toBeNull();
 });
 
 test.each([

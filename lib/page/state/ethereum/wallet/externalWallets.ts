@@ -61,6 +61,8 @@ export type Gateway =
   | { readonly type: "serving" }
   /** The table is not open to programs, or the server has no gateway. */
   | { readonly type: "absent" }
+  /** The gateway requires an API key, and the URL has no valid one. */
+  | { readonly type: "needs-key" }
   | { readonly type: "failing"; readonly reason: string };
 
 /** A gateway holds a request for up to 10 s while its chain starts. */
@@ -72,6 +74,11 @@ const answerSchema = z.object({
   /** Of an HTTP problem. */
   detail: z.optional(z.string()),
 });
+
+/** A wallet can set only a URL, so an API key goes there. */
+export function withKey(chain: WalletChain, key: string): WalletChain {
+  return key === "" ? chain : { ...chain, rpcUrls: [`${chain.rpcUrls[0]}?key=${encodeURIComponent(key)}`] };
+}
 
 /** Asks the RPC URL for its chain ID, as a wallet does. Nothing else tells a page whether a gateway serves its table. */
 export async function probeGateway(
@@ -86,6 +93,7 @@ export async function probeGateway(
       signal: AbortSignal.timeout(PROBE_MS),
     });
     if (response.status === 404) return { type: "absent" };
+    if (response.status === 401) return { type: "needs-key" };
     const { result, error, detail } = answerSchema.parse(await response.json());
     if (result === chainId) return { type: "serving" };
     return { type: "failing", reason: error?.message ?? detail ?? `got chain ID ${result}, want ${chainId}` };
@@ -99,6 +107,10 @@ export function obstacleOf({ rpcUrls }: WalletChain, gateway: Gateway | null, wa
   if (gateway === null) return "Asking the gateway …";
   if (gateway.type === "absent")
     return "No gateway serves this table, so this URL does not answer. To use a wallet, start a table with “Open to programs”.";
+  if (gateway.type === "needs-key")
+    return rpcUrls[0].includes("?key=")
+      ? "The gateway does not know this API key."
+      : "This gateway requires an API key. Ask the server's operator for one.";
   if (gateway.type === "failing") return `The gateway does not serve this chain at present: ${gateway.reason}.`;
   if (!isWalletUrl(rpcUrls[0]))
     return "Wallets accept only an https or localhost URL. Programs such as viem and Foundry can use this one.";

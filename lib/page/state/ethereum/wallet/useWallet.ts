@@ -6,7 +6,7 @@ import { type WalletChain, walletChain } from "@/lib/page/selectors/walletChain"
 import type { EthereumNode, EthereumState } from "@/lib/page/state/ethereum/node";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { failureOf } from "./answers";
-import { type ExternalWallet, type Gateway, probeGateway, watchWallets } from "./externalWallets";
+import { type ExternalWallet, type Gateway, probeGateway, watchWallets, withKey } from "./externalWallets";
 import { refusalWords } from "./payment";
 import type { Wallet, WalletState } from "./wallet";
 
@@ -59,13 +59,14 @@ export interface WalletOffer {
 
 const PROBE_AGAIN_MS = 5_000;
 
-export function useWalletOffer(node: EthereumNode): WalletOffer {
+/** @param key an API key for the gateway, or "" */
+export function useWalletOffer(node: EthereumNode, key: string): WalletOffer {
   const { roomCode: code } = useTab();
   const networkId = useTabState((state) => state.networkId ?? code);
   const { chainId } = node.store.getState();
   const chain = useMemo(
-    () => walletChain({ origin: window.location.origin, code, networkId, chainId }),
-    [code, networkId, chainId],
+    () => withKey(walletChain({ origin: window.location.origin, code, networkId, chainId }), key),
+    [code, networkId, chainId, key],
   );
   const [gateway, setGateway] = useState<Gateway | null>(null);
   const [wallets, setWallets] = useState<readonly ExternalWallet[]>([]);
@@ -79,6 +80,7 @@ export function useWalletOffer(node: EthereumNode): WalletOffer {
       setGateway(found);
       if (found.type === "failing") timer = setTimeout(probe, PROBE_AGAIN_MS);
     }
+    setGateway(null);
     void probe();
     return () => {
       isStopped = true;
