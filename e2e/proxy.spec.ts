@@ -1,7 +1,11 @@
 /** Tabs, the SDK and the commands through a real nginx with the configuration of the manual (nginx.ts). */
-import { writeFileSync } from "node:fs";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
 import { expect } from "@playwright/test";
+import { WebSocket } from "ws";
+import { startEvmDevnet } from "@/lib/cli/devnet/testing/evmDevnet";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
 import { type Actor, createNetwork, expectFinal, expectRole, test } from "./actors";
 import { NGINX, startNginx } from "./nginx";
 import { must, openShell } from "./package/people";
@@ -64,3 +68,26 @@ test(
     }
   },
 );
+
+test("JSON-RPC works through nginx: the largest request, and a WebSocket", { tag: "@long" }, async ({ request }) => {
+  const devnet = startEvmDevnet(["--evm", "--seats", "1"]);
+  try {
+    const direct = new URL((await devnet.ready).rpc);
+    const nginx = await startNginx(direct.port);
+    try {
+      const url = `${nginx.origin}${direct.pathname}`;
+      const asked = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "eth_chainId" });
+      const response = await request.post(url, { data: Buffer.from(asked.padEnd(REQUEST_BYTES_MAX)) });
+      expect(await response.json()).toHaveProperty("result");
+      const socket = new WebSocket(url.replace("http", "ws"), { ca: readFileSync(nginx.certificate) });
+      await once(socket, "open");
+      socket.send(asked);
+      expect(JSON.parse((await once(socket, "message"))[0])).toHaveProperty("result");
+      socket.terminate();
+    } finally {
+      await nginx.stop();
+    }
+  } finally {
+    await devnet.stop();
+  }
+});

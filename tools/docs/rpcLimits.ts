@@ -7,7 +7,7 @@ export const rpcLimitTable = (): string => table(["what", "limit", "when it is e
 const count = (value: number): string => value.toLocaleString("en-US");
 
 const ROWS = [
-  ["request body", `${limits.REQUEST_BYTES_MAX / 2 ** 20} MiB`, "−32600"],
+  ["request body", `${limits.REQUEST_BYTES_MAX / 2 ** 20} MiB`, "HTTP status 413; a WebSocket closes with code 1009"],
   ["requests in a batch", `${count(limits.BATCH_REQUESTS_MAX)}`, "−32600"],
   [
     "response to a request or a batch",

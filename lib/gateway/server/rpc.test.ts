@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import { toHex } from "@/lib/base/bytes";
 import { ACCOUNTS, sign, testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { clientOf, createLimits } from "./limits";
@@ -40,6 +41,18 @@ async function connect(url: string, headers = {}): Promise<WebSocket> {
   onTestFinished(() => socket.terminate());
   return socket;
 }
+
+test("a request can have the documented size, over HTTP and over a WebSocket", async () => {
+  const { url } = await serve();
+  const largest = NUMBER.padEnd(REQUEST_BYTES_MAX);
+  expect(await (await fetch(url, { method: "POST", body: largest })).json()).toHaveProperty("result");
+  expect((await fetch(url, { method: "POST", body: `${largest} ` })).status).toBe(413);
+  const socket = await connect(url);
+  socket.send(largest);
+  expect(JSON.parse((await once(socket, "message"))[0])).toHaveProperty("result");
+  socket.send(`${largest} `);
+  expect((await once(socket, "close"))[0]).toBe(1009);
+});
 
 test("a gateway that is not allowed to run chains starts none, and says so", async () => {
   const shared = await startTestGateway({ GATEWAY_EVM_CHAINS: "0" }, PARAMS);

@@ -4,6 +4,7 @@ import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { err, ok, type Result } from "@/lib/base/result";
 import { refuseAll } from "@/lib/evm/rpc/envelope";
 import { overLimit } from "@/lib/evm/rpc/errors";
+import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
 import type { EvmHost } from "@/lib/gateway/evm/host";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { RPC_COST, rpcTableIn } from "@/lib/network/server/gatewayDoor";
@@ -17,8 +18,6 @@ import { parametersIn, tableParam } from "./parameters";
 import { type Exchange, receiveBody } from "./uploads";
 
 export const RPC_PATH = "/tables/:table/rpc";
-/** Several transactions of 128 KiB in hexadecimal. */
-export const RPC_BYTES_MAX = 1024 * 1024;
 
 const parameters = z.strictObject({
   table: tableParam,
@@ -75,7 +74,7 @@ export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Rep
   const reached = await reachRpc(deps, exchange.request);
   if (!reached.ok) return problemReply(reached.error);
   exchange.client = clientOf(reached.value.caller);
-  const body = await receiveBody(exchange, RPC_BYTES_MAX);
+  const body = await receiveBody(exchange, REQUEST_BYTES_MAX);
   if (!body.ok) return problemReply(body.error);
   const request = new TextDecoder().decode(body.value);
   const response = await reached.value.evm.handle(request);

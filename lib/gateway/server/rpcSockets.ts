@@ -1,29 +1,19 @@
 /** JSON-RPC over WebSocket. A connection counts as a stream, and each message costs as much as a request over HTTP. */
-import { IncomingMessage } from "node:http";
+import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import { err } from "@/lib/base/result";
 import { refuseAll } from "@/lib/evm/rpc/envelope";
 import { overLimit } from "@/lib/evm/rpc/errors";
+import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
 import type { EvmHost } from "@/lib/gateway/evm/host";
 import type { ApiRefusal } from "@/lib/gateway/problems";
 import { refuseSocket } from "@/lib/network/server/front/forwardSocket";
-import { isRpcUpgrade, RPC_COST } from "@/lib/network/server/gatewayDoor";
+import { RPC_COST } from "@/lib/network/server/gatewayDoor";
 import { type AppDeps, faultRefusal } from "./admission";
 import { problemReply } from "./endpoint";
 import { type Caller, clientOf } from "./limits";
-import { RPC_BYTES_MAX, reachRpc } from "./rpcRoute";
-
-/**
- * Node gives every request with an Upgrade header to the server's `upgrade` listener. Some HTTP clients offer HTTP/2 in
- * that header, and their requests must still reach the router.
- */
-export class GatewayRequest extends IncomingMessage {
-  get upgrade(): boolean {
-    return this.method === "CONNECT" || isRpcUpgrade(this);
-  }
-  set upgrade(_offered: boolean) {}
-}
+import { reachRpc } from "./rpcRoute";
 
 /** A client that has not answered a ping after this time is disconnected. */
 const PING_MS = 20_000;
@@ -36,7 +26,7 @@ const REQUEST_BYTES = 16 * 1024;
 const RESTARTING = 1012;
 
 export function createRpcSockets(deps: AppDeps) {
-  const server = new WebSocketServer({ noServer: true, maxPayload: RPC_BYTES_MAX });
+  const server = new WebSocketServer({ noServer: true, maxPayload: REQUEST_BYTES_MAX });
 
   async function upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     socket.on("error", () => socket.destroy());

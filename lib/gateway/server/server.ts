@@ -14,7 +14,7 @@ import type { AppDeps } from "./admission";
 import { createApp } from "./app";
 import { BASE_PATH } from "./endpoint";
 import { RPC_PATH, replyToRpc } from "./rpcRoute";
-import { createRpcSockets, GatewayRequest } from "./rpcSockets";
+import { createRpcSockets } from "./rpcSockets";
 import { targetOf } from "./submitRoutes";
 import { type DirectRoute, serveDirectly, submissionRoute } from "./submitting";
 
@@ -48,7 +48,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     });
   }
   const server = createServer(
-    { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true, IncomingMessage: GatewayRequest },
+    { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
     (request, response) => afterEarlierResponses(request, response, () => respond(request, response)),
   );
   const sockets = createRpcSockets(deps);

@@ -1,6 +1,14 @@
 /** The front over real connections, with our own routes behind it in the place of Next. */
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from "node:http";
+import {
+  Agent,
+  createServer,
+  type IncomingMessage,
+  type Server,
+  type ServerOptions,
+  type ServerResponse,
+  request as send,
+} from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
@@ -141,6 +149,23 @@ async function spend({ passed }: Running, socket: Socket, headers = ""): Promise
     await expect.poll(() => passed.length, { timeout: 10_000 }).toBe(count);
   }
 }
+
+test.each(["h2c", "websocket", "TLS/1.3"])(
+  "an offer to upgrade to %s changes no response, with or without a body",
+  async (upgrade) => {
+    const agent = new Agent({ keepAlive: true, maxSockets: 1 });
+    onTestFinished(() => agent.destroy());
+    const offer = { connection: "Upgrade, HTTP2-Settings", upgrade, "content-type": "application/json" };
+    async function statusOf(path: string, body?: string, framing = {}) {
+      const options = { agent, host: "127.0.0.1", port: front.port, path, method: body ? "POST" : "GET" };
+      const [response] = await once(send({ ...options, headers: { ...offer, ...framing } }).end(body), "response");
+      return response.resume().statusCode;
+    }
+    expect(await statusOf("/api/rooms", '{"seats":4}')).toBe(201);
+    expect(await statusOf("/api/rooms", '{"seats":4}', { "transfer-encoding": "chunked" })).toBe(201);
+    expect(await statusOf("/api/health")).toBe(200);
+  },
+);
 
 describe("the front refuses", () => {
   test.each(RAW_REQUESTS)("$what with $code, and goes on", async ({ bytes, code }) => {

@@ -5,7 +5,7 @@
  * The front serves static files (files.ts) and keep-alives (alive.ts) itself, and proxies gateway requests
  * (forward.ts). All other requests go through a queue that is fair between addresses (lanes.ts).
  */
-import type { IncomingMessage, Server, ServerOptions, ServerResponse } from "node:http";
+import { IncomingMessage, type Server, type ServerOptions, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { err } from "@/lib/base/result";
 import { isForGateway, isRpcUpgrade } from "@/lib/network/server/gatewayDoor";
@@ -31,9 +31,21 @@ import { boundSockets } from "./sockets";
 import { createTransfers, isMomentRead, type Transfers } from "./transfers";
 
 /**
+ * Node gives every request with an Upgrade header to the server's `upgrade` listener. Java's HTTP client and curl offer
+ * HTTP/2 in that header. Their requests get an ordinary response, as RFC 9110 §7.8 allows.
+ */
+class UpgradingOnlyRpc extends IncomingMessage {
+  get upgrade(): boolean {
+    return this.method === "CONNECT" || isRpcUpgrade(this);
+  }
+  set upgrade(_offered: boolean) {}
+}
+
+/**
  * For `createServer`. Browsers send their headers at once; slow headers are typical of attempts to hold connections.
  */
 export const FRONT_OPTIONS: ServerOptions = {
+  IncomingMessage: UpgradingOnlyRpc,
   headersTimeout: 10_000,
   /** Includes the body: 64 KiB over a very slow mobile connection. */
   requestTimeout: 20_000,
@@ -267,7 +279,6 @@ function onHead(response: ServerResponse, run: () => void): void {
 async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   const { request, socket } = handshake;
   const { gateway } = front.hub;
-  if (!isRpcUpgrade(request)) return void socket.destroy();
   socket.on("error", () => socket.destroy());
   const address = identifyClient(front, request);
   const paid = front.gate({ url: request.url ?? "", address, contentLength: undefined });

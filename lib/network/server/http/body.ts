@@ -73,7 +73,7 @@ export function readBody(request: Readable, limit: number): Promise<Result<Uint8
   });
 }
 
-/** When to stop draining a refused body: after four times the largest allowed body, or after a pause in the data. */
+/** When to stop draining a refused body: after three times the largest allowed body, or after a pause in the data. */
 const DISCARD_BYTES_MAX = 16 * 1024 * 1024;
 const DISCARD_PAUSE_MS = 1_000;
 

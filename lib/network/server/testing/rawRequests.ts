@@ -99,7 +99,6 @@ export const RAW_REQUESTS: readonly RawRequest[] = [
     bytes: sized("seats=4").replace("application/json", "application/x-www-form-urlencoded"),
     code: "malformed",
   },
-  { what: "an upgrade", bytes: get("/", "connection: upgrade\r\nupgrade: websocket\r\n"), code: null },
   { what: "a tunnel", bytes: "CONNECT evil.example:443 HTTP/1.1\r\nhost: evil.example\r\n\r\n", code: null },
 ];
 
