@@ -23,7 +23,11 @@ async function returnAfterWindow({ expect, onTestFinished }: TestContext, keep?:
   await before.close();
 
   const about = { roomCode, networkId: null, origin: site.origin, name: "node", watch: false };
-  const opened = await openHeadless({ ...about, folder: join(site.home, "ada"), ...(keep !== undefined && { keep }) });
+  const opened = await openHeadless({
+    ...about,
+    folder: join(site.home, "ada"),
+    ...(keep !== undefined && { keep: { entries: keep, ageMs: 0 } }),
+  });
   if (!opened.ok) throw new Error(opened.error);
   const { session, api, close } = opened.value;
   onTestFinished(close);

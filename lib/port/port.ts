@@ -26,11 +26,11 @@ import type { View } from "@/lib/trace/view";
 import type { Port } from "./mesh";
 
 /**
- * P22: how much history a validator of a version 3 table keeps: at least this many of the newest log entries, and never
- * fewer than the window. Absent, it keeps everything. A tab passes `recent`, which keeps the window, or `fit`, which keeps
- * everything until storage runs short. On a table with `evm` both keep everything, because Ethereum nodes execute from genesis.
+ * Genesis version 3: how much history a node keeps (P22). Absent, it keeps everything. A pruning node keeps the newest
+ * `entries` of the log, the blocks of the last `ageMs`, and always the window. A tab passes `recent`, which keeps the window,
+ * or `fit`, which prunes only when storage runs short. On a table with `evm` every node keeps everything.
  */
-export type Keep = number | "recent" | "fit";
+export type Keep = { readonly entries: number; readonly ageMs: number } | "recent" | "fit";
 
 /** Page → worker. */
 export type ToNode =

@@ -75,8 +75,8 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     edits: [
       edit(
         "validator/machine/state/sets",
-        "if (height > node.settledHeight) return false;",
-        "if (Math.max(...node.sync.heads.values()) > node.core.tip.height) return false;",
+        "certificate.height <= node.settledHeight &&",
+        "Math.max(...node.sync.heads.values()) <= node.core.tip.height &&",
       ),
     ],
     hunt: "changes",

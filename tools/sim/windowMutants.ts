@@ -64,9 +64,11 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
   inMachine(
     "pruning: reaches into the window",
     "sync/prune",
-    "Math.max(keep, window + Math.ceil(SLACK * window))",
-    "keep",
+    "Math.max(retention.entries, window + Math.ceil(SLACK * window))",
+    "retention.entries",
   ),
+  inMachine("pruning: ignores the minimum age", "sync/prune", "timestampMs - retention.ageMs", "timestampMs"),
+  inMachine("anchor: adopted by a node that keeps everything", "sync/join", "!retention.maySkip || ", ""),
   inMachine("pruning: only once", "sync/prune", "Math.ceil(STEP * window)", "1_000_000 * window"),
   {
     name: "pruning: drops the blocks that change the set",

@@ -9,7 +9,14 @@ test("the archive starts at the observer's anchor, and proves everything from th
   const site = await startSite();
   onTestFinished(site.close);
   const roomCode = await site.room({ params: { dedupWindow: 1_024, maxBlockTxs: 200 } });
-  const about = { roomCode, networkId: null, origin: site.origin, name: "ada", watch: false, keep: 0 };
+  const about = {
+    roomCode,
+    networkId: null,
+    origin: site.origin,
+    name: "ada",
+    watch: false,
+    keep: { entries: 0, ageMs: 0 },
+  };
   const opened = await openHeadless({ ...about, folder: join(site.home, "ada") });
   if (!opened.ok) throw new Error(opened.error);
   const { session, api, close } = opened.value;

@@ -29,7 +29,11 @@ test("a backup that is more than a window old restores the blocks that the valid
   const table = `/tables/${roomCode}`;
   const lost = await site.gateway();
   const about = { roomCode, networkId: null, origin: site.origin, name: "node", watch: false };
-  const opened = await openHeadless({ ...about, folder: join(site.home, "ada"), keep: 3 * WINDOW });
+  const opened = await openHeadless({
+    ...about,
+    folder: join(site.home, "ada"),
+    keep: { entries: 3, ageMs: 0 } * WINDOW,
+  });
   if (!opened.ok) throw new Error(opened.error);
   const ada = opened.value;
   onTestFinished(ada.close);

@@ -43,6 +43,8 @@ export function lineOf(event: HeadlessEvent): string {
       return event.blocks === 0
         ? "all older blocks are downloaded"
         : `${countOf(event.blocks, "older block")} left to download`;
+    case "history":
+      return `the stored history starts at block ${event.first}`;
     case "accepted":
       return `accepted ${short(event.id)}${event.duplicate ? " (duplicate)" : ""}`;
     case "refused":

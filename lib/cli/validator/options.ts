@@ -10,6 +10,7 @@ import { SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
+import { KEEP_OPTIONS, readKeep } from "./keep";
 import { KNOWN_OPTIONS, readKnownTable } from "./known";
 import { MONITOR_VARIABLES } from "./monitorAddress";
 
@@ -21,13 +22,7 @@ const OPTIONS = {
   name: { type: "text", what: "name shown to other participants (default: the host name)", default: "" },
   watch: { type: "flag", what: "join as an observer and never take a seat" },
   ...PEER_OPTIONS,
-  keep: {
-    type: "integer",
-    what: "prune all but this many of the newest log entries, and never the deduplication window; 0 keeps everything",
-    min: 0,
-    max: 1e12,
-    default: 0,
-  },
+  ...KEEP_OPTIONS,
   stdin: { type: "flag", what: "submit each line of standard input as a transaction" },
   json: { type: "flag", what: "print each event as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
@@ -59,7 +54,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     advertise,
     peer,
     "no-webrtc": noWebRtc,
-    keep,
+    keep: entries,
+    "keep-for": age,
     ...flags
   } = parsed.value;
   if (watch && standIn) return err("got --watch and --stand-in, want at most one of them");
@@ -68,6 +64,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const { query, ...place } = table.value;
   const addresses = readPeerAddresses({ listen, advertise, peer, "no-webrtc": noWebRtc });
   if (!addresses.ok) return addresses;
+  const keep = readKeep(entries, age);
+  if (!keep.ok) return keep;
   const shown = name === "" ? machineName() : tidyName(name);
   const fault = nameFault(shown === "" ? name : shown);
   if (fault !== undefined) return err(`--name: ${fault}`);
@@ -77,7 +75,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     name: shown,
     watch: watch || new URLSearchParams(query).has("watch"),
     addresses: addresses.value,
-    keep: keep === 0 ? undefined : keep,
+    keep: keep.value,
     ...(key !== "" && { keyPath: key }),
     ...(standIn && { standIn }),
     ...flags,

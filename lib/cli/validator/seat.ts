@@ -14,7 +14,7 @@ import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { reportWaits } from "@/lib/validator/headless/waiting";
 import { fillingGap } from "./continuity";
-import { keepWarning } from "./keepWarning";
+import { keepWarning } from "./keep";
 import type { Monitor } from "./monitor";
 import { readMonitorAddress } from "./monitorAddress";
 import type { Wanted } from "./options";
@@ -46,8 +46,7 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     monitor?.count(event);
     void gap(event);
     if (event.event === "failed") end(1);
-    const warning =
-      event.event === "sealed" && keepWarning(wanted.keep, headless?.session.store.getState().record?.genesis.params);
+    const warning = keepWarning(event, wanted.keep, headless?.session.store.getState().record?.genesis.params);
     if (warning) take(warning);
   }
 

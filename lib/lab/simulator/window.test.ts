@@ -15,7 +15,13 @@ const played = createWorld(1, {
   ...calmDials(2, unboundedParams({ ...PRESETS.fast, awayMs: 0, dedupWindow: WINDOW })),
   observers: 1,
   chaosMs: 5_000,
-  window: { ...present(windowsOf(1).window, "the dials"), keep: [WINDOW], burstMax: 3, faultEveryMs: 1e9 },
+  window: {
+    ...present(windowsOf(1).window, "the dials"),
+    keep: [WINDOW],
+    keepForMs: 0,
+    burstMax: 3,
+    faultEveryMs: 1e9,
+  },
 });
 play(played);
 

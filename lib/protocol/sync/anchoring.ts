@@ -24,6 +24,8 @@ interface Trial {
   readonly untilMs: number;
   /** The bytes of the transactions that ordinary sync has delivered since then. */
   bytes: number;
+  /** The headers below the checkpoint that the node has read since then (P34). */
+  headers: number;
 }
 
 interface Turn {
@@ -87,6 +89,7 @@ export const hasPruned = ({ prunedBelow }: Anchoring, peer: PeerId, height: Heig
 export function noteProgress(anchoring: Anchoring, { height, logSize }: Position): void {
   const { trial } = anchoring;
   if (trial === null) return;
-  const isFar = height - trial.tip.height >= RANGE_BLOCKS_MAX || logSize - trial.tip.logSize >= OUTLINE_IDS_MAX / 2;
+  const blocks = height - trial.tip.height + trial.headers;
+  const isFar = blocks >= RANGE_BLOCKS_MAX || logSize - trial.tip.logSize >= OUTLINE_IDS_MAX / 2;
   if (isFar || trial.bytes >= RANGE_BYTES / 2 || height >= trial.anchorHeight) anchoring.trial = null;
 }

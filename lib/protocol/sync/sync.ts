@@ -37,7 +37,7 @@ export interface Sync extends Reach, Coverage {
   lacked: Height;
   /** Expected response time of each peer in milliseconds; the quickest free peer is asked first. */
   readonly paces: Map<PeerId, number>;
-  /** The highest final height that a peer has proven with a certificate. */
+  /** The highest final height that a peer has proven with a certificate, or that the checkpoint names. */
   goal: Height;
   /** The number of validator set changes since the certificate of `goal` was verified. */
   goalAge: number;
@@ -78,7 +78,7 @@ export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER })
   empty: new Map(),
   lacked: 0,
   paces: new Map(),
-  goal: 0,
+  goal: reach.landmark,
   goalAge: 0,
   timeoutMs: TIMEOUT_MIN_MS,
   newest: null,
@@ -92,12 +92,13 @@ export function noteHead(sync: Sync, peer: PeerId, height: Height): void {
 
 /**
  * P34: the validator set has changed. After `changesMax` changes the certificate of the goal may be by former validators
- * and faulty ones alone, so the goal is dropped until a peer proves it again. True if it was above the tip.
+ * and faulty ones alone, so the goal is dropped until a peer proves it again. True if that has lowered the goal.
  */
 export function ageGoal(sync: Sync, changesMax: number, tipHeight: Height, changes = 1): boolean {
   sync.goalAge += changes;
-  if (sync.goalAge < changesMax || sync.goal <= tipHeight) return false;
-  sync.goal = tipHeight;
+  const certain = Math.max(tipHeight, sync.landmark);
+  if (sync.goalAge < changesMax || sync.goal <= certain) return false;
+  sync.goal = certain;
   return true;
 }
 

@@ -103,6 +103,9 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
       start: draw(1) === 0 ? null : { head: certified(), block, edge: [sampleBytes(draw, 64)] },
     };
   },
+  wantHeaders: (draw) => ({ type: "wantHeaders", from: draw(1_000), count: draw(2_048) }),
+  headers: (draw) => ({ type: "headers", from: 7, headers: [sampleHeader(draw)], prunedBelow: draw(9) }),
+  level: (draw) => ({ type: "level", level: draw(9) }),
 };
 
 /** Two proposals, or a nullify and a finality vote. */
@@ -133,6 +136,11 @@ describe.each(kinds)("P26: a message of kind %s", (kind) => {
   test("has a place in the queues of the mesh", () => {
     expect(["control", "votes", "blocks", "sync"]).toContain(priorityOf(KINDS[kind](seededDraw(1), SEATS)));
   });
+});
+
+test("P26: a level has the bytes of an empty range from height 0, which older releases drop", () => {
+  const range = { type: "range", from: 0, blocks: [], prunedBelow: 1 } as const;
+  expect(wire.encode({ type: "level", level: 1 })).toEqual(wire.encode(range));
 });
 
 describe("P26: hostile bytes", () => {

@@ -34,6 +34,7 @@ import {
   ANCHOR_STEPS_MAX,
   EDGE_TILE_BYTES_MAX,
   EDGE_TILES_MAX,
+  HEADERS_MAX,
   IDS_PER_MESSAGE_MAX,
   MESSAGE_BYTES_MAX,
   OUTLINE_IDS_MAX,
@@ -43,6 +44,7 @@ import type {
   AnchorStart,
   BlockMessage,
   CertifiedHeader,
+  Level,
   LobbyMessage,
   RangeBlock,
   TransactionMessage,
@@ -66,27 +68,38 @@ export const wireOf = (table: ChainConfig): Wire => createWire(isChanging(table)
 /** The codec for signer maps of n seats. */
 export function createWire(n: number): Wire {
   const parts = certificateParts(n);
-  const message = union<WireMessage>({
+  const message = union<Encoded>({
     ...consensusMembers(parts),
     hello: [16, struct<LobbyMessage>({ type: literal("hello"), sealed: nullable(sealedRecordPart) })],
     ...transactionMembers,
     ...blockMembers(parts),
     ...seatMembers,
   });
-  const envelope = codec(
-    "message",
-    struct<{ version: number; message: WireMessage }>({ version: versionPart, message }),
-  );
+  const envelope = codec("message", struct<{ version: number; message: Encoded }>({ version: versionPart, message }));
   return {
-    encode: (message) => envelope.encode({ version: WIRE_VERSION, message }),
+    encode: (message) => envelope.encode({ version: WIRE_VERSION, message: toEncoded(message) }),
     decode(bytes) {
       if (bytes.length > MESSAGE_BYTES_MAX)
         return err(reject("oversize", `got ${bytes.length} bytes, want at most ${MESSAGE_BYTES_MAX}`));
       const decoded = envelope.decode(bytes);
-      return decoded.ok ? { ok: true, value: decoded.value.message } : decoded;
+      return decoded.ok ? { ok: true, value: fromEncoded(decoded.value.message) } : decoded;
     },
   };
 }
+
+/**
+ * A `level` has the encoding of an empty range from height 0. Older releases drop a range that they have not requested, but
+ * treat an unknown tag as a fault.
+ */
+type Encoded = Exclude<WireMessage, Level>;
+
+const toEncoded = (message: WireMessage): Encoded =>
+  message.type === "level" ? { type: "range", from: 0, blocks: [], prunedBelow: message.level } : message;
+
+const fromEncoded = (message: Encoded): WireMessage =>
+  message.type === "range" && message.from === 0 && message.blocks.length === 0
+    ? { type: "level", level: message.prunedBelow }
+    : message;
 
 const versionPart: Part<number> = refine(u8, (version) =>
   version === WIRE_VERSION ? undefined : `got wire version ${version}, want ${WIRE_VERSION}`,
@@ -155,6 +168,19 @@ const blockMembers = ({ finality }: CertificateParts) => {
             edge: listUpTo(EDGE_TILES_MAX, bytesUpTo(EDGE_TILE_BYTES_MAX)),
           }),
         ),
+      }),
+    ],
+    wantHeaders: [
+      55,
+      struct<Member<BlockMessage, "wantHeaders">>({ type: literal("wantHeaders"), from: u64, count: u32 }),
+    ],
+    headers: [
+      56,
+      struct<Member<BlockMessage, "headers">>({
+        type: literal("headers"),
+        from: u64,
+        headers: listUpTo(HEADERS_MAX, headerPart),
+        prunedBelow: u64,
       }),
     ],
   } as const;

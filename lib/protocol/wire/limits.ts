@@ -21,6 +21,8 @@ export const REQUEST_BLOCKS_MAX = 2 ** 32 - 1;
 export const RANGE_BYTES = 1.5 * MIB;
 /** Transaction ids in one outline: 1 MiB. With the heights of their blocks and one whole block it fits into a message. */
 export const OUTLINE_IDS_MAX = 32 * KIB;
+/** Headers in one response to `wantHeaders`: about 600 KiB. */
+export const HEADERS_MAX = 2_048;
 /** Validator set changes in one response to `wantAnchor`: about 1 MiB with 64 seats. */
 export const ANCHOR_STEPS_MAX = 64;
 /** Merkle tiles in one anchor: one for each tier of the largest log. */
@@ -29,3 +31,9 @@ export const EDGE_TILES_MAX = 7;
 export const EDGE_TILE_BYTES_MAX = 11 * KIB;
 /** Transactions up to this size are sent to the other seats unasked; larger ones are announced. */
 export const PUSHED_TX_BYTES_MAX = KIB;
+
+/**
+ * The level that a peer must have announced before it gets a message that older releases cannot decode. A peer that has
+ * announced no level has level 0.
+ */
+export const WIRE_LEVEL = { headers: 1, own: 1 } as const;

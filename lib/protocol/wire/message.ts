@@ -15,13 +15,19 @@ import type { SeatMessage } from "@/lib/protocol/chain/seatChange";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
-export type WireMessage = ConsensusMessage | LobbyMessage | TransactionMessage | BlockMessage | SeatMessage;
+export type WireMessage = ConsensusMessage | LobbyMessage | Level | TransactionMessage | BlockMessage | SeatMessage;
 
 /**
  * The first message on every link: the signed genesis of the sender (P25). A hello without a genesis is a greeting: the
  * sender names and reads predecessors (P19).
  */
 export type LobbyMessage = { readonly type: "hello"; readonly sealed: SignedGenesis | null };
+
+/** Tells a peer which of the newer messages the sender can decode (`WIRE_LEVEL`). */
+export interface Level {
+  readonly type: "level";
+  readonly level: number;
+}
 
 export type TransactionMessage =
   /** The sender has these transactions; the receiver requests what it lacks. */
@@ -60,7 +66,20 @@ export type BlockMessage =
   | Outline
   /** Genesis version 3: requests an anchor whose log has at least `logSizeMin` entries. */
   | { readonly type: "wantAnchor"; readonly from: Height; readonly logSizeMin: number }
-  | Anchor;
+  | Anchor
+  /** Requests the headers of `count` blocks from height `from` on (P34). */
+  | { readonly type: "wantHeaders"; readonly from: Height; readonly count: number }
+  | Headers;
+
+/** The response to `wantHeaders`: as many consecutive headers as the sender has, ending with the last requested one. */
+export interface Headers {
+  readonly type: "headers";
+  /** The `from` of the request. */
+  readonly from: Height;
+  readonly headers: readonly Header[];
+  /** The sender has pruned the blocks below this height; 0 if it has pruned none. */
+  readonly prunedBelow: Height;
+}
 
 /** Consecutive final blocks, the first at height `from`. The certificate of the last one proves them all (P22). */
 export interface Range {
@@ -117,6 +136,7 @@ export type Priority = "control" | "votes" | "blocks" | "sync";
 export function priorityOf(message: WireMessage): Priority {
   switch (message.type) {
     case "hello":
+    case "level":
     case "submitter":
       return "control";
     case "commitment":
@@ -140,6 +160,8 @@ export function priorityOf(message: WireMessage): Priority {
     case "outline":
     case "wantAnchor":
     case "anchor":
+    case "wantHeaders":
+    case "headers":
       return "sync";
   }
 }

@@ -60,6 +60,8 @@ export type HeadlessEvent =
   | { readonly event: "disk-full" | "disk-room" }
   /** So many blocks before the newest ones are still to come, which no vote depends on; 0 when all are here. */
   | { readonly event: "blocks-missing"; readonly blocks: number }
+  /** The validator has dropped or skipped the blocks before this height. */
+  | { readonly event: "history"; readonly first: Height }
   /** A line of --stdin is durable here, or was refused. */
   | { readonly event: "accepted"; readonly id: TxId; readonly duplicate: boolean }
   | { readonly event: "refused"; readonly code: string; readonly detail: string; readonly payload: string }
@@ -98,6 +100,7 @@ const REPORTED = [
   "accused",
   "storage",
   "missing",
+  "kept",
   "pruned",
   "expired",
   "unsendable",
@@ -171,6 +174,8 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
       return { event: event.full ? "disk-full" : "disk-room" };
     case "pruned":
       return { event: "warning", code: "pruned", detail: prunedDetail(event.firstKept) };
+    case "kept":
+      return { event: "history", first: event.height };
     case "missing":
       return { event: "blocks-missing", blocks: event.blocks };
     case "expired":

@@ -5,6 +5,7 @@
 
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
+import type { Keep } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
@@ -40,7 +41,7 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   /** For an observer: link with every validator, and not just with three peers. */
   readonly linksWithAll?: boolean;
   /** How many of the newest log entries to keep at least; by default all. Ignored with `inOrder` (P22). */
-  readonly keep?: number | undefined;
+  readonly keep?: Extract<Keep, object> | undefined;
   /**
    * The keys of a key file (keys/keyFile.ts). They are used instead of new keys, and never written to the folder. With
    * `watch` they serve only as the submitter key (P19).

@@ -17,15 +17,13 @@ import { changeIdOf, type SeatChange } from "@/lib/protocol/chain/seatChange";
 import { type SignedMessage, sameValue } from "@/lib/protocol/chain/votes";
 import { FUTURE_ROUNDS_MAX, heldCertificate } from "@/lib/protocol/consensus/state";
 import { countedVote } from "@/lib/protocol/consensus/tally";
-import { isAwaited } from "@/lib/protocol/sync/sync";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { isAskedBy } from "@/lib/validator/machine/membership/asks";
 import { ASK_RATE } from "@/lib/validator/machine/state/seatingState";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import { AHEAD_PER_PEER_MAX, type Neighbour, type NodeState } from "@/lib/validator/machine/state/state";
 import { isListed } from "@/lib/validator/machine/state/submitters";
-import { isHistoryResponse } from "@/lib/validator/machine/sync/historyJob";
-import { isAnchorResponse } from "@/lib/validator/machine/sync/join";
+import { isRequested } from "@/lib/validator/machine/sync/messages";
 
 /**
  * What to do with a message:
@@ -56,7 +54,7 @@ const UNKNOWN_PEER = ignore("wrong-network", "got a message before a hello of th
 export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs: number): Admission {
   const peer = node.peers.get(from);
   if (message.type === "hello") return admitHello(node, from, message.sealed);
-  if (peer === undefined || peer.network !== "ours") return UNKNOWN_PEER;
+  if (peer === undefined || (peer.network !== "ours" && message.type !== "level")) return UNKNOWN_PEER;
   switch (message.type) {
     case "commitment":
       return admitSigned(node, from, message, message.commitment);
@@ -84,11 +82,11 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
       return node.blockWants.wants.has(blockIdOf(message.header)) ? "deliver" : UNWANTED;
     case "range":
     case "outline":
-      return isAwaited(node.sync, from, message) || isHistoryResponse(node, from, message) ? "deliver" : UNWANTED;
+    case "anchor":
+    case "headers":
+      return isRequested(node, from, message) ? "deliver" : UNWANTED;
     case "wantAnchor":
       return node.table.params.dedupWindow === undefined ? UNWANTED : "deliver";
-    case "anchor":
-      return isAnchorResponse(node, from, message) ? "deliver" : UNWANTED;
     default:
       return "deliver";
   }

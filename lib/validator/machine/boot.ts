@@ -14,8 +14,9 @@ import { confirm, submitToPool } from "@/lib/protocol/mempool/pool";
 import { restoreAnswering } from "@/lib/validator/machine/mempool/answering";
 import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import { restoreExpired } from "@/lib/validator/machine/mempool/window";
-import type { Context } from "@/lib/validator/machine/state/context";
+import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { KEEP_EVERYTHING, type Retention } from "@/lib/validator/machine/state/joinState";
 import type { Log } from "@/lib/validator/machine/state/log";
 import { createNodeState, type NodeState, proposable } from "@/lib/validator/machine/state/state";
 import type { ChainImage } from "@/lib/validator/records/image";
@@ -40,11 +41,8 @@ export interface Boot {
   readonly inOrder?: boolean;
   /** P19: this observer's proof of its submitter key. */
   readonly submitter?: SubmitterProof | null;
-  /**
-   * Genesis version 3: the node prunes its history, and keeps at least this many log entries. It always keeps a little
-   * more than the deduplication window (P22). Default: null, which keeps everything.
-   */
-  readonly keep?: number | null;
+  /** Genesis version 3: which history the node may drop (P22). Default: none. */
+  readonly retention?: Retention;
   /** True if the node has run before. False only for the first start, directly after the genesis was signed. */
   readonly restarted: boolean;
   /** P36: true if the keys come from a key file, and so may outlive the store. */
@@ -72,7 +70,7 @@ export function bootNode(
     checkpoint = null,
     inOrder = false,
     submitter = null,
-    keep = null,
+    retention = KEEP_EVERYTHING,
     restarted,
     isOfKeyFile = false,
   }: Boot,
@@ -102,7 +100,7 @@ export function bootNode(
     table,
   );
   const node = createNodeState(
-    { table, sets, sealed, signingKey, newcomer, checkpoint, kept: image.kept, keep },
+    { table, sets, sealed, signingKey, newcomer, checkpoint, kept: image.kept, retention },
     inOrder,
     restored.state,
     log,
@@ -123,6 +121,7 @@ export function bootNode(
   if (tip !== null) node.recentIds.set(tip.header.height, tip.blockId);
   const context: Context = { node, now, out: [], queue: [] };
   translateAll(context, restored.effects);
+  if (node.ancestry !== null) trace(context, { type: "behind", by: node.sync.goal - node.core.tip.height });
   restoreExpired(context, image.expired ?? []);
   reportUnsendable(context);
   restoreAnswering(context);

@@ -5,15 +5,10 @@
 
 import { unreachable } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
-import { fullBucket } from "@/lib/base/tokenBucket";
-import { seatOf } from "@/lib/protocol/chain/genesis";
-import type { ConsensusMessage, VerifiedMessage } from "@/lib/protocol/chain/messages";
-import type { Status } from "@/lib/protocol/chain/status";
+import type { VerifiedMessage } from "@/lib/protocol/chain/messages";
 import type { Instant } from "@/lib/protocol/consensus/input";
-import { due, FETCH_RETRY_MS, forgetHolder } from "@/lib/protocol/gossip/fetcher";
-import { freeGuestLane } from "@/lib/protocol/mempool/pool";
-import { forgetPeer } from "@/lib/protocol/sync/anchoring";
-import { dropPeer, isSyncing, noteClaim } from "@/lib/protocol/sync/sync";
+import { due, FETCH_RETRY_MS } from "@/lib/protocol/gossip/fetcher";
+import { isSyncing, noteClaim } from "@/lib/protocol/sync/sync";
 import { IDS_PER_MESSAGE_MAX } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import {
@@ -23,7 +18,7 @@ import {
   onRepeatsFound,
 } from "@/lib/validator/machine/blocks/blocks";
 import { onGathered } from "@/lib/validator/machine/blocks/gather";
-import { hear, minds, stayAwake } from "@/lib/validator/machine/membership/absence";
+import { stayAwake } from "@/lib/validator/machine/membership/absence";
 import {
   lookAtAsks,
   onLeave,
@@ -44,16 +39,14 @@ import {
 } from "@/lib/validator/machine/mempool/arrivals";
 import { endHoldIfDue } from "@/lib/validator/machine/mempool/hold";
 import {
-  announceOwn,
   FORWARD_DELAY_MS,
-  greet,
   onFlush,
   onGreeting,
   onRemind,
   scheduleFlush,
   scheduleRemind,
 } from "@/lib/validator/machine/mempool/spreading";
-import { onSubmitterProved, proveSubmitter, reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
+import { onSubmitterProved, reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import {
   answerSubmissions,
   onSubmissionNotWritten,
@@ -72,15 +65,18 @@ import type {
   WritePurpose,
 } from "@/lib/validator/machine/state/effect";
 import { latenessAfter } from "@/lib/validator/machine/state/gatherTime";
-import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
+import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
+import type { NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
-import { notePruned, onRange, onRangeLookedUp, onRangeVerified, pumpSync } from "@/lib/validator/machine/sync/catchUp";
+import { onRangeLookedUp, onRangeVerified, pumpSync } from "@/lib/validator/machine/sync/catchUp";
+import { openAncestry, pumpAncestry } from "@/lib/validator/machine/sync/checkpoint";
 import { onFinal } from "@/lib/validator/machine/sync/finalize";
 import { onHistory, onHistoryTimer, pumpHistory } from "@/lib/validator/machine/sync/history";
-import { isHistoryResponse, onHistoryResponse } from "@/lib/validator/machine/sync/historyJob";
-import { onAnchor, pumpJoin } from "@/lib/validator/machine/sync/join";
+import { pumpJoin } from "@/lib/validator/machine/sync/join";
+import { onSyncMessage } from "@/lib/validator/machine/sync/messages";
 import { keepOnlyWindow, pumpPruning } from "@/lib/validator/machine/sync/prune";
 import { drive, driveSealing } from "./drive";
+import { heardStatus, onHello, onLevel, onNear, onPeerDown, onPeerUp } from "./peers";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
   const context: Context = { node, now, out: [], queue: [] };
@@ -97,6 +93,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   }
   if (table.params.sealedMax) driveSealing(context, input, height);
   if (node.table !== table) reportUnsendable(context);
+  pumpAncestry(context);
   pumpJoin(context);
   pumpSync(context);
   pumpPruning(context);
@@ -112,9 +109,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
 function apply(context: Context, input: NodeInput): void {
   switch (input.type) {
     case "peerUp":
-      context.node.peers.set(input.peer, neighbourOf(context.node, input));
-      greet(context, input.peer);
-      return sendTo(context, [input.peer], { type: "hello", sealed: context.node.sealed });
+      return onPeerUp(context, input);
     case "peerDown":
       return onPeerDown(context, input.peer);
     case "near":
@@ -168,65 +163,13 @@ function apply(context: Context, input: NodeInput): void {
   }
 }
 
-/**
- * Creates the state for a newly connected peer. The peer's seat is looked up by signing key, because the validator set
- * may have changed since the link opened.
- */
-function neighbourOf(
-  { table, peers, seating }: NodeState,
-  { seat, key, session = null }: Extract<NodeInput, { type: "peerUp" }>,
-): Neighbour {
-  const own = key ?? (seat === null ? null : (table.validators[seat]?.signingKey ?? null));
-  // P31: the peer may have returned with an empty store.
-  if (own !== null) seating.voters.delete(own);
-  return {
-    seat: own === null ? null : seatOf(table, own),
-    key: own,
-    session,
-    isSubmitter: false,
-    change: null,
-    guestLane: freeGuestLane(peers.values()),
-    isNear: false,
-    keepsOrder: false,
-    network: "unknown",
-    ahead: [],
-    height: 0,
-    asks: fullBucket(),
-    ownAsks: fullBucket(),
-    lookUps: 0,
-  };
-}
-
-function onPeerDown(context: Context, peer: PeerId): void {
-  const { node } = context;
-  node.peers.delete(peer);
-  node.early.delete(peer);
-  forgetHolder(node.txWants, peer);
-  forgetHolder(node.blockWants, peer);
-  dropPeer(node.sync, peer);
-  forgetPeer(node.joining, peer);
-  node.history.costs.delete(peer);
-  node.wantsChanged = true;
-  minds(node, context.now.monotonicMs);
-  feed(context, { type: "peerDown", peer });
-}
-
-/**
- * Records that the link to a peer has low latency (P35), and tells the consensus core. If the peer's `hello` message
- * has not arrived yet, the core does not know the peer, and `onHello` tells the core later.
- */
-function onNear(context: Context, peer: PeerId): void {
-  const neighbour = context.node.peers.get(peer);
-  if (neighbour === undefined) return;
-  neighbour.isNear = true;
-  if (neighbour.network === "ours") feed(context, { type: "near", peer });
-}
-
 function onMessage(context: Context, from: PeerId, message: WireMessage): void {
   const { node } = context;
   switch (message.type) {
     case "hello":
       return message.sealed === null ? onGreeting(context, from) : onHello(context, from);
+    case "level":
+      return onLevel(node, from, message.level);
     case "announce":
       return onAnnounce(context, from, message.ids);
     case "want":
@@ -243,53 +186,23 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
     case "block":
       return onBlockContent(context, from, message.header, message.txIds);
     case "wantRange":
-      context.out.push({ type: "serveRange", to: from, from: message.from, count: message.count });
-      return;
-    case "wantAnchor":
-      context.out.push({ ...message, type: "serveRange", to: from, tipHeight: node.core.tip.height });
-      return;
-    case "anchor":
-      return onAnchor(context, from, message);
     case "range":
-      notePruned(node, from, message);
-      return (isHistoryResponse(node, from, message) ? onHistoryResponse : onRange)(context, from, message);
     case "outline":
-      return onRange(context, from, message);
+    case "wantAnchor":
+    case "anchor":
+    case "wantHeaders":
+    case "headers":
+      return onSyncMessage(context, from, message);
     case "ask":
     case "approval":
     case "invite":
       return onSeatMessage(context, from, message);
-    case "status":
-      heardStatus(context, from, message.status);
-      return feed(context, { type: "message", from, message: message as VerifiedMessage });
     default:
-      return feed(context, { type: "message", from, message: message as ConsensusMessage as VerifiedMessage });
+      if (message.type === "status") heardStatus(context, from, message.status);
+      // P34: below the checkpoint the node knows only former validators, so their signatures prove nothing.
+      if (!isBelowCheckpoint(node)) feed(context, { type: "message", from, message: message as VerifiedMessage });
+      else if (message.type === "status") noteClaim(node.sync, from, message.status.height - 1);
   }
-}
-
-function heardStatus({ node, now }: Context, from: PeerId, { height }: Status): void {
-  const peer = node.peers.get(from);
-  if (peer === undefined) return;
-  peer.height = height;
-  if (peer.seat !== null) hear(node, peer.seat, now.monotonicMs);
-}
-
-/**
- * Handles a peer's hello. admit.ts has checked that the peer is on this network, so the validator accepts the peer's
- * messages from now on.
- */
-function onHello(context: Context, from: PeerId): void {
-  const peer = context.node.peers.get(from);
-  // Tell the peer again that this node supports ordered transactions (see `greet`). A peer also sends a `hello` when it
-  // restarts while the link stays open, and a restarted peer has forgotten what this node supports.
-  if (peer?.keepsOrder) greet(context, from);
-  proveSubmitter(context, from);
-  if (peer === undefined || peer.network === "ours") return;
-  peer.network = "ours";
-  minds(context.node, context.now.monotonicMs);
-  feed(context, { type: "peerUp", peer: from, seat: peer.seat });
-  if (peer.isNear) feed(context, { type: "near", peer: from });
-  announceOwn(context, [from]);
 }
 
 function onTimer(context: Context, timer: NodeTimer, lateMs: number): void {
@@ -388,7 +301,8 @@ function askAgain(context: Context): void {
 function scheduleRetry({ node, out }: Context): void {
   // The timer also wakes a node that holds submissions, so that the hold ends without any other input.
   const isHolding = node.holdUntilMs !== null && node.submitting.size > 0;
-  const waiting = node.txWants.wants.size > 0 || node.blockWants.wants.size > 0 || isSyncing(node.sync) || isHolding;
+  const isFetching = isSyncing(node.sync) || (openAncestry(node)?.sources.size ?? 0) > 0;
+  const waiting = node.txWants.wants.size > 0 || node.blockWants.wants.size > 0 || isFetching || isHolding;
   if (!waiting || node.retryScheduled) return;
   node.retryScheduled = true;
   out.push({ type: "schedule", timer: { type: "retry" }, delayMs: FETCH_RETRY_MS });

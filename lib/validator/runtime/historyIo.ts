@@ -1,6 +1,7 @@
 /** Performs the store calls and signature checks that the history fetcher requests (machine/sync/history.ts). */
 
 import type { Bytes } from "@/lib/base/bytes";
+import type { Header } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { readNode, tileKey, tileOf, tilesOf } from "@/lib/protocol/merkle/tiles";
 import type { HistoryIo, HistoryResult, Inspected } from "@/lib/validator/machine/state/historyState";
@@ -24,7 +25,8 @@ export function* performHistoryIo(
       case "readMissing":
         return { type: "missingRead", read: io.read, missing: yield* wait(store.missing()) };
       case "findAnchor": {
-        const block = yield* anchorBlock(store, verifier, sets, io, io.logSizeMax);
+        const span = { from: io.from, until: yield* firstAfter(store, io, io.timestampMaxMs) };
+        const block = yield* anchorBlock(store, verifier, sets, span, io.logSizeMax);
         return { type: "anchorFound", header: block?.header ?? null };
       }
       case "survey":
@@ -53,6 +55,32 @@ export function* performHistoryIo(
       : { type: "failed" };
   }
 }
+
+/** Returns a height below which the stored blocks of the span have timestamps of at most `timestampMaxMs`. */
+function* firstAfter(store: BlockStore, { from, until }: Span, timestampMaxMs: number): Procedure<Height> {
+  let [low, high] = [from, until];
+  // Timestamps never decrease. The first probe is the whole span, which ends the search if there is no minimum age.
+  for (let middle = high; low < high; middle = Math.ceil((low + high) / 2)) {
+    const header = yield* lastHeader(store, { from: low, until: middle });
+    if (header === null || header.timestampMs <= timestampMaxMs) low = middle;
+    else high = header.height;
+  }
+  return low;
+}
+
+/** The header of the last stored block of the span. Damaged records are left out, so that they cannot stop pruning. */
+function* lastHeader(store: BlockStore, { from, until }: Span): Procedure<Header | null> {
+  for (let below = until; below > from; below--)
+    try {
+      return (yield* wait(store.lastBlock({ from, until: below }, Number.MAX_SAFE_INTEGER)))?.header ?? null;
+    } catch (fault) {
+      if (!isUnreadable(fault) || until - below >= DAMAGED_MAX) throw fault;
+    }
+  return null;
+}
+
+/** With more damaged records in a row, the search fails, and the node tries again at its next pruning step. */
+const DAMAGED_MAX = 16;
 
 function* storedAt(store: BlockStore, height: Height): Procedure<FinalBlock | null> {
   return (yield* readableBlocks(store, height, 1))[0] ?? null;

@@ -5,89 +5,33 @@
 import { describe, type TestContext, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { fromHex } from "@/lib/base/bytes";
-import { defaultEvm } from "@/lib/protocol/chain/evmParams";
-import { PRESETS, unboundedParams, windowStart } from "@/lib/protocol/chain/params";
-import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { windowStart } from "@/lib/protocol/chain/params";
 import { leafHashOf } from "@/lib/protocol/merkle/hasher";
 import { verifyInclusion } from "@/lib/protocol/merkle/verify";
 import type { Anchor, AnchorStart, WireMessage } from "@/lib/protocol/wire/message";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
-import type { WriteBatch } from "@/lib/validator/records/writes";
-import { blockIn, emptyTables, writeTo } from "@/lib/validator/storage/tables";
+import { blockIn, writeTo } from "@/lib/validator/storage/tables";
 import { blockDetail, seatSteps } from "./proofs";
 import { receiptOf } from "./receipt";
-import { type AgedChain, createAgedChain } from "./testing/agedChain";
-import { createTestNetwork, finalHeight, type TestHost } from "./testing/testNetwork";
-
-const WINDOW = 1_024;
-const PARAMS = unboundedParams({ ...PRESETS.fast, dedupWindow: WINDOW });
-/** Long enough for the ten seconds in which ordinary sync may still succeed, on a busy machine. */
-const TIMEOUT = { timeout: 60_000 };
-
-type Past = (chain: AgedChain, hosts: readonly TestHost[]) => (() => Promise<WriteBatch>)[];
-
-const blocks = (chain: AgedChain, count: number) => Array.from({ length: count }, () => () => chain.add(128));
-
-/** 32 blocks. The set changes at heights 3, 6 and 30, and ends with the hosts 0, 1, 6 and 4. The anchor is block 23. */
-const CHANGING: Past = (chain, hosts) => {
-  const replace = (seat: number, host: number) => () => chain.replace(seat, present(hosts[host], "a host").keys);
-  return [
-    ...blocks(chain, 2),
-    replace(3, 5),
-    ...blocks(chain, 2),
-    replace(3, 4),
-    ...blocks(chain, 23),
-    replace(2, 6),
-    ...blocks(chain, 2),
-  ];
-};
-const [TIP, ANCHOR] = [32, 23];
-
-/** Hosts 0 and 1 have the whole past and are running. The others are stopped and have empty stores. */
-async function aged(
-  { onTestFinished }: TestContext,
-  past: Past = CHANGING,
-  keep: number | null = null,
-  params = PARAMS,
-) {
-  const network = await createTestNetwork(4, params, 3);
-  network.stop();
-  onTestFinished(network.stop);
-  const host = (at: number) => present(network.hosts[at], "a host");
-  const chain = createAgedChain(
-    network.table,
-    network.hosts.map(({ keys }) => keys),
-  );
-  const writes: WriteBatch[] = [];
-  for (const next of past(chain, network.hosts)) writes.push(await next());
-  const fill = (at: number, count: number): void => {
-    host(at).tables = emptyTables(host(at).tables.identity);
-    for (const batch of [{ sealed: network.sealed }, ...writes.slice(0, count)]) writeTo(host(at).tables, batch);
-  };
-  for (const { seat } of network.hosts) fill(seat, seat < 2 ? writes.length : 0);
-  for (const at of [0, 1]) {
-    host(at).options = { keep };
-    network.restart(at);
-  }
-  if (keep !== null) await network.until(() => [0, 1].every((at) => host(at).tables.kept.height > 1));
-  const tip = finalHeight(host(0));
-  return { network, host, fill, untilVoted: () => network.until(() => finalHeight(host(0)) > tip) };
-}
+import {
+  ANCHOR,
+  aged,
+  blocks,
+  CHANGING,
+  PARAMS,
+  type Past,
+  prolongHold,
+  TIMEOUT,
+  TIP,
+  WINDOW,
+} from "./testing/agedTable";
+import { finalHeight, type TestHost } from "./testing/testNetwork";
 
 const notes = ({ notes }: TestHost, type: string) => notes.filter((note) => note.type === type);
 
 const isTrialOver = ({ runner }: TestHost): boolean =>
   performance.now() >= (runner.node.joining.trial?.untilMs ?? Number.POSITIVE_INFINITY);
-
-/** A newcomer waits two seconds for an anchor before it also syncs from block 1. A busy machine may need longer. */
-function prolongHold(host: TestHost): void {
-  host.alter = (message) => {
-    const { joining } = host.runner.node;
-    if (joining.holdUntilMs) joining.holdUntilMs = Number.POSITIVE_INFINITY;
-    return message;
-  };
-}
 
 describe.concurrent("P22: a newcomer", TIMEOUT, () => {
   test("follows the set changes, starts before the window, votes, and can serve the next newcomer", async (context) => {
@@ -117,8 +61,9 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     expect([host(6).tables.kept.height, host(6).tables.sets.length, host(6).blamed]).toEqual([ANCHOR, 3, []]);
   });
 
-  test("skips no block of a table with an Ethereum chain", async (context) => {
-    const { network, host, untilVoted } = await aged(context, CHANGING, null, { ...PARAMS, evm: defaultEvm() });
+  test("that keeps everything votes, and gets the history from block 1", async (context) => {
+    const { network, host, untilVoted } = await aged(context);
+    host(4).options = {};
     network.restart(4);
     await untilVoted();
     const first = await host(4).runner.whole.blocks(1, 1, 0);
@@ -210,7 +155,8 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
 
   test("that can adopt only one anchor does not take an old one, whose next blocks are pruned", async (context) => {
     const { network, host, fill } = await aged(context, CHANGING, WINDOW);
-    let [honestAnchors, lateAnchors] = [0, 0];
+    let lateAnchors = 0;
+    const hasTakenPart = () => host(4).runner.node.joining.trial?.anchorHeight === ANCHOR;
     const isAnchor = (message: WireMessage) => message.type === "anchor" && message.start !== null;
     network.cut(0, 1);
     fill(0, 16);
@@ -221,33 +167,11 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     };
     // The honest peer takes part in the trial, but the faulty peer sends the first anchor after the trial.
     host(1).alter = (message) =>
-      isAnchor(message) && lateAnchors === 0 && honestAnchors++ > 0 ? { ...message, start: null } : message;
+      isAnchor(message) && lateAnchors === 0 && hasTakenPart() ? { ...message, start: null } : message;
     host(4).options = { inOrder: true };
     for (const at of [0, 4]) network.restart(at);
     await network.until(() => finalHeight(host(4)) > 0);
     context.expect(host(4).tables.kept.height).toBe(ANCHOR);
-  });
-
-  test("P34: adopts an anchor above its checkpoint only if the checkpoint is a set change of that chain", async (context) => {
-    const { expect } = context;
-    const { network, host, untilVoted, fill } = await aged(context);
-    const checkpointAt = (height: number) => ({
-      height,
-      blockId: present(blockIn(host(0).tables, height), "a block").blockId,
-    });
-    host(4).options = { checkpoint: { height: 6, blockId: hashOf("another chain") } };
-    network.restart(4);
-    await network.until(() => host(4).blamed.length > 0);
-    expect([host(4).blamed[0]?.code, host(4).tables.kept.height]).toEqual(["wrong-chain", 1]);
-    fill(4, 0);
-    prolongHold(host(4));
-    host(4).options = { checkpoint: checkpointAt(6) };
-    host(6).options = { checkpoint: checkpointAt(10) };
-    network.restart(4);
-    await untilVoted();
-    network.restart(6);
-    await network.until(() => finalHeight(host(6)) >= TIP);
-    expect([host(4).tables.kept.height, host(6).tables.kept.height]).toEqual([ANCHOR, 1]);
   });
 
   test("joins a log that starts just below 2^32 entries, and proves a transaction beyond that position", async (context) => {
@@ -335,7 +259,7 @@ describe.concurrent("P22: a validator that was away for longer than the window",
       };
     network.restart(3);
     const { joining, core } = host(3).runner.node;
-    joining.trial = { tip: core.tip, anchorHeight: 12, untilMs: Number.POSITIVE_INFINITY, bytes: 0 };
+    joining.trial = { tip: core.tip, anchorHeight: 12, untilMs: Number.POSITIVE_INFINITY, bytes: 0, headers: 0 };
     await network.until(() => finalHeight(host(3)) === 2);
     context.expect(joining.trial).toBeNull();
   });

@@ -1,8 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type LogPart, logPartFault } from "@/lib/protocol/chain/logPart";
-import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { genesisTip } from "@/lib/protocol/chain/validity";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import type { Outline } from "@/lib/protocol/wire/message";
@@ -33,8 +31,8 @@ const last = nextBlock(table, before, [txOf("e")]);
 const OUTLINE: Outline = { type: "outline", from: 1, skipped, last: rangeBlock(last) };
 
 /** Hears from two neighbours of a chain of ten thousand blocks; the second is asked for its outline. */
-function farBehind(options: Parameters<typeof createTestNode>[0] = {}): { node: TestNode; asked: unknown } {
-  const node = createTestNode(options);
+function farBehind(): { node: TestNode; asked: unknown } {
+  const node = createTestNode();
   node.link(2);
   node.link(3);
   const newest = nextBlock(table, { tip: { ...last.tip, height: 9_999 }, log: last.grown.log }, []);
@@ -85,15 +83,6 @@ describe("P22: a validator that lacks thousands of blocks", () => {
     const filled = [{ height: 7, count: 4 }];
     all(node, node.hear(2, { type: "outline", from: 1, skipped: { filled, ids }, last: rangeBlock(near) }));
     expect([node.node.core.tip.height, node.tables.missing]).toEqual([1_000, { from: 1, until: 1_000 }]);
-  });
-
-  test("passes over no block that its invitation names", () => {
-    const named: Checkpoint = { height: 3_000, blockId: hashOf("a block") };
-    expect(farBehind({ checkpoint: named }).asked).toEqual({ type: "wantRange", from: 1, count: 3_000 });
-    const ended: Checkpoint = { height: 2_500, blockId: hashOf("another block") };
-    const { node } = farBehind({ checkpoint: ended });
-    const effects = all(node, node.hear(3, OUTLINE));
-    expect(effectsOf(effects, "blame").map(({ rejection }) => rejection.code)).toEqual(["wrong-chain"]);
   });
 
   test.each<readonly [string, Partial<Outline>, string]>([

@@ -123,6 +123,7 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
       return watch.note(effect.note);
     case "standDown":
       return watch.stoodDown(effect.reason);
+    case "wrongChain":
     case "halt":
       return halt(runtime, effect);
   }

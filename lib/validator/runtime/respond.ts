@@ -1,11 +1,11 @@
-/** P22: chooses between an anchor, an outline and a range as the response to a peer's request for blocks. */
+/** P22: chooses between an anchor, headers, an outline and a range as the response to a peer's request for blocks. */
 
 import type { Height } from "@/lib/protocol/chain/ids";
-import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
-import type { Anchor, Outline, Range } from "@/lib/protocol/wire/message";
+import { HEADERS_MAX, RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
+import type { Anchor, Headers, Outline, Range } from "@/lib/protocol/wire/message";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Sets } from "@/lib/validator/machine/sync/proof";
-import type { BlockStore, Procedure } from "@/lib/validator/storage/procedure";
+import { type BlockStore, type Procedure, wait } from "@/lib/validator/storage/procedure";
 import { anchorFor } from "./anchor";
 import { outlineFor } from "./outline";
 import { rangeFor, type SignatureVerifier } from "./serve";
@@ -20,7 +20,7 @@ export interface BlockSource {
 }
 
 type BlocksRequest = { readonly from: Height } & (
-  | { readonly count: number }
+  | { readonly count: number; readonly headersOnly?: true }
   | { readonly logSizeMin: number; readonly tipHeight: Height }
 );
 
@@ -28,12 +28,17 @@ type BlocksRequest = { readonly from: Height } & (
 export function* responseTo(
   request: BlocksRequest,
   { store, whole, verifier, sets, onDamaged }: BlockSource,
-): Procedure<Range | Outline | Anchor> {
+): Procedure<Range | Outline | Anchor | Headers> {
   const { from } = request;
   const { kept } = sets;
   if ("logSizeMin" in request) {
     const stored = { from: kept.height, until: request.tipHeight + 1 };
     return yield* anchorFor(store, verifier, sets, { ...request, stored });
+  }
+  if (request.headersOnly) {
+    const until = from + request.count;
+    const headers = yield* wait(store.headers({ from: Math.max(from, until - HEADERS_MAX), until }));
+    return { type: "headers", from, headers, prunedBelow: kept.height > 1 ? kept.height : 0 };
   }
   if (from < kept.height && kept.height > 1) return { type: "range", from, blocks: [], prunedBelow: kept.height };
   const { count } = request;

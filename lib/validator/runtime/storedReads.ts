@@ -21,6 +21,7 @@ export function withFinalBlocks(store: Store, stored: () => Promise<void>): Stor
     boot: after(store.boot),
     block: after(store.block),
     blocks: after(store.blocks),
+    headers: after(store.headers),
     find: after(store.find),
     lastBlock: after(store.lastBlock),
     log: after(store.log),

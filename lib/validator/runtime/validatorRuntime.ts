@@ -50,7 +50,7 @@ export interface Link {
 export type Stop =
   /** The host should restart the validator from the store. */
   | { readonly type: "storage"; readonly error: StorageError }
-  | Extract<NodeEffect, { type: "halt" }>
+  | Extract<NodeEffect, { type: "halt" | "wrongChain" }>
   /** An internal error. The validator must not vote again before a restart. */
   | { readonly type: "assertion"; readonly error: unknown };
 

@@ -19,7 +19,7 @@ import { createPoolIndex, type PoolIndex } from "./poolIndex";
 import { createPoolWrites, type PoolWrites, type Submitted } from "./poolWrites";
 import { createPruner, type Pruner } from "./pruning";
 import { loadReadSet, readFloor, readSealed, scopeOf } from "./readSet";
-import { readBlocks, readLastBlock, readMissing, readTile, readTip } from "./reads";
+import { readBlocks, readHeaders, readLastBlock, readMissing, readTile, readTip } from "./reads";
 import { rebuilding } from "./rebuild";
 import { DamagedRecord, open, openWhole, poolRecord } from "./records";
 import { createReserve, isQuota, type Reserve } from "./reserve";
@@ -83,6 +83,7 @@ export async function openDurableStore(
     block: async (height) => (await rebuilt(() => readBlocks(engine, height, 1, 0)))[0] ?? readStep(engine, height),
     blocks: (from, countMax, bytesMax) => rebuilt(() => readBlocks(engine, from, countMax, bytesMax)),
     find: index.find,
+    headers: (span) => readHeaders(engine, span),
     lastBlock: (span, logSizeMax) => rebuilt(() => readLastBlock(engine, span, logSizeMax)),
     log: (from, until) => rebuilt(() => readLogPart(engine, from, until)),
     tile: (tier, column) => rebuilt(() => readTile(engine, tier, column)),

@@ -12,7 +12,7 @@ export type MaybeAsync<T> = {
 };
 
 export type BlockStore = MaybeAsync<
-  Pick<Store, "block" | "blocks" | "lastBlock" | "log" | "tile" | "missing" | "fill" | "restore">
+  Pick<Store, "block" | "blocks" | "headers" | "lastBlock" | "log" | "tile" | "missing" | "fill" | "restore">
 >;
 
 /** Inside a procedure, `yield* wait(x)` takes the place of `await x`. */

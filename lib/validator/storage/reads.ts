@@ -1,12 +1,22 @@
 /** Reads of final blocks, and of the log's tiles. */
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
+import type { Header } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { FinalBlock, Span } from "@/lib/validator/records/blocks";
 import type { Engine, Entry, Reader } from "./engine";
 import { between, EVERYTHING, numberOf, tileRecordKey } from "./keys";
 import { idsIn, type Placed, recordsAt } from "./logReads";
-import { type BlockRecord, blockRecord, bodyBytes, missingRecord, openBody, openWhole, plainRecord } from "./records";
+import {
+  type BlockRecord,
+  blockRecord,
+  bodyBytes,
+  missingRecord,
+  open,
+  openBody,
+  openWhole,
+  plainRecord,
+} from "./records";
 import { StorageError } from "./store";
 
 export const readBlocks = (
@@ -27,6 +37,17 @@ export const readBlocks = (
       records,
       ...(await Promise.all([idsOf(reader, records), reader.entries("bodies", between(first, last + 1))])),
     );
+  });
+
+export const readHeaders = (engine: Engine, { from, until }: Span): Promise<readonly Header[]> =>
+  engine.read(["blocks"], async (reader) => {
+    const headers: Header[] = [];
+    for (const { key, value } of (await reader.entries("blocks", between(from, until))).toReversed()) {
+      const record = open("blocks", key, blockRecord, value);
+      if (typeof record !== "object" || record.header.height !== until - 1 - headers.length) break;
+      headers.push(record.header);
+    }
+    return headers.reverse();
   });
 
 /** The last final block, without its body. */

@@ -8,6 +8,7 @@
  * on the same data are seen at once in slots, vote floor and promised attempt, elsewhere only after opening again.
  */
 import type { Bytes } from "@/lib/base/bytes";
+import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { StoredSigningKey } from "@/lib/protocol/crypto/signer";
@@ -45,6 +46,8 @@ export interface Store {
    * least one if it is here.
    */
   blocks(from: Height, countMax: number, bytesMax: number): Promise<readonly FinalBlock[]>;
+  /** The consecutive headers at the upper end of the span, down to the first that is missing or damaged. Lowest first. */
+  headers(span: Span): Promise<readonly Header[]>;
   /**
    * The newest place of each ID in the kept log, in the order of `ids`. A place may lie below the deduplication window,
    * so the caller compares it with `windowStart`.

@@ -7,6 +7,7 @@ import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
+import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
@@ -164,6 +165,12 @@ export function logIn({ ids, heights, kept }: MemoryTables, from: number, until:
   const counts = new Map<Height, number>();
   for (const height of heights.slice(begin, end)) counts.set(height, (counts.get(height) ?? 0) + 1);
   return { filled: [...counts].map(([height, count]) => ({ height, count })), ids: ids.slice(begin, end) };
+}
+
+export function headersIn(tables: MemoryTables, { from, until }: Span): Header[] {
+  let first = until;
+  while (first > from && blockIn(tables, first - 1) !== null) first--;
+  return tables.blocks.slice(first - 1, until - 1).map(({ header }) => header);
 }
 
 export const lastBlockIn = ({ blocks }: MemoryTables, { from, until }: Span, logSizeMax: number): FinalBlock | null =>

@@ -3,6 +3,7 @@ import { present } from "@/lib/base/assert";
 import { err } from "@/lib/base/result";
 import type { Question } from "@/lib/port/port";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
 import { createTestNetwork, finalHeight, type TestHost } from "@/lib/validator/runtime/testing/testNetwork";
@@ -49,7 +50,7 @@ test("P22: a pruned block or proof is the error `pruned`, with the first height 
   const chain = createAgedChain(network.table, [host.keys]);
   host.tables = emptyTables(host.tables.identity);
   for (let height = 1; height <= 8; height++) writeTo(host.tables, await chain.add(256));
-  host.options = { keep: 0 };
+  host.options = { retention: KEEP_WINDOW };
   network.restart(0);
   await network.until(() => host.tables.kept.height > 1);
   const ask = (question: Question) => answerTo(question, { ...host, injector: NO_FAULTS });

@@ -1,15 +1,19 @@
 import { expect, test } from "vitest";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
-import { pruningOf } from "./start";
+import { retentionOf } from "./start";
 
 test.each([
-  [undefined, false, null, false],
-  [5, false, 5, false],
-  ["recent", false, 0, false],
-  ["fit", false, null, true],
-  [5, true, 5, false],
-  ["recent", true, null, false],
-  ["fit", true, null, false],
-] as const)("P22: keep %s, Ethereum chain %s: keeps %s, prunes if short %s", (given, hasEvm, keep, prunesIfShort) => {
-  expect(pruningOf(given, hasEvm ? { evm: defaultEvm() } : {})).toEqual({ keep, prunesIfShort });
-});
+  [undefined, { entries: null, ageMs: 0, maySkip: false }],
+  [
+    { entries: 5, ageMs: 7 },
+    { entries: 5, ageMs: 7, maySkip: true },
+  ],
+  ["recent", { entries: 0, ageMs: 0, maySkip: true }],
+  ["fit", { entries: null, ageMs: 0, maySkip: true }],
+] as const)(
+  "P22: a node with keep %j retains %j, and everything on a table with an Ethereum chain",
+  (keep, retention) => {
+    expect(retentionOf(keep, {})).toEqual(retention);
+    expect(retentionOf(keep, { evm: defaultEvm() })).toEqual({ entries: null, ageMs: 0, maySkip: false });
+  },
+);

@@ -12,6 +12,7 @@ import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { bootNode } from "@/lib/validator/machine/boot";
+import { KEEP_EVERYTHING, KEEP_WINDOW, type Retention } from "@/lib/validator/machine/state/joinState";
 import { createRecorder } from "@/lib/validator/recording/recorder";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
@@ -76,8 +77,8 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     submitter: deps.submitter,
     newcomer: newcomer as Validator | null,
   };
-  const { keep, prunesIfShort } = pruningOf(deps.keep, table.params);
-  const { node, effects } = bootNode({ ...about, checkpoint, inOrder, keep, restarted }, clock.now());
+  const retention = retentionOf(deps.keep, table.params);
+  const { node, effects } = bootNode({ ...about, checkpoint, inOrder, retention, restarted }, clock.now());
   assert(node.core.seat !== null || keys === null || isChanging(table), "who has a seat's keys has the seat");
   tracer.follow(node);
   const interference = injector.of({
@@ -110,7 +111,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
   });
   let { wasFull } = deps;
   const stopWatching = watchDisk(store, clock, (full, isShort) => {
-    runner.storageFull(full, isShort && prunesIfShort);
+    runner.storageFull(full, isShort && deps.keep === "fit" && retention.maySkip);
     if (full !== tracer.view.storageFull || wasFull) tracer.record({ type: "storage", full });
     wasFull = false;
   });
@@ -125,9 +126,9 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
   };
 }
 
-/** P22: how many log entries the validator keeps (null: all), and whether it starts to prune when storage runs short. */
-export function pruningOf(keep: Keep | undefined, { evm }: Pick<Genesis["params"], "evm">) {
-  if (typeof keep === "number") return { keep, prunesIfShort: false };
-  const mayPrune = evm === undefined;
-  return { keep: mayPrune && keep === "recent" ? 0 : null, prunesIfShort: mayPrune && keep === "fit" };
+/** P22: which history the node may drop. An Ethereum node executes every block, so a table with `evm` must keep them all. */
+export function retentionOf(keep: Keep | undefined, { evm }: Pick<Genesis["params"], "evm">): Retention {
+  if (keep === undefined || evm !== undefined) return KEEP_EVERYTHING;
+  if (keep === "fit") return { ...KEEP_EVERYTHING, maySkip: true };
+  return keep === "recent" ? KEEP_WINDOW : { ...keep, maySkip: true };
 }

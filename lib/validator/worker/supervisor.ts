@@ -203,6 +203,8 @@ async function onStopped(supervisor: Supervisor, stop: Stop, from: Height): Prom
   links.detach();
   tracer.record(traceOf(stop));
   if (stop.type === "halt") return;
+  if (stop.type === "wrongChain")
+    return post({ type: "refused", what: "sealed", code: stop.rejection.code, detail: stop.rejection.detail });
   if (stop.type === "assertion") return post({ type: "failed", code: "crash", detail: detailOf(stop) });
   if ((supervisor.running?.runner.node.core.tip.height ?? from) > from) supervisor.restarts = 0;
   if (stop.error.code === "quota") awaitRoom(supervisor, stop.error);
@@ -257,9 +259,11 @@ async function runAgain(supervisor: Supervisor): Promise<void> {
 /** Why a validator stopped, as an event of the trace. */
 function traceOf(stop: Stop): TraceFact {
   if (stop.type === "halt") return haltedFact(stop.certificates);
+  if (stop.type === "wrongChain")
+    return { type: "mode", mode: { type: "stopped", code: stop.rejection.code, detail: stop.rejection.detail } };
   const code = stop.type === "assertion" ? "crash" : `storage-${stop.error.code}`;
   return { type: "mode", mode: { type: "stopped", code, detail: detailOf(stop) } };
 }
 
-const detailOf = ({ error }: Exclude<Stop, { type: "halt" }>): string =>
+const detailOf = ({ error }: Exclude<Stop, { type: "halt" | "wrongChain" }>): string =>
   error instanceof Error ? error.message : String(error);

@@ -62,6 +62,7 @@ export function windowDials(seed: number, seats?: number): Dials {
       awayMs: pick(random, [4_000, 8_000, 12_000]),
       crashAtWrite: pick(random, [0, 0.1, 0.3]),
       lies: pick(random, [0.5, 1]),
+      keepForMs: pick(random, [0, 0, 0, 3_000]),
     },
   };
 }

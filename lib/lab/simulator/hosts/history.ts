@@ -9,7 +9,7 @@ import { put } from "@/lib/lab/simulator/world/heap";
 import { cryptoOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
-import type { Anchor, Outline, Range } from "@/lib/protocol/wire/message";
+import type { Anchor, Headers, Outline, Range } from "@/lib/protocol/wire/message";
 import type { HistoryInput, HistoryIo, HistoryResult } from "@/lib/validator/machine/state/historyState";
 import { proofSpan } from "@/lib/validator/machine/sync/proof";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
@@ -19,17 +19,20 @@ import type { SignatureVerifier } from "@/lib/validator/runtime/serve";
 import type { ServeRange } from "@/lib/validator/runtime/validatorRuntime";
 import { type BlockStore, runSync } from "@/lib/validator/storage/procedure";
 import { StorageError } from "@/lib/validator/storage/store";
-import { fillIn, lastBlockIn, logIn, tileIn } from "@/lib/validator/storage/tables";
+import { fillIn, headersIn, lastBlockIn, logIn, tileIn } from "@/lib/validator/storage/tables";
 import { finalIn, finalsIn } from "./finals";
 
-/** Much smaller than the real limit, so that short runs also have ranges that are cut short by their size. */
+export type Response = Range | Outline | Anchor | Headers;
+
+/** Much smaller than the real limits, so that short runs also have responses that are cut short by their size. */
 const RANGE_BYTES = 100_000;
+const HEADERS_MAX = 8;
 
 /**
  * The response to a peer's request for blocks.
  * @param dedupWindow a liar's false window, to which the anchor is fitted
  */
-export function serve(world: World, host: Host, request: ServeRange, dedupWindow?: number): Range | Outline | Anchor {
+export function serve(world: World, host: Host, request: ServeRange, dedupWindow?: number): Response {
   const store = storeOf(world, host);
   const whole: BlockStore = {
     ...store,
@@ -90,6 +93,13 @@ export function storeOf(world: World, host: Host): BlockStore {
   return {
     block: (height) => checked(finalIn(host, height)),
     blocks: (from, countMax) => finalsIn(host, from, countMax, RANGE_BYTES).map(checked),
+    headers({ from, until }) {
+      const damaged = [...unreadable].filter((height) => height < until);
+      return headersIn(disk, {
+        from: Math.max(from, until - HEADERS_MAX, ...damaged.map((height) => height + 1)),
+        until,
+      });
+    },
     lastBlock: (span, logSizeMax) => checked(lastBlockIn(disk, span, logSizeMax)),
     log(from, until) {
       const part = logIn(disk, from, until);

@@ -13,7 +13,7 @@ import { falsifiedAnchor } from "@/lib/lab/simulator/faults/falseAnchors";
 import { falsified } from "@/lib/lab/simulator/faults/historyFaults";
 import { send } from "@/lib/lab/simulator/network/network";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";
-import { keepOf } from "@/lib/lab/simulator/oracle/pruning";
+import { retentionOf } from "@/lib/lab/simulator/oracle/pruning";
 import {
   recordBoot,
   recordFact,
@@ -62,7 +62,12 @@ export function boot(world: World, host: Host): void {
   const { sealed, table } = world;
   const newcomer = host.key === null ? null : identityOf(host.key, `host ${host.index}`);
   const signingKey = newcomer?.signingKey ?? null;
-  const settings = { signingKey, newcomer, keep: keepOf(world, host), submitter: submitterProofOf(world, host) };
+  const settings = {
+    signingKey,
+    newcomer,
+    retention: retentionOf(world, host),
+    submitter: submitterProofOf(world, host),
+  };
   const isOfKeyFile = world.dials.keyFiles === true && signingKey !== null;
   const booted = bootNode(
     { table, sealed, image, log: present(log, "the log of a tip on disk"), ...settings, restarted, isOfKeyFile },
@@ -231,6 +236,7 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
       const seat = host.node?.peers.get(peer)?.seat ?? null;
       return recordFact(world, host, { type: "blamed", peer, seat, code: rejection.code, detail: rejection.detail });
     }
+    case "wrongChain":
     case "halt":
       return stop(world, host);
     case "answer":
@@ -290,7 +296,9 @@ function ask(
       const message =
         response.type === "anchor"
           ? falsifiedAnchor(world, host, response, (window) => serve(world, host, effect, window))
-          : falsified(world, host, response);
+          : response.type === "headers"
+            ? response
+            : falsified(world, host, response);
       return message === null ? undefined : act(world, host, { type: "send", to: [effect.to], message });
     }
     case "serveCertificate": {

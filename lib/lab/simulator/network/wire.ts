@@ -88,6 +88,8 @@ export function byteSizeOf(message: WireMessage): number {
       return 2 * HEADER_BYTES + 44 * message.skipped.ids.length + 300 * message.last.body.length;
     case "anchor":
       return 4 * HEADER_BYTES * (message.steps.length + 1) + 300 * (message.start?.block.body.length ?? 0);
+    case "headers":
+      return HEADER_BYTES * message.headers.length + 1;
     case "ask":
     case "approval":
       return 3 * SIGNED_BYTES;
@@ -97,6 +99,8 @@ export function byteSizeOf(message: WireMessage): number {
     case "wantBlock":
     case "wantRange":
     case "wantAnchor":
+    case "wantHeaders":
+    case "level":
       return SIGNED_BYTES;
   }
 }

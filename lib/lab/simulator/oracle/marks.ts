@@ -98,6 +98,7 @@ export const MARKS = [
   "a pending transaction expired",
   "gossip arrived after its transaction had left the window",
   "a host pruned",
+  "a host pruned blocks that had reached the minimum age",
   "a host pruned the blocks around a set change",
   "a host joined by an anchor",
   "a host joined by an anchor across a set change",

@@ -7,6 +7,7 @@ import { finalIn } from "@/lib/lab/simulator/hosts/finals";
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import type { Retention } from "@/lib/validator/machine/state/joinState";
 import { idOfHeader } from "./ownCodec";
 import { releasePromise } from "./pool";
 import type { Demand } from "./progress";
@@ -14,10 +15,14 @@ import { latestSet, seatAt } from "./setBooks";
 import { fail } from "./state";
 import { logSizeAt, windowOf } from "./window";
 
-/** The host's `keep` setting; null if it never prunes. */
-export function keepOf({ dials: { window } }: World, { index }: Host): number | null {
-  return window?.keep[index % window.keep.length] ?? null;
+/** The history that the host may drop. Of the hosts that never prune, those at odd indices may skip it, as a tab does. */
+export function retentionOf({ dials: { window } }: World, { index }: Host): Retention {
+  const entries = window?.keep[index % window.keep.length] ?? null;
+  if (entries === null) return { entries, ageMs: 0, maySkip: index % 2 === 1 };
+  return { entries, ageMs: window?.keepForMs ?? 0, maySkip: true };
 }
+
+const keepOf = (world: World, host: Host): number | null => retentionOf(world, host).entries;
 
 /** S19: checks a write of a correct host before the disk performs it. */
 export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<NodeEffect, { type: "write" }>): void {
@@ -25,6 +30,7 @@ export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<No
   const { log, sets, chain } = world.oracle;
   // After an anchor, a host passes through decided heights, at which its votes cannot make an invalid block final.
   if (vote !== null && !chain.has(vote.height)) judgeVoter(world, host, vote.height);
+  if (batch.pruneBefore !== undefined) judgeAge(world, host, batch.pruneBefore);
   const block = batch.final?.anchor ? batch.final.blocks[0] : undefined;
   if (block === undefined) return;
   const [tip, { height }] = [host.node?.core.tip.height ?? 0, block.header];
@@ -32,11 +38,22 @@ export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<No
     fail("S17", `host ${host.index} adopts an anchor at height ${height} that is not the final block`);
   const age = log.ids.length - logSizeAt(world, height);
   if (age < windowOf(world)) fail("S19", `host ${host.index} adopts an anchor that is only ${age} entries old`);
+  // A host that keeps everything gives up the blocks only if a peer has reported that it lacks them.
+  if (!retentionOf(world, host).maySkip && host.node?.joining.prunedBelow.size === 0)
+    fail("S19", `host ${host.index} keeps everything, but adopts an anchor although no peer has pruned`);
   const position = logSizeAt(world, height - 1);
   log.anchored.set(host.index, { position, behind: log.ids.length - logSizeAt(world, tip) });
   mark(world, "a host joined by an anchor");
   if (sets.some(({ from }) => from > tip + 1 && from <= height + 1))
     mark(world, "a host joined by an anchor across a set change");
+}
+
+function judgeAge(world: World, host: Host, firstKept: Height): void {
+  const { ageMs } = retentionOf(world, host);
+  const timeAt = (height: Height): number => world.oracle.chain.get(height)?.timestampMs ?? 0;
+  const age = timeAt(world.oracle.chain.size) - timeAt(firstKept - 1);
+  if (age < ageMs) fail("S19", `host ${host.index} prunes a block that is ${age} ms old, want at least ${ageMs}`);
+  if (ageMs > 0) mark(world, "a host pruned blocks that had reached the minimum age");
 }
 
 function judgeVoter(world: World, host: Host, height: Height): void {
@@ -106,7 +123,11 @@ export function judgeSizes(world: World): void {
     // The first kept block must be a stored one, so the blocks that sync skipped after it are dropped all at once.
     const next = disk.blocks.slice(disk.kept.height).find((block) => block)?.header.height ?? disk.kept.height + 1;
     const skipped = logSizeAt(world, next - 1) - logSizeAt(world, disk.kept.height);
-    const bound = 2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped;
+    // The host looks for old blocks only when a block arrives, and a sixteenth of the minimum age has passed.
+    const { ageMs } = retentionOf(world, host);
+    const oldMs = host.node.core.tip.timestampMs - 2 * ageMs;
+    const young = [...chain.values()].reduce((sum, it) => sum + (it.timestampMs > oldMs ? it.txIds.length : 0), 0);
+    const bound = 2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped + young;
     if (disk.ids.length > bound || disk.places.size > bound)
       fail("S19", `host ${index} stores ${disk.ids.length} log entries, want at most ${bound}`);
     const old = disk.blocks.slice(0, disk.kept.height - 1).filter((block) => block).length;

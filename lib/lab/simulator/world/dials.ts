@@ -93,6 +93,8 @@ export interface HistoryDials {
 export interface WindowDials {
   /** The log entries that host i keeps, at index i mod length; null if the host never prunes. */
   readonly keep: readonly (number | null)[];
+  /** The minimum age of the blocks that a host prunes. Default: 0. */
+  readonly keepForMs?: number;
   /** As in {@link HistoryDials}. */
   readonly farBehind: number;
   /** Mean time between two bursts of submissions, and the size of the largest burst. */

@@ -23,6 +23,7 @@ import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { answerTransaction } from "@/lib/protocol/envelope/answer";
 import { ownSize } from "@/lib/protocol/mempool/pool";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
 import { idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import {
@@ -34,6 +35,7 @@ import {
   sentTo,
   type TestNode,
 } from "@/lib/validator/machine/testing/testNode";
+import { settleAnswers } from "./answering";
 
 const SEAT = 2;
 const params = unboundedParams({ ...PRESETS.fast, sealedMax: 2 });
@@ -161,13 +163,13 @@ describe("P38: a validator", () => {
     expect([node.node.answering.signed.size, node.node.pool.laneOf.size]).toEqual([0, 0]);
   });
 
-  test("prunes no block before it has signed its answers to that block", () => {
+  test("prunes no block before its answers to that block are final", () => {
     const node = owing();
     const second = child(FIRST, [txOf("a"), txOf("b"), txOf("c")]);
     decide(node, second);
     decide(node, child(second, [txOf("d"), txOf("e")]));
     // With so small a window, the first block is old enough.
-    Object.assign(node.node, { keep: 0, table: { ...table, params: { ...params, dedupWindow: 1 } } });
+    Object.assign(node.node, { retention: KEEP_WINDOW, table: { ...table, params: { ...params, dedupWindow: 1 } } });
     const firstKeptMax = () => {
       node.node.joining.pruneAtSize = 0;
       const effects = node.dispatch({ type: "timer", timer: { type: "gather" }, lateMs: 0 });
@@ -175,6 +177,8 @@ describe("P38: a validator", () => {
     };
     expect(firstKeptMax()).toEqual([1]);
     sign(node);
+    expect(firstKeptMax()).toEqual([1]);
+    settleAnswers(node.node, [...node.node.answering.signed.keys()]);
     expect(firstKeptMax()).toEqual([2]);
   });
 

@@ -35,11 +35,12 @@ const submit = (node: TestNode, txs: readonly (typeof A)[]) =>
   txs.map((tx, request) => node.dispatch({ type: "submit", request, tx }));
 const nextBlock = ({ node }: TestNode) => takeFromPool(node.pool, { txs: 9, bytes: 9_999 }, 0).map(({ id }) => id);
 
-test("a greeting precedes the hello, and is repeated for a peer that restarts on an open link", () => {
+test("a greeting and a level precede the hello, and are repeated for a peer that restarts on an open link", () => {
+  const level = { type: "level", level: 1 };
   const node = linked();
   const hello = { type: "hello", sealed: node.sealed } as const;
-  expect(sentTo(node.dispatch({ type: "peerUp", peer: peerOf(0), seat: 0 }), 0)).toEqual([GREETING, hello]);
-  expect(sentTo(node.hear(NEW, hello), NEW)).toEqual([GREETING]);
+  expect(sentTo(node.dispatch({ type: "peerUp", peer: peerOf(0), seat: 0 }), 0)).toEqual([GREETING, level, hello]);
+  expect(sentTo(node.hear(NEW, hello), NEW)).toEqual([GREETING, level]);
 });
 
 test("predecessors go only to a peer that has greeted, and a restart keeps them", () => {

@@ -73,5 +73,9 @@ export const createAnswering = (): Answering => ({
 export const hasAnswered = ({ owed, signed, unseen }: Answering, proposed: readonly TxId[] = []): boolean =>
   owed.size === 0 && unseen.size === 0 && [...signed.keys()].every((id) => proposed.includes(id));
 
-/** The lowest height whose block this validator may still have to read; infinite if there is none. */
-export const firstNeeded = ({ owed, unseen }: Answering): Height => Math.min(...owed.keys(), ...unseen);
+/**
+ * The lowest height whose block this validator may still have to read; infinite if there is none. A signed answer is only in
+ * memory, so after a restart the validator signs it again from the block.
+ */
+export const firstNeeded = ({ owed, unseen, signed }: Answering): Height =>
+  Math.min(...owed.keys(), ...unseen, ...[...signed.values()].map(({ height }) => height));

@@ -6,33 +6,66 @@ import { present } from "@/lib/base/assert";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { carrying, finalized, peerOf, status } from "@/lib/protocol/consensus/testing/testMessages";
-import { chainOf, rangeBlock } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
+import type { WireMessage } from "@/lib/protocol/wire/message";
+import { chainOf, rangeBlock, type TestBlock } from "@/lib/validator/machine/testing/testChain";
+import { createTestNode, effectsOf, sentTo } from "@/lib/validator/machine/testing/testNode";
 import { isByFormerOwners } from "./sets";
 
 const { table } = createTestNode();
 const CHAIN = chainOf(table, [["a"], ["b"], []]);
 const idAt = (height: number): BlockId => CHAIN[height - 1]?.blockId ?? hashOf("a later block");
+const LAST = present(CHAIN.at(-1), "the last block");
+const rangeOf = (chain: readonly TestBlock[]) =>
+  ({ type: "range", from: 1, blocks: chain.map(rangeBlock), prunedBelow: 0 }) as const;
 
-test.each<readonly [string, BlockId, readonly string[], number]>([
+/** A node with a checkpoint at height 2, whose peer 2 has three blocks and serves headers. */
+function joining(blockId = idAt(2)) {
+  const node = createTestNode({ checkpoint: { height: 2, blockId } });
+  node.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 });
+  node.hear(2, { type: "level", level: 1 });
+  const asked = sentTo(node.hear(2, { type: "hello", sealed: node.sealed }), 2).at(-1);
+  node.hear(2, carrying(status({ height: 4, tipId: LAST.blockId, tipCertificate: LAST.certificate })));
+  const headers = CHAIN.slice(0, 2).map(({ header }) => header);
+  /** Returns the codes for which the node blames the peer. */
+  const blames = (message: WireMessage) => {
+    const heard = node.hear(2, message);
+    return effectsOf([...heard, ...node.settle(heard)], "blame").map(({ rejection }) => rejection.code);
+  };
+  return { node: node.node, asked, blames, headers: { type: "headers", from: 1, headers, prunedBelow: 0 } as const };
+}
+
+test("the node reads the headers up to the checkpoint, and then stores the chain that they name", () => {
+  const { node, asked, blames, headers } = joining();
+  expect(asked).toEqual({ type: "wantHeaders", from: 1, count: 2 });
+  expect([blames(headers), blames(rangeOf(CHAIN)), node.core.tip.height]).toEqual([[], [], 3]);
+});
+
+test("headers that do not lead to the checkpoint are refused", () => {
+  const { node, blames, headers } = joining(hashOf("another"));
+  expect([blames(headers), blames(rangeOf(CHAIN)), node.core.tip.height]).toEqual([["wrong-chain"], [], 0]);
+});
+
+test.each<readonly [string, WireMessage]>([
+  ["a certified block of another chain", rangeOf(chainOf(table, [["forged"]]))],
   [
-    "a chain that conflicts with the checkpoint is refused despite valid signatures",
-    hashOf("another"),
-    ["wrong-chain"],
-    0,
+    "an outline that skips the checkpoint",
+    {
+      type: "outline",
+      from: 1,
+      skipped: { filled: [{ height: 1, count: 2 }], ids: CHAIN.flatMap(({ txIds }) => txIds) },
+      last: rangeBlock(LAST),
+    },
   ],
-  ["the chain that contains the checkpoint is stored", idAt(2), [], 3],
-])("%s", (_what, blockId, codes, height) => {
-  const { node, link, hear, settle } = createTestNode({ checkpoint: { height: 2, blockId } });
-  link(2);
-  const last = present(CHAIN.at(-1), "the last block");
-  hear(2, carrying(status({ height: 4, tipId: last.blockId, tipCertificate: last.certificate })));
-  const heard = hear(2, { type: "range", from: 1, blocks: CHAIN.map(rangeBlock), prunedBelow: 0 });
-  const effects = [...heard, ...settle(heard)];
-  expect(effectsOf(effects, "blame").map(({ peer, rejection }) => [peer, rejection.code])).toEqual(
-    codes.map((code) => [peerOf(2), code]),
-  );
-  expect(node.core.tip.height).toBe(height);
+])("after the true headers, %s is refused", (_, message) => {
+  const { node, blames, headers } = joining();
+  expect([blames(headers), blames(message), node.core.tip.height]).toEqual([[], ["wrong-chain"], 0]);
+});
+
+test("a finality certificate for the next height decides nothing below the checkpoint", () => {
+  const { node, blames } = joining();
+  for (const blockId of [hashOf<BlockId>("one"), hashOf<BlockId>("another")])
+    blames({ type: "certificate", certificate: finalized(blockId, [0, 2, 3], { height: 1, round: 0 }) });
+  expect([node.core.current.decision, node.core.mode.type]).toEqual([null, "active"]);
 });
 
 test("a conflicting certificate below the checkpoint is dismissed, even if its signers still hold seats", () => {
@@ -40,8 +73,5 @@ test("a conflicting certificate below the checkpoint is dismissed, even if its s
   const isDismissed = (height: number): boolean =>
     isByFormerOwners(createTestNode({ chain: CHAIN, checkpoint: { height, blockId: idAt(height) } }).node, past);
   expect(isByFormerOwners(createTestNode({ chain: CHAIN }).node, past)).toBe(false);
-  expect(isDismissed(2)).toBe(true);
-  // A checkpoint rules out conflicting certificates only after the validator has reached the checkpoint's height. This
-  // validator has not reached height 4, so it does not dismiss the conflicting certificate.
-  expect(isDismissed(4)).toBe(false);
+  expect([isDismissed(2), isDismissed(4)]).toEqual([true, true]);
 });

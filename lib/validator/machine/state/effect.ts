@@ -57,9 +57,9 @@ export type NodeEffect =
   | { readonly type: "verifyChange"; readonly id: TxId; readonly checks: readonly SignatureCheck[] }
   /** Sign a seat request or an approval with this node's signing key (P31). */
   | { readonly type: "signSeating"; readonly bytes: Bytes; readonly purpose: SeatingPurpose }
-  /** Send a peer stored blocks or an anchor (P22), or the finality certificate of one height (P13). */
+  /** Send a peer stored blocks, their headers or an anchor (P22), or the finality certificate of one height (P13). */
   | ({ readonly type: "serveRange"; readonly to: PeerId; readonly from: Height } & (
-      | { readonly count: number }
+      | { readonly count: number; readonly headersOnly?: true }
       | { readonly logSizeMin: number; readonly tipHeight: Height }
     ))
   | { readonly type: "serveCertificate"; readonly to: PeerId; readonly height: Height }
@@ -73,6 +73,8 @@ export type NodeEffect =
   | { readonly type: "blame"; readonly peer: PeerId; readonly rejection: Rejection }
   | { readonly type: "trace"; readonly note: NodeNote }
   | { readonly type: "standDown"; readonly reason: StandDownReason }
+  /** The stored chain does not lead to the checkpoint, so the node must stop (P34). */
+  | { readonly type: "wrongChain"; readonly rejection: Rejection }
   | { readonly type: "halt"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] };
 
 export type SeatingPurpose =

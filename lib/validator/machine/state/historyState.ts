@@ -110,8 +110,8 @@ export type Stage =
 /** I/O that the fetcher requests. Each request is answered by one {@link HistoryResult}. */
 export type HistoryIo =
   | { readonly type: "readMissing"; readonly read: number }
-  /** Find the highest block in this range that can serve as an anchor and has at most `logSizeMax` log entries. */
-  | ({ readonly type: "findAnchor"; readonly logSizeMax: number } & Span)
+  /** Find the highest block in this range that can serve as an anchor, and whose log size and timestamp are in bounds. */
+  | ({ readonly type: "findAnchor"; readonly logSizeMax: number; readonly timestampMaxMs: number } & Span)
   /** Read which blocks in this range of heights are stored. */
   | ({ readonly type: "survey" } & Span)
   /** Find the highest stored block in this range of heights that has a valid certificate. */

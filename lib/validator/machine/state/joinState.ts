@@ -1,5 +1,6 @@
 /** P22: the state of joining by anchor (sync/join.ts) and of pruning (sync/prune.ts). Used in genesis version 3 only. */
 import type { PeerId } from "@/lib/base/peer";
+import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
@@ -18,11 +19,29 @@ export interface Joining extends Anchoring {
   toldPruned: Height;
   /** The log size at which the node next looks for blocks to prune. */
   pruneAtSize: number;
+  /** The timestamp of the tip at which the node next looks for blocks that have become old enough to prune. */
+  pruneAtMs: number;
 }
+
+/** Which history the node may drop. */
+export interface Retention {
+  /** How many of the newest log entries the node keeps at least; null if it never prunes. */
+  readonly entries: number | null;
+  /** The node prunes no block that is younger than this, measured from the timestamp of its tip. */
+  readonly ageMs: number;
+  /** True if the node may start at an anchor although its peers have the older blocks. */
+  readonly maySkip: boolean;
+}
+
+export const KEEP_EVERYTHING: Retention = { entries: null, ageMs: 0, maySkip: false };
+/** A node always keeps a little more than the deduplication window. */
+export const KEEP_WINDOW: Retention = { entries: 0, ageMs: 0, maySkip: true };
 
 /** The exchange with the peer whose turn it is. */
 export interface Attempt {
   readonly peer: PeerId;
+  /** The `from` of the node's validator set when the attempt began. The peer's set changes start at that set. */
+  readonly setFrom: Height;
   /** The first height of the open request. */
   from: Height;
   readonly timeoutMs: number;
@@ -43,6 +62,8 @@ export interface OpenedAnchor {
   /** The log after the block, with every tile of its right edge. */
   readonly grown: Grown;
   readonly certificate: SeatStep["certificate"];
+  /** The peer's tip, which proves that the block is a whole window old. */
+  readonly head: Checkpoint;
 }
 
 export const createJoining = (): Joining => ({
@@ -51,7 +72,17 @@ export const createJoining = (): Joining => ({
   holdUntilMs: null,
   toldPruned: 0,
   pruneAtSize: 0,
+  pruneAtMs: 0,
 });
+
+/** P34: true while the node's validator set may be a former one, whose signatures prove nothing. */
+export const isBelowCheckpoint = ({
+  checkpoint,
+  core,
+}: {
+  readonly checkpoint: Checkpoint | null;
+  readonly core: State;
+}): boolean => checkpoint !== null && core.tip.height < checkpoint.height;
 
 /**
  * P20: true if the node has every ID of the deduplication window after its tip. A node that lacks some cannot detect a

@@ -89,16 +89,19 @@ export function enterSet(node: NodeState, set: ValidatorSet): Seating {
  * P34: true if this node should ignore a certificate that conflicts with its chain, instead of halting on a fork.
  * Former validators can still sign a conflicting block at an old height (a long-range attack). The node therefore
  * ignores a certificate in either of these cases:
- * 1. The certificate's height is at or below the trusted checkpoint, and the node has synced to that checkpoint.
+ * 1. The certificate's height is at or below the trusted checkpoint.
  * 2. The certificate's height is at or below `settledHeight`, and at most f of its signers are current validators.
  */
-export function isByFormerOwners(node: NodeState, { height, signers }: FinalityCertificate): boolean {
-  const { checkpoint } = node;
-  if (checkpoint !== null && height <= checkpoint.height && checkpoint.height <= node.core.tip.height) return true;
-  if (height > node.settledHeight) return false;
+export function isByFormerOwners(node: NodeState, certificate: FinalityCertificate): boolean {
+  if (certificate.height <= (node.checkpoint?.height ?? 0)) return true;
+  return certificate.height <= node.settledHeight && !hasHonestSigner(node, certificate);
+}
+
+/** P34: true if more than f signers of the certificate are current validators, so that at least one signer is honest. */
+export function hasHonestSigner(node: NodeState, { height, signers }: FinalityCertificate): boolean {
   const { validators } = tableAt(node, height);
   const sitting = signers.filter(
     (seat) => seatOf(node.table, present(validators[seat], "a signer").signingKey) !== null,
   );
-  return sitting.length <= node.table.f;
+  return sitting.length > node.table.f;
 }

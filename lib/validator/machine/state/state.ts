@@ -20,6 +20,7 @@ import { type Assembled, type Assembly, createAssembly } from "@/lib/protocol/go
 import { createFetcher, type Fetcher } from "@/lib/protocol/gossip/fetcher";
 import type { Early } from "@/lib/protocol/mempool/early";
 import { createPool, type GuestLane, type Pool, poolSize } from "@/lib/protocol/mempool/pool";
+import { type Ancestry, createAncestry } from "@/lib/protocol/sync/ancestry";
 import { type Arrived, IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { createSync, type Sync } from "@/lib/protocol/sync/sync";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -27,7 +28,7 @@ import type { Kept } from "@/lib/validator/records/blocks";
 import { type Answering, createAnswering } from "./answeringState";
 import { firstSize, type SlowBlock } from "./blockSize";
 import { createHistory, type History } from "./historyState";
-import { createJoining, type Joining } from "./joinState";
+import { createJoining, type Joining, type Retention } from "./joinState";
 import type { Grown, Log } from "./log";
 import { createSeatingState, type SeatingState } from "./seatingState";
 import { createUnstored, type Unstored } from "./unstored";
@@ -44,6 +45,8 @@ export interface NodeState {
   readonly newcomer: Validator | null;
   /** The trusted checkpoint block from the table's join URL (P34); null if the URL has none. */
   readonly checkpoint: Checkpoint | null;
+  /** The blocks that lead to a checkpoint above the tip at the start; null once the node has stored all of them. */
+  ancestry: Ancestry | null;
   /** This observer's proof of its submitter key (P19); null if it has no such key. */
   submitter: SubmitterProof | null;
   core: State;
@@ -79,8 +82,7 @@ export interface NodeState {
   readonly joining: Joining;
   /** Where the stored history begins. This moves before the store does, when the node prunes or adopts an anchor (P22). */
   kept: Kept;
-  /** How many of the newest log entries the node keeps at least; null if it never prunes (P22). */
-  keep: number | null;
+  retention: Retention;
   /**
    * The state of the history fetcher, which downloads skipped blocks, damaged blocks and missing certificates (P22).
    */
@@ -178,6 +180,8 @@ export interface Neighbour {
    * True if the peer has announced that it supports predecessor IDs, which keep transactions in submission order (P19).
    */
   keepsOrder: boolean;
+  /** The `WIRE_LEVEL` that the peer has announced. */
+  level: number;
   /**
    * Whether the peer is on this node's network; `unknown` until its hello arrives. Peers on other networks are ignored.
    */
@@ -269,7 +273,7 @@ export const proposable = ({ pool, log, table }: NodeState): number =>
 const HOLD_MS = 10_000;
 
 export function createNodeState(
-  about: Pick<NodeState, "table" | "sets" | "sealed" | "signingKey" | "newcomer" | "checkpoint" | "kept" | "keep">,
+  about: Pick<NodeState, "table" | "sets" | "sealed" | "signingKey" | "newcomer" | "checkpoint" | "kept" | "retention">,
   inOrder: boolean,
   core: State,
   log: Log,
@@ -277,6 +281,7 @@ export function createNodeState(
 ): NodeState {
   return {
     ...about,
+    ancestry: about.checkpoint && about.checkpoint.height > core.tip.height ? createAncestry(about.checkpoint) : null,
     submitter: null,
     core,
     log,

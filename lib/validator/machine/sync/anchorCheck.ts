@@ -4,7 +4,6 @@
  * that proves that the block is at least a whole window old.
  */
 import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
-import { type Checkpoint, checkpointFault } from "@/lib/protocol/chain/checkpoint";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, headerVersionOf } from "@/lib/protocol/chain/header";
@@ -16,8 +15,9 @@ import { seatsFault, setHashOf, type ValidatorSet } from "@/lib/protocol/chain/v
 import { bodyFault, idsFault } from "@/lib/protocol/chain/validity";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { openTiles, tileKey } from "@/lib/protocol/merkle/tiles";
+import { ancestorAt, ancestryFault } from "@/lib/protocol/sync/ancestry";
 import type { AnchorStart, CertifiedHeader } from "@/lib/protocol/wire/message";
-import type { OpenedAnchor } from "@/lib/validator/machine/state/joinState";
+import { isBelowCheckpoint, type OpenedAnchor } from "@/lib/validator/machine/state/joinState";
 import { growLog, openLog } from "@/lib/validator/machine/state/log";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -52,7 +52,7 @@ export function checkSteps(
     const { height, seatsAfter } = step.header;
     if (height < Math.max(from, table.from))
       return reject("wrong-set", `got a change at height ${height}, want one from ${Math.max(from, table.from)}`);
-    const fault = certifiedFault(step, table, node.checkpoint);
+    const fault = certifiedFault(step, table);
     if (fault !== undefined) return fault;
     if (seatsAfter !== setHashOf(table.networkId, setOf(step)) || seatsFault(step.seats) !== undefined)
       return reject("wrong-set", `got validators that block ${height} does not name`);
@@ -74,8 +74,8 @@ export function checkAnchor(
   const [table, headTable] = [tableWith(node, steps, header.height), tableWith(node, steps, head.header.height)];
   const txIds = txIdsOf(table.networkId, body);
   const fault =
-    certifiedFault({ header, certificate }, table, node.checkpoint) ??
-    certifiedFault(head, headTable, node.checkpoint) ??
+    certifiedFault({ header, certificate }, table) ??
+    certifiedFault(head, headTable) ??
     idsFault(header, txIds) ??
     bodyFault(table, header, txIds, body);
   if (fault !== undefined) return fault;
@@ -98,21 +98,47 @@ export function checkAnchor(
     opened: {
       block: { blockId: certificate.blockId, header, txIds, body },
       certificate,
+      head: head.certificate,
       grown: { ...grown, tiles: [...tiles.filter((tile) => !changed.has(tileKey(tile))), ...grown.tiles] },
     },
   };
 }
 
-function certifiedFault(
-  { header, certificate }: CertifiedHeader,
-  table: ChainConfig,
-  checkpoint: Checkpoint | null,
-): Rejection | undefined {
+/**
+ * P34: decides whether an anchor whose signatures are valid is on the node's chain. The signatures do not show that, because
+ * former validators can sign a chain of their own.
+ * @returns `unknown` while the node lacks the headers that would tell
+ */
+export function judgeAnchor(
+  node: NodeState,
+  steps: readonly SeatStep[],
+  { certificate, head }: OpenedAnchor,
+): "ours" | "unknown" | Rejection {
+  const { ancestry, core } = node;
+  // The attempt began under the node's present set, which has not changed up to the tip.
+  const first = steps[0]?.header.height ?? Number.POSITIVE_INFINITY;
+  if (first <= core.tip.height) return reject("wrong-chain", `got a set change at height ${first}, which has none`);
+  if (ancestry === null || !isBelowCheckpoint(node)) return "ours";
+  for (const { height, blockId } of [...steps.map((step) => step.certificate), certificate, head]) {
+    const fault = ancestryFault(ancestry, height, blockId);
+    if (fault !== undefined) return fault;
+  }
+  const { height } = ancestry.checkpoint;
+  if (certificate.height <= height && ancestorAt(ancestry, certificate.height) === null) return "unknown";
+  if (head.height <= height || steps.some(({ header }) => header.height === height)) return "ours";
+  // The blocks above the checkpoint must be certified by the set that follows the checkpoint, or by its successors.
+  if (ancestry.seatsAfter === null) return "unknown";
+  return ancestry.seatsAfter === tableWith(node, steps, height + 1).setHash
+    ? "ours"
+    : reject("wrong-chain", `got validators that do not follow the checkpoint at height ${height}`);
+}
+
+function certifiedFault({ header, certificate }: CertifiedHeader, table: ChainConfig): Rejection | undefined {
   if (headerVersionOf(header) !== table.genesis.version)
     return reject("malformed", `got a header of version ${headerVersionOf(header)}, want ${table.genesis.version}`);
   const fault = certificateFault(certificate, table);
   if (fault !== undefined) return reject("bad-certificate", fault);
   if (certificate.height !== header.height || certificate.blockId !== blockIdOf(header))
     return reject("bad-certificate", `got a certificate that is not that of block ${header.height}`);
-  return checkpointFault(checkpoint, header.height, certificate.blockId);
+  return undefined;
 }

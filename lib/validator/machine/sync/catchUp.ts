@@ -6,7 +6,6 @@
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import { certificateFault, type FinalityCertificate, votesIn } from "@/lib/protocol/chain/certificate";
-import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
@@ -19,14 +18,17 @@ import { encodedTxBytes, txIdsOf } from "@/lib/protocol/chain/transaction";
 import { setHashOf, type ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { headerFault, type Tip, tipOf } from "@/lib/protocol/chain/validity";
 import type { Assembled } from "@/lib/protocol/gossip/assembly";
+import { ancestryFault, isAncestryUnserved } from "@/lib/protocol/sync/ancestry";
 import { blocksOf } from "@/lib/protocol/sync/gaps";
 import { newestDue, takeNewest } from "@/lib/protocol/sync/newest";
 import { arrive, ban, nextRange, requestsDue, unserved } from "@/lib/protocol/sync/sync";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
+import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { growLog } from "@/lib/validator/machine/state/log";
 import type { Applying, NodeState } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
+import { openAncestry } from "./checkpoint";
 import { writeFinal } from "./finalize";
 import { ANCHOR_CHECK, awaitsAnchor, onAnchorVerified } from "./join";
 import { examineNewest, onNewestVerified } from "./newest";
@@ -35,8 +37,9 @@ import { examineNewest, onNewestVerified } from "./newest";
 export function pumpSync(context: Context): void {
   const { node, now } = context;
   const { height } = node.core.tip;
+  if (openAncestry(node) !== null) return tellUnserved(context);
   if (awaitsAnchor(context)) return;
-  const newest = newestDue(node.sync, height, now.monotonicMs);
+  const newest = isBelowCheckpoint(node) ? [] : newestDue(node.sync, height, now.monotonicMs);
   for (const { to, from, count } of [...newest, ...requestsDue(node.sync, height, now.monotonicMs, appliedTo(node))])
     sendTo(context, [to], { type: "wantRange", from, count });
   if (node.sync.heads.size === 0) node.settledHeight = height;
@@ -50,9 +53,15 @@ export function pumpSync(context: Context): void {
 /** Emits a trace event if no connected peer can serve the missing blocks. The event is emitted once per outage. */
 function tellUnserved(context: Context): void {
   const { node } = context;
-  const by = node.applying === null && node.writing === null ? unserved(node.sync, node.core.tip.height) : 0;
+  const by = node.applying === null && node.writing === null ? unservedBlocks(node) : 0;
   if (by > 0 && !node.isUnserved) trace(context, { type: "unserved", by });
   node.isUnserved = by > 0;
+}
+
+function unservedBlocks(node: NodeState): number {
+  const ancestry = openAncestry(node);
+  if (ancestry === null) return unserved(node.sync, node.core.tip.height);
+  return isAncestryUnserved(ancestry) ? node.sync.goal - node.core.tip.height : 0;
 }
 
 /**
@@ -61,11 +70,6 @@ function tellUnserved(context: Context): void {
 function appliedTo({ applying, writing, core }: NodeState): Height {
   const blocks = applying?.blocks ?? writing?.blocks ?? [];
   return blocks.at(-1)?.header.height ?? core.tip.height;
-}
-
-/** Records how far a peer has pruned, from any range that this node has requested from that peer. */
-export function notePruned({ table, joining }: NodeState, peer: PeerId, { prunedBelow }: Range): void {
-  if (table.params.dedupWindow !== undefined && prunedBelow > 0) joining.prunedBelow.set(peer, prunedBelow);
 }
 
 export function onRange(context: Context, peer: PeerId, range: Range | Outline): void {
@@ -106,8 +110,8 @@ type Opened = Pick<Applying, "skipped" | "blocks" | "grown" | "set">;
  * the last block. If a block is invalid, returns the first error instead.
  */
 function open({ node }: Context, range: Range | Outline): Opened | Rejection {
-  const { table, checkpoint } = node;
-  const start = range.type === "outline" ? skip(node.core.tip, range) : { skipped: null, tip: node.core.tip };
+  const { table, ancestry } = node;
+  const start = range.type === "outline" ? skip(node, range) : { skipped: null, tip: node.core.tip };
   if ("code" in start) return start;
   const { skipped } = start;
   const blocks: Assembled[] = [];
@@ -137,7 +141,7 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
         );
     }
     const blockId = blockIdOf(header);
-    const foreign = checkpointFault(checkpoint, header.height, blockId);
+    const foreign = ancestryFault(ancestry, header.height, blockId);
     if (foreign !== undefined) return foreign;
     blocks.push({ blockId, header, txIds, body });
     tip = tipOf(header, blockId);
@@ -164,9 +168,12 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
  * certificate.
  */
 function skip(
-  tip: Tip,
+  { core: { tip }, sync: { landmark } }: NodeState,
   { from, skipped, last: { header } }: Outline,
 ): (Pick<Opened, "skipped"> & { tip: Tip }) | Rejection {
+  // P34: former validators could otherwise leave out the change that replaced them.
+  if (from <= landmark && landmark < header.height)
+    return reject("wrong-chain", `got an outline that skips the checkpoint at height ${landmark}`);
   const fault = logPartFault(skipped, from, header.height);
   if (fault !== undefined) return fault;
   if (header.height === from) return { skipped: null, tip };

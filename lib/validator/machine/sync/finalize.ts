@@ -18,6 +18,7 @@ import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { forgetNeeded, got } from "@/lib/protocol/gossip/fetcher";
 import { resolve } from "@/lib/protocol/mempool/early";
 import { removeFromPool } from "@/lib/protocol/mempool/pool";
+import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import { ageGoal } from "@/lib/protocol/sync/sync";
 import { noteVoter } from "@/lib/validator/machine/membership/absence";
 import { renewSeating } from "@/lib/validator/machine/membership/seating";
@@ -28,6 +29,7 @@ import { expiredAtAnchor, expirePending, forgetExpired } from "@/lib/validator/m
 import { adaptSize } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
 import type { WritePurpose } from "@/lib/validator/machine/state/effect";
+import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { enterSet, setAfter } from "@/lib/validator/machine/state/sets";
 import { type NodeState, proposable, RECENT_IDS_MAX, type Writing } from "@/lib/validator/machine/state/state";
 import { noteUnstored, UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
@@ -42,6 +44,8 @@ export function decideBlock(context: Context, blockId: BlockId, certificate: Fin
   // If sync is already writing blocks, there is nothing to do: those blocks start at this height, so they include the
   // decided block.
   if (node.writing !== null) return;
+  // P34: this height was decided long ago, perhaps by votes that this node has forgotten. Sync brings its block.
+  if (isBelowCheckpoint(node)) return;
   const block = present(assembled(node.assembly, blockId), "the body of a block that is decided");
   const grown = present(node.examined.get(blockId)?.grown, "the log after a block that is decided");
   const set = setAfter(node, block);
@@ -70,6 +74,8 @@ export function writeFinal(
   const { node } = context;
   assert(node.writing === null, "one final write at a time");
   const last = present(writing.blocks.at(-1), "a block to make final");
+  const isAboveCheckpoint = last.header.height > (node.checkpoint?.height ?? 0);
+  assert(isAboveCheckpoint || ancestorAt(node.ancestry, last.header.height) === last.blockId, "P34: a known ancestor");
   node.writing = writing;
   // From here on `hasWindow` is false, until sync has downloaded the IDs that follow the anchor.
   if (writing.steps !== undefined)
@@ -95,7 +101,9 @@ function push(
   const { skipped, steps, grown, set } = writing;
   // The store takes a change that the anchor itself makes in the same way as from any other final block.
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
-  const isReplacedByAny = [set, ...(steps ?? [])].some((next) => isReplaced(node, next));
+  // P34: former validators may have forged a skipped change below the checkpoint.
+  const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
+  const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
   out.push({
     type: "write",
     batch: {
@@ -182,7 +190,8 @@ function settleFinal(
     // P22: request the chain's newest blocks again. This node now knows a newer validator set, so it may be able to
     // verify a certificate that it could not verify before.
     node.sync.newest = null;
-    if (ageGoal(node.sync, before.q - before.f, tip.height, steps?.length)) trace(context, { type: "behind", by: 0 });
+    if (ageGoal(node.sync, before.q - before.f, tip.height, steps?.length))
+      trace(context, { type: "behind", by: node.sync.goal - tip.height });
     // Queue `decided` before any other input, because `decided` moves the consensus core to the next height. The node
     // switches to the new validator set here, and the core must not apply that set to the old height.
     feed(context, { type: "decided", tip, certificate, seating: enterSet(node, set) });

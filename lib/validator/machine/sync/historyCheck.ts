@@ -9,11 +9,13 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
 import { idsFault } from "@/lib/protocol/chain/validity";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
+import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import type { Range } from "@/lib/protocol/wire/message";
 import type { Inspected, Task } from "@/lib/validator/machine/state/historyState";
+import { hasHonestSigner, tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
-import { lastBefore } from "./proof";
+import { certificateChecks, lastBefore } from "./proof";
 
 export const lastOf = (blocks: readonly FinalBlock[]): FinalBlock => present(blocks.at(-1), "a fetched block");
 
@@ -55,11 +57,22 @@ export function compareWithStore(
   const txIds = blocks.flatMap((block) => block.txIds);
   if (!matchesLog(txIds, log)) return "reject";
   if (stored?.blockId === blockId && stored.certified) return "accept";
+  if (nextParentId === null && stored?.blockId !== blockId && !isAuthentic(node, lastOf(blocks))) return "reject";
   // P30: a block that changes the validator set must have a certificate, because a client needs that certificate to
   // trust the new set.
   const isChange = lastBefore(node, header.height) === header.height;
   const needsCertificate = nextParentId === null || isChange || task.type === "certify" || task.type === "repair";
   return needsCertificate ? "verify" : "accept";
+}
+
+/** P34: true if the block, which no stored block names as its parent, cannot be a forgery by former validators. */
+function isAuthentic(node: NodeState, block: FinalBlock): boolean {
+  const { blockId, header, certificate } = block;
+  const known = ancestorAt(node.ancestry, header.height);
+  if (known !== null) return known === blockId;
+  // Below the kept blocks only the set changes remain. Such a block serves only to lead a client to the next set.
+  if (header.height < node.kept.height) return header.seatsAfter === tableAt(node, header.height + 1).setHash;
+  return certificate !== null && certificateChecks(block, node) !== null && hasHonestSigner(node, certificate);
 }
 
 /** P21: true if the transaction IDs of the downloaded blocks match the IDs that this node has already stored. */

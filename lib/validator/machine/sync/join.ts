@@ -16,7 +16,7 @@ import type { Anchor } from "@/lib/protocol/wire/message";
 import { type Context, seatedPeers, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { Attempt, OpenedAnchor } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { checkAnchor, checkSteps, setOf } from "./anchorCheck";
+import { checkAnchor, checkSteps, judgeAnchor, setOf } from "./anchorCheck";
 import { writeFinal } from "./finalize";
 
 /** The `from` of the `verifyRange` effect for a response to `wantAnchor`. No range of blocks starts at height 0. */
@@ -36,9 +36,8 @@ export function pumpJoin(context: Context): void {
   const { attempt } = joining;
   if (table.params.dedupWindow === undefined) return;
   noteProgress(joining, core.tip);
-  if (attempt?.stage.type === "verified") return adopt(context, attempt, attempt.stage.opened);
-  if (attempt?.stage.type === "asked" && (now.monotonicMs >= attempt.deadlineMs || !node.peers.has(attempt.peer)))
-    endAttempt(context, attempt, true);
+  if (node.writing !== null) return;
+  if (attempt !== null) pumpAttempt(context, attempt);
   if (joining.attempt !== null || sync.heads.size === 0 || node.writing !== null) return;
   if (needsEveryBlock(node)) return tellIfPruned(context);
   const logSizeMin = wantedFrom(context);
@@ -52,9 +51,24 @@ export function pumpJoin(context: Context): void {
   if (turn === null) return;
   const { peer, timeoutMs } = turn;
   const deadlineMs = now.monotonicMs + timeoutMs;
-  joining.attempt = { peer, from: core.tip.height + 1, timeoutMs, deadlineMs, steps: [], stage: { type: "asked" } };
+  const from = core.tip.height + 1;
+  joining.attempt = { peer, setFrom: table.from, from, timeoutMs, deadlineMs, steps: [], stage: { type: "asked" } };
   joining.holdUntilMs ??= core.tip.height === 0 ? now.monotonicMs + HOLD_MS : 0;
-  sendTo(context, [peer], { type: "wantAnchor", from: joining.attempt.from, logSizeMin });
+  sendTo(context, [peer], { type: "wantAnchor", from, logSizeMin });
+}
+
+function pumpAttempt(context: Context, attempt: Attempt): void {
+  const { node, now } = context;
+  const { stage, peer } = attempt;
+  if (stage.type === "verifying") return;
+  // P34: the peer's set changes start at a set that has been replaced meanwhile, so former validators may have signed them.
+  if (attempt.setFrom !== node.table.from) return endAttempt(context, attempt, false);
+  if (stage.type === "verified") {
+    const verdict = judgeAnchor(node, attempt.steps, stage.opened);
+    if (verdict === "ours") return adopt(context, attempt, stage.opened);
+    if (verdict !== "unknown") return refuse(context, attempt, verdict);
+  }
+  if (now.monotonicMs >= attempt.deadlineMs || !node.peers.has(peer)) endAttempt(context, attempt, true);
 }
 
 /** True while a newcomer should request no blocks, because an anchor is probably about to arrive. */
@@ -65,30 +79,30 @@ export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean
  * An anchor discards the node's history and expires its pending transactions. If the node has little to lose, returns the
  * smallest log size of an anchor that the node adopts at once. Otherwise returns null.
  */
-function eagerFrom({ sync, core, table, pool, keep, kept }: NodeState): number | null {
-  const { logSize } = core.tip;
+function eagerFrom({ node: { sync, core, table, pool, retention, kept }, now }: Context): number | null {
+  const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
-  if (sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
-  // An Ethereum node executes every block, so a node that does not prune skips no block that a peer still has.
-  if (table.params.evm !== undefined && keep === null) return null;
+  if (!retention.maySkip || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
   if (logSize === 0) return 1;
+  if (retention.ageMs > 0 && now.wallMs - timestampMs < retention.ageMs) return null;
   // The node has only just joined, or the table was young when the node last saw it.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
   // A pruning node would drop its present history anyway once it has caught up.
-  return keep === null ? null : logSize + Math.max(window, keep - window);
+  return retention.entries === null ? null : logSize + Math.max(window, retention.entries - window);
 }
 
 /**
  * Returns the smallest log size of an anchor that is worth requesting, or null if none is. A peer's report that it has
  * pruned the next block proves nothing, so an anchor that the node requests for that reason first only starts a trial.
  */
-function wantedFrom({ node, now }: Context): number | null {
+function wantedFrom(context: Context): number | null {
+  const { node, now } = context;
   const { joining, core } = node;
   if (needsEveryBlock(node)) return null;
   const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
   // A gateway also asks during its trial, to compare the anchors of all peers.
   const isDue = node.sync.wholeUntil === IN_ORDER || now.monotonicMs >= (joining.trial?.untilMs ?? 0);
-  return isPruned && isDue ? core.tip.logSize : eagerFrom(node);
+  return isPruned && isDue ? core.tip.logSize : eagerFrom(context);
 }
 
 /** True if every linked validator, or more than f of them, has reported that it has pruned the next block. */
@@ -150,27 +164,23 @@ export function onAnchorVerified(context: Context, valid: boolean): void {
   sendTo(context, [attempt.peer], { type: "wantAnchor", from: attempt.from, logSizeMin });
 }
 
-/** Restarts the log at the anchor, if the node still wants that. Waits until no other final block is being written. */
+/** Restarts the log at the anchor, if the node still wants that. */
 function adopt(context: Context, attempt: Attempt, { block, certificate, grown }: OpenedAnchor): void {
   const { node, now } = context;
-  if (node.writing !== null) return;
   endAttempt(context, attempt, false);
   const { height, logSize } = block.header;
   const { tip } = node.core;
   if (needsEveryBlock(node) || height <= tip.height + 1 || logSize - block.txIds.length < tip.logSize) return;
-  // P34: the node must compare the checkpoint with its block. Of the skipped blocks, it sees only the set changes.
-  const checkpoint = node.checkpoint?.height ?? 0;
-  const isSkipped = tip.height < checkpoint && checkpoint < height;
-  if (isSkipped && !attempt.steps.some(({ header }) => header.height === checkpoint)) return;
-  if (logSize < (eagerFrom(node) ?? Number.POSITIVE_INFINITY)) {
-    node.joining.trial ??= { tip, anchorHeight: height, untilMs: now.monotonicMs + 2 * node.sync.timeoutMs, bytes: 0 };
+  if (logSize < (eagerFrom(context) ?? Number.POSITIVE_INFINITY)) {
+    const untilMs = now.monotonicMs + 2 * node.sync.timeoutMs;
+    node.joining.trial ??= { tip, anchorHeight: height, untilMs, bytes: 0, headers: 0 };
     const { trial } = node.joining;
     trial.anchorHeight = Math.max(trial.anchorHeight, height);
     if (now.monotonicMs < trial.untilMs + (isPruningConfirmed(context) ? 0 : UNCONFIRMED_MS)) return;
     // A gateway adopts only one anchor. After an old anchor, only the faulty peer that sent it may have the next block.
     if (node.sync.wholeUntil === IN_ORDER && height < trial.anchorHeight) return;
   }
-  const steps = attempt.steps.filter(({ header }) => header.height > tip.height && header.height <= height);
+  const steps = attempt.steps.filter(({ header }) => header.height <= height);
   const last = steps.at(-1);
   const set = last === undefined ? null : setOf(last);
   const writing = { skipped: null, steps, blocks: [block], grown, synced: true, set };

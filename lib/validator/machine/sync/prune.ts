@@ -1,36 +1,41 @@
 /**
- * P22: decides when a node with the option `keep` prunes, and how far (genesis version 3). The first block that stays
+ * P22: decides when a pruning node prunes, and how far (genesis version 3). The first block that stays
  * must be able to serve as an anchor, so the node asks the store for such a block before it prunes.
  */
 import { firstNeeded } from "@/lib/validator/machine/state/answeringState";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
+import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 
 /**
  * The part of the window that a node keeps in addition. A peer that has just adopted an anchor still needs the IDs after
  * that anchor, while the window moves on.
  */
 const SLACK = 1 / 4;
-/** The node prunes each time the log has grown by this part of the window. */
+/** The node prunes each time the log has grown by this part of the window, or this part of the minimum age has passed. */
 const STEP = 1 / 16;
 
 /** Runs after every input. */
 export function pumpPruning({ node, out }: Context): void {
-  const { keep, kept, joining, core } = node;
+  const { retention, kept, joining } = node;
+  const { logSize, height, timestampMs } = node.core.tip;
   const window = node.table.params.dedupWindow;
-  if (keep === null || window === undefined || core.tip.logSize < joining.pruneAtSize) return;
-  joining.pruneAtSize = core.tip.logSize + Math.ceil(STEP * window);
-  const logSizeMax = core.tip.logSize - Math.max(keep, window + Math.ceil(SLACK * window));
-  // P38: a block stays while this validator may still have to answer its envelopes.
-  const until = Math.min(core.tip.height, firstNeeded(node.answering) + 1);
+  if (retention.entries === null || window === undefined) return;
+  if (logSize < joining.pruneAtSize && (retention.ageMs === 0 || timestampMs < joining.pruneAtMs)) return;
+  joining.pruneAtSize = logSize + Math.ceil(STEP * window);
+  joining.pruneAtMs = timestampMs + Math.ceil(STEP * retention.ageMs);
+  const logSizeMax = logSize - Math.max(retention.entries, window + Math.ceil(SLACK * window));
+  // P38: a block stays until this validator's answers to its envelopes are final.
+  const until = Math.min(height, firstNeeded(node.answering) + 1);
   if (logSizeMax <= kept.logIndex) return;
-  out.push({ type: "historyIo", io: { type: "findAnchor", from: kept.height, until, logSizeMax } });
+  const timestampMaxMs = timestampMs - retention.ageMs;
+  out.push({ type: "historyIo", io: { type: "findAnchor", from: kept.height, until, logSizeMax, timestampMaxMs } });
 }
 
 /** Storage is short, so the node keeps only the window until it restarts. */
 export function keepOnlyWindow({ node }: Context): void {
-  if (node.keep === 0) return;
-  node.keep = 0;
+  if (node.retention.entries === 0 && node.retention.ageMs === 0) return;
+  node.retention = KEEP_WINDOW;
   node.joining.pruneAtSize = 0;
 }
 

@@ -124,6 +124,15 @@ export const skippedChecks = [
     same([await last(3, 31, 1e9), await last(31, 41, 5)], [null, null], "none");
   }),
 
+  check("reads the headers at the upper end of a span, down to the first missing block", async ({ store }) => {
+    await writeMost(store);
+    const headers = (from: number, until: number) => blocks(from, until).map(({ header }) => header);
+    same(await store.headers({ from: 33, until: 37 }), headers(33, 37), "all of them");
+    same(await store.headers({ from: 1, until: 37 }), headers(31, 37), "those above the skipped blocks");
+    same(await store.headers({ from: 0, until: 3 }), headers(1, 3), "from the first block");
+    same([await store.headers({ from: 1, until: 20 }), await store.headers({ from: 35, until: 42 })], [[], []], "none");
+  }),
+
   check("refuses skipped blocks that do not lead to the next one", async ({ store }) => {
     await store.write({ final: { blocks: blocks(1, 3), tiles: [] } });
     const write = (skipped: LogPart, next: readonly FinalBlock[]) =>

@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { keepWarning } from "./keep";
+import { readWanted } from "./options";
+
+const HOUR_MS = 3_600_000;
+const read = (...args: readonly string[]) => readWanted(["--room", "7QK4MZ2X", ...args]);
+
+test.each([
+  [[], undefined],
+  [["--keep", "0"], undefined],
+  [["--keep", "1e7"], { entries: 10_000_000, ageMs: 24 * HOUR_MS }],
+  [["--keep", "5", "--keep-for", "0s"], { entries: 5, ageMs: 0 }],
+  [["--keep", "5", "--keep-for", "0"], { entries: 5, ageMs: 0 }],
+  [["--keep-for", "1d 12h"], { entries: 0, ageMs: 36 * HOUR_MS }],
+  [["--keep-for", "1.5h"], { entries: 0, ageMs: 1.5 * HOUR_MS }],
+])("with %j a validator keeps %j", (args, keep) => {
+  expect(read(...args)).toMatchObject({ ok: true, value: { keep } });
+});
+
+test.each([
+  ["--keep", "2GB"],
+  ["--keep-for", "24"],
+  ["--keep-for", "1M"],
+  ["--keep-for", "500ms"],
+  ["--keep-for", "1.000h"],
+])("%s %s is refused", (option, value) => {
+  expect(read(option, value)).toEqual({ ok: false, error: expect.stringContaining(`got ${option} ${value}, want`) });
+});
+
+const KEEP = { entries: 5, ageMs: 0 };
+const PRUNABLE = unboundedParams(PRESETS.live);
+const ETHEREUM = { ...PRUNABLE, evm: defaultEvm() };
+
+test("--keep gets a warning on a table that needs every block", () => {
+  const sealed = { event: "sealed", networkId: hashOf<NetworkId>("a table") } as const;
+  for (const params of [PRESETS.live, ETHEREUM])
+    expect(keepWarning(sealed, KEEP, params)).toMatchObject({ event: "warning", code: "keep-ignored" });
+  expect([keepWarning(sealed, KEEP, PRUNABLE), keepWarning(sealed, undefined, PRESETS.live)]).toEqual([null, null]);
+});
+
+test("a validator that should keep everything warns when it lacks the first blocks", () => {
+  const history = { event: "history", first: 23 } as const;
+  const warning = { code: "history-incomplete", detail: expect.stringContaining("before height 23") };
+  expect(keepWarning(history, undefined, PRUNABLE)).toMatchObject(warning);
+  expect(keepWarning(history, KEEP, ETHEREUM)).toMatchObject(warning);
+  expect(keepWarning(history, KEEP, PRUNABLE)).toBeNull();
+});

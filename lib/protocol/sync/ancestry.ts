@@ -1,0 +1,119 @@
+/**
+ * P34: the IDs of the blocks that lead to the checkpoint. Below the checkpoint a certificate proves nothing, because former
+ * validators can sign any block at their old heights. Only the parent IDs do, so the node reads the headers from the
+ * checkpoint downwards. This file holds the IDs and chooses the peer to ask. The state is plain data.
+ */
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
+import type { PeerId } from "@/lib/base/peer";
+import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
+import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
+import type { BlockId, Height, SetHash } from "@/lib/protocol/chain/ids";
+import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
+
+export interface Ancestry {
+  readonly checkpoint: Checkpoint;
+  /** The lowest block whose ID is known. The node reads the header of this block next. */
+  lowest: Checkpoint;
+  /** The IDs above `lowest`, highest page first. A block takes 32 bytes, and no peer can add a block of another chain. */
+  readonly pages: { readonly from: Height; readonly ids: Bytes }[];
+  /** The validator set that follows the checkpoint; null until the checkpoint's header has arrived. */
+  seatsAfter: SetHash | null;
+  readonly sources: Map<PeerId, Source>;
+}
+
+export interface Source {
+  /** The open request: the first height of the response, and the height of the header that the node needed. */
+  request: { readonly from: Height; readonly needed: Height } | null;
+  askedAtMs: number;
+  /** True if the peer's last response did not help, or never came. */
+  hasFailed: boolean;
+  /** How many blocks to request from a peer that serves only ranges. A range is cut at its upper end if it is too large. */
+  span: number;
+}
+
+const ID_BYTES = 32;
+/** The wait before a second peer is asked for the same header. Each further request doubles the wait. */
+const SECOND_ASKED_MS = 1_000;
+/** The minimum time between two requests to a peer that has failed. */
+const PAUSE_MS = 5_000;
+/** After this time a request counts as lost. A late response to it is accepted until the peer is asked again. */
+const TIMEOUT_MS = 30_000;
+
+export const createAncestry = (checkpoint: Checkpoint): Ancestry => ({
+  checkpoint,
+  lowest: checkpoint,
+  pages: [],
+  seatsAfter: null,
+  sources: new Map(),
+});
+
+/** The ID of the checkpoint or of its ancestor at this height; null if that ID is not known. */
+export function ancestorAt(ancestry: Ancestry | null, height: Height): BlockId | null {
+  if (ancestry === null || height > ancestry.checkpoint.height) return null;
+  if (height === ancestry.lowest.height) return ancestry.lowest.blockId;
+  const page = ancestry.pages.find(({ from }) => from <= height);
+  if (page === undefined) return null;
+  const at = ID_BYTES * (height - page.from);
+  return toHex(page.ids.subarray(at, at + ID_BYTES)) as BlockId;
+}
+
+/** Why this block is not on the checkpoint's chain; undefined if it may be. */
+export function ancestryFault(ancestry: Ancestry | null, height: Height, blockId: BlockId): Rejection | undefined {
+  const known = ancestorAt(ancestry, height);
+  return known === null || known === blockId
+    ? undefined
+    : reject("wrong-chain", `got block ${blockId} at height ${height}, but the checkpoint's chain has ${known}`);
+}
+
+/**
+ * Learns the IDs of the headers that lead to the lowest known block.
+ * @param headers consecutive headers, lowest first; those above the lowest known block are ignored
+ * @returns how many headers were new, or a rejection if the headers are of another chain
+ */
+export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): number | Rejection {
+  const top = headers.findIndex(({ height }) => height === ancestry.lowest.height);
+  if (top < 0) return 0;
+  const ids = new Uint8Array(ID_BYTES * (top + 1));
+  let { lowest } = ancestry;
+  for (let at = top; at >= 0; at--) {
+    const header = headers[at] as Header;
+    if (blockIdOf(header) !== lowest.blockId || header.height !== lowest.height)
+      return reject("wrong-chain", `got a header for height ${lowest.height} that does not lead to the checkpoint`);
+    ids.set(fromHex(lowest.blockId), ID_BYTES * at);
+    lowest = { height: header.height - 1, blockId: header.parentId };
+  }
+  if (ancestry.pages.length === 0) ancestry.seatsAfter = (headers[top] as Header).seatsAfter;
+  ancestry.pages.push({ from: lowest.height + 1, ids });
+  ancestry.lowest = lowest;
+  return top + 1;
+}
+
+/**
+ * Returns the peer to ask now, if any. The peers take turns, and a late response makes the node ask the next peer too. A
+ * faulty peer can therefore delay the node only by about a second for each response of an honest peer.
+ */
+export function nextSource(
+  { sources, lowest }: Ancestry,
+  peers: readonly PeerId[],
+  nowMs: number,
+): readonly [PeerId, Source] | null {
+  for (const peer of peers)
+    if (!sources.has(peer))
+      sources.set(peer, { request: null, askedAtMs: nowMs - TIMEOUT_MS, hasFailed: false, span: RANGE_BLOCKS_MAX });
+  const isWaiting = ({ request, askedAtMs }: Source): boolean => request !== null && nowMs - askedAtMs < TIMEOUT_MS;
+  for (const source of sources.values()) source.hasFailed ||= source.request !== null && !isWaiting(source);
+  const waiting = [...sources.values()].filter(
+    (source) => isWaiting(source) && source.request?.needed === lowest.height,
+  );
+  const lastAskedMs = Math.max(...waiting.map(({ askedAtMs }) => askedAtMs));
+  if (nowMs - lastAskedMs < SECOND_ASKED_MS * 2 ** (waiting.length - 1)) return null;
+  const free = [...sources].filter(
+    ([, source]) => !isWaiting(source) && (!source.hasFailed || nowMs - source.askedAtMs >= PAUSE_MS),
+  );
+  return free.sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs)[0] ?? null;
+}
+
+/** True if there are peers, and none of them has the next header. */
+export const isAncestryUnserved = ({ sources }: Ancestry): boolean =>
+  sources.size > 0 && [...sources.values()].every(({ hasFailed }) => hasFailed);

@@ -1,0 +1,112 @@
+import type { PeerId } from "@/lib/base/peer";
+import { fullBucket } from "@/lib/base/tokenBucket";
+import { seatOf } from "@/lib/protocol/chain/genesis";
+import type { Status } from "@/lib/protocol/chain/status";
+import { forgetHolder } from "@/lib/protocol/gossip/fetcher";
+import { freeGuestLane } from "@/lib/protocol/mempool/pool";
+import { forgetPeer } from "@/lib/protocol/sync/anchoring";
+import { dropPeer } from "@/lib/protocol/sync/sync";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import { hear, minds } from "@/lib/validator/machine/membership/absence";
+import { announceOwn, greet } from "@/lib/validator/machine/mempool/spreading";
+import { proveSubmitter } from "@/lib/validator/machine/mempool/submitters";
+import { type Context, feed, sendTo } from "@/lib/validator/machine/state/context";
+import type { NodeInput } from "@/lib/validator/machine/state/effect";
+import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
+
+export function onPeerUp(context: Context, input: Extract<NodeInput, { type: "peerUp" }>): void {
+  context.node.peers.set(input.peer, neighbourOf(context.node, input));
+  introduce(context, input.peer);
+  sendTo(context, [input.peer], { type: "hello", sealed: context.node.sealed });
+}
+
+/**
+ * Creates the state for a newly connected peer. The peer's seat is looked up by signing key, because the validator set
+ * may have changed since the link opened.
+ */
+function neighbourOf(
+  { table, peers, seating }: NodeState,
+  { seat, key, session = null }: Extract<NodeInput, { type: "peerUp" }>,
+): Neighbour {
+  const own = key ?? (seat === null ? null : (table.validators[seat]?.signingKey ?? null));
+  // P31: the peer may have returned with an empty store.
+  if (own !== null) seating.voters.delete(own);
+  return {
+    seat: own === null ? null : seatOf(table, own),
+    key: own,
+    session,
+    isSubmitter: false,
+    change: null,
+    guestLane: freeGuestLane(peers.values()),
+    isNear: false,
+    keepsOrder: false,
+    level: 0,
+    network: "unknown",
+    ahead: [],
+    height: 0,
+    asks: fullBucket(),
+    ownAsks: fullBucket(),
+    lookUps: 0,
+  };
+}
+
+export function onPeerDown(context: Context, peer: PeerId): void {
+  const { node } = context;
+  node.peers.delete(peer);
+  node.early.delete(peer);
+  forgetHolder(node.txWants, peer);
+  forgetHolder(node.blockWants, peer);
+  dropPeer(node.sync, peer);
+  forgetPeer(node.joining, peer);
+  node.ancestry?.sources.delete(peer);
+  node.history.costs.delete(peer);
+  node.wantsChanged = true;
+  minds(node, context.now.monotonicMs);
+  feed(context, { type: "peerDown", peer });
+}
+
+/**
+ * Records that the link to a peer has low latency (P35), and tells the consensus core. If the peer's `hello` message
+ * has not arrived yet, the core does not know the peer, and `onHello` tells the core later.
+ */
+export function onNear(context: Context, peer: PeerId): void {
+  const neighbour = context.node.peers.get(peer);
+  if (neighbour === undefined) return;
+  neighbour.isNear = true;
+  if (neighbour.network === "ours") feed(context, { type: "near", peer });
+}
+
+/** Tells a peer which newer messages this node supports. */
+function introduce(context: Context, to: PeerId): void {
+  greet(context, to);
+  sendTo(context, [to], { type: "level", level: WIRE_LEVEL.own });
+}
+
+export function onLevel({ peers }: NodeState, from: PeerId, level: number): void {
+  const peer = peers.get(from);
+  if (peer !== undefined) peer.level = level;
+}
+
+export function heardStatus({ node, now }: Context, from: PeerId, { height }: Status): void {
+  const peer = node.peers.get(from);
+  if (peer === undefined) return;
+  peer.height = height;
+  if (peer.seat !== null) hear(node, peer.seat, now.monotonicMs);
+}
+
+/**
+ * Handles a peer's hello. admit.ts has checked that the peer is on this network, so the validator accepts the peer's
+ * messages from now on.
+ */
+export function onHello(context: Context, from: PeerId): void {
+  const peer = context.node.peers.get(from);
+  // A peer also sends a `hello` when it restarts while the link stays open, and has then forgotten what this node supports.
+  if (peer?.keepsOrder) introduce(context, from);
+  proveSubmitter(context, from);
+  if (peer === undefined || peer.network === "ours") return;
+  peer.network = "ours";
+  minds(context.node, context.now.monotonicMs);
+  feed(context, { type: "peerUp", peer: from, seat: peer.seat });
+  if (peer.isNear) feed(context, { type: "near", peer: from });
+  announceOwn(context, [from]);
+}

@@ -1,0 +1,46 @@
+/** P22: passes a peer's request for blocks to the runtime, and a peer's response to the part of sync that has requested it. */
+import type { PeerId } from "@/lib/base/peer";
+import { isAwaited } from "@/lib/protocol/sync/sync";
+import type { Anchor, BlockMessage, Headers, Outline, Range } from "@/lib/protocol/wire/message";
+import type { Context } from "@/lib/validator/machine/state/context";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import { onRange } from "./catchUp";
+import { isAncestryResponse, onAncestryResponse } from "./checkpoint";
+import { isHistoryResponse, onHistoryResponse } from "./historyJob";
+import { isAnchorResponse, onAnchor } from "./join";
+
+type SyncMessage = Exclude<BlockMessage, { type: "wantBlock" | "block" }>;
+
+export function onSyncMessage(context: Context, peer: PeerId, message: SyncMessage): void {
+  const { node, out } = context;
+  switch (message.type) {
+    case "wantRange":
+      return void out.push({ ...message, type: "serveRange", to: peer });
+    case "wantHeaders":
+      return void out.push({ ...message, type: "serveRange", to: peer, headersOnly: true });
+    case "wantAnchor":
+      return void out.push({ ...message, type: "serveRange", to: peer, tipHeight: node.core.tip.height });
+    case "anchor":
+      return onAnchor(context, peer, message);
+    case "outline":
+      return onRange(context, peer, message);
+    case "headers":
+      notePruned(node, peer, message);
+      return onAncestryResponse(context, peer, message);
+    case "range":
+      notePruned(node, peer, message);
+      if (isAncestryResponse(node, peer, message)) return onAncestryResponse(context, peer, message);
+      return (isHistoryResponse(node, peer, message) ? onHistoryResponse : onRange)(context, peer, message);
+  }
+}
+
+/** True if the node waits for this response. */
+export function isRequested(node: NodeState, peer: PeerId, message: Range | Outline | Anchor | Headers): boolean {
+  if (message.type === "anchor") return isAnchorResponse(node, peer, message);
+  if (message.type !== "outline" && isAncestryResponse(node, peer, message)) return true;
+  return message.type !== "headers" && (isAwaited(node.sync, peer, message) || isHistoryResponse(node, peer, message));
+}
+
+function notePruned({ table, joining }: NodeState, peer: PeerId, { prunedBelow }: Range | Headers): void {
+  if (table.params.dedupWindow !== undefined && prunedBelow > 0) joining.prunedBelow.set(peer, prunedBelow);
+}

@@ -1,0 +1,171 @@
+/**
+ * P34: whole validators join from a checkpoint while a peer serves a chain that former validators have signed. The hosts 0,
+ * 1 and 2 have rotated their keys to the hosts 4, 5 and 6. Host 7 is the forger, and host 8 joins.
+ */
+import { describe, type TestContext, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
+import type { BlockId } from "@/lib/protocol/chain/ids";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { wireOf } from "@/lib/protocol/wire/codec";
+import type { WireMessage } from "@/lib/protocol/wire/message";
+import type { WriteBatch } from "@/lib/validator/records/writes";
+import { blockIn, emptyTables, held, writeTo } from "@/lib/validator/storage/tables";
+import { type AgedChain, createAgedChain } from "./testing/agedChain";
+import { ANCHOR, aged, CHANGING, MAY_SKIP, PARAMS, prolongHold, TIMEOUT, TIP, WINDOW } from "./testing/agedTable";
+import { createTestNetwork, finalHeight, type TestHost } from "./testing/testNetwork";
+
+const [HONEST, FORGER, JOINER] = [3, 7, 8];
+const REAL = { checkpoint: 7, tip: 11 };
+
+type Forge = (chain: AgedChain, hosts: readonly TestHost[]) => Promise<WriteBatch[]>;
+
+async function times(count: number, add: () => Promise<WriteBatch>): Promise<WriteBatch[]> {
+  const writes = [];
+  for (let i = 0; i < count; i++) writes.push(await add());
+  return writes;
+}
+
+const checkpointOf = (host: TestHost, height: number): Checkpoint => ({
+  height,
+  blockId: present(blockIn(host.tables, height), "a block").blockId,
+});
+
+async function rotated({ onTestFinished }: TestContext, forge: Forge) {
+  const network = await createTestNetwork(4, PARAMS, 5);
+  network.stop();
+  onTestFinished(network.stop);
+  const host = (at: number) => present(network.hosts[at], "a host");
+  const keys = network.hosts.map((each) => each.keys);
+  const real = createAgedChain(network.table, keys);
+  const writes = await times(4, () => real.add(8));
+  for (const seat of [0, 1, 2]) writes.push(await real.replace(seat, host(4 + seat).keys));
+  writes.push(...(await times(4, () => real.add(8))));
+  const fill = (at: number, batches: readonly WriteBatch[]): void => {
+    host(at).tables = emptyTables(host(at).tables.identity);
+    for (const batch of [{ sealed: network.sealed }, ...batches]) writeTo(host(at).tables, batch);
+  };
+  fill(HONEST, writes);
+  fill(FORGER, await forge(createAgedChain(network.table, keys), network.hosts));
+  fill(JOINER, []);
+  const joiner = host(JOINER);
+  joiner.options = { checkpoint: checkpointOf(host(HONEST), REAL.checkpoint), retention: MAY_SKIP };
+  const ids = ({ tables }: TestHost) => held(tables.blocks).map(({ blockId }) => blockId);
+  async function meetHonest(): Promise<void> {
+    network.restart(HONEST);
+    network.cut(HONEST, FORGER);
+    await network.until(() => finalHeight(joiner) >= REAL.tip || joiner.stops.length > 0);
+  }
+  const outcome = () => ({ isReal: ids(joiner).join() === ids(host(HONEST)).join(), stops: joiner.stops });
+  return { network, host, fill, joiner, meetHonest, outcome };
+}
+
+const isUnserved = ({ tracer }: TestHost): boolean => tracer.view.unserved;
+
+/** Longer than the window, with a set change of its own. */
+const LONG: Forge = async (chain, hosts) => [
+  await chain.add(1),
+  await chain.replace(0, present(hosts[FORGER], "the forger").keys),
+  ...(await times(44, () => chain.add(32))),
+];
+
+describe.concurrent("P34: a node with a checkpoint", TIMEOUT, () => {
+  test("keeps its final blocks when the forger's anchor comes after the real chain", async (context) => {
+    const { network, host, joiner, meetHonest, outcome } = await rotated(context, LONG);
+    const late: WireMessage[] = [];
+    host(FORGER).alter = (message) => {
+      if (message.type === "anchor") late.push(message);
+      return ["hello", "level", "status"].includes(message.type) ? message : null;
+    };
+    const answer = (): void => {
+      const peer = present([...joiner.runner.node.peers].find(([id]) => id.startsWith(`${FORGER}/`))?.[0], "a link");
+      joiner.runner.packet(peer, "sync", wireOf(network.table).encode(present(late.shift(), "an anchor")));
+    };
+    for (const at of [FORGER, JOINER]) network.restart(at);
+    await network.until(() => late.length > 0);
+    Object.assign(present(joiner.runner.node.joining.attempt, "the forger's turn"), { deadlineMs: Infinity });
+    answer();
+    await network.until(() => late.length > 0);
+    await meetHonest();
+    context.expect(joiner.runner.node.joining.attempt?.setFrom).not.toBe(1);
+    answer();
+    await context.expect.poll(() => joiner.runner.node.joining.attempt).toBeNull();
+    context.expect(outcome()).toEqual({ isReal: true, stops: [] });
+  });
+
+  test.for([1, 5])("reports nothing of a forged chain of %i blocks, which ends below it", async (count, context) => {
+    const { network, joiner, meetHonest, outcome } = await rotated(context, (chain) =>
+      times(count, () => chain.add(1)),
+    );
+    for (const at of [FORGER, JOINER]) network.restart(at);
+    await context.expect.poll(() => isUnserved(joiner)).toBe(true);
+    context.expect([finalHeight(joiner), joiner.tracer.view.behindBy]).toEqual([0, REAL.checkpoint]);
+    await meetHonest();
+    context.expect(outcome()).toEqual({ isReal: true, stops: [] });
+  });
+
+  test("blames a forger whose chain passes the checkpoint's height, and stores none of its blocks", async (context) => {
+    const { network, joiner, meetHonest, outcome } = await rotated(context, LONG);
+    for (const at of [FORGER, JOINER]) network.restart(at);
+    await network.until(() => joiner.blamed.length > 0);
+    context.expect([joiner.blamed[0]?.code, finalHeight(joiner)]).toEqual(["wrong-chain", 0]);
+    await meetHonest();
+    context.expect(outcome()).toEqual({ isReal: true, stops: [] });
+  });
+
+  test("joins through a peer of an older release, which serves no headers", async (context) => {
+    const { network, host, joiner, meetHonest, outcome } = await rotated(context, async () => []);
+    const asked = new Set<string>();
+    host(HONEST).alter = (message) => (message.type === "level" ? null : message);
+    joiner.alter = (message) => {
+      asked.add(message.type);
+      return message;
+    };
+    network.restart(JOINER);
+    await meetHonest();
+    context.expect([outcome(), asked.has("wantHeaders")]).toEqual([{ isReal: true, stops: [] }, false]);
+  });
+
+  test("stops if its stored chain does not lead to the checkpoint", async (context) => {
+    const { network, fill, joiner, meetHonest } = await rotated(context, async () => []);
+    const keys = network.hosts.map((each) => each.keys);
+    fill(JOINER, [await createAgedChain(network.table, keys).add(1)]);
+    network.restart(JOINER);
+    await meetHonest();
+    context.expect(joiner.stops).toMatchObject([{ type: "wrongChain", rejection: { code: "wrong-chain" } }]);
+    context.expect(joiner.blamed).toEqual([]);
+  });
+});
+
+describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
+  test.for([
+    ["a set change below it", 6],
+    ["an ordinary block below it", 10],
+    ["a set change above it", 30],
+  ] as const)("if its checkpoint is %s", async ([, height], context) => {
+    const { network, host, untilVoted } = await aged(context);
+    prolongHold(host(4));
+    host(4).options = { checkpoint: checkpointOf(host(0), height), retention: MAY_SKIP };
+    network.restart(4);
+    await untilVoted();
+    context.expect([host(4).tables.kept.height, host(4).blamed]).toEqual([ANCHOR, []]);
+  });
+
+  test("from pruning peers of an older release", async (context) => {
+    const { network, host } = await aged(context, CHANGING, WINDOW);
+    for (const at of [0, 1]) host(at).alter = (message) => (message.type === "level" ? null : message);
+    host(5).options = { checkpoint: checkpointOf(host(0), 30), retention: MAY_SKIP };
+    network.restart(5);
+    await network.until(() => finalHeight(host(5)) >= TIP);
+    context.expect([host(5).tables.kept.height, host(5).blamed]).toEqual([ANCHOR, []]);
+  });
+
+  test("of no chain that lacks its checkpoint", async (context) => {
+    const { network, host } = await aged(context, CHANGING, WINDOW);
+    for (const at of [0, 1]) host(at).alter = (message) => (message.type === "headers" ? null : message);
+    host(4).options = { checkpoint: { height: 6, blockId: hashOf<BlockId>("another chain") }, retention: MAY_SKIP };
+    network.restart(4);
+    await network.until(() => host(4).blamed.length > 0);
+    context.expect([host(4).blamed[0]?.code, finalHeight(host(4))]).toEqual(["wrong-chain", 0]);
+  });
+});
