@@ -11,7 +11,7 @@ import { sourcesFingerprint } from "@/lib/cli/build/bundle";
 import { type Contents, LIST } from "@/lib/cli/build/offers";
 import { ownParts } from "@/lib/cli/build/parts";
 import { ROOT } from "@/lib/cli/tools";
-import { packageLicenses } from "./licenses";
+import { bundledIn, licensesOf, pageFiles } from "./licenses";
 import { packSdk } from "./sdkPackage";
 
 const BUILT = resolve(ROOT, ".next");
@@ -37,12 +37,12 @@ export async function assemblePackage(folder: string): Promise<void> {
   for (const name of readdirSync(BUILT)) if (NEEDED.test(name)) copy(join(BUILT, name), join(dist, ".next", name));
   copy(ownParts(BUILT), join(dist, ".next", "static"));
   copy(resolve(ROOT, "public"), join(dist, "public"));
-  writeFileSync(join(dist, "LICENSES.txt"), packageLicenses());
   if (folder !== ROOT) copyBeside(folder);
   removePrivate(join(dist, ".next"));
   // The nearest package.json marks the folder that is served.
   writeFileSync(join(dist, "package.json"), `${JSON.stringify({ type: "module" })}\n`);
-  const [{ tarball }] = await Promise.all([packSdk(), bundleCommand(dist)]);
+  const [{ tarball }, ...bundled] = await Promise.all([packSdk(), bundleCommand(dist), pageFiles()]);
+  writeFileSync(join(dist, "LICENSES.txt"), licensesOf(bundled.flat()));
   const sdkFile = fileName("roundtable-sdk", createHash("sha256").update(tarball).digest("hex"));
   writeFileSync(join(dist, sdkFile), tarball);
   // The name depends on the sources and not on the built bytes, so that load-balanced servers with the same sources
@@ -87,8 +87,10 @@ function removePrivate(next: string): void {
   }
 }
 
-async function bundleCommand(dist: string): Promise<void> {
-  await build({
+/** Resolves to the bundled files. */
+async function bundleCommand(dist: string): Promise<readonly string[]> {
+  const { metafile } = await build({
+    metafile: true,
     absWorkingDir: ROOT,
     entryPoints: { cli: COMMAND, evmWorker: "lib/gateway/evm/worker.ts", "next.config": "next.config.ts" },
     outdir: dist,
@@ -105,4 +107,5 @@ async function bundleCommand(dist: string): Promise<void> {
     banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
     logLevel: "warning",
   });
+  return bundledIn(metafile);
 }

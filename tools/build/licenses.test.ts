@@ -1,10 +1,22 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { packageLicenses } from "./licenses";
+import { ROOT } from "@/lib/cli/tools";
+import { licensesOf, pageFiles } from "./licenses";
 
-test("the package credits the crates, and SQLite with its notice", () => {
-  const credits = packageLicenses().split(/^===== /m);
-  expect(credits.some((credit) => credit.startsWith("revm "))).toBe(true);
-  expect(credits.at(-1)).toMatch(
-    /^@sqlite\.org\/sqlite-wasm \d.*Apache-2\.0.*Emscripten.*MIT license.*disclaims copyright.*you give\.\n$/s,
-  );
+const namesIn = (text: string) => Array.from(text.matchAll(/^===== (\S+) \d/gm), ([, name]) => name);
+
+test("the page's list has the libraries of its components and workers, their crates, and no development tool", async () => {
+  const text = licensesOf(await pageFiles());
+  const expected = ["lucide-react", "geist", "idb", "simple-peer", "readable-stream", "revm", "curve25519-dalek"];
+  expect(namesIn(text)).toEqual(expect.arrayContaining(expected));
+  expect(namesIn(text)).not.toContain("vitest");
+  expect(text).toContain(readFileSync(join(ROOT, "node_modules/uplot/LICENSE"), "utf8").trim());
+  expect(text).toMatch(/^===== @sqlite\.org\/sqlite-wasm \d.*Apache-2\.0.*Emscripten.*disclaims copyright/ms);
+});
+
+test("a bundle gets only its own libraries, also one whose license is in its README", () => {
+  const text = licensesOf(["lib/base/bytes.ts", "node_modules/pg-types/index.js", "node_modules/pg-types/lib/a.js"]);
+  expect(namesIn(text)).toEqual(["pg-types"]);
+  expect(text).toMatch(/Copyright.*Carlson/);
 });

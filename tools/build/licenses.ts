@@ -1,19 +1,93 @@
-/** The package's LICENSES.txt: credits for the WebAssembly that the package contains. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+/** The LICENSES.txt of both packages: the licenses of the npm packages and crates that the bundler has built into them. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { build, type Metafile } from "esbuild";
 import { ROOT } from "@/lib/cli/tools";
-import { wasmLicenses } from "./wasm";
+import { WASM_MODULES } from "./wasm";
 
-const SQLITE = join(ROOT, "node_modules", "@sqlite.org", "sqlite-wasm");
+const SQLITE = "@sqlite.org/sqlite-wasm";
+/** What reaches the page without an import: the framework's runtime, the base styles, and two files of SQLite. */
+const UNIMPORTED = ["next", "@swc/helpers", "react", "react-dom", "scheduler", "tailwindcss", SQLITE];
+/** The imported file of this package is a bundle of its dependencies. */
+const PREBUNDLED = "simple-peer";
 
-export const packageLicenses = (): string => `${wasmLicenses()}\n${sqliteLicense()}`;
+/** @param files the bundled files, relative to the repository's root */
+export function licensesOf(files: readonly string[]): string {
+  const folders = files.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []);
+  const all = new Set(folders.map((folder) => resolve(ROOT, folder)));
+  if (all.has(installed(PREBUNDLED))) for (const folder of withDependencies(installed(PREBUNDLED))) all.add(folder);
+  const crates = Object.values(WASM_MODULES)
+    .filter(({ folder }) => files.some((file) => resolve(ROOT, file) === join(folder, "module.json")))
+    .map(({ folder }) => readText(join(folder, "LICENSES.txt")));
+  const terms = readText(join(ROOT, "LICENSE")).replace(/^.*?(?=Permission)/s, "");
+  const mit = `===== The MIT license, for the entries above that only name it =====\n\n${terms}`;
+  return `${[...new Set([...all].toSorted().map(entryOf)), ...crates, mit].join("\n\n")}\n`;
+}
+
+/** The files of which a bundle has code. */
+export const bundledIn = ({ outputs }: Metafile): readonly string[] =>
+  Object.values(outputs).flatMap(({ inputs }) => Object.keys(inputs).filter((file) => inputs[file]?.bytesInOutput));
+
+/** The files in the page and its workers. Next.js lists them only in source maps, so esbuild follows the same imports. */
+export async function pageFiles(): Promise<readonly string[]> {
+  const files = new Set(UNIMPORTED.map((name) => `node_modules/${name}`));
+  const entries = new Set<string>();
+  for (let entryPoints = ["app/**/*.tsx", "app/**/route.ts", "proxy.ts"]; entryPoints.length > 0; ) {
+    const { metafile } = await build({
+      absWorkingDir: ROOT,
+      entryPoints,
+      outdir: "unwritten",
+      write: false,
+      metafile: true,
+      bundle: true,
+      splitting: true,
+      format: "esm",
+      external: ["next", "node:*", "pg", "*.css"],
+      logLevel: "error",
+    });
+    for (const file of bundledIn(metafile)) files.add(file);
+    entryPoints = [...new Set(bundledIn(metafile).flatMap(workersOf))].filter((worker) => !entries.has(worker));
+    for (const worker of entryPoints) entries.add(worker);
+  }
+  return [...files];
+}
+
+function workersOf(file: string): readonly string[] {
+  if (file.includes("node_modules/") || !/\.tsx?$/.test(file)) return [];
+  const started = readText(join(ROOT, file)).matchAll(/new Worker\(\s*new URL\(\s*"([^"]+)"/g);
+  return Array.from(started, ([, path = ""]) => resolve(ROOT, dirname(file), path));
+}
+
+const installed = (name: string, parent = ROOT): string => join(parent, "node_modules", name);
+const readText = (path: string): string => readFileSync(path, "utf8").replaceAll("\r\n", "\n").trim();
+const manifestOf = (folder: string) => JSON.parse(readText(join(folder, "package.json")));
+
+function withDependencies(folder: string): readonly string[] {
+  const names = Object.keys(manifestOf(folder).dependencies ?? {});
+  const own = names.map((name) => (existsSync(installed(name, folder)) ? installed(name, folder) : installed(name)));
+  return [folder, ...own.flatMap(withDependencies)];
+}
+
+/** @throws if the package has neither a license text nor the MIT license */
+function entryOf(folder: string): string {
+  const { name, version, license, author } = manifestOf(folder);
+  const read = (pattern: RegExp): readonly string[] =>
+    readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.isFile() && pattern.test(entry.name))
+      .map((entry) => readText(join(folder, entry.name)));
+  const text =
+    read(/^(licen[cs]e|copying|notice)/i).join("\n\n") ||
+    (name === SQLITE ? sqliteNotice() : /^#+ *licen[cs]e\b.*Permission.*/ims.exec(read(/^readme/i).join())?.[0]);
+  if (!text && license !== "MIT") throw new Error(`The bundled package ${name} has no license text.`);
+  const facts = [`License: ${license}`, ...(author ? [`Author: ${author.name ?? author}`] : [])].join("\n");
+  return `===== ${name} ${version} =====\n\n${[facts, text].filter(Boolean).join("\n\n")}`;
+}
 
 /** The npm package has no license file. The notice for the two files that the page serves stands at the top of the module. */
-function sqliteLicense(): string {
-  const { name, version, license, author, homepage } = JSON.parse(readFileSync(join(SQLITE, "package.json"), "utf8"));
-  const module = readFileSync(join(SQLITE, "sqlite-wasm", "jswasm", "sqlite3.mjs"), "utf8");
-  const notice = /^\/\*(\s+\*\* LICENSE[\s\S]*?)\*\//.exec(module)?.[1];
-  if (notice === undefined) throw new Error(`The module of ${name} does not begin with a license notice.`);
-  const text = notice.replace(/^ \*\* ?/gm, "").trim();
-  return `===== ${name} ${version} =====\n\nLicense: ${license}\nAuthor: ${author}\nSource: ${homepage}\n\n${text}\n`;
+function sqliteNotice(): string | undefined {
+  const module = readText(join(installed(SQLITE), "sqlite-wasm", "jswasm", "sqlite3.mjs"));
+  return /^\/\*(\s+\*\* LICENSE.*?)\*\//s
+    .exec(module)?.[1]
+    ?.replace(/^ \*\* ?/gm, "")
+    .trim();
 }

@@ -178,6 +178,9 @@ test("the rollup of the guide skips an invalid command, and derives the same sta
 test("the package is small, and its types are whole by themselves", async () => {
   const installed = join(home, "ada", "ledger", "node_modules", "roundtable-sdk");
   expect(gzipSync(readFileSync(join(installed, "index.mjs"))).length).toBeLessThan(64 * 1024);
+  expect(readFileSync(join(installed, "LICENSES.txt"), "utf8")).toMatch(
+    /@noble\/hashes.*Paul Miller.*curve25519-dalek/s,
+  );
   // Without this file the SDK still works, but slowly.
   const probe = 'const { loadWasmCurve } = await import("./curve.mjs"); console.log(typeof (await loadWasmCurve()));';
   expect((await run(process.execPath, ["--input-type=module", "-e", probe], { cwd: installed })).stdout).toBe(

@@ -12,14 +12,18 @@ import { VERSION } from "@/lib/base/version";
 import { tarballOf } from "@/lib/cli/build/tarball";
 import { ROOT } from "@/lib/cli/tools";
 import { declarations } from "./declarations";
+import { bundledIn, licensesOf } from "./licenses";
 
 /** Resolves to the tarball, and the size of the module when it is compressed. */
 export async function packSdk(): Promise<{ readonly tarball: Buffer; readonly moduleBytes: number }> {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-sdk-"));
   try {
-    await buildModule("index", folder, [CURVE_APART]);
-    await buildModule("curve", folder, [], CURVE);
-    await buildModule("viem", folder, [IMPORT_INSTEAD]);
+    const bundled = [
+      await buildModule("index", folder, [CURVE_APART]),
+      await buildModule("curve", folder, [], CURVE),
+      await buildModule("viem", folder, [IMPORT_INSTEAD]),
+    ];
+    writeFileSync(join(folder, "LICENSES.txt"), licensesOf(bundled.flat()));
     for (const [name, text] of declarations(["lib/sdk/index.ts", "lib/sdk/viem.ts"], TYPE_IMPORTS))
       writeFileSync(join(folder, `${name}.d.ts`), text);
     writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest(), null, 2)}\n`);
@@ -52,8 +56,15 @@ const CURVE_APART: Plugin = {
   },
 };
 
-async function buildModule(name: string, folder: string, plugins: Plugin[], entry = `lib/sdk/${name}`): Promise<void> {
-  await build({
+/** Resolves to the bundled files. */
+async function buildModule(
+  name: string,
+  folder: string,
+  plugins: Plugin[],
+  entry = `lib/sdk/${name}`,
+): Promise<readonly string[]> {
+  const { metafile } = await build({
+    metafile: true,
     absWorkingDir: ROOT,
     entryPoints: [`${entry}.ts`],
     outfile: join(folder, `${name}.mjs`),
@@ -70,6 +81,7 @@ async function buildModule(name: string, folder: string, plugins: Plugin[], entr
     legalComments: "eof",
     logLevel: "warning",
   });
+  return bundledIn(metafile);
 }
 
 function manifest(): object {
@@ -91,7 +103,7 @@ function manifest(): object {
     peerDependenciesMeta: { viem: { optional: true } },
     types: "./index.d.ts",
     sideEffects: false,
-    files: ["index.mjs", "index.d.ts", "curve.mjs", "viem.mjs", "viem.d.ts"],
+    files: ["index.mjs", "index.d.ts", "curve.mjs", "viem.mjs", "viem.d.ts", "LICENSES.txt"],
   };
 }
 

@@ -74,12 +74,6 @@ export function wasmSourcesFingerprint(folder: string): string {
   return createHash("sha256").update(JSON.stringify(texts)).digest("hex");
 }
 
-/** The licenses of the crates in all modules. */
-export const wasmLicenses = (): string =>
-  Object.values(WASM_MODULES)
-    .map(({ folder }) => readFileSync(join(folder, "LICENSES.txt"), "utf8"))
-    .join("\n");
-
 /** The crates that are linked into the module, without build-time dependencies. */
 function linkedCrates(folder: string): readonly Crate[] {
   const metadata = ["metadata", "--locked", "--format-version=1", `--filter-platform=${WASM_TARGET}`];
