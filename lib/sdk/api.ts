@@ -243,7 +243,8 @@ export interface Client {
    * @returns A `Submitted` with the ID of the envelope.
    * @throws `sealing-off` if the table takes no sealed transactions.
    * @throws `oversize` if the envelope would exceed the table's `maxTxBytes`. The error gives the maximum payload size.
-   * @throws `stale` if the gateway's head stays older than `headAgeMaxMs`. Nothing is sent.
+   * @throws `stale` if the gateway's head stays older than `headAgeMaxMs`, or is dated more than that plus
+   * `maxDriftMs` in the future. Nothing is sent.
    * @throws `pool-full` or any other error of `submit`.
    */
   submitSealed(payload: Payload, namespace?: number): Promise<Submitted>;

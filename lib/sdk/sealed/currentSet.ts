@@ -35,7 +35,8 @@ export function createCurrentSet(deps: CurrentSetDeps): (former?: ChainConfig["s
     }
   }
   return (former) => {
-    if (known !== null && (Date.now() - known.atMs > KEPT_MS || known.set.setHash === former))
+    // The clock may have been set back.
+    if (known !== null && (Math.abs(Date.now() - known.atMs) > KEPT_MS || known.set.setHash === former))
       [kept, known] = [null, null];
     // Concurrent callers wait for the same promise, so they go on in the order of their calls.
     kept ??= refresh();
@@ -50,7 +51,14 @@ async function readSet({ heads, lineage, table, headAgeMaxMs }: CurrentSetDeps):
     return null;
   });
   const ageMs = Date.now() - (growth?.head.header.timestampMs ?? table.genesis.genesisTimeMs);
-  if (ageMs > (headAgeMaxMs ?? HEAD_AGE.ms + HEAD_AGE.rounds * table.params.roundMs))
+  const ageMaxMs = headAgeMaxMs ?? HEAD_AGE.ms + HEAD_AGE.rounds * table.params.roundMs;
+  // A clock that is far behind would make every old head look recent. A proposer's clock may be ahead by `maxDriftMs` (P15).
+  if (-ageMs > ageMaxMs + table.params.maxDriftMs)
+    throw stale(
+      `the gateway's newest block is dated ${Math.round(-ageMs / 1_000)} s in the future, so its age is unknown; ` +
+        "check that this computer's clock is right",
+    );
+  if (ageMs > ageMaxMs)
     throw stale(
       `the gateway's newest block is ${Math.round(ageMs / 1_000)} s old, so the validator set may have changed since; ` +
         "check that the table is running and that this computer's clock is right",

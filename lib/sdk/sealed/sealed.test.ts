@@ -137,6 +137,16 @@ test("the client seals neither for an old head nor for a set that the head does 
   expect(gateway.pool).toEqual([]);
 });
 
+test("the client seals for a head that is ahead by a proposer's drift, and not for a head from the future", async () => {
+  const [ahead, future] = [await sealingChain(Date.now() + 60_000), await sealingChain(Date.now() + 3_600_000)];
+  expect(await codeOf(serve(future).client.submitSealed("before the first block"))).toBe("stale");
+  await Promise.all([ahead.add([]), future.add([])]);
+  const { client, gateway } = serve(future);
+  await expect(client.submitSealed("a")).rejects.toThrow("in the future");
+  expect(gateway.pool).toEqual([]);
+  expect(await serve(ahead).client.submitSealed("a")).toMatchObject({ duplicate: false });
+});
+
 test("after lost responses, retries and a second call send the same envelope", async () => {
   const { client, gateway } = serve(await sealingChain());
   gateway.change = (path, answer) => (path === "transactions" ? new Response("", { status: 502 }) : answer);

@@ -109,7 +109,15 @@ function checkHeadAge({ view, record }: TabState, { genesis, params }: ChainConf
   const [attempt, head] = [record?.attempt ?? 0, view.blocks.at(-1)];
   const begunMs = timeOfAttempt({ genesis, api: false }, attempt) ?? timeOfAttempt({ genesis, api: true }, attempt);
   const ageMs = Date.now() - (head?.timestampMs ?? begunMs ?? genesis.genesisTimeMs);
-  if (ageMs > HEAD_AGE_MAX.ms + HEAD_AGE_MAX.rounds * params.roundMs)
+  const ageMaxMs = HEAD_AGE_MAX.ms + HEAD_AGE_MAX.rounds * params.roundMs;
+  // A clock that is far behind would make every old block look recent.
+  if (-ageMs > ageMaxMs + params.maxDriftMs)
+    throw new NodeError(
+      "stale",
+      `nothing was sent, because this tab's newest block is dated ${Math.floor(-ageMs / 60_000)} minutes in the future, so ` +
+        "its age is unknown; check this device's clock",
+    );
+  if (ageMs > ageMaxMs)
     throw new NodeError(
       "stale",
       `nothing was sent, because this tab has no block of the last ${Math.floor(ageMs / 60_000)} minutes and the validators ` +

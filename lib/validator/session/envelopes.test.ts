@@ -83,6 +83,14 @@ test.each([
   }
 });
 
+test("a tab does not seal while its clock is far behind its newest block", async () => {
+  const { session } = createChain();
+  const record = present(session.store.getState().record ?? undefined, "a record");
+  const genesis = { ...record.genesis, genesisTimeMs: Date.now() + 3_600_000 };
+  session.store.setState({ record: { ...record, genesis } });
+  await expect(sealFor(session, plainOf("bid"))).rejects.toThrow("in the future");
+});
+
 test.each([false, true])("a new table from an old genesis file takes envelopes (api: %s)", async (api) => {
   const { session } = createChain();
   const record = present(session.store.getState().record ?? undefined, "a record");

@@ -146,7 +146,7 @@ const WORDS: Readonly<Record<string, Words>> = {
   oversize: ["That is too large for one transaction", "The size limit was fixed when the table was sealed.", "none"],
   "sealing-off": ["This table has no sealed transactions", "Submit without sealing, or start a new table.", "none"],
   stale: [
-    "This tab's newest block is too old for sealing",
+    "This tab's newest block may be too old for sealing",
     "Nothing was sent, because the validators may have changed. Wait for a new block, or check this device's clock.",
     "retry",
   ],
