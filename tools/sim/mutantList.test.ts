@@ -5,7 +5,11 @@ import { expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
 import { MUTANTS } from "./mutantList";
 
-test("every planted bug has its own name", () => {
+/** Raised when bugs are added, so that none is removed by mistake. */
+const MUTANTS_MIN = 81;
+
+test("every planned bug is in the list, once", () => {
+  expect(MUTANTS.length).toBeGreaterThanOrEqual(MUTANTS_MIN);
   expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
 });
 
