@@ -9,7 +9,7 @@ const config: KnipConfig = {
     "{lib/cli,tools}/commands/*.ts",
     "lib/cli/start.ts",
     "lib/cli/devnet/testing/{withoutPages,metamaskWallet}.ts",
-    "lib/gateway/evm/worker.ts",
+    "lib/gateway/{evm/worker,testing/busyReaders}.ts",
     "lib/sdk/{index,viem}.ts",
     "tools/{bench/surfaceFlood,bench/least/least.page,bench/least/least.worker,bench/long/store.page,bench/seats/residents,bench/seats/server,servers/program,servers/visitors,sim/worker}.ts",
     "public/stream.js",

@@ -40,6 +40,7 @@ export function serveChain({ engine, storage, genesis, openBlocks, say }: ServeD
       ),
     tableReceipt: (tableId) => receipts.ask((id) => say({ type: "getReceipt", id, tableId })),
     tableTip: () => tableTip,
+    onDamage: ({ message }) => say({ type: "failed", cause: "store", detail: message }),
   });
   const connection = rpc.connect((text) => say({ type: "notification", text }));
   const sayAppended = () => say({ type: "appended", tableHeight: fedHeight, head: headOf(chain.head()) });

@@ -4,6 +4,7 @@
  */
 import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
 import { loadOpening } from "@/lib/evm/chain/opening";
+import { Damage } from "@/lib/evm/engine/damage";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/port/ethereum";
 import { type Served, serveChain } from "./serve";
@@ -12,7 +13,11 @@ import { openStore, takeSlot } from "./stores";
 
 const say = (message: FromEthereum): void => self.postMessage(message);
 const fail = (cause: EthereumFault["cause"], fault: unknown): void =>
-  say({ type: "failed", cause, detail: fault instanceof Error ? fault.message : String(fault) });
+  say({
+    type: "failed",
+    cause: fault instanceof Damage ? "store" : cause,
+    detail: fault instanceof Error ? fault.message : String(fault),
+  });
 
 /** What an exception means at this stage of the start. */
 let cause: EthereumFault["cause"] = "load";
@@ -29,8 +34,8 @@ async function open({ genesis, mode, slot: before }: ToEthereum & { type: "open"
   cause = "store";
   const storage =
     slot && sqlite ? await openStore(sqlite, slot, (fault) => fail("store", fault)) : createMemoryStorage();
-  served = serveChain({ engine, storage, genesis, openBlocks, say });
   cause = "crash";
+  served = serveChain({ engine, storage, genesis, openBlocks, say });
 }
 
 self.onmessage = ({ data }: MessageEvent<ToEthereum>) => {

@@ -3,6 +3,7 @@ import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
+import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine, SignedTransaction } from "@/lib/evm/engine/types";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { type Batch, createBatch } from "./batch";
@@ -16,7 +17,7 @@ import {
   type Tip,
 } from "./derive";
 import { refusalOf } from "./faucet";
-import { baseFeeAfter } from "./header";
+import { baseFeeAfter, encodeHeader, FIXED_HEADER } from "./header";
 import {
   BODY,
   blockHashKey,
@@ -45,7 +46,7 @@ const CACHED_BLOCKS_MAX = 32;
 
 /**
  * Continues the chain in `storage`, or starts it if the storage is empty. Only one open chain may append to a storage.
- * @throws if the storage belongs to another table, has another format version, is damaged or fails
+ * @throws Damage if the storage belongs to another table, has another format version or is damaged; and what the storage throws
  */
 export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGenesis): EvmChain {
   const storage = withStateCache(plainStorage);
@@ -150,21 +151,25 @@ function start(engine: Engine, storage: Storage, genesis: EvmGenesis): Tip {
 function resume(storage: Storage, genesis: EvmGenesis): Tip {
   const version = NUMBER.decode(storage.get("marks", MARK.version));
   if (version !== EVM_STORAGE_VERSION)
-    throw new Error(
+    throw new Damage(
       `the storage of the Ethereum chain has format version ${version}, and this release reads version ${EVM_STORAGE_VERSION}`,
     );
   const networkId = NETWORK_ID.decode(storage.get("marks", MARK.networkId));
   if (networkId !== genesis.networkId)
-    throw new Error(`the storage of the Ethereum chain belongs to network ${networkId}, not to ${genesis.networkId}`);
+    throw new Damage(`the storage of the Ethereum chain belongs to network ${networkId}, not to ${genesis.networkId}`);
   const { tableHeight, head, oldestState } = PROGRESS.decode(storage.get("marks", MARK.progress));
-  const queue = storage.entries("marks", MARK.queueStart, MARK.queueEnd, QUEUE_LENGTH_MAX);
-  return {
-    tableHeight,
-    head: HEADER.decode(storage.get("headers", NUMBER.encode(head))),
-    oldestState,
-    queue: queue.map(([, stored]) => QUEUED.decode(stored)),
-    faucet: FAUCET.decode(storage.get("marks", MARK.faucet)),
-  };
+  const rows = storage.entries("marks", MARK.queueStart, MARK.queueEnd, QUEUE_LENGTH_MAX);
+  const queue = rows.map(([, stored]) => QUEUED.decode(stored));
+  const header = HEADER.decode(storage.get("headers", NUMBER.encode(head)));
+  // The engine gets both, and would trap on a changed byte or derive another chain.
+  if (
+    keccak256(encodeHeader(header, FIXED_HEADER)) !== header.hash ||
+    queue.some(({ raw, hash }) => keccak256(raw, { as: "Hex" }) !== hash)
+  )
+    throw new Damage(
+      "the storage of the Ethereum chain is damaged: the newest header or a queued transaction does not match its hash",
+    );
+  return { tableHeight, head: header, oldestState, queue, faucet: FAUCET.decode(storage.get("marks", MARK.faucet)) };
 }
 
 function setProgress(batch: Batch, { tableHeight, head, oldestState }: Tip): void {

@@ -1,6 +1,7 @@
 /** The keys and records of a chain's storage. docs/specification/evm.md describes them under "Storage format". */
 import type { Hex } from "ox/Hex";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { Damage } from "@/lib/evm/engine/damage";
 import type { Log, SignedTransaction, Withdrawal } from "@/lib/evm/engine/types";
 import {
   bytesUpTo,
@@ -142,7 +143,7 @@ function record<T>(name: string, part: Part<T>) {
     decode(stored: Bytes | undefined): T {
       const decoded = stored === undefined ? null : decode(stored);
       if (decoded?.ok) return decoded.value;
-      throw new Error(`the storage of the Ethereum chain is damaged: a record (${name}) is missing or malformed`);
+      throw new Damage(`the storage of the Ethereum chain is damaged: a record (${name}) is missing or malformed`);
     },
   };
 }

@@ -4,6 +4,7 @@ import * as Rlp from "ox/Rlp";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
+import { Damage } from "./damage";
 import { SYSTEM_CONTRACTS } from "./systemContracts";
 import { address, BLOCK, createTestState, engine, SENDER, STORE_PAIRS, sign, word } from "./testing/testState";
 
@@ -112,6 +113,7 @@ test("a read that throws, lacks a value or returns a damaged one fails the call 
     expect(() => execute(at, broken)).toThrow("The disk is broken.");
     expect(() => execute(at, () => undefined)).toThrow("lacks the key");
     expect(() => execute(at, () => Uint8Array.of(0x80))).toThrow("does not match its hash");
+    for (const value of [undefined, Uint8Array.of(0x80)]) expect(() => execute(at, () => value)).toThrow(Damage);
   }
   expect(execute(-1, broken)).toEqual(expected);
 });

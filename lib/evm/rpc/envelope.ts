@@ -24,11 +24,14 @@ interface Budget {
   bytes: number;
 }
 
-/** Starts the requests of a batch in order, and then waits for all, so that its transactions share one write. */
-export async function answer(text: string, lookup: Lookup): Promise<string> {
+/**
+ * Starts the requests of a batch in order, and then waits for all, so that its transactions share one write.
+ * @param onError is told each exception of a method
+ */
+export async function answer(text: string, lookup: Lookup, onError: (error: unknown) => void): Promise<string> {
   const { isBatch, items } = parseBody(text);
   const budget = { deadline: performance.now() + BATCH_MS_MAX, bytes: RESPONSE_BYTES_MAX };
-  const responses = items.map((item) => (typeof item === "string" ? item : answerOne(item, lookup, budget)));
+  const responses = items.map((item) => (typeof item === "string" ? item : answerOne(item, lookup, budget, onError)));
   return joined(isBatch, await Promise.all(responses));
 }
 
@@ -86,7 +89,12 @@ function parseRequest(item: unknown, writtenId: () => string | undefined): Reque
   return { id, method, params: params ?? [] };
 }
 
-async function answerOne({ id, method: name, params }: Request, lookup: Lookup, budget: Budget): Promise<string> {
+async function answerOne(
+  { id, method: name, params }: Request,
+  lookup: Lookup,
+  budget: Budget,
+  onError: (error: unknown) => void,
+): Promise<string> {
   let response: string;
   try {
     if (budget.bytes < 0) throw tooLarge();
@@ -100,6 +108,7 @@ async function answerOne({ id, method: name, params }: Request, lookup: Lookup, 
     const result: unknown = returned instanceof Promise ? await returned : returned;
     response = responseOf(id, "result", result ?? null);
   } catch (error) {
+    onError(error);
     response = failure(id, error);
   }
   budget.bytes -= response.length;

@@ -3,6 +3,7 @@ import type { Hex } from "ox/Hex";
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import type { EvmChain, Storage } from "@/lib/evm/chain/types";
+import { Damage } from "@/lib/evm/engine/damage";
 import type { Account, SignedTransaction } from "@/lib/evm/engine/types";
 import { refused } from "./errors";
 import { POOL_BYTES_MAX, POOL_TRANSACTIONS_MAX, SENDER_TRANSACTIONS_MAX } from "./limits";
@@ -148,7 +149,11 @@ export function storedEntries(storage: Storage): Entry[] {
   const rows = storage.entries("pending", new Uint8Array(32), new Uint8Array(33).fill(255), 2 * POOL_TRANSACTIONS_MAX);
   const entries = rows.map(([key, value]) => {
     const signed = { hash: hexOf(key), from: hexOf(value.subarray(0, 20)), raw: value.slice(28) };
-    return entryOf(signed, decodeFields(signed.raw), Number(hexOf(value.subarray(20, 28))));
+    try {
+      return entryOf(signed, decodeFields(signed.raw), Number(hexOf(value.subarray(20, 28))));
+    } catch {
+      throw new Damage("the storage of the Ethereum chain is damaged: a pending transaction is malformed");
+    }
   });
   return entries.sort((a, b) => a.addedAtMs - b.addedAtMs);
 }

@@ -1,5 +1,6 @@
 /** The JSON-RPC server of the derived chain. It knows no transport: a host passes it the text of each request. */
 import type { Derived } from "@/lib/evm/chain/types";
+import { Damage } from "@/lib/evm/engine/damage";
 import { callMethods } from "./calls";
 import { answer } from "./envelope";
 import { CODES, RpcError, refused } from "./errors";
@@ -12,7 +13,10 @@ import { accountMethods, blockMethods, nodeMethods, type TableReader } from "./r
 import { createWaiters, sendingMethods } from "./sending";
 import { createSubscriptions } from "./subscriptions";
 
-export interface RpcDeps extends PoolDeps, TableReader {}
+export interface RpcDeps extends PoolDeps, TableReader {
+  /** A request has found the storage damaged. The client gets an internal error. */
+  onDamage(damage: Damage): void;
+}
 
 export interface Rpc {
   /** One HTTP body: a request or a batch. Never rejects; "" if there is nothing to answer. */
@@ -51,10 +55,14 @@ export function createRpc(deps: RpcDeps): Rpc {
   let closed = false;
 
   const handler = (own: Methods) => (text: string) =>
-    answer(text, (name) => {
-      if (closed) throw refused("the server is closing");
-      return [shared, own].find((methods) => Object.hasOwn(methods, name))?.[name];
-    });
+    answer(
+      text,
+      (name) => {
+        if (closed) throw refused("the server is closing");
+        return [shared, own].find((methods) => Object.hasOwn(methods, name))?.[name];
+      },
+      (error) => error instanceof Damage && deps.onDamage(error),
+    );
 
   return {
     handle: handler({ eth_subscribe: needsConnection, eth_unsubscribe: needsConnection }),

@@ -2,6 +2,7 @@
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
 import Sqlite from "libsql";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { toHex } from "@/lib/base/bytes";
@@ -133,6 +134,19 @@ describe("a host", { tags: "long", timeout: 60_000 }, () => {
     expect(existsSync(`${file}.damaged`)).toBe(false);
   });
 
+  test("keeps its file and tries again if the engine traps", async () => {
+    // The engine cannot grow its memory for the log of 1 MiB, as on a machine that has no memory left.
+    setFlagsFromString("--wasm-max-mem-pages=48");
+    onTestFinished(() => setFlagsFromString("--wasm-max-mem-pages=65536"));
+    const { ask, warnings, file } = testHost();
+    await ask("eth_chainId");
+    await expect.poll(() => warnings, PATIENCE).not.toEqual([]);
+    setFlagsFromString("--wasm-max-mem-pages=65536");
+    await expect.poll(() => ask("eth_getBlockByNumber", "latest", false), PATIENCE).toEqual(head);
+    expect(warnings).toEqual([expect.stringContaining("will be retried: The EVM engine has trapped")]);
+    expect(existsSync(`${file}.damaged`)).toBe(false);
+  });
+
   /** Overwrites the root page of a database table. */
   function overwrite(file: string, table: string): void {
     const database = new Sqlite(sound);
@@ -144,6 +158,12 @@ describe("a host", { tags: "long", timeout: 60_000 }, () => {
   test.each<[string, (file: string) => void, boolean | null]>([
     ["another format version", (file) => change(file, "update marks set value = zeroblob(8) where key = x'00'"), true],
     ["a damaged page that only a request reads", (file) => overwrite(file, "bodies"), true],
+    ["a record that only a request misses", (file) => change(file, "delete from bodies"), true],
+    [
+      "a changed header",
+      (file) => change(file, "update headers set value = unhex(replace(hex(value), '01C9C380', '00000000'))"),
+      true,
+    ],
     ["a damaged pending transaction", (file) => change(file, "insert into pending values (zeroblob(32), x'01')"), true],
     ["lost its last bytes", (file) => writeFileSync(file, readFileSync(file).subarray(0, -100)), null],
     ["no database", (file) => writeFileSync(file, "text ".repeat(1000)), false],

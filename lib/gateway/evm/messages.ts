@@ -2,6 +2,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { FedBlock } from "@/lib/evm/chain/tableBlock";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
+import type { Interlock } from "./interlock";
 
 export interface WorkerPlan {
   readonly genesis: EvmGenesis;
@@ -11,6 +12,10 @@ export interface WorkerPlan {
   readonly fileBytesMax: number;
   /** Whether the worker sets the file aside and starts with a new one. */
   readonly isDamaged: boolean;
+}
+
+export interface WorkerData extends WorkerPlan {
+  readonly interlock: Interlock;
 }
 
 export const EXIT_FULL = 28;

@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import Sqlite from "libsql";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Storage, StorageTable } from "@/lib/evm/chain/types";
+import { Damage } from "@/lib/evm/engine/damage";
 import { closeWhole } from "@/lib/gateway/closeWhole";
 import { makeFile, makeFolder } from "@/lib/validator/headless/privateFiles";
 
@@ -93,5 +94,5 @@ const blobOf = (bytes: Bytes): Buffer => Buffer.from(bytes.buffer, bytes.byteOff
 function bytesOf(stored: unknown): Bytes {
   if (stored instanceof ArrayBuffer) return new Uint8Array(stored);
   if (stored instanceof Uint8Array) return new Uint8Array(stored);
-  throw new TypeError(`got a stored value of type ${typeof stored}, want bytes`);
+  throw new Damage(`got a stored value of type ${typeof stored}, want bytes`);
 }

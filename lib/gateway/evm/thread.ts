@@ -1,12 +1,14 @@
 /** One run of a table's EVM worker: starts the thread, feeds it, and serves what it asks of the table. */
 import type { Worker } from "node:worker_threads";
 import { createCalls } from "@/lib/base/calls";
+import { DAMAGE_CODE } from "@/lib/evm/engine/damage";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { receiptOf } from "@/lib/gateway/receipt";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { createFeed } from "./feed";
 import type { HostedTable } from "./hostedTable";
-import { EXIT_FULL, type FromWorker, type Salted, type ToWorker, type WorkerPlan } from "./messages";
+import { createInterlock, terminate } from "./interlock";
+import { EXIT_FULL, type FromWorker, type Salted, type ToWorker, type WorkerData, type WorkerPlan } from "./messages";
 import { spawnWorker } from "./spawn";
 
 export interface ThreadDeps {
@@ -19,7 +21,7 @@ export interface ThreadDeps {
   warn(fault: unknown): void;
 }
 
-/** Why a thread has ended. `failed` has a cause outside the file, such as a lock or a full disk. */
+/** Why a thread has ended. `failed` has a cause outside the file, such as a lock, a full disk or a trap of the engine. */
 export type Ending = "closed" | "file-limit" | "heap-limit" | "failed" | "damaged";
 
 export interface Thread {
@@ -41,8 +43,9 @@ const CLOSE_MS = 2_000;
 
 export function startThread(deps: ThreadDeps): Thread {
   const { table, archive, plan, heapMib, warn } = deps;
+  const interlock = createInterlock();
   const worker = spawnWorker({
-    workerData: plan,
+    workerData: { ...plan, interlock } satisfies WorkerData,
     resourceLimits: { ...(heapMib && { maxOldGenerationSizeMb: heapMib }) },
   });
   const tell = (message: ToWorker): void => worker.postMessage(message);
@@ -97,15 +100,14 @@ export function startThread(deps: ThreadDeps): Thread {
     close() {
       feed.close();
       tell({ type: "close" });
-      const timer = setTimeout(() => void worker.terminate(), CLOSE_MS);
+      const timer = setTimeout(() => void terminate(worker, interlock), CLOSE_MS);
       return ended.finally(() => clearTimeout(timer));
     },
   };
 }
 
-/** The codes of Node, of the system and of SQLite that do not indicate a damaged file. */
-const OUTSIDE_CAUSE =
-  /^(E[A-Z_]+$|SQLITE_(BUSY|LOCKED|FULL|IOERR(?!_SHORT_READ)|CANTOPEN|READONLY|PERM|NOMEM|PROTOCOL))/;
+/** SQLite's codes for a file that is malformed or cut short, or that has other database tables. */
+const DAMAGED_FILE = /^SQLITE_(CORRUPT|NOTADB|IOERR_SHORT_READ|ERROR|CONSTRAINT|MISMATCH)/;
 
 function endingOf(worker: Worker, warn: ThreadDeps["warn"]): Promise<Ending> {
   let ending: Ending = "closed";
@@ -114,7 +116,7 @@ function endingOf(worker: Worker, warn: ThreadDeps["warn"]): Promise<Ending> {
     warn(fault instanceof Error ? fault : JSON.stringify(fault));
     const code = String(Object(fault).code);
     if (code === "ERR_WORKER_OUT_OF_MEMORY") ending = "heap-limit";
-    else ending = OUTSIDE_CAUSE.test(code) ? "failed" : "damaged";
+    else ending = code === DAMAGE_CODE || DAMAGED_FILE.test(code) ? "damaged" : "failed";
   });
   return new Promise((resolve) => worker.once("exit", (code) => resolve(code === EXIT_FULL ? "file-limit" : ending)));
 }

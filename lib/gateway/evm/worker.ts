@@ -12,26 +12,23 @@ import { loadEngine } from "@/lib/evm/engine/engine";
 import { createRpc } from "@/lib/evm/rpc/rpc";
 import { createBacklog } from "./backlog";
 import { setAside } from "./damage";
-import { EXIT_FULL, type FromWorker, type ToWorker, type WorkerPlan } from "./messages";
+import { uninterrupted } from "./interlock";
+import { EXIT_FULL, type FromWorker, type ToWorker, type WorkerData } from "./messages";
 import { createNotifier } from "./notifier";
 import { createRecovery, serveRecovery } from "./recovery";
 import { spawnWorker } from "./spawn";
-import { openSqliteStorage } from "./sqliteStorage";
+import { openSqliteStorage, type SqliteStorage } from "./sqliteStorage";
 
 const port = present(parentPort, "the port of a worker thread");
 const say = (message: FromWorker): void => port.postMessage(message);
 // A thread without a plan is the second thread of another worker.
 if (workerData === null) await serveRecovery(await loadEngine(), port);
-const { genesis, file, fileBytesMax, isDamaged }: WorkerPlan = workerData;
+const { genesis, file, fileBytesMax, isDamaged, interlock }: WorkerData = workerData;
 
 const { engine, prepare } = createRecovery(await loadEngine(), () => spawnWorker({ workerData: null }));
 const openBlocks = await loadOpening(genesis);
-const rescued = isDamaged ? setAside(file, engine) : [];
-const storage = openSqliteStorage(file, (fault) =>
-  queueMicrotask(() => {
-    throw fault;
-  }),
-);
+const rescued = isDamaged ? uninterrupted(interlock, () => setAside(file, engine)) : [];
+const storage = guarded(uninterrupted(interlock, () => openSqliteStorage(file, endWith)));
 if (rescued.length > 0) storage.write(rescued, true);
 exitIfFull();
 const chain = openChain(engine, storage, genesis);
@@ -46,9 +43,27 @@ const rpc = createRpc({
   submit: (txs) => submissions.ask((id) => say({ type: "submit", id, txs })),
   tableReceipt: (tableId) => receipts.ask((id) => say({ type: "getReceipt", id, tableId })),
   tableTip: () => tableTip,
+  onDamage: endWith,
 });
 const notifier = createNotifier(say);
 const sockets = new Map<number, ReturnType<typeof rpc.connect>>();
+
+/** Ends the thread with an exception that the JSON-RPC server would catch. */
+function endWith(fault: unknown): void {
+  queueMicrotask(() => {
+    throw fault;
+  });
+}
+
+function guarded(plain: SqliteStorage): SqliteStorage {
+  return {
+    get: (...key) => uninterrupted(interlock, () => plain.get(...key)),
+    entries: (...range) => uninterrupted(interlock, () => plain.entries(...range)),
+    write: (...changes) => uninterrupted(interlock, () => plain.write(...changes)),
+    bytes: () => uninterrupted(interlock, plain.bytes),
+    close: () => uninterrupted(interlock, plain.close),
+  };
+}
 
 function exitIfFull(): void {
   if (storage.bytes() <= fileBytesMax) return;

@@ -1,6 +1,7 @@
 /** Compiles the module and calls its exports. `npm run wasm` builds module.json from the Rust sources in this folder. */
 import { fromBytes } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
+import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine, StateReader } from "@/lib/evm/engine/types";
 import { encodeFields, type Field, type FieldReader, LENGTH_BYTES, readFields } from "./fields";
 import built from "./module.json" with { type: "json" };
@@ -19,9 +20,14 @@ export async function loadModule(): Promise<Invoke> {
     // An exception leaves the instance's stack and heap in an unknown state, so only a call that returns gives it back.
     const invoke = idle ?? instantiate(module);
     idle = undefined;
-    const result = invoke(name, fields, reader);
-    idle = invoke;
-    return result;
+    try {
+      const result = invoke(name, fields, reader);
+      idle = invoke;
+      return result;
+    } catch (cause) {
+      if (!(cause instanceof WebAssembly.RuntimeError)) throw cause;
+      throw new Error(`The EVM engine has trapped (${cause.message}). It may have run out of memory.`, { cause });
+    }
   };
 }
 
@@ -41,13 +47,15 @@ function instantiate(module: WebAssembly.Module): Invoke {
     find(at: number, length: number): number {
       const key = memory(at, length).slice();
       const value = currentReader?.get(key);
-      if (value === undefined) throw new Error(`The EVM's state lacks the key ${fromBytes(key)}.`);
+      if (value === undefined) throw new Damage(`The EVM's state lacks the key ${fromBytes(key)}.`);
       found = value;
       return value.length;
     },
     copy: (at: number): void => memory(at, found.length).set(found),
     fail(at: number, length: number): never {
-      throw new Error(`The EVM engine ${new TextDecoder().decode(memory(at, length))}`);
+      const message = `The EVM engine ${new TextDecoder().decode(memory(at, length))}`;
+      // host.rs checks every value that it reads, so no other panic comes from the storage.
+      throw message.includes("does not match its hash") ? new Damage(message) : new Error(message);
     },
   };
   const exported = new WebAssembly.Instance(module, { host }).exports as Exports;

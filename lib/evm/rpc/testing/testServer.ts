@@ -1,7 +1,7 @@
 /** A JSON-RPC server on the real chain, with a sequencer that the test controls in place of the table. */
 import type { Hex } from "ox/Hex";
 import { encodeErrorResult, parseAbi, toEventSelector } from "viem";
-import { onTestFinished } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { createTestChain, tableBlock } from "@/lib/evm/chain/testing/testChain";
 import { hexOf } from "@/lib/evm/rpc/params";
@@ -40,6 +40,7 @@ export async function createTestServer(params: Partial<EvmParams> = {}) {
       chain,
       storage,
       tableTip: () => table.tip,
+      onDamage: (damage) => expect.soft(damage).toBeUndefined(),
       tableReceipt: async (id) => ({ id }),
       async submit(txs) {
         table.submissions.push(txs.length);

@@ -36,8 +36,10 @@ function open() {
 }
 
 test.each([
-  [["crash", "crash", "crash"], ["stored", "fresh", "memory"], "starting"],
-  [["crash", "crash", "crash", "crash"], ["stored", "fresh", "memory"], "failed"],
+  [["crash", "crash", "crash"], ["stored", "stored", "stored"], "starting"],
+  [["crash", "crash", "crash", "crash"], ["stored", "stored", "stored"], "failed"],
+  [["store", "crash", "store", "crash"], ["fresh", "stored", "memory", "memory"], "starting"],
+  [["store", "store", "store"], ["fresh", "memory"], "failed"],
   [["store", "store"], ["fresh", "memory"], "starting"],
   [["load", "load", "load", "load"], ["stored", "stored", "stored", "stored"], "starting"],
 ] as const)("after the faults %s the restarts are %s, and the node is %s", async (causes, modes, status) => {
@@ -48,13 +50,13 @@ test.each([
   expect(store.getState()).toMatchObject({ status, detail: expect.stringContaining("a fault") });
 });
 
-test("a crash after a healthy minute keeps the store", async () => {
+test("a fault after a healthy minute does not count as a repetition", async () => {
   const { fail, appended, opens } = open();
   await fail("store");
   appended();
   await pass(60_000);
-  await fail("crash");
-  expect(opens().map(({ mode }) => mode)).toEqual(["stored", "fresh", "stored"]);
+  await fail("store");
+  expect(opens().map(({ mode }) => mode)).toEqual(["stored", "fresh", "fresh"]);
 });
 
 test("a request waits until the node has caught up, and rejects with the node's error", async () => {

@@ -1,19 +1,19 @@
 /** Decides how a tab's Ethereum worker is restarted after a fault. */
 import type { EthereumFault, StoreMode } from "@/lib/port/ethereum";
 
-/**
- * The steps for consecutive faults: continue from the store, execute again into an empty store, execute again in memory.
- */
-const STEPS: readonly StoreMode[] = ["stored", "fresh", "memory"];
+/** The steps for consecutive faults of the store: execute again into an empty store, and then in memory. */
+const AFTER_STORE_FAULTS: readonly StoreMode[] = ["fresh", "memory"];
+/** Other faults, such as a trap of the engine, would recur without the store, so the worker continues from it. */
+const CRASHES_MAX = 3;
 
 export interface Recovery {
   readonly mode: StoreMode;
-  /** The number of steps that have been used. */
-  readonly steps: number;
+  readonly storeFaults: number;
+  readonly crashes: number;
   readonly delayMs: number;
 }
 
-export const FIRST_START: Recovery = { mode: "stored", steps: 0, delayMs: 0 };
+export const FIRST_START: Recovery = { mode: "stored", storeFaults: 0, crashes: 0, delayMs: 0 };
 
 const RESTART_MS = 250;
 const RELOAD_MS = 5_000;
@@ -22,7 +22,10 @@ const RELOAD_MS = 5_000;
 export function recoveryAfter(last: Recovery, { cause }: EthereumFault): Recovery | null {
   // The server is unreachable, which says nothing about the store.
   if (cause === "load") return { ...last, delayMs: RELOAD_MS };
-  const step = cause === "store" ? Math.max(last.steps, STEPS.indexOf("fresh")) : last.steps;
-  const mode = STEPS[step];
-  return mode === undefined ? null : { mode, steps: step + 1, delayMs: RESTART_MS };
+  if (cause === "crash") {
+    const mode = last.mode === "memory" ? "memory" : "stored";
+    return last.crashes < CRASHES_MAX ? { ...last, mode, crashes: last.crashes + 1, delayMs: RESTART_MS } : null;
+  }
+  const mode = AFTER_STORE_FAULTS[last.storeFaults];
+  return mode === undefined ? null : { ...last, mode, storeFaults: last.storeFaults + 1, delayMs: RESTART_MS };
 }

@@ -1,0 +1,11 @@
+/** In a process of its own, because a failure aborts the process. */
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+
+test("a worker that reads from SQLite without a pause can be terminated", async () => {
+  const args = ["../../cli/run.mjs", "../testing/busyReaders.ts"].map((path) => join(import.meta.dirname, path));
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  expect(stdout).toBe("all have ended\n");
+});

@@ -1,0 +1,24 @@
+/** A program for evm/interlock.test.ts: terminates workers that spend nearly all of their time inside libsql. */
+import { once } from "node:events";
+import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
+import Sqlite from "libsql";
+import { createInterlock, terminate, uninterrupted } from "@/lib/gateway/evm/interlock";
+
+/** Without the interlock, the first or second worker aborts the process. */
+const WORKERS = 8;
+
+if (isMainThread) {
+  for (let count = 0; count < WORKERS; count++) {
+    const interlock = createInterlock();
+    const worker = new Worker(new URL(import.meta.url), { workerData: interlock });
+    await once(worker, "message");
+    await terminate(worker, interlock);
+  }
+  process.stdout.write("all have ended\n");
+} else {
+  const read = new Sqlite(":memory:").prepare("select randomblob(65536)").raw();
+  for (let count = 0; ; count++) {
+    uninterrupted(workerData, () => read.get([]));
+    if (count === 0) parentPort?.postMessage("reading");
+  }
+}
