@@ -7,6 +7,7 @@ import { seatName } from "@/lib/page/selectors/rounds";
 import { isHere, linkOf } from "@/lib/page/selectors/seatSummary";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
+import { scopeWords } from "@/lib/validator/session/seatChoices";
 import { canChange } from "@/lib/validator/session/seatsApi";
 
 export function WaitingList() {
@@ -49,16 +50,27 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
       isHere(linkOf(view, seat, presence)) ? [] : [{ seat, owner: seatName(view, seat) }],
     ),
   );
-  const { signingKey, isVouched } = standIn;
+  const { signingKey, vouchedFor } = standIn;
+  const hasTakeovers = useLiveView(({ table }) => !!table?.params.awayMs);
+  const scope = useLiveView(({ table }) => (table && vouchedFor !== undefined ? scopeWords(table, vouchedFor) : null));
   const name = nameParts(standIn.name).short;
   const vouchers = standIn.approvals.filter(({ vouched }) => vouched).length;
   return (
     <li className="flex flex-wrap items-center gap-x-3 gap-y-2 text-sm">
       <span className="font-medium">{name}</span>
-      <span className="text-muted">{isVouched ? "you vouched" : `${vouchers} vouched for this change`}</span>
-      {isSeated && !isVouched && (
-        <Button size="sm" onClick={() => session.seats.vouch(signingKey, null)}>
-          {`Vouch for ${name}`}
+      <span className="font-mono text-muted text-xs">{signingKey.slice(0, 8)}</span>
+      <span className="text-muted">
+        {scope === null ? `${vouchers} vouched for this change` : `you vouched for ${scope}`}
+        {standIn.isSuccessor && ", takes over your seat"}
+      </span>
+      {isSeated && vouchedFor !== "handover" && (
+        <Button size="sm" onClick={() => session.seats.vouch(signingKey, "handover")}>
+          {`Vouch for ${name} for a handover`}
+        </Button>
+      )}
+      {isSeated && hasTakeovers && vouchedFor !== "any" && (
+        <Button size="sm" onClick={() => session.seats.vouch(signingKey, "any")}>
+          {`Vouch for ${name} for any free seat`}
         </Button>
       )}
       {isSeated &&

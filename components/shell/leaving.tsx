@@ -7,7 +7,7 @@ import { LogOut } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
-import { handOverWords, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
+import { handOverChoices, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { Bar } from "./bar";
 import { useShell } from "./shellState";
@@ -17,7 +17,7 @@ export function Leaving() {
   const { dialog, open } = useShell();
   const loss = useTabState((state) => (isSandbox ? null : lossOf(state)));
   const consequences = useTabState(leaveWords);
-  const handOver = useLiveView(handOverWords);
+  const choices = useLiveView(handOverChoices);
   const hasSeat = useLiveView(({ seat }) => seat !== null);
   const [isHandingOver, beginHandOver] = useState(false);
   const [href, ask] = useState<string | null>(null);
@@ -47,26 +47,29 @@ export function Leaving() {
       </Question>
       <Question
         title="Leave the network?"
-        text={handOver === null ? consequences : `${consequences} ${handOver}`}
+        text={consequences}
         isOpen={dialog === "leave"}
         onStay={() => open(null)}
         onLeave={() => {
           open(null);
           session.leave();
         }}
-      >
-        {handOver !== null && (
-          <Button
-            onClick={() => {
-              open(null);
-              session.seats.handOver();
-              beginHandOver(true);
-            }}
-          >
-            Leave for good
-          </Button>
-        )}
-      </Question>
+        below={choices.map(({ successor, label, effect }) => (
+          <div key={successor} className="mt-4 flex flex-col items-start gap-2 border-line border-t pt-4">
+            <p className="text-muted text-sm [overflow-wrap:anywhere]">{effect}</p>
+            <Button
+              aria-label={label}
+              onClick={() => {
+                open(null);
+                session.seats.handOver(successor);
+                beginHandOver(true);
+              }}
+            >
+              Leave for good
+            </Button>
+          </div>
+        ))}
+      />
       {isHandingOver && hasSeat && (
         <Bar
           tone="plain"
@@ -87,9 +90,11 @@ interface QuestionProps {
   readonly onLeave: () => void;
   /** An alternative without a loss. */
   readonly children?: React.ReactNode;
+  /** Further choices, each with its own explanation. */
+  readonly below?: React.ReactNode;
 }
 
-const Question = ({ title, text, isOpen, onStay, onLeave, children }: QuestionProps) => (
+const Question = ({ title, text, isOpen, onStay, onLeave, children, below }: QuestionProps) => (
   <Dialog open={isOpen} onOpenChange={(it) => !it && onStay()} title={title} description={text}>
     <div className="flex flex-wrap justify-end gap-2">
       <Button variant="ghost" onClick={onStay}>
@@ -100,6 +105,7 @@ const Question = ({ title, text, isOpen, onStay, onLeave, children }: QuestionPr
         Leave
       </Button>
     </div>
+    {below}
   </Dialog>
 );
 

@@ -7,7 +7,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
-import type { Height, NetworkId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, NetworkId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type {
   BlockDetail,
@@ -19,6 +19,7 @@ import type {
 } from "@/lib/protocol/chain/proof";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
 import type { ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
@@ -71,10 +72,10 @@ export type ToNode =
   | { readonly type: "restart" }
   /** A fault that was injected into a practice validator of this page, for this validator's trace. */
   | { readonly type: "witness"; readonly fact: FaultFact }
-  /** P31: a person gives their word for who would stand in and, with `seat`, this seat to them. */
-  | { readonly type: "vouch"; readonly signingKey: PublicKey; readonly seat: Seat | null }
-  /** P31: the owner gives up the seat for good, to whoever waits for one. */
-  | { readonly type: "handOver" }
+  /** P31: the user vouches for a newcomer. */
+  | { readonly type: "vouch"; readonly signingKey: PublicKey; readonly seat: VouchScope }
+  /** P31: the user gives up the seat: to this newcomer, or for removal if `successor` is null. */
+  | { readonly type: "handOver"; readonly successor: PublicKey | null }
   /** Deletes the seat's store once the validator is closed. */
   | { readonly type: "forget" }
   | { readonly type: "close" }

@@ -2,12 +2,14 @@
  * Parts that the events of a trace and the view share: seats, blocks, the table. Each has a type, for its readers, and a
  * shape, by which a trace file is checked; a field that one of the two lacks is a type error.
  */
+
 import { countOf } from "@/lib/base/words";
 import { type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, LogRoot, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { type Params, paramsFault } from "@/lib/protocol/chain/params";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX, type Validator } from "@/lib/protocol/chain/validatorSet";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import type { ActiveFault, Fault, Lie, Withheld } from "./fault";
@@ -139,6 +141,10 @@ export interface StandInView extends ValidatorView {
   readonly approvals: readonly { readonly seat: Seat; readonly vouched: boolean }[];
   /** A person gave their word for it on this page. */
   readonly isVouched: boolean;
+  /** The scope of that vouch. */
+  readonly vouchedFor?: VouchScope | undefined;
+  /** True if this validator is handing its seat to this newcomer. */
+  readonly isSuccessor?: boolean | undefined;
 }
 export const standIns = list(
   record<StandInView>({
@@ -147,6 +153,10 @@ export const standIns = list(
     seat,
     approvals: list(record<StandInView["approvals"][number]>({ seat, vouched: flag })),
     isVouched: flag,
+    vouchedFor: maybe<VouchScope>((value, path) =>
+      value === "handover" || value === "any" ? null : whole(value, path),
+    ),
+    isSuccessor: maybe(flag),
   }),
 );
 

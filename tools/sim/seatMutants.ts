@@ -48,6 +48,33 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     hunt: "changes",
   },
   {
+    name: "seat handed to a newcomer that its owner did not name",
+    edits: [
+      edit(
+        "validator/machine/membership/seating",
+        "seating.leaving?.successor === signingKey :",
+        "seating.leaving !== null :",
+      ),
+    ],
+    hunt: "changes",
+  },
+  {
+    name: "vouch for a handover counted for an absent seat",
+    edits: [edit("validator/machine/membership/seating", '(scope === "handover" && isAsked)', 'scope === "handover"')],
+    hunt: "changes",
+  },
+  {
+    name: "vouch for one seat counted for another",
+    edits: [
+      edit(
+        "validator/machine/membership/seating",
+        'return scope === "any" ||',
+        'return scope === "any" || typeof scope === "number" ||',
+      ),
+    ],
+    hunt: "changes",
+  },
+  {
     name: "silence counted while asleep",
     edits: [
       edit(

@@ -114,12 +114,14 @@ export function perform(sandbox: Sandbox, command: Command): Seen[] {
       const host = hostOf(world, command.seat);
       const newcomer = sandbox.views[host.index]?.standIns[0];
       if (newcomer !== undefined)
-        dispatch(world, host, { type: "vouch", key: newcomer.signingKey, seat: command.given });
+        dispatch(world, host, { type: "vouch", key: newcomer.signingKey, seat: command.given ?? "handover" });
       break;
     }
-    case "handOver":
-      dispatch(world, hostOf(world, command.seat), { type: "leave" });
+    case "handOver": {
+      const host = hostOf(world, command.seat);
+      dispatch(world, host, { type: "leave", successor: sandbox.views[host.index]?.standIns[0]?.signingKey ?? null });
       break;
+    }
     case "rouse":
       exitIdle(world);
       break;

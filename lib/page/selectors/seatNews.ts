@@ -72,7 +72,7 @@ const newcomerNews = ({ standIns, seat, away }: View): readonly SeatNews[] =>
         .map((standIn) => {
           const { signingKey } = standIn;
           const name = shortName(standIn);
-          const text = `If you know ${name}, vouch for them. A candidate needs this to take over a seat.`;
+          const text = `If you know ${name}, vouch for them, so that a validator can hand its seat to them. The Validators view has more choices.`;
           return {
             id: `newcomer ${signingKey}`,
             title: `${name} is waiting for a seat`,

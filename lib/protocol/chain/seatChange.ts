@@ -94,6 +94,12 @@ export const consentBytes = (id: ChangeId): Bytes => concatBytes(ascii("rt/conse
 export const approvalBytes = (id: ChangeId, { seat, vouched }: Omit<Approval, "signature">): Bytes =>
   concatBytes(ascii("rt/approve/v1"), fromHex(id), Uint8Array.of(seat, vouched ? 1 : 0));
 
+/**
+ * P31: the seat for which an operator vouches for a newcomer. `handover` covers a seat whose validator hands it to that
+ * newcomer. `any` also covers the seat of an absent validator. A number gives the newcomer that seat, and covers no other.
+ */
+export type VouchScope = Seat | "handover" | "any";
+
 /** How many of the approving seats must vouch: as many as could fork the chain (P2). */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
 

@@ -141,7 +141,7 @@ function apply(context: Context, input: NodeInput): void {
     case "vouch":
       return onVouch(context, input.key, input.seat);
     case "leave":
-      return onLeave(context);
+      return onLeave(context, input.successor);
     case "seatingSigned":
       return onSeatingSigned(context, input.purpose, input.signature);
     case "changeVerified":

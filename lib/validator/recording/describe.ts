@@ -72,7 +72,13 @@ const standInsOf = ({ seating }: NodeState): readonly StandInView[] =>
     if (change.type === "remove") return [];
     const { name, signingKey } = change.newcomer;
     const given = [...approvals.values()].map(({ seat, vouched }) => ({ seat, vouched }));
-    return [{ name, signingKey, seat: change.seat, approvals: given, isVouched: seating.words.has(signingKey) }];
+    const vouchedFor = seating.words.get(signingKey);
+    const own = {
+      isVouched: vouchedFor !== undefined,
+      ...(vouchedFor !== undefined && { vouchedFor }),
+      ...(seating.leaving?.successor === signingKey && { isSuccessor: true }),
+    };
+    return [{ name, signingKey, seat: change.seat, approvals: given, ...own }];
   });
 
 const summaryOf = (

@@ -2,11 +2,13 @@
  * The interface between a running validator and its host. The validator stops after an internal error or a failed
  * write, and the host restarts it from the store (P16).
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import type { Priority } from "@/lib/port/mesh";
 import type { Submission } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { NodeEffect, SubmitAnswer } from "@/lib/validator/machine/state/effect";
@@ -59,13 +61,10 @@ export interface Runner {
   resume(): void;
   /** Leaves idle mode for a while: rounds follow each other without transactions (P14). */
   exitIdle(): void;
-  /**
-   * P31: the user vouches for the newcomer with this key. With `seat`, the user also approves giving that seat to the
-   * newcomer.
-   */
-  vouch(key: PublicKey, seat: number | null): void;
-  /** P31: the user gives up this validator's seat to a waiting newcomer. */
-  handOver(): void;
+  /** P31: the user vouches for the newcomer with this key. */
+  vouch(key: PublicKey, seat: VouchScope): void;
+  /** P31: the user gives up this validator's seat: to this newcomer, or for removal if `successor` is null. */
+  handOver(successor: PublicKey | null): void;
   /** @param prune from now on the node keeps only the deduplication window (P22) */
   storageFull(full: boolean, prune?: boolean): void;
   stop(): void;
@@ -106,7 +105,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     resume: () => resume(runtime),
     exitIdle: () => dispatch(runtime, { type: "rouse" }),
     vouch: (key, seat) => dispatch(runtime, { type: "vouch", key, seat }),
-    handOver: () => dispatch(runtime, { type: "leave" }),
+    handOver: (successor) => dispatch(runtime, { type: "leave", successor }),
     storageFull: (full, prune) => dispatch(runtime, { type: "storageFull", full, ...(prune && { prune }) }),
     stop: () => end(runtime),
     stored: runtime.writer.stored,

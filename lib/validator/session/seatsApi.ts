@@ -2,11 +2,16 @@
  * `window.roundtable.seats`: who has which seat, and how seats change hands (P31). The page's own buttons call the same
  * functions.
  */
+
+import { ok } from "@/lib/base/result";
 import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
-import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
+import { type VouchScope, vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import type { AwayView, StandInView, TableView } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
 import { parseKey, parseSeat } from "./arguments";
 import { NodeError } from "./node";
+import { canShrink, handOverEffect, soleSuccessor, vouchEffect } from "./seatChoices";
+import type { SeatCommands } from "./seatCommands";
 import type { Session } from "./session";
 
 export interface Seats {
@@ -26,27 +31,33 @@ export interface Seats {
    */
   standIn(): Promise<void>;
   /**
-   * Declares that this validator trusts a newcomer. With `seat`, the call also approves giving that seat to the
-   * newcomer, which happens once a quorum has approved.
+   * Declares that this validator trusts a newcomer, and for which seat. The call replaces an earlier vouch for that
+   * newcomer, but cannot withdraw an approval that the validator has already signed.
    *
    * @example
    * const [eve] = roundtable.seats.list().standIns;
    * roundtable.seats.vouch(eve.signingKey, 1);
    * @param signingKey The signing key of a newcomer, from `seats.list().standIns`.
-   * @param seat Optional. The seat to give to the newcomer. To add a seat, pass the current number of seats.
+   * @param seat Optional. A number approves giving that seat, and no other, to the newcomer. To add a seat, pass the
+   * current number of seats. `"handover"`, the default, covers only a seat that its validator hands to the newcomer.
+   * `"any"` also covers the seat of any absent validator.
    * @throws `no-seat` if this tab has no seat.
    * @throws `unknown-key` if no newcomer has this key.
    * @throws `out-of-range` if `seat` is greater than the number of seats.
    */
-  vouch(signingKey: string, seat?: Seat): void;
+  vouch(signingKey: string, seat?: VouchScope): void;
   /**
-   * Gives up this tab's seat permanently. The seat goes to a newcomer. If there is no newcomer, the table removes the
-   * seat, provided that the remaining validators can continue.
+   * Gives up this tab's seat permanently, to one newcomer or for removal.
    *
+   * @param successor Optional. The signing key of the newcomer that gets the seat, for which this validator thereby
+   * vouches, or `"remove"` to remove the seat. Default: the only waiting newcomer, or `"remove"` if none is waiting.
    * @throws `fixed-seats` if the table's validator set cannot change.
    * @throws `no-seat` if this tab has no seat.
+   * @throws `unknown-key` if no newcomer has this key.
+   * @throws `no-successor` if the call must name a successor, because several newcomers are waiting or the table needs
+   * the seat.
    */
-  handOver(): void;
+  handOver(successor?: string): void;
 }
 
 /** The result of `seats.list()`. */
@@ -55,7 +66,7 @@ export interface SeatList {
   readonly from: Height;
   /** The current validators, in seat order. */
   readonly seats: readonly { readonly seat: Seat; readonly name: string; readonly signingKey: PublicKey }[];
-  /** The observers that are waiting for a seat, each with its `signingKey`. */
+  /** The observers that are waiting for a seat, each with its `signingKey`, and with `vouchedFor` after a vouch. */
   readonly standIns: readonly StandInView[];
   /** The validators that this tab considers absent, each as `{ seat, sinceMs }`. */
   readonly away: readonly AwayView[];
@@ -68,15 +79,6 @@ export const canChange = (table: TableView | null): boolean => table?.params.awa
 
 export function createSeats({ store, seats }: Session): Seats {
   const view = () => store.getState().view;
-  const mustChange = (): void => {
-    const { table } = view();
-    if (table === null) throw new NodeError("not-started", "got a request before the table is sealed");
-    if (!canChange(table))
-      throw new NodeError("fixed-seats", "got a table with a fixed validator set, want one that allows changes");
-  };
-  const mustBeSeated = (): void => {
-    if (view().seat === null) throw new NodeError("no-seat", "got a tab without a seat, want one of a validator");
-  };
   return {
     list() {
       const { table, seatedFrom, standIns, away } = view();
@@ -85,25 +87,68 @@ export function createSeats({ store, seats }: Session): Seats {
       return { from: seatedFrom, seats: named, standIns, away, vouchersNeeded: vouchersNeeded(table) };
     },
     async standIn() {
-      mustChange();
+      mustChange(view());
       const { seat } = view();
       if (seat !== null) throw new NodeError("seated", `got a tab that has seat ${seat}, want one without`);
       await seats.standIn();
     },
-    vouch(signingKey, seat) {
-      const [key, given] = [parseKey(signingKey), seat === undefined ? null : parseSeat(seat)];
-      mustBeSeated();
-      const { standIns, table } = view();
-      if (!standIns.some((each) => each.signingKey === key))
-        throw new NodeError("unknown-key", `got key ${key}, want the key of a candidate that is waiting for a seat`);
-      const n = table?.n ?? 0;
-      if (given !== null && given > n) throw new NodeError("out-of-range", `got seat ${given}, want at most ${n}`);
-      seats.vouch(key, given);
-    },
-    handOver() {
-      mustChange();
-      mustBeSeated();
-      seats.handOver();
-    },
+    vouch: (signingKey, seat) => planVouch(view(), signingKey, seat).perform(seats),
+    handOver: (successor) => planHandOver(view(), successor).perform(seats),
   };
+}
+
+/** A vouch or a handover that has been checked, and has had no effect yet. */
+export interface SeatPlan {
+  /** All that `perform` commits the validator to, in sentences. */
+  readonly effect: string;
+  perform(seats: SeatCommands): void;
+}
+
+/** @throws as {@link Seats.vouch} does */
+export function planVouch(view: View, signingKey: unknown, given: unknown = "handover"): SeatPlan {
+  const [key, scope] = [
+    parseKey(signingKey),
+    given === "handover" || given === "any" ? given : parseSeat(given),
+  ] as const;
+  const { table, seat } = seated(view);
+  const newcomer = newcomerWith(view, key);
+  if (typeof scope === "number" && scope > table.n)
+    throw new NodeError("out-of-range", `got seat ${scope}, want at most ${table.n}`);
+  return { effect: vouchEffect(table, seat, newcomer, scope), perform: (seats) => seats.vouch(key, scope) };
+}
+
+/** @throws as {@link Seats.handOver} does */
+export function planHandOver(view: View, named?: unknown): SeatPlan {
+  mustChange(view);
+  const { table, seat } = seated(view);
+  if (named !== undefined && named !== "remove") return planVouch(view, named, seat);
+  const found = named === "remove" ? ok(null) : soleSuccessor(view);
+  if (!found.ok) throw new NodeError("no-successor", found.error);
+  const successor = found.value;
+  if (successor === null && !canShrink(table))
+    throw new NodeError(
+      "no-successor",
+      `got a handover without a successor, want a waiting newcomer: a table of ${table.n} cannot remove a seat`,
+    );
+  // The user has not named this newcomer, so the handover is no vouch.
+  const perform = (seats: SeatCommands) => seats.handOver(successor?.signingKey ?? null);
+  return { effect: handOverEffect(table, seat, successor), perform };
+}
+
+function mustChange({ table }: View): void {
+  if (table === null) throw new NodeError("not-started", "got a request before the table is sealed");
+  if (!canChange(table))
+    throw new NodeError("fixed-seats", "got a table with a fixed validator set, want one that allows changes");
+}
+
+function seated({ table, seat }: View): { readonly table: TableView; readonly seat: Seat } {
+  if (table === null || seat === null)
+    throw new NodeError("no-seat", "got a tab without a seat, want one of a validator");
+  return { table, seat };
+}
+
+function newcomerWith({ standIns }: View, key: PublicKey): StandInView {
+  const newcomer = standIns.find(({ signingKey }) => signingKey === key);
+  if (newcomer !== undefined) return newcomer;
+  throw new NodeError("unknown-key", `got key ${key}, want the key of a candidate that is waiting for a seat`);
 }

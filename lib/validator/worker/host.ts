@@ -159,7 +159,7 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
     case "vouch":
       return supervisor.running?.runner.vouch(message.signingKey, message.seat);
     case "handOver":
-      return supervisor.running?.runner.handOver();
+      return supervisor.running?.runner.handOver(message.successor);
     case "witness":
       return host.tracer.record(message.fact);
     case "ask":

@@ -9,7 +9,6 @@ import { injectFault } from "@/lib/lab/simulator/faults/draws";
 import { crash } from "@/lib/lab/simulator/faults/failures";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { releasePromises } from "@/lib/lab/simulator/oracle/pool";
-import { noteWord } from "@/lib/lab/simulator/oracle/seating";
 import { setAt } from "@/lib/lab/simulator/oracle/setBooks";
 import type { Candidacy } from "@/lib/lab/simulator/oracle/state";
 import type { SeatingDials } from "@/lib/lab/simulator/world/dials";
@@ -25,7 +24,7 @@ import {
   type SimEvent,
   type World,
 } from "@/lib/lab/simulator/world/world";
-import type { Seat } from "@/lib/protocol/chain/ids";
+import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { newcomersOf } from "@/lib/validator/machine/membership/asks";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -83,29 +82,38 @@ function click(world: World, seating: SeatingDials): void {
     return dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
   }
   if (host.leaving) {
-    if (host.seat !== null) dispatch(world, host, { type: "leave" });
+    if (host.seat !== null) dispatch(world, host, { type: "leave", successor: successorOf(world, host, node) });
     else quit(world, host);
   } else if (host.seat !== null) vouch(world, seating, host, node);
 }
 
-/** Vouches for the waiting newcomers, and offers the first free seat to the first newcomer, and so on. */
-function vouch(world: World, { seatsMax }: SeatingDials, host: Host, node: NodeState): void {
-  const { hosts } = world;
-  const hostOf = ({ signingKey }: Validator): Host => hosts[keyIndexOf(signingKey)] as Host;
-  const waiting = newcomersOf(node)
+/** The newcomers that this host's user knows and trusts, in the order of the hosts. */
+const waitingAt = ({ hosts }: World, host: Host, node: NodeState): readonly Host[] =>
+  newcomersOf(node)
     .flatMap(({ signingKey }) => hosts[keyIndexOf(signingKey)] ?? []) // A made-up request has no host.
     .filter((newcomer) => newcomer.liar === host.liar && !newcomer.gone)
     .sort((a, b) => a.index - b.index);
+
+/** The last newcomer, so that the newcomers that are offered other seats compete with the successor. */
+function successorOf(world: World, host: Host, node: NodeState): PublicKey | null {
+  const last = waitingAt(world, host, node).at(-1);
+  return last === undefined ? null : signerOf(last.key as number).publicKey;
+}
+
+/**
+ * Vouches for the waiting newcomers, and offers the first free seat to the first newcomer, and so on. Of the other
+ * newcomers, every second one is trusted only with a seat that is handed to it.
+ */
+function vouch(world: World, { seatsMax }: SeatingDials, host: Host, node: NodeState): void {
+  const hostOf = ({ signingKey }: Validator): Host => world.hosts[keyIndexOf(signingKey)] as Host;
   // If the table gives silent seats away automatically, users do not offer those seats.
   const isLeft = (owner: Validator): boolean => !node.table.params.awayMs && hostOf(owner).gone;
   const free = node.table.validators.flatMap((owner, seat): Seat[] => (isLeft(owner) ? [seat] : []));
   if (node.table.n < seatsMax) free.push(node.table.n);
-  for (const [i, newcomer] of waiting.entries()) {
+  for (const [i, newcomer] of waitingAt(world, host, node).entries()) {
     if (host.node !== node) return;
-    const seat = free[i] ?? null;
-    const owner = seat === null ? undefined : node.table.validators[seat];
     const key = newcomer.key as number;
-    if (seat !== null) noteWord(world, host, key, owner === undefined ? null : keyIndexOf(owner.signingKey));
+    const seat = free[i] ?? (key % 2 === 0 ? "any" : "handover");
     dispatch(world, host, { type: "vouch", key: signerOf(key).publicKey, seat });
   }
 }
@@ -118,8 +126,7 @@ function vouchForCandidate(world: World, { key, from, seat, vouchers }: Candidac
     if (node?.table.from !== from || host.seat === null || vouchers.has(index) || !isReliable(world, host)) continue;
     if (!newcomersOf(node).some(({ signingKey }) => signingKey === publicKey)) continue;
     vouchers.add(index);
-    if (seat !== null) noteWord(world, host, key, setAt(world.oracle, from).keys[seat] ?? null);
-    dispatch(world, host, { type: "vouch", key: publicKey, seat });
+    dispatch(world, host, { type: "vouch", key: publicKey, seat: seat ?? "any" });
   }
 }
 

@@ -23,7 +23,7 @@ import { judgeLog } from "./log";
 import { judgeAnswer, judgePool, judgePromises, judgeUnsendable } from "./pool";
 import { judgeExpired, judgeSizes, judgeStore, judgeWrite } from "./pruning";
 import { look, markEffect, markInput, markNote, type Seen } from "./recogniseMarks";
-import { judgeApproval, noteVoice } from "./seating";
+import { judgeApproval, noteDecision, noteVoice } from "./seating";
 import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
 import { fail, freshHostBook, hostBook } from "./state";
@@ -74,6 +74,7 @@ export const observe = {
     if (!world.oracle.judging || host.liar || host.node === null) return null;
     if (input.type === "message") noteHeard(world, host, input.message);
     noteVoice(world, host, input);
+    noteDecision(world, host, input);
     markStaleGossip(world, host, input);
     markForwarding(world, host, input);
     return { seen: look(host, input), behaviour: lookBefore(world, host, input) };

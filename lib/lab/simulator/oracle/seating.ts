@@ -1,7 +1,8 @@
 /**
- * S14: a correct validator approves the loss of a seat only if the seat's owner asked to leave, its own user offered
- * the seat, or the owner was silent for `awayMs` while the validator was awake (P31). The oracle records what users
- * offered and when each host heard each validator.
+ * S14: a correct validator approves the loss of a seat only if the seat's owner asked for that very change, its own user
+ * offered the seat, or the owner was silent for `awayMs` while the validator was awake. It marks the approval as vouched
+ * only if its user's vouch covers that seat (P31). The oracle records what users decided and when each host heard each
+ * validator.
  */
 
 import { indexOfPeer } from "@/lib/lab/simulator/network/network";
@@ -33,9 +34,16 @@ function hear({ oracle, nowMs }: World, { index }: Host, key: number | null): vo
   if (key !== null) oracle.heard.set(`${index}<${key}`, nowMs);
 }
 
-/** Records that a host's user offered this owner's seat to the newcomer. A null owner means a new seat. */
-export const noteWord = ({ oracle }: World, { index }: Host, newcomer: number, owner: number | null): void =>
-  void oracle.words.add(`${index}: ${newcomer} for ${owner}`);
+/** Records what a host's user decides: a vouch, or a handover. */
+export function noteDecision({ oracle }: World, { index, key, node }: Host, input: NodeInput): void {
+  if (input.type === "leave") oracle.successors.add(`${key} to ${input.successor && keyIndexOf(input.successor)}`);
+  if (input.type !== "vouch" || node === null) return;
+  const { seat } = input;
+  const newcomer = keyIndexOf(input.key);
+  const owner = typeof seat === "number" ? (setAt(oracle, node.core.tip.height + 1).keys[seat] ?? null) : seat;
+  oracle.words.set(`${index}: ${newcomer}`, owner);
+  if (owner === key) oracle.successors.add(`${key} to ${newcomer}`);
+}
 
 type Signing = Extract<NodeEffect, { type: "signSeating" }>;
 
@@ -50,15 +58,20 @@ export function judgeApproval(world: World, host: Host, { purpose }: Signing): v
   const newcomer = change.type === "remove" ? null : keyIndexOf(change.newcomer.signingKey);
   const ground = groundFor(world, host, owner, newcomer);
   if (ground === null)
-    fail("S14", `host ${host.index} approves that ${newcomer} takes seat ${change.seat} of ${owner}, who is there`);
+    fail("S14", `host ${host.index} approves that ${newcomer} takes seat ${change.seat} of ${owner}, without a ground`);
+  const scope = world.oracle.words.get(`${host.index}: ${newcomer}`);
+  const isCovered = ground === "word" || scope === "any" || (ground === "asked" && scope === "handover");
+  if (purpose.vouched && newcomer !== null && !isCovered)
+    fail("S14", `host ${host.index} vouches for ${newcomer} in the seat of ${owner}, its user only for ${scope}`);
   world.oracle.grounds.set(`${purpose.id}/${purpose.seat}`, ground);
 }
 
 function groundFor(world: World, host: Host, owner: number | null, newcomer: number | null): Ground | null {
   const { oracle, hosts, nowMs, table } = world;
-  if (oracle.words.has(`${host.index}: ${newcomer} for ${owner}`)) return "word";
+  if (oracle.words.get(`${host.index}: ${newcomer}`) === owner) return "word";
   if (owner === null) return null;
-  if (hosts.some(({ key, leaving, liar }) => key === owner && (leaving || liar))) return "asked";
+  if (oracle.successors.has(`${owner} to ${newcomer}`) || hosts.some(({ key, liar }) => key === owner && liar))
+    return "asked";
   const { awayMs = 0 } = table.params;
   const sinceMs = Math.max(oracle.attentive.get(host.index) ?? 0, oracle.heard.get(`${host.index}<${owner}`) ?? 0);
   // One millisecond allows for the rounding of both times.

@@ -11,8 +11,10 @@ export interface Oracle {
   readonly effected: Set<string>;
   /** All final change transactions, whether or not they took effect. */
   readonly decisions: Transaction[];
-  /** The seats that users have offered, as "host: newcomer for owner". */
-  readonly words: Set<string>;
+  /** Each user's latest vouch, by "host: newcomer". A seat is named by its owner's key, and a new seat by null. */
+  readonly words: Map<string, number | null | "handover" | "any">;
+  /** The handovers that users have asked for, as "owner to newcomer". The newcomer of a removal is null. */
+  readonly successors: Set<string>;
   /** When each host last heard from each key, by "host<key". */
   readonly heard: Map<string, number>;
   /** The time since which each host has been awake. */
@@ -197,7 +199,8 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
   sets: [first],
   effected: new Set(),
   decisions: [],
-  words: new Set(),
+  words: new Map(),
+  successors: new Set(),
   heard: new Map(),
   attentive: new Map(),
   grounds: new Map(),

@@ -58,12 +58,15 @@ export function createLiveStage(
         case "vouch": {
           const { store, seats } = own.sessionOf(act.seat);
           const [newcomer] = store.getState().view.standIns;
-          if (newcomer !== undefined) seats.vouch(newcomer.signingKey, act.given);
+          if (newcomer !== undefined) seats.vouch(newcomer.signingKey, act.given ?? "handover");
           return null;
         }
-        case "handOver":
-          own.sessionOf(act.seat).seats.handOver();
+        case "handOver": {
+          const { store, seats } = own.sessionOf(act.seat);
+          const [newcomer] = store.getState().view.standIns;
+          if (newcomer !== undefined) seats.handOver(newcomer.signingKey);
           return null;
+        }
         case "submit":
           return submit(act.seat, act.text);
         case "swap":

@@ -4,11 +4,11 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { nameParts } from "@/lib/page/selectors/names";
 import { linkOf, onlineOf, takesPart } from "@/lib/page/selectors/seatSummary";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
-import { quorum } from "@/lib/protocol/chain/quorum";
 import type { View } from "@/lib/trace/view";
+import { canShrink, handOverEffect, successorsOf, withKey } from "@/lib/validator/session/seatChoices";
 import type { TabState } from "@/lib/validator/session/state";
 
 /** Null if closing the page loses nothing. */
@@ -49,16 +49,24 @@ export function leaveWords(state: Pick<TabState, "view" | "members" | "online">)
   return `This validator stops voting and closes its links. ${then} Your seat stays yours in this browser. ${pendingLoss(view) ?? ""}`.trim();
 }
 
-/**
- * Describes what happens to the seat if its owner leaves permanently. Null if no candidate can take it over and the
- * table needs it.
- */
-export function handOverWords({ table, standIns, seat }: View): string | null {
-  if (table?.params.awayMs === undefined || seat === null) return null;
-  const [first] = standIns;
-  if (first !== undefined)
-    return `You can also give up your seat permanently: ${nameParts(first.name).short} gets it as soon as the other validators agree.`;
-  return quorum(table.n - 1) < table.q
-    ? "You can also give up your seat permanently: the other validators continue without it."
-    : null;
+/** One way to give up the seat permanently. */
+export interface HandOverChoice {
+  /** Null for a removal of the seat. */
+  readonly successor: PublicKey | null;
+  readonly label: string;
+  readonly effect: string;
+}
+
+/** One choice for each possible successor, and one for a removal if the table can do without the seat. */
+export function handOverChoices(view: View): readonly HandOverChoice[] {
+  const { table, seat } = view;
+  if (table?.params.awayMs === undefined || seat === null) return [];
+  return [...successorsOf(view), ...(canShrink(table) ? [null] : [])].map((successor) => ({
+    successor: successor?.signingKey ?? null,
+    label:
+      successor === null
+        ? "Leave for good and remove the seat"
+        : `Leave for good and hand over to ${withKey(successor)}`,
+    effect: handOverEffect(table, seat, successor),
+  }));
 }

@@ -61,7 +61,8 @@ export function createSandboxSession(sandbox: Sandbox): Session {
     rouse: () => void sandbox.perform({ type: "rouse" }),
     seats: {
       ...NO_SEAT_COMMANDS,
-      vouch: (_, given) => void sandbox.perform({ type: "vouch", seat: seat(), given }),
+      vouch: (_, scope) =>
+        void sandbox.perform({ type: "vouch", seat: seat(), given: typeof scope === "number" ? scope : null }),
       handOver: () => void sandbox.perform({ type: "handOver", seat: seat() }),
     },
     begin: () => Promise.resolve(),

@@ -123,14 +123,4 @@ describe("P31: fake seat requests", () => {
       node.hear(from, { type: "ask", change, consent: NO_CONSENT });
     expect([isHeld(node, REMOVAL), isHeld(node, forged)]).toEqual([true, false]);
   });
-
-  test("do not keep a validator that leaves from inviting the newcomer that is linked", () => {
-    const node = withEve();
-    node.hear(STRANGER, askOf("made up"));
-    node.hear(EVE, askOf("eve"));
-    const invited = effectsOf(node.dispatch({ type: "leave" }), "send").filter(
-      ({ message }) => message.type === "invite",
-    );
-    expect(invited.map(({ to }) => to)).toEqual([[peerOf(EVE)]]);
-  });
 });

@@ -36,20 +36,9 @@ export function keepAsk(node: NodeState, id: ChangeId, ask: Ask): void {
   if (oldest !== undefined) knownSince.delete(oldest);
 }
 
-/**
- * Returns the newcomers that are connected to this validator. Newcomers that a user has vouched for (marked as trusted)
- * come first, and the rest follow in the order of their requests.
- */
-export function linkedNewcomers(node: NodeState): readonly Validator[] {
-  const ranked = [...node.seating.asks].sort((a, b) => standingOf(node, ...b) - standingOf(node, ...a));
-  return newcomersIn(ranked.map(([, ask]) => ask)).filter((newcomer) => isLinked(node, newcomer));
-}
-
 /** Returns all newcomers that have requested a seat, in the order of their requests. */
-export const newcomersOf = ({ seating }: NodeState): readonly Validator[] => newcomersIn([...seating.asks.values()]);
-
-const newcomersIn = (asks: readonly Ask[]): Validator[] =>
-  asks.flatMap(({ change }) => (change.type === "remove" ? [] : [change.newcomer]));
+export const newcomersOf = ({ seating }: NodeState): readonly Validator[] =>
+  [...seating.asks.values()].flatMap(({ change }) => (change.type === "remove" ? [] : [change.newcomer]));
 
 const isLinked = ({ peers }: NodeState, { signingKey }: Validator): boolean =>
   [...peers.values()].some(({ key }) => key === signingKey);
@@ -60,13 +49,13 @@ const isLinked = ({ peers }: NodeState, { signingKey }: Validator): boolean =>
  * Forwarding many fake requests is cheap, but opening a connection for each of them is not.
  */
 function standingOf(node: NodeState, id: ChangeId, { change, approvals }: Ask): number {
-  const { own, words } = node.seating;
+  const { own, words, leaving } = node.seating;
   if (own?.id === id) return 5;
   // Set a request's priority from signals that a single faulty validator cannot forge. A removal ranks higher if the
   // validator being removed has approved it. A join request ranks higher if the local user trusts the newcomer, or if
   // this node is directly connected to the newcomer.
   if (change.type === "remove") return approvals.has(change.seat) ? 3 : 0;
-  if (words.has(change.newcomer.signingKey)) return 4;
+  if (words.has(change.newcomer.signingKey) || leaving?.successor === change.newcomer.signingKey) return 4;
   const vouched = [...approvals.values()].some((approval) => approval.vouched) ? 1 : 0;
   return (isLinked(node, change.newcomer) ? 2 : 0) + vouched;
 }

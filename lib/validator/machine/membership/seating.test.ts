@@ -142,7 +142,7 @@ describe("P31: a seat whose owner has left", () => {
 
 describe("P32: a validator with pending transactions", () => {
   const ways = {
-    "hands its seat over": (leaver: TestHost) => leaver.runner.handOver(),
+    "hands its seat over": (leaver: TestHost, newcomer: TestHost) => leaver.runner.handOver(keyOf(newcomer)),
     "gives its seat to a newcomer": (leaver: TestHost, newcomer: TestHost) => leaver.runner.vouch(keyOf(newcomer), 0),
   };
 
@@ -152,7 +152,7 @@ describe("P32: a validator with pending transactions", () => {
     network = await createTestNetwork(4, { awayMs: 0, maxBlockTxs: 1 }, 1);
     const [leaver, stayer, eve] = [hostAt(network, 0), hostAt(network, 1), hostAt(network, 4)];
     await network.until(() => network?.hosts.slice(0, 4).every((host) => isKnown(host, eve)) === true);
-    for (const { runner } of network.hosts.slice(1, 4)) runner.vouch(keyOf(eve), null);
+    for (const { runner } of network.hosts.slice(1, 4)) runner.vouch(keyOf(eve), "handover");
     const accepted = await Promise.all(Array.from({ length: 12 }, (_, i) => leaver.runner.submit(txOf(`last ${i}`))));
     leave(leaver, eve);
     await network.until(() => stayer.runner.node.table.from > 1);

@@ -1,15 +1,15 @@
 /**
  * P31: the validator's side of a validator set change (standIn.ts is the newcomer's side).
  * A validator receives seat requests and forwards them to its peers. It approves a request if the seat's current
- * validator is absent or wants to leave, or if the local user has offered the seat to the newcomer.
- * If the local user has vouched for the newcomer (confirmed trust in its keys), the approval carries the `vouched`
- * flag, which marks it as manual rather than automatic.
+ * validator is absent or hands the seat to that newcomer, or if the local user has offered the seat to the newcomer.
+ * If the local user has vouched for the newcomer (confirmed trust in its keys) for that seat, the approval carries the
+ * `vouched` flag, which marks it as manual rather than automatic.
  */
 
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { remember } from "@/lib/base/recent";
-import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { ChangeId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import {
@@ -19,6 +19,7 @@ import {
   changeIdOf,
   type SeatChange,
   type SeatMessage,
+  type VouchScope,
 } from "@/lib/protocol/chain/seatChange";
 import { isOwn, ownIds } from "@/lib/protocol/mempool/pool";
 import { type Context, feed, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
@@ -27,7 +28,7 @@ import { isStranded } from "@/lib/validator/machine/state/logRoom";
 import { ASK_HEIGHTS_MAX, ASKS_MAX, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isAway, LOOK_MS, minds, silentSince, votingSeats, welcome } from "./absence";
-import { isAskedBy, keepAsk, keysOf, linkedNewcomers } from "./asks";
+import { isAskedBy, keepAsk, keysOf } from "./asks";
 import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
 
 /**
@@ -146,22 +147,21 @@ export function repeatAsks(context: Context): void {
 
 /**
  * P31: decides whether this validator approves a validator set change. Returns:
- * - `vouched` for a manual approval, given if the local user trusts the newcomer, or if the change removes a validator
- * at that validator's own request;
- * - `unvouched` for an automatic approval, given if an unknown newcomer replaces an absent or departing validator;
+ * - `vouched` for a manual approval, given if the local user's vouch covers the change, or if the change removes a
+ * validator at that validator's own request;
+ * - `unvouched` for an automatic approval, given if any other newcomer replaces an absent or departing validator;
  * - null if this validator does not approve the change.
  */
 function wordFor({ node, now }: Context, { change, approvals }: Ask): "vouched" | "unvouched" | null {
   const { seating, core } = node;
   if (core.seat === null || core.mode.type !== "active" || !isPossible(node, change)) return null;
-  const isAsked = approvals.has(change.seat) || (seating.isLeaving && change.seat === core.seat);
-  if (change.type === "remove") return isAsked ? "vouched" : null;
-  const { signingKey } = change.newcomer;
-  const word = seating.words.get(signingKey);
-  if (word === change.seat) return "vouched";
-  const mayGo = change.type === "replace" && (isAsked || isAway(node, change.seat, now.monotonicMs));
-  if (!mayGo) return null;
-  return word === undefined ? "unvouched" : "vouched";
+  const signingKey = change.type === "remove" ? null : change.newcomer.signingKey;
+  const isAsked = change.seat === core.seat ? seating.leaving?.successor === signingKey : approvals.has(change.seat);
+  if (signingKey === null) return isAsked ? "vouched" : null;
+  const scope = seating.words.get(signingKey);
+  if (scope === change.seat) return "vouched";
+  if (change.type !== "replace" || !(isAsked || isAway(node, change.seat, now.monotonicMs))) return null;
+  return scope === "any" || (scope === "handover" && isAsked) ? "vouched" : "unvouched";
 }
 
 /**
@@ -212,38 +212,34 @@ function tellStandIns(context: Context): void {
   trace(context, { type: "standIns", away });
 }
 
-/**
- * Records that the user vouches for a newcomer, that is, trusts the newcomer's keys. If `seat` is not null, the user
- * also assigns that seat to the newcomer.
- */
-export function onVouch(context: Context, key: PublicKey, seat: Seat | null): void {
-  const { node } = context;
-  const { seating } = node;
-  remember(seating.words, key, seat ?? seating.words.get(key) ?? null, 2 * ASKS_MAX);
-  if (seat !== null) invite(context, key, seat);
+/** Records that the user vouches for a newcomer. The vouch replaces an earlier one for the same newcomer. */
+export function onVouch(context: Context, key: PublicKey, scope: VouchScope): void {
+  const { core, seating } = context.node;
+  remember(seating.words, key, scope, 2 * ASKS_MAX);
+  // A validator that gives its own seat to a newcomer hands that seat over.
+  if (scope === core.seat) return onLeave(context, key);
+  if (typeof scope === "number") invite(context, key, scope);
   tellStandIns(context);
   lookAtAsks(context);
 }
 
 /**
- * Handles the user's decision to give up this validator's seat. Invites the first waiting newcomer to take the seat. If
- * no newcomer is waiting, requests the removal of the seat.
+ * Handles the user's decision to give up this validator's seat, which replaces an earlier one. Invites the successor to
+ * take the seat, or requests the removal of the seat if `successor` is null.
  */
-export function onLeave(context: Context): void {
+export function onLeave(context: Context, successor: PublicKey | null): void {
   const { node } = context;
+  const { seating } = node;
   const { seat } = node.core;
   if (seat === null) return;
-  node.seating.isLeaving = true;
-  const [first] = linkedNewcomers(node);
-  const ask = first === undefined ? giveUp(node, seat) : null;
-  if (first !== undefined) {
-    // This validator is about to offer its own seat to the newcomer. If the local user offered the same newcomer a
-    // different seat earlier, drop that offer, so that this node stops resending the old invitation.
-    const { words } = node.seating;
-    if (words.has(first.signingKey) && words.get(first.signingKey) !== seat) words.set(first.signingKey, null);
-    invite(context, first.signingKey, seat);
-  }
+  seating.leaving = { successor };
+  for (const [key, scope] of seating.words) if (scope === seat && key !== successor) seating.words.delete(key);
+  // Without its own request, this node does not submit a removal that the user asked for earlier.
+  seating.own = null;
+  if (successor !== null) invite(context, successor, seat);
+  const ask = successor === null ? giveUp(node, seat) : null;
   if (ask !== null) takeAsk(context, null, ask);
+  tellStandIns(context);
   lookAtAsks(context);
 }
 
@@ -263,22 +259,28 @@ export function onSeatingSigned(context: Context, purpose: SeatingPurpose, signa
 function inviteAgain(context: Context, change: SeatChange): void {
   if (change.type === "remove") return;
   const { signingKey } = change.newcomer;
-  const given = context.node.seating.words.get(signingKey) ?? null;
-  if (given !== null && given !== change.seat) invite(context, signingKey, given);
+  const { seating, core } = context.node;
+  const given = seating.leaving?.successor === signingKey ? core.seat : seating.words.get(signingKey);
+  if (typeof given === "number" && given !== change.seat) invite(context, signingKey, given);
 }
 
 /**
- * Resets the state after a validator set change. Drops all seat requests and invitations. If the local user had offered
- * a seat to a newcomer and that seat now has a new owner, the offer is dropped too.
+ * Resets the state after a validator set change. Drops all seat requests and invitations. A vouch for one seat follows
+ * that seat's validator to its new number, and ends when that validator has left.
  */
 export function renewSeating(node: NodeState, before: ChainConfig, nowMs: number): void {
   const { seating, table } = node;
   welcome(node, before, nowMs);
   seating.asks.clear();
   seating.invitations.clear();
-  const isAsBefore = (seat: Seat): boolean =>
-    before.validators[seat]?.signingKey === table.validators[seat]?.signingKey;
-  for (const [key, seat] of seating.words) if (seat !== null && !isAsBefore(seat)) seating.words.set(key, null);
+  for (const [key, scope] of seating.words) {
+    if (typeof scope !== "number") continue;
+    const owner = before.validators[scope];
+    // A vouch for an additional seat holds only while the number of seats is the same.
+    const seat = owner === undefined ? (scope === table.n ? scope : null) : seatOf(table, owner.signingKey);
+    if (seat === null) seating.words.delete(key);
+    else seating.words.set(key, seat);
+  }
 }
 
 function invite(context: Context, key: PublicKey, seat: Seat): void {

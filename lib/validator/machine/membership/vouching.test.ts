@@ -9,13 +9,14 @@ import type { PeerId } from "@/lib/base/peer";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import { NO_CONSENT } from "@/lib/protocol/chain/seatChange";
+import { changeIdOf, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { carrying, nullifyVote, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
-import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
 import { keysOf } from "./asks";
+import { renewSeating } from "./seating";
 
 const NEWCOMER = "newcomer" as PeerId;
 
@@ -43,7 +44,7 @@ function vouchedBeforeLink() {
     effectsOf(own.dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 }), "send").filter(
       ({ message }) => message.type === "invite",
     );
-  return { own, request, repeated };
+  return { own, newcomer, request, repeated };
 }
 
 test("a newcomer that connects after the user has vouched still gets the invitation", () => {
@@ -53,37 +54,100 @@ test("a newcomer that connects after the user has vouched still gets the invitat
   expect(repeated()).toEqual([]);
 });
 
-test("a validator that hands over its own seat stops inviting the newcomer to another seat", () => {
-  const { own, repeated } = vouchedBeforeLink();
-  own.dispatch({ type: "leave" });
-  expect(repeated()).toEqual([]);
+test("a validator that hands over its own seat invites its successor to that seat, and to no other", () => {
+  const { own, newcomer, repeated } = vouchedBeforeLink();
+  own.dispatch({ type: "leave", successor: newcomer.signingKey });
+  expect(repeated().map(({ message }) => message)).toEqual([{ type: "invite", seat: own.node.core.seat }]);
 });
 
-test("a validator that has approved a takeover approves it again when its user vouches", () => {
+const [EVE, FAY] = [validatorOf(4), validatorOf(5)];
+
+/** The validator in seat 1 of four, to which Eve has sent a request for `seat`. Only the seat `absent` is not linked. */
+function askedFor(seat: number, absent?: number) {
   const own = createTestNode({ params: { awayMs: 120_000 } });
   const { node } = own;
   node.table = withSet(node.table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
-  const newcomer = validatorOf(4);
-  for (const seat of [0, 2]) own.link(seat);
-  own.dispatch({ type: "peerUp", peer: NEWCOMER, seat: null, key: newcomer.signingKey });
+  for (const other of [0, 2, 3]) if (other !== absent) own.link(other);
+  own.dispatch({ type: "peerUp", peer: NEWCOMER, seat: null, key: EVE.signingKey });
   own.hear(NEWCOMER, { type: "hello", sealed: own.sealed });
   // Pretend that the validator has known the newcomer's keys for three blocks.
-  node.seating.knownSince.set(keysOf(newcomer), -3);
-  const about = { before: present(node.table.setHash, "a set hash"), until: 100, seat: 3, newcomer };
+  node.seating.knownSince.set(keysOf(EVE), -3);
+  const before = present(node.table.setHash, "a set hash");
+  const change = { type: "replace", before, until: 100, seat, newcomer: EVE } as const;
+  own.hear(NEWCOMER, { type: "ask", change, consent: NO_CONSENT });
+  const signature = new Uint8Array(64);
+  /** The `vouched` flag of each approval among these effects. */
   const sign = (effects: readonly NodeEffect[]) =>
     effectsOf(effects, "signSeating").map(({ purpose }) => {
-      own.dispatch({ type: "seatingSigned", purpose, signature: new Uint8Array(64) });
+      own.dispatch({ type: "seatingSigned", purpose, signature });
       return purpose.type === "approval" && purpose.vouched;
     });
-  const look = () => sign(own.dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 }));
-  own.hear(NEWCOMER, { type: "ask", change: { type: "replace", ...about }, consent: NO_CONSENT });
-  // Simulate two minutes in which the validator keeps finalizing blocks and receives no message from seat 3.
-  own.wait(120_000);
-  node.seating.awakeMs += 120_000;
-  node.seating.decidedMs = node.seating.awakeMs;
-  expect([look(), look()]).toEqual([[false], []]);
-  expect(sign(own.dispatch({ type: "vouch", key: newcomer.signingKey, seat: null }))).toEqual([true]);
+  const approvals = (input: NodeInput) => sign(own.dispatch(input));
+  const look = () => approvals({ type: "timer", timer: { type: "seating" }, lateMs: 0 });
+  return {
+    node,
+    approvals,
+    look,
+    ownerApproves() {
+      const approval = { seat, vouched: false, signature };
+      return sign(own.hear(seat, { type: "approval", id: changeIdOf(node.table.networkId, change), approval }));
+    },
+    /** Two minutes in which the validator keeps finalizing blocks and receives no message from the seat's owner. */
+    ownerStaysAway() {
+      own.wait(120_000);
+      node.seating.awakeMs += 120_000;
+      node.seating.decidedMs = node.seating.awakeMs;
+      return look();
+    },
+  };
+}
+
+test("a validator that has approved a takeover approves it again when its user vouches", () => {
+  const { approvals, look, ownerStaysAway } = askedFor(3, 3);
+  expect([ownerStaysAway(), look()]).toEqual([[false], []]);
+  expect(approvals({ type: "vouch", key: EVE.signingKey, seat: "any" })).toEqual([true]);
   expect(look()).toEqual([]);
+});
+
+test.each([
+  { seat: "handover", ifHandedOver: true, ifAbsent: false },
+  { seat: "any", ifHandedOver: true, ifAbsent: true },
+  { seat: 2, ifHandedOver: false, ifAbsent: false },
+  { seat: 4, ifHandedOver: false, ifAbsent: false },
+] as const)(
+  "P31: a vouch for $seat counts for seat 3: $ifHandedOver if that seat is handed over, $ifAbsent if its owner is absent",
+  ({ seat, ifHandedOver, ifAbsent }) => {
+    const [handed, absent] = [askedFor(3), askedFor(3, 3)];
+    for (const { approvals } of [handed, absent])
+      expect(approvals({ type: "vouch", key: EVE.signingKey, seat })).toEqual([]);
+    expect([handed.ownerApproves(), absent.ownerStaysAway()]).toEqual([[ifHandedOver], [ifAbsent]]);
+  },
+);
+
+test("P31: a leaving validator approves only its successor, even if its user has vouched for another newcomer", () => {
+  const { approvals, look } = askedFor(1);
+  approvals({ type: "vouch", key: EVE.signingKey, seat: "any" });
+  for (const successor of [FAY.signingKey, null])
+    expect([approvals({ type: "leave", successor }), look()]).toEqual([[], []]);
+  expect(approvals({ type: "leave", successor: EVE.signingKey })).toEqual([true]);
+});
+
+test("P31: a validator that names a second successor no longer offers its seat to the first", () => {
+  const { node, approvals, look } = askedFor(1);
+  node.seating.knownSince.set(keysOf(EVE), 0);
+  for (const { signingKey } of [EVE, FAY]) approvals({ type: "vouch", key: signingKey, seat: 1 });
+  node.seating.knownSince.set(keysOf(EVE), -3);
+  expect(look()).toEqual([]);
+});
+
+test("P31: a vouch for a seat follows its owner to another number, and ends when the owner has left", () => {
+  const { node, approvals } = askedFor(0);
+  approvals({ type: "vouch", key: EVE.signingKey, seat: 3 });
+  approvals({ type: "vouch", key: FAY.signingKey, seat: 2 });
+  const before = node.table;
+  node.table = withSet(before, { from: 2, seats: [0, 1, 3].map(validatorOf) });
+  renewSeating(node, before, 0);
+  expect([...node.seating.words]).toEqual([[EVE.signingKey, 2]]);
 });
 
 test("P31: in version 3, a connected validator counts towards the new set's quorum only after it has voted", () => {

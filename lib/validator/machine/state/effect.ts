@@ -13,7 +13,7 @@ import type { BlockId, ChangeId, Height, PublicKey, Round, Seat, TxId } from "@/
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { CheckedCommitment, Verified } from "@/lib/protocol/chain/messages";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
-import type { Approval, SeatChange } from "@/lib/protocol/chain/seatChange";
+import type { Approval, SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { SignatureCheck, SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";
@@ -181,12 +181,10 @@ export type NodeInput =
   | { readonly type: "drawVerified"; readonly blockId: BlockId; readonly beta: Bytes | null }
   | { readonly type: "rangeVerified"; readonly peer: PeerId; readonly from: Height; readonly valid: boolean }
   | { readonly type: "seatingSigned"; readonly purpose: SeatingPurpose; readonly signature: Bytes }
-  /**
-   * The user vouches for (trusts) a newcomer. If `seat` is set, the user also assigns that seat to the newcomer (P31).
-   */
-  | { readonly type: "vouch"; readonly key: PublicKey; readonly seat: Seat | null }
-  /** The user gives up this validator's seat permanently. */
-  | { readonly type: "leave" }
+  /** The user vouches for (trusts) a newcomer (P31). */
+  | { readonly type: "vouch"; readonly key: PublicKey; readonly seat: VouchScope }
+  /** The user gives up this validator's seat permanently: to this newcomer, or for removal if `successor` is null. */
+  | { readonly type: "leave"; readonly successor: PublicKey | null }
   | { readonly type: "changeVerified"; readonly id: TxId; readonly valid: boolean }
   /**
    * A peer claims to have finalized a later height, so it may be able to serve the blocks up to that height (P33). The

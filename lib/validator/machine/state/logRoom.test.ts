@@ -56,8 +56,8 @@ test("a peer that ignores its share strands a transaction, which is reported, an
   expect(warningAt(leaver)).toBe("log-stranded");
 
   await until(() => hosts.every(({ runner }) => runner.node.seating.asks.size > 0));
-  for (const { runner } of hosts.slice(1, 4)) runner.vouch(keyOf(eve), null);
-  leaver.runner.handOver();
+  for (const { runner } of hosts.slice(1, 4)) runner.vouch(keyOf(eve), "handover");
+  leaver.runner.handOver(keyOf(eve));
   await until(() => eve.runner.node.core.seat === 0);
   expect(eve.runner.node.log.range.size).toBe(10);
 });

@@ -6,20 +6,17 @@
 import type { Bytes } from "@/lib/base/bytes";
 import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
 import type { ChangeId, Height, PublicKey, Seat, SetHash, TxId } from "@/lib/protocol/chain/ids";
-import type { Approval, SeatChange } from "@/lib/protocol/chain/seatChange";
+import type { Approval, SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
 
 export interface SeatingState {
   /** Pending seat requests, oldest first: one per newcomer, at most {@link ASKS_MAX}. */
   readonly asks: Map<ChangeId, Ask>;
   /** The height at which this node first saw each newcomer's keys. */
   readonly knownSince: Map<string, Height>;
-  /**
-   * The signing keys of the newcomers that this node's user has vouched for (marked as trusted). The value is the seat
-   * that the user assigned to the newcomer, or null if the user assigned none.
-   */
-  readonly words: Map<PublicKey, Seat | null>;
-  /** True if this validator's user has asked to hand over the seat. */
-  isLeaving: boolean;
+  /** The newcomers that this node's user has vouched for, by signing key, each with the scope of its latest vouch. */
+  readonly words: Map<PublicKey, VouchScope>;
+  /** Set if this validator's user has given up the seat: to this newcomer, or for removal if `successor` is null. */
+  leaving: { readonly successor: PublicKey | null } | null;
   /** The monotonic time at which each validator's last vote or Status message arrived, keyed by signing key. */
   readonly heardMs: Map<PublicKey, number>;
   /** The signing keys of the validators that have voted since their link to this node opened. */
@@ -85,7 +82,7 @@ export const createSeatingState = (nowMs: number): SeatingState => ({
   asks: new Map(),
   knownSince: new Map(),
   words: new Map(),
-  isLeaving: false,
+  leaving: null,
   heardMs: new Map(),
   voters: new Set(),
   attentiveMs: nowMs,
