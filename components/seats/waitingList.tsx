@@ -52,7 +52,9 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
   );
   const { signingKey, vouchedFor } = standIn;
   const hasTakeovers = useLiveView(({ table }) => !!table?.params.awayMs);
-  const scope = useLiveView(({ table }) => (table && vouchedFor !== undefined ? scopeWords(table, vouchedFor) : null));
+  const scope = useLiveView(({ table }) =>
+    table && vouchedFor !== undefined ? scopeWords(table.validators, vouchedFor) : null,
+  );
   const name = nameParts(standIn.name).short;
   const vouchers = standIn.approvals.filter(({ vouched }) => vouched).length;
   return (

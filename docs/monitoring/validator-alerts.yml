@@ -7,21 +7,51 @@ groups:
         for: 2m
         annotations:
           summary: "The validator {{ $labels.instance }} does not answer"
+      - alert: ValidatorCrashes
+        expr: changes(roundtable_process_start_time_seconds{job="roundtable-validator"}[1h]) > 2
+        annotations:
+          summary: "The validator {{ $labels.instance }} has restarted more than twice in an hour"
+      # An average, so that a validator that is ready only now and then also fires the alert.
       - alert: ValidatorNotReady
-        expr: roundtable_validator_ready == 0
-        for: 5m
+        expr: avg_over_time(roundtable_validator_ready[5m]) < 0.5
+        for: 3m
         annotations:
           summary: "The validator {{ $labels.instance }} is not ready; its /ready endpoint says why"
+      - alert: ValidatorLostSeat
+        expr: roundtable_validator_not_ready{reason="seat-lost"} == 1
+        annotations:
+          summary: "The validator {{ $labels.instance }} has lost its seat, and no longer votes"
+      - alert: ValidatorSawFork
+        expr: roundtable_validator_not_ready{reason="fork"} == 1
+        annotations:
+          summary: "The validator {{ $labels.instance }} has seen two final blocks at one height"
+      - alert: ValidatorSeesDoubleSigning
+        expr: roundtable_validator_seat_signed_twice == 1
+        annotations:
+          summary: "{{ $labels.name }} (seat {{ $labels.seat }}) has signed two conflicting messages"
+      - alert: ValidatorSeesFormerKeys
+        expr: roundtable_validator_disputed == 1
+        annotations:
+          summary: "The validator {{ $labels.instance }} has seen an old block that was forged with former keys"
       - alert: ValidatorStands
         expr: changes(roundtable_validator_height[5m]) == 0
         for: 1m
         annotations:
           summary: "The validator {{ $labels.instance }} has finalized no block for five minutes"
       - alert: ValidatorsMissing
-        expr: roundtable_validator_connected_seats < roundtable_validator_seats
+        expr: roundtable_validator_seat_missing == 1
         for: 10m
         annotations:
-          summary: "The validator {{ $labels.instance }} is not connected to all other validators"
+          summary: "The validator {{ $labels.instance }} misses {{ $labels.name }} (seat {{ $labels.seat }})"
+      - alert: ValidatorClockOff
+        expr: abs(roundtable_validator_clock_ahead_seconds) > 10
+        for: 10m
+        annotations:
+          summary: "The clock of the validator {{ $labels.instance }} is more than ten seconds off"
+      - alert: ValidatorLogNearlyFull
+        expr: roundtable_validator_log_used_ratio >= 0.8
+        annotations:
+          summary: "The table of the validator {{ $labels.instance }} has used 80% of its transaction limit"
       - alert: ValidatorSeesLateProposer
         expr: roundtable_validator_proposer_late == 1
         for: 10m

@@ -118,8 +118,10 @@ test("the newcomer restarts with the same command line, and survives the loss of
 test("an operator rotates a key, and the old key file stays as it was", async () => {
   const before = read("ben.key");
   validator(LONG, "--stand-in", "--name", "ben");
-  for (const operator of ["ada", "ben"]) await vouch(operator, LONG);
-  expect((await command("seats", "hand-over", "--data", "ben")).code).toBe(0);
+  await vouch("ada", LONG, "--seat", "1");
+  await expect
+    .poll(() => command("seats", "hand-over", identities.get(LONG) ?? "", "--data", "ben"))
+    .toMatchObject({ code: 0 });
   await expect.poll(() => seatOf(LONG)).toBe(1);
   await votes(1);
   expect(read("ben.key")).toBe(before);

@@ -1,10 +1,14 @@
 /**
  * The log of a long-running command. LOG_LEVEL drops the less severe lines. LOG_FORMAT=json prints each line as a JSON
  * object on standard output. The console writes to the log too, because Next.js and other libraries use the console.
+ *
+ * A text line begins with its time. Two kinds of line have no time, because they are the command's result: what
+ * `console.log` announces, such as the address that programs wait for, and an error that prevents the start.
  */
 import { format } from "node:util";
 import { pino } from "pino";
 import { err, ok, type Result } from "@/lib/base/result";
+import { VERSION } from "@/lib/base/version";
 
 const LEVELS = ["debug", "info", "warn", "error"] as const;
 export type LogLevel = (typeof LEVELS)[number];
@@ -27,8 +31,12 @@ export function readLogSettings(env: Readonly<Record<string, string | undefined>
   return ok({ level, isJson: form === "json" });
 }
 
-/** Writes one line to the log. `fields` appear only in the JSON format. */
-export type Log = (level: LogLevel, message: string, fields?: object) => void;
+export interface Log {
+  /** Writes one line to the log. `fields` appear only in the JSON format. */
+  (level: LogLevel, message: string, fields?: object): void;
+  /** Logs the release. @param where completes the command's name, as in "listens at …" */
+  started(where: string, fields?: object): void;
+}
 
 const CONSOLE_LEVELS = [
   ["debug", "debug"],
@@ -54,14 +62,36 @@ export const withLog =
 function openLog(name: string, { level, isJson }: LogSettings, output: NodeJS.WriteStream): Log {
   const formatters = { level: (label: string) => ({ level: label }) };
   const logger = pino({ name, level, formatters, timestamp: pino.stdTimeFunctions.isoTime }, output);
+  let hasBegun = false;
+  const stamp = (severity: LogLevel): string => {
+    hasBegun = true;
+    return `${new Date().toISOString()} ${severity.toUpperCase().padEnd(5)} `;
+  };
   for (const [method, severity] of CONSOLE_LEVELS) {
+    const stream = severity === "warn" || severity === "error" ? process.stderr : output;
     if (!logger.isLevelEnabled(severity)) console[method] = () => undefined;
     else if (isJson) console[method] = (...parts: unknown[]) => logger[severity]({}, format(...parts));
-    else if (output === process.stderr)
-      console[method] = (...parts: unknown[]) => output.write(`${format(...parts)}\n`);
+    else
+      console[method] = (...parts: unknown[]) => {
+        const isResult = method === "log" || (method === "error" && !hasBegun);
+        stream.write(`${isResult ? "" : stamp(severity)}${format(...parts)}\n`);
+      };
   }
-  return (severity, message, fields = {}) => {
+  const log = (severity: LogLevel, message: string, fields: object = {}): void => {
     if (isJson) logger[severity](fields, message);
-    else if (logger.isLevelEnabled(severity)) output.write(`${message}\n`);
+    else if (logger.isLevelEnabled(severity)) output.write(`${stamp(severity)}${oneLine(message)}\n`);
   };
+  return Object.assign(log, {
+    started(where: string, fields: object = {}) {
+      hasBegun = true;
+      log("info", `Roundtable ${VERSION} on Node.js ${process.versions.node}: the ${name} ${where}`, {
+        version: VERSION,
+        ...fields,
+      });
+    },
+  });
 }
+
+/** A message can quote a peer, which must not be able to forge a line or to control the terminal. */
+const oneLine = (message: string): string =>
+  message.replace(/[\p{Cc}\u2028\u2029]/gu, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`);

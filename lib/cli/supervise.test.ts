@@ -92,7 +92,7 @@ describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PAT
     const validator = run("validator", code, ["--stdin"]);
     validator.child.stdin.write("pay ada 5\n");
     await vi.waitFor(
-      () => expect(validator.out).toContain("waiting for the table to start: 1 of 2 seats are taken"),
+      () => expect(validator.out.join("\n")).toMatch(/ waiting for the table to start: 1 of 2 seats are taken$/m),
       PATIENCE,
     );
     validator.child.kill("SIGINT");
@@ -121,7 +121,7 @@ describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PAT
     await vi.waitFor(() => expect(PROCESSES.isRunning(worker)).toBe(false), PATIENCE);
     expect([ready().length, gateway.err]).toEqual([
       1,
-      ["warning: the gateway has crashed (SIGKILL) and restarts in 1 s"],
+      [expect.stringMatching(/Z WARN +warning: the gateway has crashed \(SIGKILL\) and restarts in 1 s$/)],
     ]);
   });
 });

@@ -7,7 +7,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
-import type { Height, NetworkId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, NetworkId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type {
   BlockDetail,
@@ -189,6 +189,7 @@ export type Question =
   | { readonly type: "proof"; readonly txId: TxId }
   | { readonly type: "receipt"; readonly txId: TxId }
   | { readonly type: "pool" }
+  | { readonly type: "duties" }
   /** Which of these transactions wait in the mempool and are envelopes (P37). */
   | { readonly type: "pooledEnvelopes"; readonly txIds: readonly TxId[] }
   | { readonly type: "consistency"; readonly first: Height; readonly second: Height }
@@ -205,6 +206,16 @@ export type Question =
   /** Ends an injected fault; null ends all of them. */
   | { readonly type: "heal"; readonly fault: number | null };
 
+/** What a health check needs to know besides the view. */
+export interface Duties {
+  /** P38: the age, in blocks, of the oldest block for which an answer of this validator may be missing; else 0. */
+  readonly answersLateBlocks: number;
+  /** P32: this node's key was in an earlier validator set, and is not in the current one. */
+  readonly isReplaced: boolean;
+  /** P18: the current validators against which this node holds evidence, also from before its start. */
+  readonly accused: readonly Seat[];
+}
+
 export type Answer =
   | { readonly type: "submit"; readonly txId: TxId; readonly duplicate: boolean }
   | { readonly type: "submitAll"; readonly results: readonly SubmitAnswer[] }
@@ -217,6 +228,7 @@ export type Answer =
   | { readonly type: "receipt"; readonly receipt: Receipt | null }
   /** What waits here, and its size as it is encoded. */
   | { readonly type: "pool"; readonly transactions: number; readonly bytes: number; readonly own: number }
+  | ({ readonly type: "duties" } & Duties)
   | { readonly type: "pooledEnvelopes"; readonly txIds: readonly TxId[] }
   | { readonly type: "consistency"; readonly proof: readonly Bytes[] }
   /** `base`: the view before the first event that the worker still has. */

@@ -210,8 +210,13 @@ export type Mode =
   | { readonly type: "listening"; readonly heard: number; readonly needed: number }
   | { readonly type: "validating" }
   | { readonly type: "observing"; readonly why: ObserverReason }
-  /** Own votes may be missing: relays and syncs until a safe height (P17). */
-  | { readonly type: "amnesiac"; readonly heard: number; readonly needed: number }
+  /** Own votes may be missing: relays and syncs until a safe height, which is `votesFrom` once it is known (P17). */
+  | {
+      readonly type: "amnesiac";
+      readonly heard: number;
+      readonly needed: number;
+      readonly votesFrom?: Height | undefined;
+    }
   | { readonly type: "paused" }
   | { readonly type: "halted" }
   | { readonly type: "stopped"; readonly code: string; readonly detail: string };
@@ -244,7 +249,7 @@ export const mode: Shape<Mode> = oneOf<Mode>({
       replaced: true,
     }),
   },
-  amnesiac: waits,
+  amnesiac: { ...waits, votesFrom: maybe(whole) },
   paused: {},
   halted: {},
   stopped: { code: text, detail: text },

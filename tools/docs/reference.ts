@@ -8,10 +8,10 @@ import { resolve } from "node:path";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
 import { createValidatorMetrics } from "@/lib/cli/validator/metrics";
+import { NO_VITALS } from "@/lib/cli/validator/readiness";
 import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/lib/gateway/problems";
 import { problemSchema, problemOf as serverProblem } from "@/lib/network/signaling/problem";
 import { PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
-import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { readHelp } from "@/tools/testing/help";
 import { callEntry, typeEntry } from "./calls";
 import { commandEntry, variableTable } from "./commands";
@@ -54,7 +54,7 @@ export async function readPages(): Promise<readonly Page[]> {
 async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly string[]) => string>>> {
   const helps: ReadonlyMap<string, string> = await readHelp();
   const gateway = await readGateway();
-  const validatorMetrics = await createValidatorMetrics(() => BEFORE_ALL, 0).read();
+  const validatorMetrics = await createValidatorMetrics(() => NO_VITALS, 0).read();
   const declared = readDeclared(TYPED_FILES);
   const helpOf = (name: string) => present(helps.get(name), `the command ${name}`);
   const named = (name: string) => present(declared.get(name), `the export ${name}`);

@@ -73,7 +73,15 @@ const USAGE = helpText(
 );
 
 /** All other events are logged at the level `debug`, because some of them occur many times a second. */
-const TOLD: readonly HeadlessEvent["event"][] = ["joined", "sealed", "online", "offline", "warning", "failed"];
+const TOLD: readonly HeadlessEvent["event"][] = [
+  "joined",
+  "sealed",
+  "validators",
+  "online",
+  "offline",
+  "warning",
+  "failed",
+];
 
 /**
  * Failures that end a single-table gateway, because the server will not admit its observer. All others are recoverable.
@@ -189,6 +197,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
   if (IS_OF_SERVER) serveParent(gateway, options.settings.host);
   else if (process.env.ROUNDTABLE_GATEWAY_ANNOUNCED === undefined)
     console.log(`The gateway is ready: ${gateway.url}${table === null ? "" : `/tables/${table.roomCode}`}`);
+  log.started(`listens at ${gateway.url}`);
   void supervisor?.send({ port: gateway.port });
   const code = await ended;
   await gateway.close();

@@ -26,6 +26,7 @@ import { listTables } from "@/lib/network/server/rooms/listing";
 import { connectDatabase, type SharedDatabase } from "@/lib/network/server/shared/connect";
 import { listenStun, readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
+import { formatAddress } from "@/lib/validator/headless/addresses";
 
 const TYPED = typed("start");
 const USAGE = helpText(
@@ -135,6 +136,7 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
   hub.gateway = gateway;
   const stop = serve(listening, { hub, trustsProxy, hsts, pages: pages.handle });
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
+  log.started(`listens at ${formatAddress({ host: hostname, port })}`);
   if (stun?.ok === false) log("warn", stun.error);
   if (gateway === null)
     log("warn", "The HTTP API for programs is disabled because the package @roamhq/wrtc is not installed.");

@@ -18,6 +18,7 @@ import type { Seat } from "@/lib/cli/validator/seat";
 import { LINE_BYTES_MAX, submitLines } from "@/lib/cli/validator/submitLines";
 import { serveSupervisor, superviseSeat } from "@/lib/cli/validator/supervisedSeat";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { isBound } from "@/lib/validator/headless/keys/binding";
 
 /** Roughly one block interval, after which the mempool may have room again. */
 const RETRY_MS = 100;
@@ -40,7 +41,9 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
   // With --json, the events are output for a program, so LOG_LEVEL must not drop any.
   const write = (event: HeadlessEvent): void => {
     if (event.event === "table" || event.event === "block") logSize = event.logSize;
-    if (wanted.json) process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
+    if (event.event === "listening") {
+      if (!wanted.json) log.started(lineOf(event), event);
+    } else if (wanted.json) process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
     else log(levelOf(event), lineOf(event), event);
   };
   const read = await readIdentity(wanted);
@@ -49,6 +52,7 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
     return 1;
   }
   const identity = read.value;
+  if (!wanted.json && identity !== undefined) await showGenesis(wanted, log);
   const seat = IS_SUPERVISOR
     ? superviseSeat(write, identity)
     : (await loadSeat()).runSeat({ ...wanted, identity }, null, write);
@@ -60,6 +64,17 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
   if (code !== 0 || unfinished === null) return code;
   console.error(unfinished);
   return 1;
+}
+
+/** A founder signs the genesis at its first start, and a newcomer consents to a seat under it. */
+async function showGenesis({ genesis, folder, watch }: Wanted, log: Log): Promise<void> {
+  if (genesis === undefined || watch || isBound(folder)) return;
+  const { genesisSummary } = await import("@/lib/cli/keys/genesisSummary");
+  log(
+    "info",
+    "first start in this folder: this key validates under the following genesis, whose parameters are permanent",
+  );
+  for (const line of genesisSummary(genesis)) log("info", line);
 }
 
 async function serve(wanted: Wanted): Promise<number> {

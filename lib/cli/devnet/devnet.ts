@@ -104,6 +104,7 @@ async function run(devnet: Devnet): Promise<number> {
     if (typeof ready === "number") return ready;
     if (!ready.ok) return giveUp(ready.error);
     await announce(devnet, ready.value);
+    devnet.log.started(`listens at ${origin}`);
     return await stopped;
   } finally {
     // The children leave their room first, which needs the server.

@@ -14,4 +14,5 @@ const LEVELS: Partial<Record<HeadlessEvent["event"], LogLevel>> = {
   "disk-full": "warn",
 };
 
-export const levelOf = ({ event }: HeadlessEvent): LogLevel => LEVELS[event] ?? "info";
+export const levelOf = (told: HeadlessEvent): LogLevel =>
+  told.event === "readiness" && told.reason !== null ? "warn" : (LEVELS[told.event] ?? "info");

@@ -1,7 +1,8 @@
 /** Formats a headless validator's events as human-readable lines. */
 import { unreachable } from "@/lib/base/assert";
 import { countOf } from "@/lib/base/words";
-import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { missingWords, seatWords } from "@/lib/validator/headless/attendance";
+import type { HeadlessEvent, Member } from "@/lib/validator/headless/events";
 
 export function lineOf(event: HeadlessEvent): string {
   switch (event.event) {
@@ -11,7 +12,16 @@ export function lineOf(event: HeadlessEvent): string {
       return `the table is sealed: network ${short(event.networkId)}`;
     case "table":
       return `${event.seat === null ? "watching" : `seat ${event.seat} of`} ${event.validators.join(", ")}`;
+    case "validators":
+      return setChangeLine(event);
+    case "readiness":
+      return event.reason === null ? "ready" : `not ready: ${event.detail}${missingWords(event.missing)}`;
+    case "listening":
+      return `listens for peers at ${event.peers ?? "no TCP address"}${event.metrics === null ? "" : `, metrics at ${event.metrics}`}`;
     case "mode":
+      if (event.votesFrom !== undefined) return `${event.mode}: votes again from height ${event.votesFrom}`;
+      if (event.needed !== undefined)
+        return `${event.mode}: ${event.heard} of ${event.needed} needed validators have reported their heights`;
       if (event.why === "memory-lost") return `${event.mode}: ${event.why}: ${MEMORY_LOST}`;
       return event.why === undefined ? event.mode : `${event.mode}: ${event.why}`;
     case "block": {
@@ -21,12 +31,13 @@ export function lineOf(event: HeadlessEvent): string {
     }
     case "round-failed": {
       const reasons = Object.entries(event.reasons).map(([reason, seats]) => `${reason} (seats ${seats.join(", ")})`);
-      return `round ${event.round} of height ${event.height} failed: ${reasons.join("; ")}`;
+      const waited = event.waitedFor ? ` waiting for ${seatWords(event.waitedFor.seat, event.waitedFor.name)}` : "";
+      return `round ${event.round} of height ${event.height} failed${waited}: ${reasons.join("; ")}`;
     }
     case "peer-up":
-      return `link to ${whose(event.seat)} is up`;
+      return `link to ${seatWords(event.seat, event.validator)} is up`;
     case "peer-down":
-      return `link to ${whose(event.seat)} is down: ${event.code}, ${event.detail}`;
+      return `link to ${seatWords(event.seat, event.validator)} is down: ${event.code}, ${event.detail}`;
     case "warning":
       return `warning: ${whyOf(event)}`;
     case "failed":
@@ -62,6 +73,15 @@ export function lineOf(event: HeadlessEvent): string {
   }
 }
 
+function setChangeLine({ from, validators, joined, left }: Extract<HeadlessEvent, { event: "validators" }>): string {
+  const named = ({ name, signingKey }: Member): string => `${name} (key ${short(signingKey)})`;
+  const changes = [
+    ...left.map((member) => `${named(member)} leaves seat ${member.seat}`),
+    ...joined.map((member) => `${named(member)} takes seat ${member.seat}`),
+  ];
+  return `the validators from height ${from} are ${validators.map(({ name }) => name).join(", ")}: ${changes.join(", ")}`;
+}
+
 /**
  * Plain explanations of the codes that new users often see. The code and detail follow, so that they can be searched.
  */
@@ -90,4 +110,3 @@ function whyOf({ code, detail }: { readonly code: string; readonly detail: strin
 }
 
 const short = (id: string): string => id.slice(0, 8);
-const whose = (seat: number | null): string => (seat === null ? "an observer" : `seat ${seat}`);

@@ -1,10 +1,13 @@
 /** A headless validator's metrics for Prometheus. Gauges are read from the validator's view at each request. */
+
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
+import { VERSION } from "@/lib/base/version";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";
 import type { View } from "@/lib/trace/view";
+import { connectedSeats } from "@/lib/validator/headless/attendance";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import { connectedSeats, whyNotReady } from "./readiness";
+import { clockAheadMs, missingIn, REASONS, type Vitals, whyNotReady } from "./readiness";
 
 export interface ValidatorMetrics {
   readonly contentType: string;
@@ -16,8 +19,12 @@ export interface ValidatorMetrics {
 const PREFIX = "roundtable_validator_";
 
 /** Each gauge's name, help text and value. A value that is not known yet is NaN. */
-const GAUGES: readonly (readonly [string, string, (view: View) => number | boolean | null | undefined])[] = [
-  ["ready", "1 while /ready answers 200", (view) => whyNotReady(view) === null],
+const GAUGES: readonly (readonly [
+  string,
+  string,
+  (view: View, vitals: Vitals) => number | boolean | null | undefined,
+])[] = [
+  ["ready", "1 while /ready answers 200", (_, vitals) => whyNotReady(vitals).length === 0],
   ["voting", "1 while the validator has a seat and votes", ({ mode }) => mode.type === "validating"],
   ["seat", "The validator's seat; NaN for an observer", ({ seat }) => seat],
   ["height", "Height of the last final block", ({ tip }) => tip.height],
@@ -26,14 +33,76 @@ const GAUGES: readonly (readonly [string, string, (view: View) => number | boole
   ["missing_blocks", "Older blocks that the validator has yet to backfill", ({ missing }) => missing],
   ["seats", "Size of the validator set", ({ table }) => table?.n],
   ["quorum", "Validators that form a quorum", ({ table }) => table?.q],
-  ["connected_seats", "Connected validators, including this one", connectedSeats],
+  ["connected_seats", "Connected validators, including this one", (view) => connectedSeats(view).size],
   ["mempool_transactions", "Pending transactions in the mempool", ({ pool }) => pool.waiting],
   ["own_pending_transactions", "Transactions that were accepted here and are not final", ({ pool }) => pool.own],
   ["disk_full", "1 while the validator refuses transactions for lack of disk space", ({ storageFull }) => storageFull],
+  [
+    "log_used_ratio",
+    "Used part of the log's limit, from 0 to 1",
+    ({ table, final }) => table && final / table.params.maxLogSize,
+  ],
+  [
+    "answers_late_blocks",
+    "Age of the oldest block with sealed transactions that may lack this validator's answer",
+    (_, { duties }) => duties?.answersLateBlocks,
+  ],
+  [
+    "clock_ahead_seconds",
+    "How far this clock is ahead of the other validators' clocks; negative if it is behind",
+    (view) => (clockAheadMs(view) ?? Number.NaN) / 1_000,
+  ],
+  [
+    "server_reachable",
+    "1 while the web server is reachable; a running table does not need it",
+    (_, { isOnline }) => isOnline,
+  ],
+  [
+    "disputed",
+    "1 if former validators have signed a conflicting old block since this process started",
+    ({ dispute }) => dispute !== null,
+  ],
+];
+
+type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: boolean];
+
+/** One sample for each validator of the current set. */
+const bySeat = ({ view }: Vitals, seats: readonly number[]): readonly Sample[] =>
+  (view.table?.validators ?? []).map(({ name }, seat) => [{ seat, name }, seats.includes(seat)]);
+
+/** The gauges with labels: name, help text, label names and samples. */
+const LABELLED: readonly (readonly [string, string, readonly string[], (vitals: Vitals) => readonly Sample[]])[] = [
+  ["info", "Always 1; the label `version` is the release", ["version"], () => [[{ version: VERSION }, true]]],
+  [
+    "not_ready",
+    "1 for each `reason` why /ready answers 503",
+    ["reason"],
+    (vitals) => {
+      const found = whyNotReady(vitals).map(({ reason }) => reason);
+      return REASONS.map((reason) => [{ reason }, found.includes(reason)]);
+    },
+  ],
+  [
+    "seat_missing",
+    "1 if the validator with this `seat` and `name` is not connected, or has not voted in an overdue round",
+    ["seat", "name"],
+    (vitals) =>
+      bySeat(
+        vitals,
+        missingIn(vitals).map(({ seat }) => seat),
+      ),
+  ],
+  [
+    "seat_signed_twice",
+    "1 if this node holds evidence that the validator with this `seat` and `name` signed conflicting messages",
+    ["seat", "name"],
+    (vitals) => bySeat(vitals, vitals.duties?.accused ?? []),
+  ],
 ];
 
 /** @param restarts how often the supervisor has restarted the validator after a crash */
-export function createValidatorMetrics(view: () => View, restarts: number): ValidatorMetrics {
+export function createValidatorMetrics(vitals: () => Vitals, restarts: number): ValidatorMetrics {
+  const view = (): View => vitals().view;
   const registry = new Registry();
   const registers = [registry];
   collectDefaultMetrics({ register: registry, prefix: "roundtable_" });
@@ -43,7 +112,18 @@ export function createValidatorMetrics(view: () => View, restarts: number): Vali
       help,
       registers,
       collect() {
-        this.set(Number(read(view()) ?? Number.NaN));
+        this.set(Number(read(view(), vitals()) ?? Number.NaN));
+      },
+    });
+  for (const [name, help, labelNames, read] of LABELLED)
+    new Gauge({
+      name: PREFIX + name,
+      help,
+      labelNames,
+      registers,
+      collect() {
+        this.reset();
+        for (const [labels, value] of read(vitals())) this.set(labels, Number(value));
       },
     });
   for (const [name, help, read] of DELAY_GAUGES)

@@ -1,13 +1,15 @@
 /** The HTTP server of a headless validator: /metrics, /health and /ready. It only reads. */
+
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
-import type { View } from "@/lib/trace/view";
+import { originOfAddress } from "@/lib/network/server/http/reach";
 import { createValidatorMetrics, type ValidatorMetrics } from "./metrics";
 import type { MonitorAddress } from "./monitorAddress";
-import { whyNotReady, whyUnhealthy } from "./readiness";
+import { missingIn, type Unready, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
 
 export interface Monitor extends Pick<ValidatorMetrics, "count"> {
+  readonly url: string;
   close(): void;
 }
 
@@ -15,23 +17,23 @@ export interface Monitor extends Pick<ValidatorMetrics, "count"> {
 const CONNECTIONS_MAX = 64;
 const REQUEST_MS = 10_000;
 
-const CHECKS = new Map([
+const CHECKS = new Map<string, (vitals: Vitals) => Unready | null>([
   ["/health", whyUnhealthy],
-  ["/ready", whyNotReady],
+  ["/ready", (vitals) => whyNotReady(vitals)[0] ?? null],
 ]);
 
 /** Resolves to the listening server, or to the reason why it cannot listen. */
 export async function openMonitor(
   { host, port }: MonitorAddress,
-  view: () => View,
+  vitals: () => Vitals,
   restarts: number,
 ): Promise<Result<Monitor, string>> {
-  const metrics = createValidatorMetrics(view, restarts);
+  const metrics = createValidatorMetrics(vitals, restarts);
   const server = createServer({ requestTimeout: REQUEST_MS }, async (request, response) => {
     const [path = ""] = (request.url ?? "").split("?");
     if (path === "/metrics")
       return void response.writeHead(200, { "content-type": metrics.contentType }).end(await metrics.read());
-    const [status, body] = answerTo(path, view());
+    const [status, body] = answerTo(path, vitals());
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
   server.maxConnections = CONNECTIONS_MAX;
@@ -46,6 +48,7 @@ export async function openMonitor(
   server.on("error", () => undefined);
   return ok({
     count: metrics.count,
+    url: originOfAddress(host, port),
     close() {
       server.close();
       server.closeAllConnections();
@@ -53,10 +56,11 @@ export async function openMonitor(
   });
 }
 
-function answerTo(path: string, view: View): readonly [status: number, body: object] {
+function answerTo(path: string, vitals: Vitals): readonly [status: number, body: object] {
   const check = CHECKS.get(path);
   if (check === undefined) return [404, { status: "not-found", detail: "The paths are /metrics, /health and /ready." }];
-  const detail = check(view);
-  const facts = { mode: view.mode.type, seat: view.seat, height: view.tip.height };
-  return detail === null ? [200, { status: "ok", ...facts }] : [503, { status: "unavailable", detail, ...facts }];
+  const unready = check(vitals);
+  const { mode, seat, tip } = vitals.view;
+  const facts = { mode: mode.type, seat, height: tip.height, missing: missingIn(vitals) };
+  return unready === null ? [200, { status: "ok", ...facts }] : [503, { status: "unavailable", ...unready, ...facts }];
 }

@@ -1,26 +1,151 @@
-/** Decides whether a headless validator is alive, and whether it is ready. */
+/**
+ * Decides whether a headless validator is alive, and whether it is ready. A ready process does every one of its jobs, at
+ * the table's newest block. `/ready`, the metrics, the log and `roundtable seats list` all use this one list of reasons.
+ */
+import { countOf } from "@/lib/base/words";
+import type { Duties } from "@/lib/port/port";
+import { logLevel } from "@/lib/protocol/chain/logCapacity";
+import { BEFORE_ALL } from "@/lib/trace/reduce";
+import type { Mode, ObserverReason, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import { connectedSeats, type Missing, missingOf } from "@/lib/validator/headless/attendance";
 
-/** The number of validators that are connected, including this one. */
-export const connectedSeats = ({ seat, peers }: View): number =>
-  new Set([seat, ...peers.map((peer) => peer.seat)].filter((each) => each !== null)).size;
-
-/** Why the validator cannot continue; null while it runs. A missing quorum is no reason, because a restart won't help. */
-export function whyUnhealthy({ mode }: View): string | null {
-  if (mode.type === "halted") return "the validator has halted because it saw two final blocks at one height";
-  return mode.type === "stopped" ? `the validator has stopped: ${mode.detail}` : null;
+/** The facts about a running validator (vitals.ts collects them). */
+export interface Vitals {
+  readonly view: View;
+  /** Null until the validator has started. */
+  readonly duties: Duties | null;
+  /** The time in the current round, and since the last final block, on the monotonic clock. */
+  readonly roundMs: number;
+  readonly heightMs: number;
+  readonly isOnline: boolean;
+  readonly isStopping: boolean;
+  /** The file that records a fork (P24) which this validator saw before its start; null if there is none. */
+  readonly forkFile: string | null;
 }
 
-/** Why the validator does not take part in the table at present; null if it does. An observer needs only one link. */
-export function whyNotReady(view: View): string | null {
-  const { table, seat, mode, behindBy, storageFull, checked } = view;
-  const unhealthy = whyUnhealthy(view);
-  if (unhealthy !== null) return unhealthy;
-  if (table === null) return "the table has not started";
-  const [connected, needed] = [connectedSeats(view), seat === null ? 1 : table.q];
-  if (connected < needed) return `${connected} of ${table.n} validators are connected, ${needed} needed`;
-  if (seat === null && checked.messages === 0) return "the observer has not yet learned the height of its peers";
-  if (behindBy > 0) return `the validator is behind by ${behindBy} blocks`;
-  if (seat !== null && mode.type !== "validating") return `the validator does not vote: its mode is ${mode.type}`;
-  return storageFull ? "the disk is almost full" : null;
+export const NO_VITALS: Vitals = {
+  view: BEFORE_ALL,
+  duties: null,
+  roundMs: 0,
+  heightMs: 0,
+  isOnline: false,
+  isStopping: false,
+  forkFile: null,
+};
+
+export interface Unready {
+  readonly reason: Reason;
+  readonly detail: string;
+}
+
+/** Why the validator cannot continue; null while it runs. A missing quorum is no reason, because a restart won't help. */
+export function whyUnhealthy({ view: { mode } }: Vitals): Unready | null {
+  if (mode.type === "halted")
+    return { reason: "fork", detail: "the validator has halted because it saw two final blocks at one height" };
+  return mode.type === "stopped" ? { reason: "stopped", detail: `the validator has stopped: ${mode.detail}` } : null;
+}
+
+/** All reasons why the process is not ready, the most basic first. Empty if the process is ready. */
+export function whyNotReady(vitals: Vitals): readonly Unready[] {
+  const { view, duties, isStopping, forkFile } = vitals;
+  const { table } = view;
+  const first = whyUnhealthy(vitals);
+  if (first !== null) return [first];
+  if (isStopping) return [{ reason: "stopped", detail: "the validator is shutting down" }];
+  if (forkFile !== null)
+    return [{ reason: "fork", detail: `the validator saw two final blocks at one height, as ${forkFile} records` }];
+  if (table === null || duties === null) return [{ reason: "not-started", detail: "the table has not started" }];
+  return (Object.keys(CHECKS) as (keyof typeof CHECKS)[]).flatMap((reason) => {
+    const detail = CHECKS[reason]({ ...vitals, table, duties });
+    return detail === false ? [] : [{ reason, detail }];
+  });
+}
+
+/** The validators that are not connected, and those without a vote in a round that is overdue. */
+export const missingIn = (vitals: Vitals): readonly Missing[] => missingOf(vitals.view, isOverdue(vitals));
+
+type Started = Vitals & { readonly table: TableView; readonly duties: Duties };
+
+/** P38: a proposer with an answer that is this late takes no more envelopes. */
+const ANSWERS_LATE_BLOCKS = 32;
+
+/** Each check returns a sentence, or false if it finds nothing wrong. */
+const CHECKS = {
+  "seat-lost": ({ view: { mode }, duties }) =>
+    (duties.isReplaced ? SEAT_LOST.replaced : mode.type === "observing" && SEAT_LOST[mode.why]) ?? false,
+  "no-quorum"({ view, table }) {
+    const [connected, needed] = [connectedSeats(view).size, view.seat === null ? 1 : table.q];
+    return connected < needed && `${connected} of ${table.n} validators are connected, ${needed} needed`;
+  },
+  behind: ({ view: { behindBy } }) => behindBy > 0 && `the validator is behind by ${countOf(behindBy, "block")}`,
+  "not-voting": ({ view: { mode } }) =>
+    mode.type !== "validating" && mode.type !== "observing" && `the validator does not vote: ${modeWords(mode)}`,
+  "clock-off"({ view, table }) {
+    const aheadMs = clockAheadMs(view) ?? 0;
+    const by = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? "ahead of" : "behind"}`;
+    return Math.abs(aheadMs) > table.params.maxDriftMs && `this machine's clock is ${by} the other validators' clocks`;
+  },
+  "no-blocks"(started) {
+    const { view, heightMs, table } = started;
+    if (isOverdue(started) || heightMs > blockDueMs(table))
+      return `the table has finalized no block for ${Math.round(heightMs / 1_000)} s, and stands at height ${view.tip.height}`;
+    // Only a block that becomes final by live votes proves that the table works, and that this node is at its head.
+    return view.checked.blocks === 0 && "the table has finalized no block since this process started";
+  },
+  "disk-full": ({ view }) => view.storageFull && "the disk is almost full",
+  "log-full": ({ view, table }) =>
+    ["full", "closed"].includes(logLevel(table, view.final)) && "the table's log is full, so it refuses transactions",
+  "answers-late": ({ duties: { answersLateBlocks } }) =>
+    answersLateBlocks > ANSWERS_LATE_BLOCKS &&
+    `the validator's answers to sealed transactions are up to ${answersLateBlocks} blocks late`,
+  backfilling: ({ view: { missing } }) => missing > 0 && `the validator lacks ${countOf(missing, "older block")}`,
+} as const satisfies Record<string, (started: Started) => string | false>;
+
+type Reason = "fork" | "stopped" | "not-started" | keyof typeof CHECKS;
+export const REASONS = ["fork", "stopped", "not-started", ...Object.keys(CHECKS)] as readonly Reason[];
+
+/** The observers that were meant to vote. An observer by choice and a waiting newcomer have no entry. */
+const SEAT_LOST: Readonly<Partial<Record<ObserverReason, string>>> = {
+  replaced: "this key has lost its seat",
+  "another-signer": "the validator has stopped voting, because another process signs with its key",
+  "memory-lost": "the validator may have lost votes, and a table of three or fewer seats cannot recover from that",
+  "seat-in-use": "another process is using this seat",
+  storage: "the validator cannot use its store",
+  "no-seat": "the table has no seat for this process: start it with --watch or --stand-in",
+};
+
+function modeWords(mode: Mode): string {
+  if (mode.type !== "amnesiac" && mode.type !== "listening") return `its mode is ${mode.type}`;
+  return mode.type === "amnesiac" && mode.votesFrom !== undefined
+    ? `its mode is amnesiac until the others reach height ${mode.votesFrom}`
+    : `its mode is ${mode.type}, and ${mode.heard} of the ${mode.needed} needed validators have reported their heights`;
+}
+
+/** The time that the votes of a round's deadline may take to arrive, at least. */
+const LATE_VOTES_MS = 5_000;
+
+/**
+ * P10: every validator votes by the deadline, and a quorum of votes ends the round. So an overdue round lacks a quorum. An
+ * observer does not get all votes, and cannot tell.
+ */
+function isOverdue({ view: { rounds, seat, table, behindBy }, roundMs }: Vitals): boolean {
+  const round = rounds.at(-1);
+  if (round === undefined || seat === null || table === null || behindBy > 0) return false;
+  return roundMs > round.deadlineMs + Math.max(LATE_VOTES_MS, table.params.roundMs);
+}
+
+/** P14: the minute of an idle table, and two rounds with the longest deadline. */
+const blockDueMs = ({ params }: TableView): number => 60_000 + 32 * params.roundMs;
+
+/**
+ * How far this machine's clock is ahead, by the timestamps of the other validators' blocks (P15). The result is the offset
+ * that a majority of them, and more than f, reach or exceed, so faulty clocks cannot cause it. Null if too few are known.
+ */
+export function clockAheadMs({ seats, table, seat: own }: View): number | null {
+  const known = seats.flatMap(({ clockOffMs }, seat) => (clockOffMs === null || seat === own ? [] : [-clockOffMs]));
+  const needed = Math.max((table?.f ?? 0) + 1, Math.floor(known.length / 2) + 1);
+  const sorted = known.toSorted((a, b) => a - b);
+  const [atLeast, atMost] = [sorted.at(-needed), sorted.at(needed - 1)];
+  return atLeast === undefined || atMost === undefined ? null : Math.max(0, atLeast) + Math.min(0, atMost);
 }

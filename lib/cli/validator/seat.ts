@@ -7,8 +7,6 @@ import { respondTo } from "@/lib/cli/control/seats";
 import { serveControl } from "@/lib/cli/control/socket";
 import { EARLIER_RUNS } from "@/lib/cli/supervise";
 import type { Height } from "@/lib/protocol/chain/ids";
-import { BEFORE_ALL } from "@/lib/trace/reduce";
-import type { View } from "@/lib/trace/view";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
@@ -18,7 +16,9 @@ import { keepWarning } from "./keep";
 import type { Monitor } from "./monitor";
 import { readMonitorAddress } from "./monitorAddress";
 import type { Wanted } from "./options";
+import { NO_VITALS, type Vitals } from "./readiness";
 import { type LineDeps, notStarted } from "./submitLines";
+import { type VitalsWatch, watchVitals } from "./vitals";
 
 export interface Seat {
   /** Resolves to the exit code, after the last event. */
@@ -36,6 +36,8 @@ export interface Restart {
 export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: HeadlessEvent) => void): Seat {
   let headless: Headless | null = null;
   let monitor: Monitor | null = null;
+  let watch: VitalsWatch | null = null;
+  const vitals = (): Vitals => watch?.read() ?? NO_VITALS;
   let end = (_code: number): void => undefined;
   const ending = new Promise<number>((resolve) => {
     end = resolve;
@@ -45,6 +47,7 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
   function take(event: HeadlessEvent): void {
     monitor?.count(event);
     void gap(event);
+    if (event.event === "failed" && event.code === "halted") watch?.noteFork(event.detail);
     if (event.event === "failed") end(1);
     const warning = keepWarning(event, wanted.keep, headless?.session.store.getState().record?.genesis.params);
     if (warning) take(warning);
@@ -52,7 +55,7 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
 
   /** Listens first, so that a port that is in use ends the command before it takes a seat. */
   async function runMonitored(): Promise<number> {
-    const opened = await monitorIfWanted(() => headless?.session.store.getState().view ?? BEFORE_ALL);
+    const opened = await monitorIfWanted(vitals);
     if (!opened.ok) {
       console.error(opened.error);
       return 1;
@@ -76,11 +79,14 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     headless = opened.value;
     const { session, pending, close } = headless;
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
+    take({ event: "listening", peers: headless.address, metrics: monitor?.url ?? null });
     report(session, take);
-    const stopReporting = reportWaits(session.store, take);
-    const closeControl = await openControl(wanted, headless, take);
+    watch = watchVitals(session, wanted.folder, take);
+    const stopReporting = reportWaits(session.store, take, wanted.genesis?.genesis.validators);
+    const closeControl = await openControl(wanted, headless, vitals, take);
     void session.start();
     const code = await ending;
+    watch.stop();
     closeControl();
     stopReporting();
     const notFinal = await pending();
@@ -103,18 +109,25 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
 }
 
 /** Some file systems have no sockets. The validator then runs without `roundtable seats`. */
-const openControl = ({ folder, identity }: Wanted, headless: Headless, tell: (event: HeadlessEvent) => void) =>
-  serveControl(folder, (line) => respondTo(line, headless, identity !== undefined)).catch((fault) => {
-    tell({ event: "warning", code: "no-control", detail: `the seats command will not work: ${fileFault(fault)}` });
-    return (): void => undefined;
-  });
+const openControl = (
+  { folder, identity }: Wanted,
+  headless: Headless,
+  vitals: () => Vitals,
+  tell: (event: HeadlessEvent) => void,
+) =>
+  serveControl(folder, (line) => respondTo(line, { ...headless, vitals, hasKeyFile: identity !== undefined })).catch(
+    (fault) => {
+      tell({ event: "warning", code: "no-control", detail: `the seats command will not work: ${fileFault(fault)}` });
+      return (): void => undefined;
+    },
+  );
 
-async function monitorIfWanted(view: () => View): Promise<Result<Monitor | null, string>> {
+async function monitorIfWanted(vitals: () => Vitals): Promise<Result<Monitor | null, string>> {
   const address = readMonitorAddress(process.env);
   if (!address.ok) return address;
   if (address.value === null) return ok(null);
   const { openMonitor } = await import("./monitor");
-  return openMonitor(address.value, view, EARLIER_RUNS ?? 0);
+  return openMonitor(address.value, vitals, EARLIER_RUNS ?? 0);
 }
 
 const pendingWarning = (count: number, folder: string): HeadlessEvent => ({

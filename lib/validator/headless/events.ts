@@ -6,9 +6,10 @@
 import type { BlockId, Height, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { NULLIFY_REASONS } from "@/lib/protocol/chain/votes";
 import { logWarningOf } from "@/lib/trace/logWarning";
-import type { Mode, TraceEvent } from "@/lib/trace/trace";
+import type { Mode, TraceEvent, ValidatorView } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState, UserError } from "@/lib/validator/session/state";
+import { type Missing, seatWords } from "./attendance";
 
 export type HeadlessEvent =
   /** In the room; `seatKey` is null for an observer. */
@@ -22,7 +23,35 @@ export type HeadlessEvent =
       readonly validators: readonly string[];
       readonly logSize: number;
     }
-  | { readonly event: "mode"; readonly mode: Mode["type"]; readonly why?: string }
+  /** Another validator set decides from height `from` on. `seat` is this validator's own seat in that set. */
+  | {
+      readonly event: "validators";
+      readonly from: Height;
+      readonly seat: Seat | null;
+      readonly validators: readonly Member[];
+      readonly joined: readonly Member[];
+      /** With their former seats. */
+      readonly left: readonly Member[];
+    }
+  | {
+      readonly event: "mode";
+      readonly mode: Mode["type"];
+      readonly why?: string;
+      /** P17: how many validators have reported their heights, and how many must. */
+      readonly heard?: number;
+      readonly needed?: number;
+      /** The height from which a recovering validator votes again. */
+      readonly votesFrom?: Height | undefined;
+    }
+  /** The answer of `/ready` has changed. `reason` is null if the validator is ready. */
+  | {
+      readonly event: "readiness";
+      readonly reason: string | null;
+      readonly detail: string;
+      readonly missing: readonly Missing[];
+    }
+  /** The addresses for peers and for metrics; null if there is none. Only the log has this event. */
+  | { readonly event: "listening"; readonly peers: string | null; readonly metrics: string | null }
   | {
       readonly event: "block";
       readonly height: Height;
@@ -42,11 +71,20 @@ export type HeadlessEvent =
       readonly height: Height;
       readonly round: Round;
       readonly reasons: Readonly<Record<string, Seat[]>>;
+      /** The validator whose commitment or proposal did not arrive. */
+      readonly waitedFor?: Member;
     }
-  | { readonly event: "peer-up"; readonly seat: Seat | null; readonly peer: string }
+  /** `validator` is the name of the validator in `seat`. */
+  | {
+      readonly event: "peer-up";
+      readonly seat: Seat | null;
+      readonly validator?: string | undefined;
+      readonly peer: string;
+    }
   | {
       readonly event: "peer-down";
       readonly seat: Seat | null;
+      readonly validator?: string | undefined;
       readonly peer: string;
       readonly code: string;
       readonly detail: string;
@@ -77,19 +115,56 @@ export type HeadlessEvent =
     }
   | { readonly event: "stopped" };
 
+export interface Member extends ValidatorView {
+  readonly seat: Seat;
+}
+
+/** What names the validators in an event. The store's view is not enough, because events arrive before it changes. */
+interface Known {
+  validators: readonly ValidatorView[];
+  /** The first height that `validators` decide. */
+  from: Height;
+  /** The seat whose message the current round is waiting for. */
+  leader: { readonly height: Height; readonly round: Round; readonly seat: Seat } | null;
+}
+
 /** Reports the events of a session from now on. */
 export function report(session: Session, tell: (event: HeadlessEvent) => void): void {
   session.store.subscribe((state, before) => {
     for (const event of changes(state, before)) tell(event);
   });
+  const known: Known = { validators: [], from: 1, leader: null };
   for (const type of REPORTED)
     session.onEvent(type, (event) => {
-      const told = eventOf(event);
+      const { table, seatedFrom } = session.store.getState().view;
+      if (known.validators.length === 0 && table !== null)
+        [known.validators, known.from] = [table.validators, seatedFrom];
+      const told = eventOf(event, known);
+      learn(known, event);
       if (told !== null) tell(told);
     });
 }
 
+function learn(known: Known, event: TraceEvent): void {
+  if (event.type === "began") [known.validators, known.from] = [event.table.validators, 1];
+  else if (event.type === "sets") known.from = event.from;
+  else if (event.type === "seated") [known.validators, known.from] = [event.validators, event.from];
+  else if (event.type === "entered" && event.cause !== "roused") known.leader = { ...event, seat: event.committer };
+  else if (event.type === "drawn" && isLed(known, event)) known.leader = { ...event, seat: event.proposer };
+  else if (event.type === "proposed" && isLed(known, event)) known.leader = null;
+}
+
+const isLed = ({ leader }: Known, { height, round }: { readonly height: Height; readonly round: Round }): boolean =>
+  leader?.height === height && leader.round === round;
+
 const REPORTED = [
+  "began",
+  "sets",
+  "seated",
+  "entered",
+  "drawn",
+  "proposed",
+  "disputed",
   "mode",
   "final",
   "certified",
@@ -146,8 +221,15 @@ const REFUSED: readonly string[] = [
   "clock-off",
 ];
 
-function eventOf(event: TraceEvent): HeadlessEvent | null {
+function eventOf(event: TraceEvent, known: Known): HeadlessEvent | null {
+  const nameOf = (seat: Seat | null) => (seat === null ? undefined : known.validators[seat]?.name);
+  const whose = (seat: Seat | null): string => seatWords(seat, nameOf(seat));
   switch (event.type) {
+    case "seated": {
+      const [before, validators] = [membersOf(known.validators), membersOf(event.validators)];
+      const [joined, left] = [without(validators, before), without(before, validators)];
+      return { event: "validators", from: event.from, seat: event.seat, validators, joined, left };
+    }
     case "mode":
       return modeEvent(event.mode);
     case "final": {
@@ -155,11 +237,18 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
       return { event: "block", height, id, round: finalRound, proposer, txCount, logSize, txIds, signers };
     }
     case "certified":
-      return failedRound(event.certificate);
+      return failedRound(event.certificate, known);
     case "peerUp":
-      return { event: "peer-up", seat: event.seat, peer: event.peer };
+      return { event: "peer-up", seat: event.seat, validator: nameOf(event.seat), peer: event.peer };
     case "peerDown":
-      return { event: "peer-down", seat: event.seat, peer: event.peer, code: event.code, detail: event.detail };
+      return {
+        event: "peer-down",
+        seat: event.seat,
+        validator: nameOf(event.seat),
+        peer: event.peer,
+        code: event.code,
+        detail: event.detail,
+      };
     case "blamed":
       return { event: "warning", code: `blamed-${event.code}`, detail: `${whose(event.seat)}: ${event.detail}` };
     case "limited":
@@ -168,7 +257,7 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
       return {
         event: "warning",
         code: "evidence",
-        detail: `seat ${event.seat} signed twice at height ${event.height}`,
+        detail: `${whose(event.seat)} signed twice at height ${event.height}`,
       };
     case "storage":
       return { event: event.full ? "disk-full" : "disk-room" };
@@ -181,8 +270,21 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
     case "expired":
     case "unsendable":
       return { event: event.type, ids: event.ids };
-    case "halted":
-      return { event: "failed", code: "halted", detail: `two final blocks at height ${event.height}` };
+    case "disputed":
+      return {
+        event: "warning",
+        code: "disputed",
+        detail: `former validators signed another block at height ${event.height}`,
+      };
+    case "halted": {
+      // The signers of an older height had other seats than the current validators.
+      const signers = event.liars.map((seat) => (event.height >= known.from ? whose(seat) : seatWords(seat)));
+      return {
+        event: "failed",
+        code: "halted",
+        detail: `two final blocks at height ${event.height}, both signed by ${signers.join(", ")}`,
+      };
+    }
     default:
       return null;
   }
@@ -191,14 +293,22 @@ function eventOf(event: TraceEvent): HeadlessEvent | null {
 const prunedDetail = (firstKept: Height): string =>
   `cannot catch up: every connected peer has pruned the blocks before height ${firstKept}; connect a peer that has them`;
 
-const whose = (seat: Seat | null): string => (seat === null ? "an observer" : `seat ${seat}`);
+const membersOf = (validators: readonly ValidatorView[]): readonly Member[] =>
+  validators.map(({ name, signingKey }, seat) => ({ seat, name, signingKey }));
+
+const without = (members: readonly Member[], others: readonly Member[]): readonly Member[] =>
+  members.filter(({ signingKey }) => !others.some((other) => other.signingKey === signingKey));
 
 function modeEvent(mode: Mode): HeadlessEvent {
-  const why = mode.type === "observing" ? mode.why : mode.type === "stopped" ? mode.detail : undefined;
-  return { event: "mode", mode: mode.type, ...(why === undefined ? {} : { why }) };
+  if (mode.type === "stopped") return { event: "mode", mode: mode.type, why: mode.detail };
+  const { type, ...more } = mode;
+  return { event: "mode", mode: type, ...more };
 }
 
-function failedRound(certificate: Extract<TraceEvent, { type: "certified" }>["certificate"]): HeadlessEvent | null {
+function failedRound(
+  certificate: Extract<TraceEvent, { type: "certified" }>["certificate"],
+  known: Known,
+): HeadlessEvent | null {
   if (certificate.type !== "nullify") return null;
   const { height, round, signers } = certificate;
   const reasons: Record<string, Seat[]> = {};
@@ -207,5 +317,8 @@ function failedRound(certificate: Extract<TraceEvent, { type: "certified" }>["ce
     const word = reason === undefined ? "unknown" : NULLIFY_REASONS[reason];
     reasons[word] = [...(reasons[word] ?? []), seat];
   }
-  return { event: "round-failed", height, round, reasons };
+  const waitedFor = membersOf(known.validators).find(
+    ({ seat }) => isLed(known, certificate) && seat === known.leader?.seat,
+  );
+  return { event: "round-failed", height, round, reasons, ...(waitedFor && { waitedFor }) };
 }

@@ -56,6 +56,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
 export interface Headless {
   readonly session: Session;
   readonly api: RoundtableApi;
+  /** The TCP address at which peers connect; null if the process does not listen. */
+  readonly address: string | null;
   /** How many transactions were accepted here and are not final. */
   pending(): Promise<number>;
   /** Leaves the room; resolves when everything is written and the folder is unlocked. */
@@ -116,6 +118,7 @@ export async function openHeadless(
   return ok({
     session,
     api: createApi(session),
+    address: wires?.address ?? null,
     async pending() {
       // The view lags behind the validator, and is all that is left of one that has failed.
       const late = new Promise<null>((giveUp) => platform.after(LEAVE_MS, () => giveUp(null)));

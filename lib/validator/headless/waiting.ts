@@ -1,7 +1,9 @@
 /** Says what a headless validator waits for, once the wait has lasted a few seconds. */
 import { applicantsOf } from "@/lib/network/signaling/admission";
+import type { ValidatorView } from "@/lib/trace/trace";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
+import { connectedSeats, missingOf, missingWords } from "./attendance";
 import type { HeadlessEvent } from "./events";
 
 type Waiting = Extract<HeadlessEvent, { event: "waiting" }>;
@@ -9,12 +11,19 @@ type Waiting = Extract<HeadlessEvent, { event: "waiting" }>;
 /** A wait is reported when two looks in a row find it. */
 const LOOK_MS = 2_500;
 
-/** Reports each wait once; returns how to stop. */
-export function reportWaits(store: Pick<TabStore, "getState">, tell: (event: Waiting) => void): () => void {
+/**
+ * Reports each wait once; returns how to stop.
+ * @param founders the validators of a genesis file
+ */
+export function reportWaits(
+  store: Pick<TabStore, "getState">,
+  tell: (event: Waiting) => void,
+  founders: readonly ValidatorView[] = [],
+): () => void {
   let seen: string | undefined;
   let told: string | undefined;
   const timer = setInterval(() => {
-    const waiting = waitOf(store.getState());
+    const waiting = waitOf(store.getState(), founders);
     if (waiting === null) told = undefined;
     else if (waiting.detail === seen && waiting.detail !== told) {
       told = waiting.detail;
@@ -26,7 +35,10 @@ export function reportWaits(store: Pick<TabStore, "getState">, tell: (event: Wai
 }
 
 /** Null while it opens its store or waits for its disk: a warning says that. */
-function waitOf({ self, room, members, record, lobbySeats, view }: TabState): Waiting | null {
+function waitOf(
+  { self, room, members, record, lobbySeats, view }: TabState,
+  founders: readonly ValidatorView[],
+): Waiting | null {
   const waiting = (what: Waiting["what"], detail: string): Waiting => ({ event: "waiting", what, detail });
   if (self === null || view.mode.type === "stopped" || view.mode.type === "halted") return null;
   if (record === null) {
@@ -37,13 +49,20 @@ function waitOf({ self, room, members, record, lobbySeats, view }: TabState): Wa
       const { name, fingerprint } = applicant;
       return waiting("admission", `the table's creator to admit ${name}, fingerprint ${fingerprint}`);
     }
-    return waiting("seats", `the table to start: ${lobbySeats.length} of ${room.seatsMax} seats are taken`);
+    const absent = founders.flatMap(({ name, signingKey }, seat) =>
+      lobbySeats.includes(signingKey) ? [] : [{ seat, name, why: "not-connected" } as const],
+    );
+    const taken = `${lobbySeats.length} of ${room.seatsMax} seats are taken`;
+    return waiting("seats", `the table to start: ${taken}${missingWords(absent)}`);
   }
   if (view.table === null) return null;
-  const linked = new Set([view.seat, ...view.peers.map(({ seat }) => seat)].filter((seat) => seat !== null)).size;
+  const linked = connectedSeats(view).size;
   if (view.seat === null) return linked === 0 ? waiting("validators", "a link to a validator") : null;
   const { n, q } = view.table;
   return linked < q
-    ? waiting("validators", `a quorum: ${linked} of ${n} validators are connected, ${q} are needed`)
+    ? waiting(
+        "validators",
+        `a quorum: ${linked} of ${n} validators are connected, ${q} are needed${missingWords(missingOf(view))}`,
+      )
     : null;
 }

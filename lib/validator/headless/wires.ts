@@ -3,7 +3,7 @@
  * is dialled by WebRTC. A connection serves one sealed link (lib/network/links/sealedLink.ts) or an introduction
  * (lib/network/links/introductions.ts). Both authenticate the other end, so this file only bounds what strangers can use.
  */
-import { connect, type Socket } from "node:net";
+import { type AddressInfo, connect, type Socket } from "node:net";
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { ok, type Result } from "@/lib/base/result";
@@ -39,6 +39,8 @@ export interface WireOptions {
 
 export interface WirePort {
   readonly open: OpenWires;
+  /** The bound address, as HOST:PORT. */
+  readonly address: string;
   close(): void;
 }
 
@@ -70,6 +72,7 @@ export async function listenForWires(options: WireOptions): Promise<Result<WireP
   let accept = (socket: Socket): void => void socket.destroy();
   server.on("connection", (socket) => accept(socket));
   return ok({
+    address: formatAddress({ host: (server.address() as AddressInfo).address, port }),
     open(events) {
       const wires = createWires(listener, book, events);
       accept = wires.accept;

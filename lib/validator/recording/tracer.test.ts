@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { attestation, carrying, peerOf, proposal } from "@/lib/protocol/consensus/testing/testMessages";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -55,6 +56,27 @@ describe("a trace", () => {
       expect({ ...view, tip: tracer.view.tip }).toEqual(tracer.view);
       expect(ofType(tracer, "final").length).toBeGreaterThanOrEqual(5);
     }
+  });
+
+  test("P17: shows a validator that has lost votes as validating only from its vote floor on", async () => {
+    const four = await createTestNetwork(4);
+    const host = present(four.hosts[2], "a host");
+    const { tracer } = host;
+    await four.until(() => finalHeight(host) >= 2);
+    host.runner.stop();
+    await host.runner.stored();
+    host.tables.forgot = true;
+    const from = tracer.seq();
+    four.restart(2);
+    const since = () => tracer.events.filter(({ seq }) => seq > from);
+    await four.until(() =>
+      since().some((event) => event.type === "counted" && event.seat === 2 && tracer.view.mode.type === "validating"),
+    );
+    four.stop();
+    const [recovering, validating] = ofType(tracer, "mode").slice(-2);
+    expect([recovering?.mode.type, validating?.mode.type]).toEqual(["amnesiac", "validating"]);
+    const entered = ofType(tracer, "entered").findLast(({ seq }) => seq < (validating?.seq ?? 0));
+    expect(recovering?.mode).toMatchObject({ votesFrom: entered?.height });
   });
 
   test("says which message an event followed from", () => {

@@ -8,7 +8,7 @@ import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
 import { ownSize, type Pool, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { reduce } from "@/lib/trace/reduce";
-import { SUMMARY_TX_IDS_MAX, type TraceEvent, type TraceFact, type TxStatus } from "@/lib/trace/trace";
+import { type Mode, SUMMARY_TX_IDS_MAX, type TraceEvent, type TraceFact, type TxStatus } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX, type View } from "@/lib/trace/view";
 import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
@@ -56,6 +56,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
   /** The event of the message being handled. It is the cause of all events recorded meanwhile. */
   let cause: number | null = null;
   const gathered = createGathered();
+  const modeAfter = createFloorWatch();
 
   function record(fact: TraceFact): void {
     const event: TraceEvent = { ...fact, seq: ++seq, at: wallMs(), causeSeq: fact.type === "message" ? null : cause };
@@ -95,7 +96,9 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
     note(note) {
       if (node === null) return;
       if (gathered.add(note)) tracer.onGathered?.();
-      if (note.type !== "pooled") record(factOf(node, note, wallMs()));
+      if (note.type !== "pooled" && note.type !== "voting") record(factOf(node, note, wallMs()));
+      const mode = modeAfter(node, note);
+      if (mode !== null) record({ type: "mode", mode });
       // An anchor can skip several validator sets, and `seated` names only the newest.
       if (note.type === "checkpoint") record({ type: "sets", from: node.table.from, past: pastSetsOf(node.sets) });
       if (gathered.startsWait(node, note)) record(poolFact(node));
@@ -120,6 +123,21 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
     },
   };
   return tracer;
+}
+
+/**
+ * P17: the core ends a recovery when it has stored its vote floor, but votes only from that height on. The returned
+ * function gives the mode that a note begins, or null: `amnesiac` below the floor, and `validating` at the floor.
+ */
+function createFloorWatch(): (node: NodeState, note: NodeNote) => Mode | null {
+  let isBelow = false;
+  return ({ core, table }, { type }) => {
+    if (type !== "voting" && !(isBelow && type === "entered")) return null;
+    const isActive = core.seat !== null && core.mode.type === "active";
+    isBelow = isActive && core.current.height < core.voteFloor;
+    if (!isBelow) return isActive ? { type: "validating" } : null;
+    return type === "voting" ? { type: "amnesiac", heard: table.q, needed: table.q, votesFrom: core.voteFloor } : null;
+  };
 }
 
 /** Batches mempool changes into few events, because thousands of transactions can arrive per second. */

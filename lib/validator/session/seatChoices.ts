@@ -37,10 +37,10 @@ export function soleSuccessor(view: Seating): Result<StandInView | null, string>
 }
 
 /** The scope of a vouch, as the end of the phrase "vouched for". */
-export function scopeWords(table: TableView, scope: VouchScope): string {
+export function scopeWords(validators: readonly ValidatorView[], scope: VouchScope): string {
   if (scope === "handover") return "a handover";
   if (scope === "any") return "any free seat";
-  const owner = table.validators[scope];
+  const owner = validators[scope];
   return owner === undefined ? "an additional seat" : `seat ${scope} of ${owner.name}`;
 }
 

@@ -82,5 +82,7 @@ test("a vouch covers only a handover unless it names more, and names the validat
   const view = viewWith([waits(EVE)]);
   expect(commandsOf(planVouch(view, EVE.signingKey))).toEqual(["vouch", EVE.signingKey, "handover"]);
   expect(commandsOf(planVouch(view, EVE.signingKey, "any"))).toEqual(["vouch", EVE.signingKey, "any"]);
-  expect(planVouch(view, EVE.signingKey, 3).effect).toMatch(/With the approval of 3 of 4 validators, Dan .* loses that seat/);
+  expect(planVouch(view, EVE.signingKey, 3).effect).toMatch(
+    /With the approval of 3 of 4 validators, Dan .* loses that seat/,
+  );
 });

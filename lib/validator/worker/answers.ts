@@ -24,6 +24,7 @@ import { receiptOf } from "@/lib/validator/runtime/receipt";
 import type { Runner } from "@/lib/validator/runtime/runner";
 import { isUnreadable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
+import { dutiesOf } from "./duties";
 
 export interface Answering {
   readonly runner: Runner;
@@ -113,6 +114,8 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
       const { pool } = runner.node;
       return { type: "pool", transactions: poolSize(pool), bytes: poolBytes(pool), own: acceptedSize(runner.node) };
     }
+    case "duties":
+      return { type: "duties", ...dutiesOf(runner.node) };
     case "pooledEnvelopes":
       return { type: "pooledEnvelopes", txIds: question.txIds.filter((id) => isPooledEnvelope(runner.node, id)) };
     case "consistency": {

@@ -115,6 +115,9 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     if (full !== tracer.view.storageFull || wasFull) tracer.record({ type: "storage", full });
     wasFull = false;
   });
+  // A validator that must listen or recover first reports that mode among its first effects (P17).
+  if (node.core.seat !== null && node.core.mode.type === "active")
+    tracer.record({ type: "mode", mode: { type: "validating" } });
   if (deps.isPaused()) runner.pause();
   runner.begin(effects);
   return {

@@ -166,7 +166,7 @@ async function run(
     tracer.record({ type: "sets", from: present.from, past: pastSetsOf([foundingSet(table), ...image.sets]) });
   for (const fact of await keptFacts(store, image)) tracer.record(fact);
   const why = opened.why ?? (keys === null ? "no-seat" : hadSeat(image, signingKey) ? "replaced" : "standing-in");
-  tracer.record({ type: "mode", mode: seat === null ? { type: "observing", why } : { type: "validating" } });
+  if (seat === null) tracer.record({ type: "mode", mode: { type: "observing", why } });
   const runner = await startValidator({
     table,
     sealed,

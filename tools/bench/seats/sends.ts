@@ -42,8 +42,8 @@ const MESSAGE_BYTES_MIN = 40;
 
 /** Wraps the validators' TCP listener so that it counts what is sent. */
 export function countWires(listen: typeof listenForWires, sends: Sends): typeof listenForWires {
-  const counted = ({ open, close }: WirePort): WirePort => ({
-    close,
+  const counted = ({ open, ...port }: WirePort): WirePort => ({
+    ...port,
     open(events) {
       const wires = open(events);
       const links = new Set<string>();

@@ -69,7 +69,7 @@ const FRESH_LINK =
 /**
  * P17: with three seats or fewer, the other validators do not form a quorum, which recovery from lost votes requires.
  */
-const amnesiacNotice = ({ table }: View, { heard, needed }: Mode & { type: "amnesiac" }): Notice =>
+const amnesiacNotice = ({ table }: View, { heard, needed, votesFrom }: Mode & { type: "amnesiac" }): Notice =>
   table !== null && table.n <= 3
     ? {
         kind: "table-over",
@@ -81,7 +81,7 @@ const amnesiacNotice = ({ table }: View, { heard, needed }: Mode & { type: "amne
     : {
         kind: "amnesiac",
         tone: "warn",
-        title: `Vote history lost: asking peers, ${heard} of ${needed} heard`,
+        title: `Vote history lost: ${votesFrom === undefined ? `asking peers, ${heard} of ${needed} heard` : `voting again from block ${votesFrom}`}`,
         text: "Stored votes may be missing, so this validator only relays and syncs until it reaches a height where voting is safe.",
         action: "none",
       };

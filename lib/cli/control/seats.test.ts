@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import { vitalsAfter } from "@/lib/cli/validator/testing";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { tableOf } from "@/lib/trace/testing/samples";
+import type { RoundtableApi } from "@/lib/validator/session/api";
+import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
+import { createSeats } from "@/lib/validator/session/seatsApi";
+import type { Session } from "@/lib/validator/session/session";
+import { respondTo, type SeatsState } from "./seats";
+
+const newcomer = (name: string, key: number) => ({
+  name,
+  signingKey: hexId(key) as PublicKey,
+  seat: 0,
+  approvals: [],
+  isVouched: false,
+});
+
+test("a handover that the operator has confirmed is refused if its successor has changed meanwhile", async () => {
+  const table = { ...tableOf(), params: { ...tableOf().params, awayMs: 0 } };
+  let vitals = vitalsAfter([], { table, standIns: [newcomer("Eve", 7)] });
+  const successors: unknown[] = [];
+  const seats = { ...NO_SEAT_COMMANDS, handOver: (key: unknown) => successors.push(key) };
+  const session = { store: { getState: () => vitals }, seats } as unknown as Session;
+  const validator = {
+    session,
+    api: { seats: createSeats(session) } as RoundtableApi,
+    vitals: () => vitals,
+    hasKeyFile: true,
+  };
+  const handOver = (more: object) => respondTo(JSON.stringify({ action: "hand-over", ...more }), validator);
+
+  const { effect } = (await handOver({ dryRun: true })) as SeatsState;
+  expect(effect).toContain("to Eve");
+  vitals = vitalsAfter([], { table, standIns: [newcomer("Eve", 8)] });
+  expect(await handOver({ expect: effect })).toMatchObject({ error: { code: "changed" } });
+  expect(successors).toEqual([]);
+  await handOver({});
+  expect(successors).toEqual([hexId(8)]);
+});

@@ -1,0 +1,44 @@
+/** The lines that show all of a genesis (P36). Operators compare them, because nothing in a genesis can change later. */
+import { countOf } from "@/lib/base/words";
+import { chainIdOf } from "@/lib/evm/chain/chainId";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
+import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+import { canRecover } from "@/lib/protocol/consensus/memory";
+import { genesisJson } from "@/lib/validator/headless/keys/genesisFile";
+import { evmRows } from "./evmOptions";
+
+export function genesisSummary(pinned: PinnedGenesis): readonly string[] {
+  const { networkId, roomCode, name, genesisTime, api, validators, params } = genesisJson(pinned);
+  const { submitters, evm, ...values } = params;
+  const { accounts: _accounts, faucet: _faucet, ...evmValues } = evm ?? {};
+  const n = validators.length;
+  const allowed =
+    submitters === undefined ? ["every peer"] : submitters.length === 0 ? ["validators only"] : submitters;
+  const parameters = [
+    ...Object.entries({ ...values, sealedMax: values.sealedMax ?? 0 }).map(([key, value]) => `${key}=${value}`),
+    ...Object.entries(evmValues).map(([key, value]) => `evm.${key}=${value}`),
+  ];
+  const rows: readonly (readonly [string, string])[] = [
+    ["Network ID", networkId],
+    ["Room code", roomCode],
+    ["Name", name],
+    ["HTTP API", api ? "open to programs" : "closed"],
+    ...validators.map((validator, seat) => [`Seat ${seat}`, `${validator.name} ${validator.identity}`] as const),
+    ...allowed.map((key) => ["Submitter", key] as const),
+    ...(evm === undefined ? [["Ethereum", "no chain"] as const] : evmRows(evm, chainIdOf(networkId))),
+    ["Created", genesisTime],
+    [
+      "Quorum",
+      `${quorum(n)} of ${n}; tolerates ${countOf(faultsMax(n), "faulty validator")}${canRecover(n) ? "" : ", and cannot recover from a lost data folder"}`,
+    ],
+    ["Sealing", values.sealedMax ? "clients can submit sealed transactions" : "no sealed transactions"],
+    [
+      "Absence",
+      values.awayMs
+        ? `a validator that is silent for ${values.awayMs / 1_000} s can lose its seat`
+        : "no automatic replacement",
+    ],
+    ...parameters.toSorted().map((parameter) => ["Parameter", parameter] as const),
+  ];
+  return rows.map(([label, value]) => `${`${label}:`.padEnd(12)}${value}`);
+}

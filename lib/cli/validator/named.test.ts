@@ -1,0 +1,50 @@
+/** The log names the validators that an event concerns. */
+import { expect, test } from "vitest";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
+import type { TraceFact } from "@/lib/trace/trace";
+import { report } from "@/lib/validator/headless/events";
+import type { Session } from "@/lib/validator/session/session";
+import { lineOf } from "./lines";
+
+const members = (...names: string[]) =>
+  names.map((name) => ({ name, signingKey: hexId(name.charCodeAt(0)) as PublicKey }));
+
+/** The store's view stays at the first validator set, as it does until the next batch arrives. */
+function linesOf(...facts: TraceFact[]): string[] {
+  const view = { ...viewOf([]), table: { ...tableOf(), validators: members("Ada", "Ben", "Cleo", "Dan") } };
+  const handlers = new Map<string, (fact: TraceFact) => void>();
+  const session = { store: { getState: () => ({ view }), subscribe() {} }, onEvent: handlers.set.bind(handlers) };
+  const lines: string[] = [];
+  report(session as unknown as Session, (event) => lines.push(lineOf(event)));
+  for (const fact of facts) handlers.get(fact.type)?.(fact);
+  return lines;
+}
+
+test("a change of the set names who left and who joined, and later lines use the new names", () => {
+  const seated = {
+    type: "seated",
+    from: 9,
+    seat: 0,
+    validators: members("Ada", "Ben", "Cleo", "Eve"),
+    peers: [],
+  } as const;
+  expect(linesOf(peerUp(3), seated, { type: "accused", seat: 3, height: 9, round: 0 })).toEqual([
+    "link to Dan (seat 3) is up",
+    expect.stringMatching(
+      /^the validators from height 9 are Ada, Ben, Cleo, Eve: Dan \(key 44\w+\) leaves seat 3, Eve \(key 45\w+\) takes seat 3$/,
+    ),
+    "warning: evidence: Eve (seat 3) signed twice at height 9",
+  ]);
+});
+
+test.each([
+  [[], " waiting for Ada (seat 0)"],
+  [[drawn(2)], " waiting for Cleo (seat 2)"],
+  [[drawn(2), proposed(2)], ""],
+])("a failed round names the leader whose message did not arrive (%#)", (facts, named) => {
+  const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [1] } as const;
+  const [line] = linesOf(entered(), ...facts, { type: "certified", certificate });
+  expect(line?.split(":")[0]).toBe(`round 0 of height 1 failed${named}`);
+});

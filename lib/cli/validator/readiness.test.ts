@@ -1,0 +1,83 @@
+import { expect, test } from "vitest";
+import { block, counted, entered, IDLE, peerUp, tableOf, viewOf } from "@/lib/trace/testing/samples";
+import type { Mode, TraceFact } from "@/lib/trace/trace";
+import { EMPTY_SEAT } from "@/lib/trace/view";
+import { missingWords } from "@/lib/validator/headless/attendance";
+import { clockAheadMs, missingIn, NO_VITALS, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
+import { DUTIES, vitalsAfter } from "./testing";
+
+const WELL = vitalsAfter([]);
+const { params } = tableOf();
+const inMode = (mode: Mode): Vitals => vitalsAfter([], { mode });
+const observer = (why: Extract<Mode, { type: "observing" }>["why"]): Vitals =>
+  vitalsAfter([], { mode: { type: "observing", why }, seat: null, peers: WELL.view.peers.slice(0, 1) });
+/** How far the clock of each seat is ahead of Ada's. */
+const withClocks = (...offsMs: (number | null)[]): Vitals =>
+  vitalsAfter([], { seats: offsMs.map((clockOffMs) => ({ ...EMPTY_SEAT, clockOffMs })) });
+const reasonsOf = (vitals: Vitals) => whyNotReady(vitals).map(({ reason }) => reason);
+
+test.each<[string, Vitals]>([
+  ["a validator that votes", WELL],
+  ["a validator that lacks one peer of three", vitalsAfter([], { peers: WELL.view.peers.slice(1) })],
+  ["a validator of an idle table", { ...vitalsAfter([IDLE]), roundMs: 62_000, heightMs: 62_000 }],
+  ["a validator beside one wrong clock", withClocks(null, 3_600_000, 5, -5)],
+  ["an observer with one link", { ...observer("asked"), roundMs: 60_000, heightMs: 60_000 }],
+  ["a newcomer that waits for a seat", observer("standing-in")],
+])("%s is ready", (_, vitals) => expect(whyNotReady(vitals)).toEqual([]));
+
+const SYNCED = viewOf([
+  ...[1, 2, 3].map(peerUp),
+  { type: "final", block: block(1), synced: true },
+  entered(0, "decided", 2),
+]);
+const SILENT = WELL.view.peers.map((peer) => (peer.seat === 1 ? peer : { ...peer, state: "suspect" as const }));
+
+test.each<[string, Vitals, string]>([
+  ["is in the lobby", NO_VITALS, "not-started"],
+  ["is shutting down", { ...WELL, isStopping: true }, "stopped"],
+  ["waits for its disk", inMode({ type: "stopped", code: "storage-quota", detail: "full" }), "stopped"],
+  ["has halted", inMode({ type: "halted" }), "fork"],
+  ["had halted before its restart", { ...WELL, forkFile: "ada/halted" }, "fork"],
+  ["was replaced", observer("replaced"), "seat-lost"],
+  [
+    "was replaced before it lost its folder",
+    { ...observer("standing-in"), duties: { ...DUTIES, isReplaced: true } },
+    "seat-lost",
+  ],
+  ["has found a second signer", inMode({ type: "observing", why: "another-signer" }), "seat-lost"],
+  ["cannot recover", inMode({ type: "observing", why: "memory-lost" }), "seat-lost"],
+  ["wanted a seat and got none", observer("no-seat"), "seat-lost"],
+  ["has links to frozen peers", vitalsAfter([], { peers: SILENT }), "no-quorum"],
+  ["is catching up", vitalsAfter([{ type: "behind", by: 9 }]), "behind"],
+  ["is listening", inMode({ type: "listening", heard: 1, needed: 2 }), "not-voting"],
+  ["is below its vote floor", inMode({ type: "amnesiac", heard: 3, needed: 3, votesFrom: 5 }), "not-voting"],
+  ["is paused", inMode({ type: "paused" }), "not-voting"],
+  ["has a wrong clock", withClocks(null, 90_000, 91_000, null), "clock-off"],
+  ["has only synced blocks", { ...WELL, view: SYNCED }, "no-blocks"],
+  ["is in an overdue round", { ...WELL, roundMs: 17_000 }, "no-blocks"],
+  ["sees every round fail", { ...WELL, heightMs: 600_000 }, "no-blocks"],
+  ["observes a table that stands", { ...observer("asked"), heightMs: 600_000 }, "no-blocks"],
+  ["has a full disk", vitalsAfter([{ type: "storage", full: true }]), "disk-full"],
+  ["has a full log", vitalsAfter([], { final: params.maxLogSize }), "log-full"],
+  ["does not answer envelopes", { ...WELL, duties: { ...DUTIES, answersLateBlocks: 33 } }, "answers-late"],
+  ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
+])("a process that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));
+
+test("a table that stands makes no validator unhealthy, and names the validators that it waits for", () => {
+  const votes = [0, 1].map((seat) => ({ ...counted("nullify", seat, { reason: 1 }), height: 2 }) as TraceFact);
+  const waiting = vitalsAfter(votes, { peers: WELL.view.peers.slice(0, 2) });
+  const [, , third, fourth] = tableOf().validators.map(({ name }) => name);
+  expect(missingWords(missingIn(waiting))).toBe(`; not connected: ${fourth} (seat 3)`);
+  const overdue = { ...waiting, roundMs: 17_000 };
+  expect(missingWords(missingIn(overdue))).toBe(`; not connected: ${fourth} (seat 3); not voting: ${third} (seat 2)`);
+  expect(whyUnhealthy(overdue)).toBeNull();
+});
+
+test.each([
+  [[null, 5_000, null, null], null],
+  [[null, -4_000, -5_000, 9_000], 4_000],
+  [[null, 4_000, 5_000, 9_000], -5_000],
+  [[null, -4_000, 5_000, null], 0],
+])("with the other clocks ahead by %j, this clock is ahead by %s", (offsMs, aheadMs) => {
+  expect(clockAheadMs(withClocks(...offsMs).view)).toBe(aheadMs);
+});

@@ -1,0 +1,49 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { View } from "@/lib/trace/view";
+import type { Session } from "@/lib/validator/session/session";
+import { lineOf } from "./lines";
+import { whyNotReady } from "./readiness";
+import { DUTIES, vitalsAfter } from "./testing";
+import { watchVitals } from "./vitals";
+
+let folder = "";
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance", "Date"] });
+  folder = mkdtempSync(join(tmpdir(), "roundtable-vitals-"));
+});
+afterEach(() => {
+  vi.useRealTimers();
+  rmSync(folder, { recursive: true });
+});
+
+function watched() {
+  const state: { view: View } = { view: vitalsAfter([]).view };
+  const session = { store: { getState: () => state }, node: () => ({ ask: async () => DUTIES }) } as unknown as Session;
+  const lines: string[] = [];
+  const watch = watchVitals(session, folder, (event) => lines.push(lineOf(event)));
+  return { state, lines, watch, reasons: () => whyNotReady(watch.read()).map(({ reason }) => reason) };
+}
+
+test("the log says once that the table stands, whatever the wall clock does, and says when it goes on", async () => {
+  const { state, lines, reasons } = watched();
+  await vi.advanceTimersByTimeAsync(1_000);
+  vi.setSystemTime(Date.now() + 3_600_000);
+  expect(reasons()).toEqual([]);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(reasons()).toEqual(["no-blocks"]);
+  state.view = { ...state.view, height: 3, tip: { ...state.view.tip, height: 2 } };
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(lines).toEqual(["ready", expect.stringMatching(/^not ready: .* stands at height 1; not voting: /), "ready"]);
+});
+
+test("a restart does not hide a fork", async () => {
+  const first = watched();
+  first.watch.noteFork("two final blocks at height 7");
+  first.watch.stop();
+  const second = watched();
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(second.reasons()).toEqual(["fork"]);
+});

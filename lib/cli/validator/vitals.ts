@@ -1,0 +1,82 @@
+/** Collects the facts from which readiness.ts decides, and reports when the decision changes. */
+import { existsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Duties } from "@/lib/port/port";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
+import type { Session } from "@/lib/validator/session/session";
+import { missingIn, type Vitals, whyNotReady } from "./readiness";
+
+export interface VitalsWatch {
+  read(): Vitals;
+  /** Records a fork in the data folder. The validator exits after a fork, and a restart must not hide it. */
+  noteFork(detail: string): void;
+  /** From now on the validator is not ready. */
+  stop(): void;
+}
+
+const LOOK_MS = 500;
+/** A reason is logged when it has lasted this many looks, so that the log leaves out the stages of an ordinary start. */
+const LOOKS_UNTIL_TOLD = 10;
+
+export function watchVitals(session: Session, folder: string, tell: (event: HeadlessEvent) => void): VitalsWatch {
+  const path = join(folder, "halted");
+  const forkFile = existsSync(path) ? path : null;
+  const [inRound, atHeight] = [createStopwatch(), createStopwatch()];
+  const logChange = createChangeLog(tell);
+  let duties: Duties | null = null;
+  let isStopping = false;
+
+  function read(): Vitals {
+    const { view, online } = session.store.getState();
+    const roundMs = inRound(`${view.height}/${view.rounds.at(-1)?.round}/${view.rounds.at(-1)?.enteredAt}`);
+    const heightMs = atHeight(`${view.beganAt}/${view.tip.height}`);
+    return { view, duties, roundMs, heightMs, isOnline: online === true, isStopping, forkFile };
+  }
+
+  const ask = async () => session.node().ask({ type: "duties" });
+  const timer = setInterval(async () => {
+    duties = await ask().catch(() => null);
+    if (!isStopping) logChange(read());
+  }, LOOK_MS);
+
+  return {
+    read,
+    noteFork(detail) {
+      try {
+        writeFileSync(path, `${detail}\n`, { mode: FILE_MODE });
+      } catch (fault) {
+        tell({ event: "warning", code: "storage", detail: String(fault) });
+      }
+    },
+    stop() {
+      isStopping = true;
+      clearInterval(timer);
+    },
+  };
+}
+
+/** Returns how long it has been given the same key. The wall clock would not do, because it may be wrong. */
+function createStopwatch(): (key: string) => number {
+  let [last, sinceMs] = ["", 0];
+  return (key) => {
+    if (key !== last) [last, sinceMs] = [key, performance.now()];
+    return performance.now() - sinceMs;
+  };
+}
+
+function createChangeLog(tell: (event: HeadlessEvent) => void): (vitals: Vitals) => void {
+  let [seen, looks, told] = ["", 0, ""];
+  return (vitals) => {
+    const [first] = whyNotReady(vitals);
+    const missing = first === undefined ? [] : missingIn(vitals);
+    const key = JSON.stringify([first?.reason, missing]);
+    looks = key === seen ? looks + 1 : 0;
+    seen = key;
+    if (key === told || (first !== undefined && looks < LOOKS_UNTIL_TOLD)) return;
+    told = key;
+    // The event `waiting` reports these two reasons.
+    if (first?.reason === "not-started" || first?.reason === "no-quorum") return;
+    tell({ event: "readiness", reason: first?.reason ?? null, detail: first?.detail ?? "", missing });
+  };
+}

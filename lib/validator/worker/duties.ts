@@ -1,0 +1,25 @@
+/** Reads from the validator's state what a health check needs and the view does not have. */
+import type { Duties } from "@/lib/port/port";
+import { seatOf } from "@/lib/protocol/chain/genesis";
+import type { Seat } from "@/lib/protocol/chain/ids";
+import { tableAt } from "@/lib/validator/machine/state/sets";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+
+export function dutiesOf(node: NodeState): Duties {
+  const { answering, core, sets, signingKey, table } = node;
+  const signed = Array.from(answering.signed.values(), ({ height }) => height);
+  const open = [...answering.owed.keys(), ...answering.unseen, ...signed];
+  const hadSeat = sets.some(({ seats }) => seats.some((validator) => validator.signingKey === signingKey));
+  return {
+    answersLateBlocks: open.reduce((most, height) => Math.max(most, core.tip.height - height), 0),
+    isReplaced: signingKey !== null && hadSeat && seatOf(table, signingKey) === null,
+    accused: [...new Set([...core.accused].flatMap((accusation) => accusedSeat(node, accusation) ?? []))],
+  };
+}
+
+/** The current seat of the validator that "seat/height" accuses; null if that validator has left. */
+function accusedSeat(node: NodeState, accusation: string): Seat | null {
+  const [seat = 0, height = 1] = accusation.split("/").map(Number);
+  const signer = tableAt(node, height).validators[seat];
+  return signer === undefined ? null : seatOf(node.table, signer.signingKey);
+}
