@@ -12,6 +12,7 @@ export interface SimPlan {
   readonly histories: number;
   readonly windows: number;
   readonly envelopes: number;
+  readonly forgeries: number;
   readonly twins: number;
   readonly forks: number;
   readonly sealings: number;
@@ -31,7 +32,7 @@ export interface SimPlan {
 /** From this many seeds on, a campaign also includes forks, sealings and crashes at effects by default. */
 const CAMPAIGN_SEEDS = 100;
 /** The default, which `npm test` uses: a few runs of every kind. */
-const BARE = { seeds: 120, changes: 120, windows: 20, envelopes: 20, twins: 480, everyEffect: 12 };
+const BARE = { seeds: 120, changes: 120, windows: 20, envelopes: 20, forgeries: 20, twins: 480, everyEffect: 12 };
 /** A run of a larger table takes minutes. */
 const SEATS_MAX = 16;
 /** The maximum number of runs of each kind. This takes weeks, and the list of parts still fits in memory. */
@@ -47,6 +48,7 @@ const KINDS = [
   "histories",
   "windows",
   "envelopes",
+  "forgeries",
   "twins",
   "forks",
   "sealings",
@@ -64,6 +66,10 @@ export const USAGE = helpText(
     ["--histories <n>", "runs about outlines, backfill and repair (one seed in 12 is such a run too)"],
     ["--windows <n>", "runs with a small deduplication window, pruning and long absences"],
     ["--envelopes <n>", "runs with sealed transactions (one seed in 24 is such a run too)"],
+    [
+      "--forgeries <n>",
+      "runs in which a host joins from a checkpoint beside a chain that former validators have signed",
+    ],
     ["--twins <n>", "runs in which a seat's key is used twice at once"],
     ["--forks <n>", `runs with more liars than the protocol bears (default 40 from ${CAMPAIGN_SEEDS} seeds on)`],
     ["--sealings <n>", `runs in which a table is sealed (default a tenth of the seeds, from ${CAMPAIGN_SEEDS} on)`],
@@ -74,7 +80,7 @@ export const USAGE = helpText(
     ["--json", "print the figures as JSON"],
     ["--replay <file>", "repeat the run of a trace file and compare"],
   ],
-  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
+  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
     "Exit code: 0 no violation, 2 safety, 3 liveness, 4 assertion, 5 nondeterminism, 64 wrong arguments.",
 );
 
@@ -90,6 +96,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
         histories: number,
         windows: number,
         envelopes: number,
+        forgeries: number,
         twins: number,
         forks: number,
         sealings: number,
@@ -115,6 +122,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       histories: count("histories", 0),
       windows: bare ? BARE.windows : count("windows", 0),
       envelopes: bare ? BARE.envelopes : count("envelopes", 0),
+      forgeries: bare ? BARE.forgeries : count("forgeries", 0),
       twins: bare ? BARE.twins : count("twins", 0),
       forks: count("forks", isCampaign ? 40 : 0),
       sealings: count("sealings", isCampaign ? Math.ceil(seeds / 10) : 0),

@@ -4,6 +4,7 @@
  */
 
 import { ENVELOPE_MUTANTS } from "./envelopeMutants";
+import { FORGERY_MUTANTS } from "./forgeryMutants";
 import { HISTORY_MUTANTS } from "./historyMutants";
 import { KEY_FILE_MUTANTS } from "./keyFileMutants";
 import { LIVENESS_MUTANTS } from "./livenessMutants";
@@ -280,6 +281,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...SEAT_MUTANTS,
   ...LIVENESS_MUTANTS,
   ...WINDOW_MUTANTS,
+  ...FORGERY_MUTANTS,
   ...KEY_FILE_MUTANTS,
   ...ENVELOPE_MUTANTS,
 ];

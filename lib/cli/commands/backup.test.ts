@@ -32,7 +32,7 @@ test("a backup that is more than a window old restores the blocks that the valid
   const opened = await openHeadless({
     ...about,
     folder: join(site.home, "ada"),
-    keep: { entries: 3, ageMs: 0 } * WINDOW,
+    keep: { entries: 3 * WINDOW, ageMs: 0 },
   });
   if (!opened.ok) throw new Error(opened.error);
   const ada = opened.value;

@@ -20,6 +20,7 @@ import { happen } from "@/lib/lab/simulator/world/events";
 import { peekMs, put, take } from "@/lib/lab/simulator/world/heap";
 import { count, type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import { probeEnvelopes } from "./envelopeProbe";
+import { probeForgery } from "./forgeryProbe";
 import { probeHistory } from "./historyProbe";
 import { probe } from "./probe";
 
@@ -129,6 +130,10 @@ export function play(world: World): void {
   markEnd(world);
   if (dials.probe !== undefined) {
     for (const demand of probe(world)) enforce(world, demand);
+    observe.end(world);
+  }
+  if (dials.forgery !== undefined) {
+    for (const untilMs of probeForgery(world)) advance(world, untilMs, () => false);
     observe.end(world);
   }
   if (dials.envelopes !== undefined) for (const demand of probeEnvelopes(world)) enforce(world, demand);

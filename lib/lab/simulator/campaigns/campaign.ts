@@ -3,6 +3,7 @@
  * on any number of CPUs, or in a browser.
  */
 
+import { forgeriesOf } from "@/lib/lab/simulator/faults/forgerySwarm";
 import { changesOf, envelopesOf, historyOf, swarmOf, windowsOf } from "@/lib/lab/simulator/faults/seatingSwarm";
 import { type Broken, type RunResult, run } from "@/lib/lab/simulator/run";
 import type { Dials } from "@/lib/lab/simulator/world/dials";
@@ -13,10 +14,20 @@ import { twinsOf } from "./twins";
 
 export interface Part {
   /**
-   * Swarm seeds, validator set changes, runs about old blocks, runs about the window, runs with envelopes, Twins
+   * Swarm seeds, validator set changes, runs about old blocks, runs about the window, runs with envelopes or with a forged chain, Twins
    * scenarios, crashes at an effect, planned forks, or sealings of a table.
    */
-  readonly kind: "swarm" | "changes" | "history" | "window" | "envelope" | "twins" | "effect" | "fork" | "sealing";
+  readonly kind:
+    | "swarm"
+    | "changes"
+    | "history"
+    | "window"
+    | "envelope"
+    | "forgery"
+    | "twins"
+    | "effect"
+    | "fork"
+    | "sealing";
   readonly from: number;
   readonly count: number;
   /** The number of seats of every table; null if the seed decides it. */
@@ -86,6 +97,7 @@ const runOf = ({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number): Run
 
 export function dialsFor(kind: Part["kind"], seed: number, seats: number | null): Dials {
   if (kind === "twins") return twinsOf(seed);
+  if (kind === "forgery") return forgeriesOf(seed, seats ?? undefined);
   if (kind === "window") return windowsOf(seed, seats ?? undefined);
   if (kind === "envelope") return envelopesOf(seed, seats ?? undefined);
   const draw = kind === "changes" ? changesOf : kind === "history" ? historyOf : swarmOf;

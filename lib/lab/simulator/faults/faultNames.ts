@@ -99,6 +99,7 @@ export const FAULT_NAMES = [
   "crash around an anchor",
   "false anchor",
   "too recent anchor",
+  "forged chain",
   "proposal at the window's edge",
   "unauthorised submission",
   ...MALFORMED_ENVELOPES,

@@ -10,6 +10,7 @@ import { atWindowEdge } from "@/lib/lab/simulator/faults/edgeProposals";
 import { withEnvelopeLies } from "@/lib/lab/simulator/faults/envelopeLies";
 import { crashAndReturn, crashAroundWrite, stop } from "@/lib/lab/simulator/faults/failures";
 import { falsifiedAnchor } from "@/lib/lab/simulator/faults/falseAnchors";
+import { forgedResponse } from "@/lib/lab/simulator/faults/forger";
 import { falsified } from "@/lib/lab/simulator/faults/historyFaults";
 import { send } from "@/lib/lab/simulator/network/network";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";
@@ -65,6 +66,7 @@ export function boot(world: World, host: Host): void {
   const settings = {
     signingKey,
     newcomer,
+    checkpoint: host.checkpoint ?? null,
     retention: retentionOf(world, host),
     submitter: submitterProofOf(world, host),
   };
@@ -75,7 +77,7 @@ export function boot(world: World, host: Host): void {
   );
   host.node = booted.node;
   host.startHeight = booted.node.core.tip.height;
-  const sync = world.dials.history ?? world.dials.window;
+  const sync = world.dials.forgery ?? world.dials.history ?? world.dials.window;
   if (sync !== undefined) booted.node.sync.farBehind = sync.farBehind;
   host.seat = seatIn(booted.node.table, host.key);
   recordBoot(world, host);
@@ -291,16 +293,8 @@ function ask(
     }
     case "historyIo":
       return answer(1, { type: "history", input: answerHistoryIo(world, host, effect.io) });
-    case "serveRange": {
-      const response = serve(world, host, effect);
-      const message =
-        response.type === "anchor"
-          ? falsifiedAnchor(world, host, response, (window) => serve(world, host, effect, window))
-          : response.type === "headers"
-            ? response
-            : falsified(world, host, response);
-      return message === null ? undefined : act(world, host, { type: "send", to: [effect.to], message });
-    }
+    case "serveRange":
+      return respond(world, host, effect);
     case "serveCertificate": {
       if (host.unreadable.has(effect.height)) return readAsClient(world, host, effect.height);
       const block = finalIn(host, effect.height);
@@ -309,4 +303,20 @@ function ask(
       return act(world, host, { type: "send", to: [effect.to], message });
     }
   }
+}
+
+/** Answers a peer's request for blocks. A liar may falsify, delay or withhold the response. */
+function respond(world: World, host: Host, request: Extract<Question, { type: "serveRange" }>): void {
+  const response = serve(world, host, request);
+  const to = [request.to];
+  if (host.role === "forger") {
+    const [message, delayMs] = forgedResponse(world, host, request, response);
+    return later(world, host, delayMs, { type: "act", act: { type: "send", to, message } });
+  }
+  if (response.type === "headers") return act(world, host, { type: "send", to, message: response });
+  const message =
+    response.type === "anchor"
+      ? falsifiedAnchor(world, host, response, (window) => serve(world, host, request, window))
+      : falsified(world, host, response);
+  if (message !== null) act(world, host, { type: "send", to, message });
 }

@@ -23,6 +23,8 @@ export function connect(world: World, a: Host, b: Host): void {
   if (a === b || a.links.has(b.index) || a.node === null || b.node === null || isSameSeat(a, b)) return;
   // Links between faulty observers would only slow the run down.
   if (a.role === "faultyObserver" && b.role === "faultyObserver") return;
+  // Only a checkpoint protects a host that is catching up from a forged chain (P34).
+  if (b.role === "forger" && a.checkpoint === undefined) return;
   if (Math.max(a.offlineUntilMs, b.offlineUntilMs) > world.nowMs) return;
   const pair = `${a.index}-${b.index}`;
   if (world.connecting.has(pair)) return;
@@ -33,6 +35,7 @@ export function connect(world: World, a: Host, b: Host): void {
 
 /** The host that joins for the probe meets the faulty observers first, so it catches up from them. */
 function headStartMs({ dials }: World, a: Host, b: Host): number {
+  if (dials.forgery) return (a.joinsForProbe || b.joinsForProbe) && b.role !== "forger" ? dials.forgery.headStartMs : 0;
   const isDelayed = (a.joinsForProbe || b.joinsForProbe) && a.role !== "faultyObserver" && b.role !== "faultyObserver";
   return isDelayed && dials.probe?.faultyObservers.length ? DIAL_MS_MAX + 4 * dials.network.healedDelayMs : 0;
 }

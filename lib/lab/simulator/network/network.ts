@@ -22,6 +22,7 @@ export function send(world: World, from: Host, peer: PeerId, message: WireMessag
   const to = indexOfPeer(peer);
   const link = from.links.get(to);
   if (link?.epoch !== epochOfPeer(peer)) return;
+  if (message.type === "level" && world.dials.forgery?.olderPeers) return;
   count(world, "messages");
   const arriving = throughWire(world, from, withFalseRanges(world, from, message));
   if (arriving === null) return;

@@ -47,7 +47,8 @@ export function judgeFound(world: World, { disk }: Host): void {
   }
 }
 
-function judgeBlock(world: World, { header, blockId, body }: FinalBlock, txIds: readonly TxId[]): void {
+function judgeBlock(world: World, block: FinalBlock, txIds: readonly TxId[]): void {
+  const { header, blockId, body } = block;
   const { height, round } = header;
   const { oracle, table } = world;
   const parent = oracle.chain.get(height - 1);
@@ -66,6 +67,7 @@ function judgeBlock(world: World, { header, blockId, body }: FinalBlock, txIds: 
   if (body === null) fail("S5", `height ${height} is final without its transactions`);
   judgeExtension(world, header, txIds, body);
   judgeEnvelopes(world, { header, blockId, txIds, body });
+  if (world.dials.forgery !== undefined) oracle.archive.push(block);
   if (world.dials.window !== undefined)
     for (const [i, tx] of body.entries()) oracle.log.bodies.set(txIds[i] as TxId, tx);
 }

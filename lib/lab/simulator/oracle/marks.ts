@@ -89,6 +89,8 @@ export const MARKS = [
   "a vouched newcomer got the seat offered",
   "a vouched newcomer found a silent seat",
   "former validators signed a second block",
+  "a host passed its checkpoint beside a forged chain",
+  "a host with a checkpoint joined by an anchor beside a forged chain",
   "a range longer than a receipt had no valid inner certificate",
   "a block was larger than the window",
   "a final block repeated the first ID outside the window",

@@ -1,5 +1,5 @@
 /**
- * The oracle checks the invariants S1 – S23, L1 and L3 – L10 against what correct hosts request, send, store and
+ * The oracle checks the invariants S1 – S23, L1 and L3 – L11 against what correct hosts request, send, store and
  * finalise, using its own records. It shares no predicate (quorum, draw, validity) with the code that it checks, so a
  * mistake in that code cannot hide itself. This file holds the hooks that the simulator calls. Each kind of check has
  * its own file in this folder.
@@ -124,6 +124,8 @@ export const observe = {
           "S1",
           `host ${host.index} saw two finality certificates of height ${effect.certificates[0].height}`,
         );
+      case "wrongChain":
+        return fail("S1", `host ${host.index} stops, although its chain leads to its checkpoint`);
       case "standDown":
         return onStandDown(world, host, effect.reason);
       default:

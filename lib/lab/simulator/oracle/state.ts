@@ -1,8 +1,10 @@
 /** The oracle's records of a run: plain data that no validator sees. */
+
 import type { Bytes } from "@/lib/base/bytes";
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { OpenerBlock } from "@/lib/protocol/envelope/opener";
+import type { FinalBlock } from "@/lib/validator/records/blocks";
 
 export interface Oracle {
   /** The validator sets so far, starting with the genesis set, as derived from the final blocks (sets.ts). */
@@ -28,6 +30,8 @@ export interface Oracle {
   readonly chain: Map<Height, FinalBook>;
   /** The height at which each transaction first became final. */
   readonly final: Map<TxId, Height>;
+  /** The final blocks in full; filled only in runs with a forged chain. */
+  readonly archive: FinalBlock[];
   readonly log: LogBook;
   readonly envelopes: EnvelopeBook;
   /** Transactions accepted by a correct host, with the host's index. */
@@ -208,6 +212,7 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
   heights: new Map(),
   chain: new Map(),
   final: new Map(),
+  archive: [],
   log: {
     ids: [],
     heights: [],

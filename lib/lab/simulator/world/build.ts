@@ -81,6 +81,9 @@ function seatHosts(world: World): void {
     const joiner = createHost(world, hosts.length, key, key === null ? "observer" : "newcomer");
     hosts.push({ ...joiner, joinsForProbe: true, present: false, gone: true });
   }
+  const absent = { present: false, gone: true };
+  if (dials.forgery)
+    hosts.push({ ...createHost(world, hosts.length, null, "observer"), joinsForProbe: true, ...absent });
   for (let i = 0; i < dials.observers; i++) add(null, "observer");
   for (const { seat, kind } of dials.weak) {
     if (kind === "liar" || kind === "twin") oracle.faulty |= 1 << seat;
@@ -96,6 +99,7 @@ function seatHosts(world: World): void {
     const key = asks && injectFault(world, "unvouched seat request", `host ${hosts.length}`) ? hosts.length : null;
     hosts.push({ ...createHost(world, hosts.length, key, "faultyObserver"), seat: null, liar: true, observerFaults });
   }
+  if (dials.forgery) hosts.push({ ...createHost(world, hosts.length, null, "forger"), liar: true, ...absent });
 }
 
 function createHost(world: World, index: number, key: number | null, role: Host["role"]): Host {

@@ -36,6 +36,8 @@ export interface Dials {
   readonly keyFiles?: true;
   /** Faulty observers, and the probe of progress after healing (probe.ts). Absent: the run has neither. */
   readonly probe?: ProbeDials;
+  /** A forged chain for a host that joins from a checkpoint (forgeryProbe.ts). Requires `seating`, and excludes `probe`. */
+  readonly forgery?: ForgeryDials;
   /** Which hosts are connected in each round of the first heights; null if that is random. */
   readonly script: Script | null;
 }
@@ -108,6 +110,18 @@ export interface WindowDials {
   readonly crashAtWrite: number;
   /** The probability that a liar falsifies an anchor, and that it adds a final transaction to its proposal. */
   readonly lies: number;
+}
+
+export interface ForgeryDials {
+  /** How much earlier the joining host meets the forger than the correct hosts. */
+  readonly headStartMs: number;
+  /** The probability that the forger delays a response, and that it mixes the response with the real chain. */
+  readonly late: number;
+  readonly mixed: number;
+  /** As in {@link HistoryDials}. */
+  readonly farBehind: number;
+  /** No host announces its wire level, so the joining host reads the headers from ranges, as from release 1.1.0. */
+  readonly olderPeers: boolean;
 }
 
 export interface EnvelopeDials {

@@ -16,6 +16,7 @@ import {
   sayFull,
 } from "@/lib/lab/simulator/faults/failures";
 import { attack } from "@/lib/lab/simulator/faults/faultyObservers";
+import { isHeardByForger } from "@/lib/lab/simulator/faults/forger";
 import { historyFault } from "@/lib/lab/simulator/faults/historyFaults";
 import { burst, goAway, windowFault } from "@/lib/lab/simulator/faults/windowFaults";
 import { carryThrough } from "@/lib/lab/simulator/hosts/disk";
@@ -147,7 +148,7 @@ function attend(world: World, host: Host, event: HostEvent): void {
   switch (event.type) {
     case "deliver": {
       if (host.links.get(event.from)?.epoch !== event.epoch) return;
-      if (isUnheard(world, host, event)) return;
+      if (isUnheard(world, host, event) || (host.role === "forger" && !isHeardByForger(event.message))) return;
       return hear(world, host, received(world, host, peerOf(event.from, event.epoch), event.message));
     }
     case "reconsider":

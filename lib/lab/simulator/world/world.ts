@@ -7,6 +7,7 @@ import type { FaultName, ObserverFault } from "@/lib/lab/simulator/faults/faultN
 import type { Mark } from "@/lib/lab/simulator/oracle/marks";
 import type { Oracle } from "@/lib/lab/simulator/oracle/state";
 import type { Recording } from "@/lib/lab/simulator/traces/traceLines";
+import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
@@ -71,9 +72,11 @@ export interface Host {
   key: number | null;
   /** The host's seat in the validator set of its current height. */
   seat: Seat | null;
-  readonly role: "seat" | "newcomer" | "observer" | "twin" | "secondTab" | "faultyObserver";
+  readonly role: "seat" | "newcomer" | "observer" | "twin" | "secondTab" | "faultyObserver" | "forger";
   /** The host counts as gone until the probe starts it (probe.ts). */
   readonly joinsForProbe: boolean;
+  /** The checkpoint in the link with which the host has joined (P34). */
+  checkpoint?: Checkpoint;
   /** The faults of a faulty observer; empty for other hosts. */
   readonly observerFaults: readonly ObserverFault[];
   /** Byzantine behaviours of a liar; empty for others. */
