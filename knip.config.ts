@@ -16,7 +16,7 @@ const config: KnipConfig = {
   ],
   playwright: { config: ["playwright.config.ts", "playwright.chaos.config.ts"] },
   // The tests that run these programs are skipped where the program is missing.
-  ignoreBinaries: ["go", "promtool", "openssl", "docker-compose"],
+  ignoreBinaries: ["systemd-analyze", "go", "promtool", "openssl", "docker-compose"],
   ignoreExportsUsedInFile: { interface: true, type: true },
 };
 
