@@ -184,7 +184,17 @@ function start(folder: string, args: readonly string[], variables: Record<string
 }
 
 function validator(name: string, ...flags: readonly string[]): Service {
-  const args = ["validator", ...filesOf(name), "--keep", `${WINDOW}`, "--json", "--stdin", ...flags];
+  const args = [
+    "validator",
+    ...filesOf(name),
+    "--keep",
+    `${WINDOW}`,
+    "--keep-for",
+    "0s",
+    "--json",
+    "--stdin",
+    ...flags,
+  ];
   return start(name, args, name === "ada" ? { METRICS_PORT: `${ports.metrics}` } : {});
 }
 

@@ -12,6 +12,7 @@ import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "@/lib/validator/headless/seats/sqliteSeat";
 import { bootNode } from "@/lib/validator/machine/boot";
+import { KEEP_EVERYTHING } from "@/lib/validator/machine/state/joinState";
 import type { Watch } from "@/lib/validator/recording/watch";
 import { createMessageVerifier, type SeatKeys } from "@/lib/validator/runtime/messageVerifier";
 import { readLog } from "@/lib/validator/runtime/readLog";
@@ -122,7 +123,15 @@ async function start(
   const keys = present(all[at], "a validator's keys");
   const image = await store.boot();
   const log = present(await readLog(store, image.tip?.header.logSize ?? 0), "the log");
-  const boot = { table, sealed, image, log, signingKey: keyOf(keys), restarted: image.tip !== null };
+  const boot = {
+    table,
+    sealed,
+    image,
+    log,
+    signingKey: keyOf(keys),
+    restarted: image.tip !== null,
+    retention: { ...KEEP_EVERYTHING, maySkip: true },
+  };
   const { node, effects } = bootNode(boot, realClock.now());
   const none = (): void => undefined;
   const runner = createRunner({

@@ -98,7 +98,20 @@ interface Validator {
 
 async function withValidator<T>(table: Table, use: (validator: Validator) => Promise<T>): Promise<T> {
   const { origin, room, folder, window } = table;
-  const args = ["--server", origin, "--room", room, "--data", folder, "--keep", `${window}`, "--stdin", "--json"];
+  const args = [
+    "--server",
+    origin,
+    "--room",
+    room,
+    "--data",
+    folder,
+    "--keep",
+    `${window}`,
+    "--keep-for",
+    "0s",
+    "--stdin",
+    "--json",
+  ];
   const probe = ["--expose-gc", "--import", `data:text/javascript,${encodeURIComponent(PROBE)}`];
   const child = spawn(process.execPath, [...probe, ...commandArgs("validator"), ...args], {
     env: { ...process.env, ROUNDTABLE_SUPERVISE: "0" },
