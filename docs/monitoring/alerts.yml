@@ -13,10 +13,24 @@ groups:
         for: 2m
         annotations:
           summary: "No gateway gives figures to Prometheus"
-      - alert: GatewayCrashes
-        expr: increase(roundtable_gateway_restarts_total[1h]) > 2
+      - alert: GatewayDown
+        expr: up{job="roundtable-gateway"} == 0
+        for: 2m
         annotations:
-          summary: "The gateway has ended more than twice in an hour; the web server's output says why"
+          summary: "The gateway {{ $labels.instance }} does not answer"
+      # The second part counts the restarts by a service manager, which the gateway itself cannot count.
+      - alert: GatewayCrashes
+        expr: >-
+          increase(roundtable_gateway_restarts_total[1h]) > 2
+          or changes(roundtable_process_start_time_seconds{job="roundtable-gateway"}[1h]) > 2
+        annotations:
+          summary: "The gateway {{ $labels.instance }} has ended more than twice in an hour; its log says why"
+      # An average over all reasons, so that a gateway that is ready only now and then also fires the alert.
+      - alert: GatewayNotReady
+        expr: sum without (reason) (avg_over_time(roundtable_table_not_ready[5m])) > 0.5 and sum without (reason) (roundtable_table_not_ready)
+        for: 3m
+        annotations:
+          summary: "The gateway {{ $labels.instance }} is not ready; /api/v1/ready?table={{ $labels.table }} says why"
       - alert: GatewayBehind
         expr: roundtable_archive_lag_blocks > 100
         for: 5m
@@ -41,8 +55,11 @@ groups:
         expr: increase(roundtable_database_faults_total[15m]) > 5
         annotations:
           summary: "The database of {{ $labels.instance }} has failed more than five times in 15 minutes"
+      # The second part covers evidence that arrived before the first scrape.
       - alert: SeatSignedTwice
-        expr: increase(roundtable_evidence_total[1h]) > 0
+        expr: >-
+          increase(roundtable_evidence_total[1h]) > 0
+          or (roundtable_evidence_total > 0 unless roundtable_evidence_total offset 1h)
         annotations:
           summary: "A seat of table {{ $labels.table }} signed two things in one slot"
       - alert: ProposerLate

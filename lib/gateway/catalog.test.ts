@@ -183,7 +183,7 @@ describe.runIf((await loadWebRtc()).ok)("a gateway", { timeout: 240_000 }, () =>
         const second = await site.gateway("second", postgres.url);
         const third = await site.gateway("third", postgres.url);
         const { code, networkId, validator } = await runningTable(first);
-        expect(await second.ask(`/tables/0x${networkId.toUpperCase()}/head`)).toMatchObject({ http: 200 });
+        expect(await second.ask(`/tables/0x${networkId.toUpperCase()}/blocks/1`)).toMatchObject({ http: 200 });
         const spelled = `${code.slice(0, 4)}%20${code.slice(4).toLowerCase()}`.replace(/(?<!%2)0/g, "O");
         await orders(third, spelled, "first request");
         for (const text of ["one", "two", "three", "four", "five"]) {

@@ -117,7 +117,7 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
   if (found === undefined) return undefined;
   const { table, roomCode } = found;
   // If the directory gives no answer, the table answers from what it has.
-  if (table.networkId === null || !table.observer.isInRoom()) {
+  if (needsDirectory(table)) {
     const updated = update(state, roomCode);
     if (table.networkId === null || need.observer) await updated;
   }
@@ -127,6 +127,10 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
   if (need.archive) await catchUp(found);
   return undefined;
 }
+
+/** Without a working observer, only the directory can tell whether the table has started and has validators. */
+const needsDirectory = ({ networkId, observer }: GatewayTable): boolean =>
+  networkId === null || !observer.isInRoom() || observer.fault() !== null;
 
 /** If the archive has lost blocks of a table without validators, the store of the table's observer still has them. */
 async function catchUp({ table, observe }: ServedTable): Promise<void> {
@@ -250,7 +254,7 @@ async function recall(state: State, name: string, networkId: NetworkId | null): 
 
 async function look(state: State): Promise<void> {
   state.attendance.look();
-  const idle = allOf(state).filter(({ table }) => table.networkId === null || !table.observer.isInRoom());
+  const idle = allOf(state).filter(({ table }) => needsDirectory(table));
   if (state.due.length === 0) state.due = [...new Set(idle.map(({ roomCode }) => roomCode))];
   const rooms = state.due.splice(0, LOOKED_AT_ONCE);
   await Promise.all(rooms.map((room) => update(state, room)));

@@ -76,6 +76,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     tell,
     isShared: settings.databaseUrl !== undefined,
     evmCapacity: createCapacity(settings, directory === null),
+    submitter: options.identity?.signingKey,
     isStandalone: directory === null,
     directory: directory ?? directoryAt(origin, fetch),
     openSession: (session, handlers) =>

@@ -8,6 +8,7 @@ import { databaseMetrics } from "@/lib/network/server/shared/health";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";
+import { REASONS, whyNotReady } from "./readiness";
 import type { GatewayTable } from "./table";
 import type { Tables } from "./tables";
 
@@ -31,6 +32,7 @@ export function createMetrics(tables: Tables, streams: () => number, restarts: n
   const registers = [registry];
   collectDefaultMetrics({ register: registry, prefix: "roundtable_" });
   addTableGauges(registry, tables);
+  addReadiness(registry, tables);
   addDelayGauges(registry, tables);
   const plain = (name: string, help: string, read: () => number) =>
     new Gauge({
@@ -112,7 +114,14 @@ function addTableGauges(registry: Registry, tables: Tables): void {
       : archive.tip.logSize / archive.config.params.maxLogSize,
   );
   gauge("archive_lag_blocks", "Final blocks that are not in the archive yet", ({ archive, observer }) =>
-    archive === null ? undefined : Math.max(0, observer.view().tip.height - archive.tip.height),
+    archive === null
+      ? undefined
+      : Math.max(0, observer.view().tip.height + observer.view().behindBy - archive.tip.height),
+  );
+  gauge(
+    "ethereum_lag_blocks",
+    "Archived blocks that a running Ethereum chain has yet to execute",
+    ({ evm }) => evm.lag() ?? undefined,
   );
   // From the archive's tip, because a gateway that was started at a table that stands still has seen no block.
   gauge("last_block_timestamp_seconds", "Unix time of the last final block", ({ archive, observer }) =>
@@ -155,6 +164,28 @@ function addTableGauges(registry: Registry, tables: Tables): void {
       this.reset();
       for (const { room, archive } of tables.all())
         if (archive !== null) this.inc({ table: room }, archive.tip.logSize);
+    },
+  });
+}
+
+/** Behind a web server, visitors leave their tables or never start them, which is no fault of the gateway. */
+function addReadiness(registry: Registry, tables: Tables): void {
+  const isInUse = (table: GatewayTable) =>
+    tables.isStandalone || (table.networkId !== null && !tables.isDeserted(table));
+  new Gauge({
+    name: "roundtable_table_not_ready",
+    help: "1 for the reason why /ready fails for the table. Behind a web server, only for started tables with a validator online",
+    labelNames: ["table", "reason"],
+    registers: [registry],
+    async collect() {
+      const checks = tables
+        .all()
+        .filter(isInUse)
+        .map(async (table) => [table.room, await whyNotReady(table)] as const);
+      const results = await Promise.all(checks);
+      this.reset();
+      for (const [table, unready] of results)
+        for (const reason of REASONS) this.set({ table, reason }, Number(reason === unready?.reason));
     },
   });
 }

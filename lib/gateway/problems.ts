@@ -35,6 +35,10 @@ export interface ApiRefusal extends Omit<Refusal, "code"> {
   readonly code: ApiCode;
   /** Of `/ready` alone: no validator of the table is present, and the archive has every block that the gateway knows of. */
   readonly deserted?: true;
+  /** Of `/ready` alone: the gateway follows the table and has archived its newest block, but another job fails. */
+  readonly archived?: true;
+  /** Of `/ready` alone: the last height that the archive has. */
+  readonly height?: number;
   /** Of `pruned` alone: the first height that the archive has. */
   readonly first?: number;
 }
@@ -55,5 +59,7 @@ export const codesWith = (status: number): readonly string[] =>
 export const problemOf = (refusal: ApiRefusal) => ({
   ...describeProblem(PROBLEMS[refusal.code], refusal),
   ...(refusal.deserted && { deserted: true }),
+  ...(refusal.archived && { archived: true }),
+  ...(refusal.height !== undefined && { height: refusal.height }),
   ...(refusal.first !== undefined && { first: refusal.first }),
 });

@@ -298,6 +298,11 @@ export const problemSchema = z
       .boolean()
       .optional()
       .describe("Only from `/ready`: true if no validator is present and the archive has every known block."),
+    archived: z
+      .boolean()
+      .optional()
+      .describe("Only from `/ready`: true if the archive is current, but another job fails."),
+    height: z.int().optional().describe("Only from `/ready`: the last height in the gateway's archive."),
   })
   .openapi("Problem");
 

@@ -1,6 +1,7 @@
 /** A table with everything that the gateway keeps for it: its folder, its observer, and its turn for that observer. */
 import { ok, type Result } from "@/lib/base/result";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Archive } from "./archive/archive";
@@ -40,6 +41,7 @@ export interface ServedTableDeps {
   /** Whether other gateways write into the same archive. */
   readonly isShared: boolean;
   readonly evmCapacity: Capacity;
+  readonly submitter?: PublicKey | undefined;
   readonly attendance: Attendance;
   readonly openSession: typeof openObserverSession;
   readonly tell: (name: string, event: HeadlessEvent) => void;
@@ -82,9 +84,11 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
     isShared,
     wasHalted,
     warn,
+    hasSeat: () => observer.hasSeat() ?? turn.isSeatKnown,
+    submitter: deps.submitter,
   });
   table.halts.add(folder.keepHalted);
-  const turn = createTurn(table, observer);
+  const turn: Turn = createTurn(table, observer);
   observer.on("final", () => attendance.progressed(turn));
   observer.onSealed((sealed) => {
     attendance.progressed(turn);

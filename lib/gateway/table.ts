@@ -8,7 +8,7 @@ import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { err, ok, type Result } from "@/lib/base/result";
 import { ENVELOPE_TAG, hasTag } from "@/lib/protocol/chain/envelopeTags";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
-import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, NetworkId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { trackAccepted } from "./accepted";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
@@ -24,7 +24,9 @@ import {
 } from "./archiving";
 import { BEHIND, createDuplicateCheck } from "./duplicates";
 import { createEvmHost, type EvmHost, type EvmPlace } from "./evm/host";
+import { type Newest, type NewestDeps, trackNewest } from "./newest";
 import { NO_OBSERVER, OBSERVER_DOWN, type Observer } from "./observer";
+import { createPace, type Pace } from "./pace";
 import { type ApiRefusal, isApiCode, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
 
@@ -38,6 +40,13 @@ export interface GatewayTable {
   readonly observer: Observer;
   /** Does nothing unless the genesis has the parameter `evm`. */
   readonly evm: EvmHost;
+  /** The public key with which the gateway submits to a table that has `submitters`. */
+  readonly submitter: PublicKey | undefined;
+  readonly newest: Newest;
+  /** Of the archive. */
+  readonly pace: Pace;
+  /** The height that the archive and the Ethereum chain must reach to be current; null while it is unknown. */
+  newestHeight(): Height | null;
   /** Told of each block once reads of the archive see it. */
   readonly grown: Listeners<ArchivableBlock>;
   /** Told the reason when the table is found halted. */
@@ -80,7 +89,8 @@ export interface Submitted {
 
 export type Outcome = Result<Submitted, ApiRefusal>;
 
-export interface TableDeps extends ArchivingDeps {
+export interface TableDeps extends ArchivingDeps, NewestDeps {
+  readonly submitter?: PublicKey | undefined;
   readonly room: string;
   readonly evm: EvmPlace;
 }
@@ -96,11 +106,16 @@ export function createTable(deps: TableDeps): GatewayTable {
   // Only events set this flag, because the observer's view lags behind its events.
   let isCutOff = false;
   let opening: Promise<void> | undefined;
+  const newestHeight = () => heightToReach(table);
 
   const table: GatewayTable = {
     room,
     observer,
     submissions,
+    submitter: deps.submitter,
+    newest: trackNewest(deps),
+    newestHeight,
+    pace: createPace(newestHeight, () => archiving.archive?.tip.height ?? null),
     get evm() {
       return evm;
     },
@@ -171,6 +186,15 @@ export function createTable(deps: TableDeps): GatewayTable {
   return table;
 }
 
+function heightToReach({ archive, newest, faults, isCutOff }: GatewayTable): Height | null {
+  const archived = archive?.tip.height ?? 0;
+  // Nothing is added to the archive of a halted table.
+  if (faults().halted) return archived;
+  // A new session does not know how far the previous session was behind.
+  const known = isCutOff() ? null : newest.height();
+  return known === null ? null : Math.max(known, archived);
+}
+
 /** Why the table takes no transactions and can't tell of pending ones; undefined if it may be asked. */
 export const observerRefusal = (table: GatewayTable): ApiRefusal | undefined =>
   haltedRefusal(table) ?? unobservedRefusal(table);
@@ -183,23 +207,6 @@ export function unobservedRefusal({ observer }: GatewayTable): ApiRefusal | unde
 
 export const haltedRefusal = ({ room, faults }: GatewayTable): ApiRefusal | undefined =>
   faults().halted ? refuse("halted", `table ${room} has two final blocks at the same height`) : undefined;
-
-/** Why a table is not ready, as a sentence; undefined if it is. */
-export function readyFault({ room, archive, observer, isCutOff }: GatewayTable): string | undefined {
-  const { tip, peers, behindBy, checked } = observer.view();
-  if (archive === null) return `table ${room} has not started`;
-  if (!observer.isInRoom()) return `table ${room} has no validator online, or the gateway has no free observer`;
-  if (!peers.some(({ state }) => state === "connected"))
-    return `the gateway is not connected to any validator of ${room}`;
-  // Until a peer's Status is verified, the observer cannot know that it is behind.
-  if (checked.messages === 0) return `the observer of ${room} has not yet learned the height of its peers`;
-  if (behindBy > 0) return `the observer of ${room} is ${behindBy} blocks behind its peers`;
-  // A new session does not know how far the previous session was behind.
-  if (isCutOff()) return `all peers have pruned the next block of ${room}`;
-  if (archive.tip.height < tip.height)
-    return `the archive of ${room} is at height ${archive.tip.height} of ${tip.height}`;
-  return undefined;
-}
 
 /** The arguments of {@link GatewayTable.submit} that apply to all of its transactions. */
 interface Terms {

@@ -4,7 +4,8 @@ import type { DatabaseStatus } from "@/lib/network/server/shared/health";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { databaseRefusal } from "./answers";
 import { type ApiRefusal, refuse } from "./problems";
-import { type GatewayTable, observerRefusal, readyFault } from "./table";
+import { whyNotReady } from "./readiness";
+import { type GatewayTable, observerRefusal } from "./table";
 
 export interface Tables {
   /** Whether the operator has chosen the tables. Behind a web server visitors create them. */
@@ -53,30 +54,36 @@ export function tableNamed({ all }: Tables, name: string): Result<GatewayTable, 
 const RETRY_AFTER_MS = 2_000;
 
 /**
- * Why `/ready` fails; undefined if it does not. Without a name it is about the gateway as a whole, which no single table
- * decides: behind a web server any visitor can create one that never begins. A standalone gateway needs one ready table.
+ * Why `/ready` fails; undefined if it does not. Without a name, a standalone gateway must be ready for all of its tables.
+ * Behind a web server no table counts, because any visitor can create one that never begins.
  */
 export async function readyRefusal(tables: Tables, name: string | undefined): Promise<ApiRefusal | undefined> {
   const { state } = tables.database;
   // A table whose lost blocks no observer here can supply stays behind, and must not fail the whole gateway.
   if (state !== "ok" && (state !== "behind" || tables.all().some(isBeingRefilled))) return databaseRefusal(state);
   if (name === undefined) {
-    const faults = tables.all().map(readyFault);
-    const isReady = !tables.isStandalone || faults.includes(undefined);
-    return isReady ? undefined : refuse("not-ready", faults[0] ?? "the gateway serves no table yet");
+    if (!tables.isStandalone) return undefined;
+    if (tables.all().length === 0) return refuse("not-ready", "the gateway serves no table yet");
+    const unready = (await Promise.all(tables.all().map(whyNotReady))).find((each) => each !== null);
+    return unready && refuse("not-ready", unready.detail);
   }
   const unreached = await tables.reach(name, { archive: true, observer: false });
   const found = unreached === undefined ? tableNamed(tables, name) : err(unreached);
   if (!found.ok) return found.error;
-  if (found.value.archive?.isRefilling) return databaseRefusal("behind");
-  const fault = readyFault(found.value);
-  const isFaulty = found.value.faults().halted || found.value.faults().observer;
-  if (isFaulty) return observerRefusal(found.value);
-  if (fault === undefined) return undefined;
-  const { archive, observer } = found.value;
-  const { tip, behindBy } = observer.view();
-  const hasAll = archive !== null && archive.tip.height >= tip.height && behindBy === 0;
-  return { ...refuse("not-ready", fault), ...(hasAll && tables.isDeserted(found.value) && { deserted: true }) };
+  const table = found.value;
+  if (table.archive?.isRefilling) return databaseRefusal("behind");
+  if (table.faults().halted || table.faults().observer) return observerRefusal(table);
+  const unready = await whyNotReady(table);
+  if (unready === null) return undefined;
+  const height = table.archive?.tip.height;
+  const { tip, behindBy } = table.observer.view();
+  const hasAll = height !== undefined && height >= tip.height && behindBy === 0;
+  return {
+    ...refuse("not-ready", unready.detail),
+    ...(hasAll && tables.isDeserted(table) && { deserted: true }),
+    ...(unready.isArchived && { archived: true }),
+    ...(height !== undefined && { height }),
+  };
 }
 
 const isBeingRefilled = ({ archive, observer }: GatewayTable): boolean =>

@@ -10,7 +10,7 @@ import { final } from "@/lib/trace/testing/fixtures";
 import { numbered } from "@/lib/trace/testing/testFacts";
 import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import { Contradiction, openArchive } from "./archive/archive";
-import { readyFault } from "./table";
+import { whyNotReady } from "./readiness";
 import { startLateGateway, startOf } from "./testing/lateGateway";
 
 async function serve(chain: GrowingChain, first: number) {
@@ -94,11 +94,11 @@ test("P19: a gateway that is cut off is not ready, even if a new session of its 
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { table, emit } = await serve(chain, 1);
-  const level = { ...table.observer.view(), peers: [{ state: "connected" }], checked: { messages: 1 } };
+  const level = { ...table.observer.view(), peers: [{ seat: 0, state: "connected" }] };
   Object.assign(table.observer, { view: () => level });
-  expect(readyFault(table)).toBeUndefined();
+  expect(table.pace.isCurrent()).toBe(true);
   emit(numbered([{ type: "pruned", by: 900, firstKept: 700 }]));
-  expect(readyFault(table)).toContain("pruned");
+  expect([(await whyNotReady(table))?.reason, table.pace.isCurrent()]).toEqual(["pruned", false]);
 });
 
 test("an archive that starts at an anchor says so, and refuses every older height", async () => {

@@ -123,7 +123,8 @@ export interface Client {
    * const readiness = await client.getReadiness();
    * console.log(readiness.ready ? "ready" : readiness.detail);
    * @returns `{ ready: true }`, or `{ ready: false, detail, deserted }`. `detail` gives the reason. `deserted` is true
-   * if no validator is present, so the gateway will receive no new block until a validator returns.
+   * if no validator is present, so the gateway will receive no new block until a validator returns. `height`, if present,
+   * is the last height in the gateway's archive.
    */
   getReadiness(): Promise<Readiness>;
   /**
@@ -357,7 +358,7 @@ export interface Client {
 /** The result of `getReadiness`. `deserted` is true if no validator is present, so no new block can arrive. */
 export type Readiness =
   | { readonly ready: true }
-  | { readonly ready: false; readonly detail: string; readonly deserted: boolean };
+  | { readonly ready: false; readonly detail: string; readonly deserted: boolean; readonly height?: number };
 
 /** The result for a transaction that was rejected in `submitBatch`. */
 export interface RoundtableFault {

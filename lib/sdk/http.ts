@@ -59,16 +59,15 @@ function movedRequest(request: HttpRequest, { redirected, url, status }: Respons
 const isTemporary = (status: number): boolean =>
   [408, 425, 429].includes(status) || (status >= 500 && status !== 501 && status !== 505);
 
-/** Errors whose problem details say `deserted`, as those of `/ready` may. */
-export const ofDesertedTable = new WeakSet<RoundtableError>();
+/** The problem details of errors. Those of `/ready` have further fields. */
+export const problems = new WeakMap<RoundtableError, Readonly<Record<string, unknown>>>();
 
 /** The gateway answers with problem details (RFC 9457). Any other error response is judged by its status. */
 async function errorOf(response: Response, address: string): Promise<RoundtableError> {
   const { status, headers, url } = response;
   const problem = await jsonOf(response, address).catch(() => null);
-  const { code, detail, retryable, retryAfterMs, deserted, first } = (problem ?? {}) as Readonly<
-    Record<string, unknown>
-  >;
+  const fields = (problem ?? {}) as Readonly<Record<string, unknown>>;
+  const { code, detail, retryable, retryAfterMs, first } = fields;
   const waitMs = typeof retryAfterMs === "number" ? retryAfterMs : retryAfterOf(headers);
   const target = headers.get("location") ?? (url === "" || url === address ? null : url);
   const moved = target === null ? "" : `; the server redirects to ${target.slice(0, 200)}`;
@@ -76,7 +75,7 @@ async function errorOf(response: Response, address: string): Promise<RoundtableE
     const note = code === "unauthorized" || code === "method-not-allowed" ? moved : "";
     const error = new RoundtableError(code, `${typeof detail === "string" ? detail : code}${note}`, retryable);
     if (typeof first === "number" && Number.isSafeInteger(first)) error.first = first;
-    if (deserted === true) ofDesertedTable.add(error);
+    problems.set(error, fields);
     return withWait(error, waitMs);
   }
   const [ownCode, want] = meaningOf(status);

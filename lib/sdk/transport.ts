@@ -2,7 +2,7 @@
 import { readEvents } from "@/lib/base/sse";
 import type { Readiness } from "./api";
 import { RoundtableError } from "./error";
-import { chunksOf, exchange, foreign, jsonOf, ofDesertedTable, RESPONSE_CHARS_MAX, unreachable } from "./http";
+import { chunksOf, exchange, foreign, jsonOf, problems, RESPONSE_CHARS_MAX, unreachable } from "./http";
 import { hasCode, persist } from "./retry";
 import type { Server } from "./server";
 
@@ -88,9 +88,13 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
   const askReady = (untilMs: number): Promise<Readiness> =>
     send(`${url}/api/v1/ready?table=${encodeURIComponent(table)}`, untilMs).then(
       () => ({ ready: true }),
-      (fault: unknown) => {
+      (fault: unknown): Readiness => {
         if (!hasCode(fault, "not-ready") && !hasCode(fault, "table-down")) throw fault;
-        return { ready: false, detail: fault.detail, deserted: ofDesertedTable.has(fault) };
+        const { deserted, archived, height } = problems.get(fault) ?? {};
+        // `/ready` also fails for jobs that a reader does not need, such as the Ethereum chain.
+        if (archived === true) return { ready: true };
+        const known = typeof height === "number" && Number.isSafeInteger(height) && { height };
+        return { ready: false, detail: fault.detail, deserted: deserted === true, ...known };
       },
     );
 

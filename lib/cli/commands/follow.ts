@@ -87,7 +87,9 @@ async function printFinal(client: Client, wanted: Wanted): Promise<number> {
   let end: number | null = null;
   for (let looks = 0; ; looks++) {
     const readiness = await patience.during("the server", readinessOf(client));
-    const last: number = end ?? (await patience.during("the newest block", newestHeight(client)));
+    // A gateway that is behind refuses to name a head.
+    const archived = readiness.ready ? undefined : readiness.height;
+    const last: number = end ?? archived ?? (await patience.during("the newest block", newestHeight(client)));
     if (readiness.ready) end = last;
     await printUpTo(client, last, wanted);
     const isSealed = next <= last;

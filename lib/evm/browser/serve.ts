@@ -29,6 +29,7 @@ export function serveChain({ engine, storage, genesis, openBlocks, say }: ServeD
   const submissions = createCalls<readonly (string | null)[]>();
   const receipts = createCalls<unknown>();
   let tableTip = chain.tableHeight();
+  let isCurrent = false;
   /** Ahead of the chain while an envelope waits. */
   let fedHeight = chain.tableHeight();
   const rpc = createRpc({
@@ -40,6 +41,7 @@ export function serveChain({ engine, storage, genesis, openBlocks, say }: ServeD
       ),
     tableReceipt: (tableId) => receipts.ask((id) => say({ type: "getReceipt", id, tableId })),
     tableTip: () => tableTip,
+    isCurrent: () => isCurrent,
     onDamage: ({ message }) => say({ type: "failed", cause: "store", detail: message }),
   });
   const connection = rpc.connect((text) => say({ type: "notification", text }));
@@ -58,6 +60,7 @@ export function serveChain({ engine, storage, genesis, openBlocks, say }: ServeD
           }
           return sayAppended();
         case "request":
+          isCurrent = message.isCurrent;
           return void connection.handle(message.text).then((text) => say({ type: "response", id: message.id, text }));
         case "getHeads": {
           const heads = message.numbers.flatMap((number) => chain.header(number) ?? []).map(headOf);

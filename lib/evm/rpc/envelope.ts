@@ -42,6 +42,9 @@ export function refuseAll(text: string, error: RpcError): string {
   return joined(isBatch, responses);
 }
 
+export const methodsIn = (text: string): readonly string[] =>
+  parseBody(text).items.flatMap((item) => (typeof item === "string" ? [] : [item.method]));
+
 function joined(isBatch: boolean, responses: readonly string[]): string {
   const text = responses.filter((response) => response !== "").join(",");
   return isBatch && text !== "" ? `[${text}]` : text;

@@ -25,10 +25,9 @@ export interface TableReader {
   tableReceipt(tableId: string): Promise<unknown>;
   /** The table's newest final height as far as the host knows, for `eth_syncing`. */
   tableTip(): number;
+  /** False while the host cannot be sure that the chain has the table's newest blocks. */
+  isCurrent(): boolean;
 }
-
-/** The derivation normally trails the table by a few blocks. Only a larger distance is reported as syncing. */
-const SYNCED_TABLE_BLOCKS = 16;
 
 export function nodeMethods(chain: EvmChain, table: TableReader): Methods {
   return {
@@ -41,8 +40,8 @@ export function nodeMethods(chain: EvmChain, table: TableReader): Methods {
     eth_accounts: () => [],
     eth_blockNumber: () => quantity(chain.head().number),
     eth_syncing() {
-      const behind = table.tableTip() - chain.tableHeight();
-      if (behind <= SYNCED_TABLE_BLOCKS) return false;
+      if (table.isCurrent()) return false;
+      const behind = Math.max(1, table.tableTip() - chain.tableHeight());
       const { number } = chain.head();
       return { startingBlock: "0x0", currentBlock: quantity(number), highestBlock: quantity(number + behind) };
     },

@@ -177,13 +177,20 @@ test("reads the state by tag, number, hash and the objects of EIP-1898", async (
   expect(await call("eth_getBlockByNumber", "0x2", false)).toBeNull();
 });
 
-test("links a transaction to the table's receipt, and reports a distant table as syncing", async () => {
+test("links a transaction to the table's receipt, and gives no old state while it is catching up", async () => {
   const { call, chain, table } = await setUp();
   const tx = chain.block(1)?.transactions[0];
   expect(await call("roundtable_getReceipt", tx?.hash)).toEqual({ id: tx?.tableId });
   expect([await call("roundtable_getReceipt", NO_HASH), await call("eth_syncing")]).toEqual([null, false]);
   table.tip = 101;
   expect(await call("eth_syncing")).toMatchObject({ currentBlock: "0x1", highestBlock: "0x65" });
+  expect(await call("net_version")).toBe(String(chain.chainId));
+  for (const request of [
+    ["eth_getTransactionCount", alice.address, "pending"],
+    ["eth_getTransactionReceipt", NO_HASH],
+    ["eth_blockNumber"],
+  ])
+    await expect(call(request[0] ?? "", ...request.slice(1))).rejects.toMatchObject({ code: -32002 });
 });
 
 test("a revert has code 3, gas ends an endless loop, and an estimate suffices", async () => {

@@ -2,6 +2,7 @@
 import type { Derived } from "@/lib/evm/chain/types";
 import { Damage } from "@/lib/evm/engine/damage";
 import { callMethods } from "./calls";
+import { catchingUp, needsNewestBlock } from "./catchingUp";
 import { answer } from "./envelope";
 import { CODES, RpcError, refused } from "./errors";
 import { feeMethods } from "./fees";
@@ -59,7 +60,9 @@ export function createRpc(deps: RpcDeps): Rpc {
       text,
       (name) => {
         if (closed) throw refused("the server is closing");
-        return [shared, own].find((methods) => Object.hasOwn(methods, name))?.[name];
+        const method = [shared, own].find((methods) => Object.hasOwn(methods, name))?.[name];
+        if (method !== undefined && !deps.isCurrent() && needsNewestBlock(name)) throw catchingUp();
+        return method;
       },
       (error) => error instanceof Damage && deps.onDamage(error),
     );

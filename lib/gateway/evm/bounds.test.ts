@@ -120,17 +120,19 @@ describe("a host", { tags: "long", timeout: 60_000 }, () => {
     const [first, second] = [testHost(capacity), testHost(capacity)];
     await first.ask("eth_chainId");
     expect(await second.ask("eth_chainId")).toMatchObject(limit("maximum of 1 Ethereum chains"));
+    expect(second.fault()).toContain("maximum of 1 Ethereum chains");
     await first.close();
     await expect.poll(() => second.ask("eth_blockNumber"), PATIENCE).toMatchObject({ result: "0x1" });
+    await expect.poll(second.fault, PATIENCE).toBeNull();
   });
 
   test.each([
     ["1 MiB on disk", { diskMib: 1 }],
     ["4 MiB of heap", { heapMib: 4 }],
   ])("stops at %s, and says so", async (words, bound) => {
-    const { ask, warnings, file } = testHost({ ...createCapacity({}, false), ...bound });
+    const { ask, fault, warnings, file } = testHost({ ...createCapacity({}, false), ...bound });
     await expect.poll(() => ask("eth_blockNumber"), PATIENCE).toMatchObject(limit(words));
-    expect(warnings.at(-1)).toContain(words);
+    for (const said of [warnings.at(-1), fault()]) expect(said).toContain(words);
     expect(existsSync(`${file}.damaged`)).toBe(false);
   });
 

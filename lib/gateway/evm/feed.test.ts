@@ -33,7 +33,6 @@ test("the feed reads each block's answers and deciding set from the archive, how
       lists.push(blocks);
       feed.appended(lists.flat().length);
     },
-    onCaughtUp() {},
     onFault: (fault) => expect.fail(String(fault)),
   });
   onTestFinished(feed.close);

@@ -15,8 +15,6 @@ export interface FeedDeps {
   readonly archive: TableArchive;
   readonly genesis: Pick<EvmGenesis, "params" | "sealing">;
   append(blocks: readonly FedBlock[]): void;
-  /** The worker has every block that can be proven at present. */
-  onCaughtUp(): void;
   /** The archive cannot be read. The feed tries again. */
   onFault(fault: unknown): void;
 }
@@ -46,7 +44,6 @@ export function createFeed(deps: FeedDeps): Feed {
     const blocks = from > archive.tip.height ? [] : await provenFrom(deps, from).catch(deps.onFault);
     if (isClosed) return;
     if (blocks && blocks.length > 0) return deps.append(blocks);
-    if (blocks) deps.onCaughtUp();
     wanted = from;
     if (from <= archive.tip.height) retry = setTimeout(() => void supply(from), RETRY_MS).unref();
   }

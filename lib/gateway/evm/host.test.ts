@@ -60,7 +60,6 @@ test("the feed holds a block back until a certificate proves it, and until the w
     archive,
     genesis: { params: { ...defaultEvm(), namespace: 0 } },
     append: (blocks) => seen.push(blocks.map(({ height }) => height)),
-    onCaughtUp: () => seen.push("waiting"),
     onFault: (fault) => seen.push(fault),
   });
   onTestFinished(feed.close);
@@ -74,7 +73,11 @@ test("the feed holds a block back until a certificate proves it, and until the w
   await expect.poll(() => seen).toEqual([[1, 2]]);
   await grow(false);
   feed.appended(2);
-  await expect.poll(() => seen).toEqual([[1, 2], "waiting"]);
   await grow(true);
-  await expect.poll(() => seen.at(-1)).toEqual([3, 4]);
+  await expect
+    .poll(() => seen)
+    .toEqual([
+      [1, 2],
+      [3, 4],
+    ]);
 });

@@ -3,11 +3,13 @@
  * is restarted after a failure. Without an observer and without clients it ends, so that idle tables hold no thread.
  */
 import { join } from "node:path";
-import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { refuseAll } from "@/lib/evm/rpc/envelope";
-import { overLimit, unavailable } from "@/lib/evm/rpc/errors";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { catchingUp, needsNewestBlock } from "@/lib/evm/rpc/catchingUp";
+import { methodsIn, refuseAll } from "@/lib/evm/rpc/envelope";
+import { overLimit, type RpcError, unavailable } from "@/lib/evm/rpc/errors";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
-import type { Capacity, Runner } from "./capacity";
+import { CATCH_UP_MS, createPace, type Pace } from "@/lib/gateway/pace";
+import { type Capacity, type Runner, WAITING_MS } from "./capacity";
 import type { HostedTable } from "./hostedTable";
 import type { WorkerPlan } from "./messages";
 import { type Ending, startThread, type Thread } from "./thread";
@@ -15,6 +17,12 @@ import { type Ending, startThread, type Thread } from "./thread";
 export interface EvmHost {
   /** Does nothing if the table has no `evm`, or the worker is running, waits for its restart or finds no free place. */
   start(): void;
+  /** Why requests are refused at present; null if they are answered, or if the gateway runs no chain for this table. */
+  fault(): string | null;
+  /** Waits up to this time for a running chain to be current. */
+  settle(ms: number): Promise<unknown>;
+  /** The archived blocks that the chain has yet to take; null if it does not run. */
+  lag(): number | null;
   /** Answers one JSON-RPC request or batch. Never rejects. */
   handle(text: string): Promise<string>;
   /** @param client is dropped when the worker ends, because its subscriptions are then lost */
@@ -44,12 +52,15 @@ interface State {
   lastWarning: string;
   openRequests: number;
   usedMs: number;
+  /** When a request last found no free place. */
+  refusedMs: number;
+  readonly pace: Pace;
   isClosed: boolean;
 }
 
 const OPEN_REQUESTS_MAX = 4_096;
-/** A request waits this long for a worker that is starting. */
-const START_MS = 10_000;
+/** So that `eth_syncing` does not report a block that has only just become final. */
+const SETTLE_MS = 100;
 /** The pause before a restart doubles with each run that is shorter than {@link IDLE_MS}. */
 const PAUSE_MS = { first: 1_000, longest: 30_000 };
 const IDLE_MS = 60_000;
@@ -75,11 +86,16 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
     lastWarning: "",
     openRequests: 0,
     usedMs: Number.NEGATIVE_INFINITY,
+    refusedMs: Number.NEGATIVE_INFINITY,
+    pace: createPace(table.newestHeight, () => state.thread?.height() ?? null),
     isClosed: false,
   };
   let lastSocket = 0;
   return {
-    start: () => void start(state),
+    start: () => start(state),
+    fault: () => faultOf(state),
+    settle: (ms) => state.pace.wait(ms, () => state.thread === null),
+    lag: () => state.thread && Math.max(0, (table.archive?.tip.height ?? 0) - (state.thread.height() ?? 0)),
     handle: (text) => handle(state, text, null),
     connect(client) {
       const socket = ++lastSocket;
@@ -103,36 +119,46 @@ async function handle(state: State, text: string, socket: number | null): Promis
     return refuseAll(text, unavailable("this gateway runs no Ethereum chains, because GATEWAY_EVM_CHAINS is 0"));
   if (state.openRequests >= OPEN_REQUESTS_MAX)
     return refuseAll(text, overLimit(`the table has ${OPEN_REQUESTS_MAX} open requests; try again later`));
-  const first = state.table.archive?.first ?? 1;
-  if (first > 1)
-    return refuseAll(
-      text,
-      unavailable(
-        `the Ethereum chain needs every block of the table, but this gateway's archive starts at height ${first}; use another gateway`,
-      ),
-    );
   state.usedMs = performance.now();
-  if (start(state, true) === "no-place")
-    return refuseAll(
-      text,
-      overLimit(
-        `this gateway already runs its maximum of ${chains} Ethereum chains (GATEWAY_EVM_CHAINS); try again later`,
-      ),
-    );
-  const { thread } = state;
+  start(state, true);
+  const { thread, pace } = state;
+  if (thread === null) return refuseAll(text, obstacleOf(state) ?? catchingUp());
   state.openRequests++;
-  if (thread?.isServing() === false) await Promise.race([thread.started, sleep(START_MS, null, { ref: false })]);
+  const mayAnswer = pace.isCurrent() || !methodsIn(text).some(needsNewestBlock);
+  const isCurrent = await pace.wait(mayAnswer ? SETTLE_MS : CATCH_UP_MS, () => state.thread !== thread);
   const isWanted = socket === null || state.clients.has(socket);
-  const response = thread?.isServing() && isWanted ? await thread.request(text, socket) : null;
+  const response =
+    isWanted && (mayAnswer || thread.height() !== null) ? await thread.request(text, socket, isCurrent) : null;
   // If the thread has just ended, `recover` must first record the reason.
   if (response === null) await nextTurn();
   state.openRequests--;
-  if (response !== null) return response;
-  if (state.exceeded !== null) return refuseAll(text, overLimit(state.exceeded));
-  return refuseAll(text, unavailable("the Ethereum chain is starting or catching up; try again later"));
+  return response ?? refuseAll(text, obstacleOf(state) ?? catchingUp());
 }
 
-function start(state: State, isRequested = false): "no-place" | undefined {
+/** Why no worker runs, if that is not for lack of requests. */
+function obstacleOf({ table, thread, exceeded, restart, refusedMs, capacity }: State): RpcError | null {
+  const first = table.archive?.first ?? 1;
+  if (first > 1)
+    return unavailable(
+      `the Ethereum chain needs every block of the table, but this gateway's archive starts at height ${first}; use another gateway`,
+    );
+  if (exceeded !== null) return overLimit(exceeded);
+  if (restart !== null) return unavailable("the Ethereum chain has failed and is being restarted; try again later");
+  if (thread !== null || performance.now() - refusedMs >= WAITING_MS) return null;
+  return overLimit(
+    `this gateway already runs its maximum of ${capacity.chains} Ethereum chains (GATEWAY_EVM_CHAINS); try again later`,
+  );
+}
+
+function faultOf(state: State): string | null {
+  const { table, capacity, pace } = state;
+  if (table.archive?.config.params.evm === undefined || capacity.chains === 0) return null;
+  if (table.observer.isInRoom()) start(state);
+  const isBehind = state.thread !== null && !pace.isCurrent();
+  return (obstacleOf(state) ?? (isBehind ? catchingUp() : null))?.message ?? null;
+}
+
+function start(state: State, isRequested = false): void {
   const { table, clients, capacity } = state;
   const { archive } = table;
   if (archive === null || archive.first > 1 || state.thread !== null || state.restart !== null) return;
@@ -147,7 +173,11 @@ function start(state: State, isRequested = false): "no-place" | undefined {
       void thread.close();
     },
   };
-  if (!capacity.take(runner, isRequested)) return "no-place";
+  if (!capacity.take(runner, isRequested)) {
+    if (isRequested) state.refusedMs = performance.now();
+    return;
+  }
+  state.refusedMs = Number.NEGATIVE_INFINITY;
   const thread = startThread({
     table,
     archive,

@@ -9,6 +9,8 @@ import type { GivenTransaction } from "@/lib/gateway/submissions";
 export interface HostedTable {
   readonly archive: TableArchive | null;
   readonly observer: Observer;
+  /** Null while the height of the table's newest block is unknown. */
+  newestHeight(): number | null;
   readonly grown: Listeners<ArchivableBlock>;
   submit(txs: readonly GivenTransaction[], untilMs: number): Promise<readonly Result<unknown, ApiRefusal>[]>;
 }

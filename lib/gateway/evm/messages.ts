@@ -27,8 +27,14 @@ export interface Salted {
 
 export type ToWorker =
   | { readonly type: "append"; readonly blocks: readonly FedBlock[]; readonly tableTip: number }
-  /** `socket` is null for a request over HTTP. */
-  | { readonly type: "request"; readonly id: number; readonly socket: number | null; readonly text: string }
+  /** `socket` is null for a request over HTTP. Unless `isCurrent`, the worker gives no answer that could be out of date. */
+  | {
+      readonly type: "request";
+      readonly id: number;
+      readonly socket: number | null;
+      readonly text: string;
+      readonly isCurrent: boolean;
+    }
   | { readonly type: "disconnect"; readonly socket: number }
   | { readonly type: "submitted"; readonly id: number; readonly reasons: readonly (string | null)[] }
   | { readonly type: "receipt"; readonly id: number; readonly receipt: unknown }

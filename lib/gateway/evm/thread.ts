@@ -25,13 +25,11 @@ export interface ThreadDeps {
 export type Ending = "closed" | "file-limit" | "heap-limit" | "failed" | "damaged";
 
 export interface Thread {
-  /** Resolves when the chain has first caught up with the archive, or the thread has ended. */
-  readonly started: Promise<void>;
   readonly ended: Promise<Ending>;
-  /** Before the chain has caught up, its nonces and balances are out of date. */
-  isServing(): boolean;
+  /** The last height of the table that the worker has taken; null until the worker has opened its chain. */
+  height(): number | null;
   /** Resolves to null if the thread ends first. */
-  request(text: string, socket: number | null): Promise<string | null>;
+  request(text: string, socket: number | null, isCurrent: boolean): Promise<string | null>;
   disconnect(socket: number): void;
   close(): Promise<unknown>;
 }
@@ -50,26 +48,20 @@ export function startThread(deps: ThreadDeps): Thread {
   });
   const tell = (message: ToWorker): void => worker.postMessage(message);
   const requests = createCalls<string | null>();
-  let state: "starting" | "serving" | "ended" = "starting";
-  let onStarted = (): void => {};
-  const started = new Promise<void>((resolve) => {
-    onStarted = resolve;
-  });
+  let height: number | null = null;
+  let hasEnded = false;
   const feed = createFeed({
     grown: table.grown,
     archive,
     genesis: plan.genesis,
     append: (blocks) => tell({ type: "append", blocks, tableTip: tipOf(deps) }),
-    onCaughtUp() {
-      if (state === "starting") state = "serving";
-      onStarted();
-    },
     onFault: warn,
   });
 
   async function take(message: FromWorker): Promise<void> {
     switch (message.type) {
       case "appended":
+        height = message.tableHeight;
         return feed.appended(message.tableHeight);
       case "response":
         return requests.settle(message.id, message.text);
@@ -85,17 +77,15 @@ export function startThread(deps: ThreadDeps): Thread {
   }
   worker.on("message", take);
   const ended = endingOf(worker, warn).finally(() => {
-    state = "ended";
+    hasEnded = true;
     feed.close();
     requests.settleAll(null);
-    onStarted();
   });
   return {
-    started,
     ended,
-    isServing: () => state === "serving",
-    request: async (text, socket) =>
-      state === "ended" ? null : requests.ask((id) => tell({ type: "request", id, socket, text })),
+    height: () => height,
+    request: async (text, socket, isCurrent) =>
+      hasEnded ? null : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent })),
     disconnect: (socket) => tell({ type: "disconnect", socket }),
     close() {
       feed.close();

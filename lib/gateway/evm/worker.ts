@@ -35,6 +35,7 @@ const chain = openChain(engine, storage, genesis);
 const submissions = createCalls<readonly (string | null)[]>();
 const receipts = createCalls<unknown>();
 let tableTip = chain.tableHeight();
+let isCurrent = false;
 /** Ahead of the chain while an envelope waits. */
 let fedHeight = chain.tableHeight();
 const rpc = createRpc({
@@ -43,6 +44,7 @@ const rpc = createRpc({
   submit: (txs) => submissions.ask((id) => say({ type: "submit", id, txs })),
   tableReceipt: (tableId) => receipts.ask((id) => say({ type: "getReceipt", id, tableId })),
   tableTip: () => tableTip,
+  isCurrent: () => isCurrent,
   onDamage: endWith,
 });
 const notifier = createNotifier(say);
@@ -97,6 +99,7 @@ function take(message: ToWorker): void {
       return say({ type: "appended", tableHeight: fedHeight });
     case "request": {
       const { id, socket } = message;
+      isCurrent = message.isCurrent;
       const handler = socket === null ? rpc : connectionOf(socket);
       return void handler.handle(message.text).then((text) => say({ type: "response", id, text }));
     }

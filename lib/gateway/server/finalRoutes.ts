@@ -6,6 +6,7 @@ import { block, blocks, consistency, head, headers, inclusion, seats, table } fr
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { namespaceBlocks } from "@/lib/gateway/namespaces";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
+import { behindRefusal } from "@/lib/gateway/readiness";
 import {
   blockSchema,
   blocksSchema,
@@ -31,6 +32,8 @@ import { boundedRead } from "./responses";
 interface FinalRoute<T extends z.ZodRawShape, A extends z.ZodType> extends Omit<Description<T, A>, "method"> {
   /** Below the table's own path. */
   readonly path: string;
+  /** Whether the answer says where the chain ends. An archive that is behind must not give it. */
+  readonly needsNewest?: (archive: TableArchive, asked: z.output<z.ZodObject<T>>) => boolean;
   readonly read: (
     archive: TableArchive,
     asked: z.output<z.ZodObject<T>>,
@@ -61,6 +64,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     what: "Returns the header and certificate of the newest final block.",
     takes: {},
     answer: headSchema,
+    needsNewest: () => true,
     read: head,
   });
   add({
@@ -69,6 +73,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     what: "Lists the headers of consecutive final blocks.",
     takes: span,
     answer: headersSchema,
+    needsNewest: startsAboveTip,
     read: headers,
   });
   add({
@@ -77,6 +82,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     what: "Lists consecutive final blocks.",
     takes: { ...span, bodies: bodiesParam },
     answer: blocksSchema,
+    needsNewest: startsAboveTip,
     read: blocks,
   });
   add({
@@ -89,6 +95,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
       200: "Success",
       304: "The block matches `If-None-Match`. Sent only if the table is addressed by its network ID.",
     },
+    needsNewest: ({ tip }, { height }) => height > tip.height,
     read: (archive, { height }) => block(archive, height),
   });
   add({
@@ -97,6 +104,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     what: "Lists consecutive final blocks with one namespace's transactions and a proof that none is omitted.",
     takes: { ...span, namespace: namespaceParam.describe("The namespace, from 0 to 2^32 - 1.") },
     answer: namespaceBlocksSchema,
+    needsNewest: startsAboveTip,
     read: (archive, { namespace, ...asked }) => namespaceBlocks(archive, namespace, asked),
   });
   add({
@@ -108,6 +116,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
       height: heightParam.optional().describe("The height whose log root the proof leads to. Default: the newest."),
     },
     answer: inclusionSchema,
+    needsNewest: ({ tip }, { height }) => height === undefined || height > tip.height,
     read: (archive, { id, height }) => inclusion(archive, id as TxId, height),
   });
   add({
@@ -116,6 +125,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     what: "Returns the Merkle proof that the log at one height is a prefix of the log at a later height.",
     takes: { first: heightParam.describe("The earlier height."), second: heightParam.describe("The later height.") },
     answer: consistencySchema,
+    needsNewest: ({ tip }, { second }) => second > tip.height,
     read: (archive, { first, second }) => consistency(archive, first, second),
   });
   add({
@@ -127,6 +137,8 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     read: (archive, { from }) => seats(archive, from),
   });
 }
+
+const startsAboveTip = ({ tip }: TableArchive, { from }: { readonly from: number }): boolean => from > tip.height;
 
 const BLOCK_PATH = "/blocks/{height}";
 
@@ -150,7 +162,7 @@ function addOne<T extends z.ZodRawShape, A extends z.ZodType>(
   app: OpenAPIHono,
   tables: Tables,
   limits: Limits,
-  { path, takes, read, ...description }: FinalRoute<T, A>,
+  { path, takes, read, needsNewest, ...description }: FinalRoute<T, A>,
 ): void {
   mount(app, {
     ...description,
@@ -161,8 +173,12 @@ function addOne<T extends z.ZodRawShape, A extends z.ZodType>(
       const { table: name, ...rest } = asked as { readonly table: string };
       const found = sealedTable(tables, name);
       if (!found.ok) return answered(found);
+      const own = rest as z.output<z.ZodObject<T>>;
+      const { table, archive } = found.value;
+      const behind = needsNewest?.(archive, own) ? await behindRefusal(table) : undefined;
+      if (behind !== undefined) return answered(err(behind));
       return boundedRead(context, limits, async () => {
-        const result = await read(found.value.archive, rest as z.output<z.ZodObject<T>>);
+        const result = await read(archive, own);
         // A room code can name another network later.
         const isForever = result.ok && path === BLOCK_PATH && isNetworkId(name);
         return isForever ? forever(context, result.value) : answered(result);

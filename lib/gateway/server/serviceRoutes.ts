@@ -53,12 +53,11 @@ export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limit
     path: "/ready",
     takes: {
       table: tableParam.optional().openapi({
-        description:
-          "Also require that the gateway is connected to this table's validators and has archived its newest block.",
+        description: "Check the gateway's jobs for this table.",
       }),
     },
     answer: readySchema,
-    what: "Readiness check. Responds with 200 if the gateway can serve requests, and with 503 otherwise.",
+    what: "Readiness check. Responds with 200 if the gateway does all of its jobs, and with 503 otherwise.",
     async run({ table }) {
       const refusal = await readyRefusal(tables, table);
       return answered(refusal === undefined ? ok({ ready: true }) : err(refusal));

@@ -8,6 +8,7 @@ import { blockJson, DESCENT_MAX, prunedRefusal, type Span, untilTip } from "@/li
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { ofNamespace } from "@/lib/gateway/namespaces";
 import { refuse } from "@/lib/gateway/problems";
+import { behindRefusal } from "@/lib/gateway/readiness";
 import { streamedBlockSchema } from "@/lib/gateway/schemas";
 import { type GatewayTable, haltedRefusal } from "@/lib/gateway/table";
 import { type Tables, tableNamed } from "@/lib/gateway/tables";
@@ -52,6 +53,8 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
       if (!found.ok) return answered(found);
       const last = parse(heightParam.optional(), context.req.header("last-event-id") || undefined, "last-event-id");
       if (!last.ok) return answered(last);
+      const behind = (last.value ?? from) === undefined ? await behindRefusal(found.value.table) : undefined;
+      if (behind !== undefined) return answered(err(behind));
       const next = last.value === undefined ? (from ?? found.value.archive.tip.height + 1) : last.value + 1;
       const halted = next > found.value.archive.tip.height ? haltedRefusal(found.value.table) : undefined;
       const refusal = halted ?? prunedRefusal(found.value.archive, next);

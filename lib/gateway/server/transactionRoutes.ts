@@ -1,12 +1,13 @@
 /** The endpoints that tell what has become of a transaction. */
 import type { OpenAPIHono } from "@hono/zod-openapi";
+import { behindRefusal } from "@/lib/gateway/readiness";
 import { receiptOf } from "@/lib/gateway/receipt";
 import { receiptSchema, transactionStateSchema } from "@/lib/gateway/schemas";
 import { stateOf } from "@/lib/gateway/state";
 import type { Tables } from "@/lib/gateway/tables";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { answered, json, mount, problem } from "./endpoint";
-import { sealedTable } from "./finalRoutes";
+import { type SealedTable, sealedTable } from "./finalRoutes";
 import type { Limits } from "./limits";
 import { tableParam, txIdParam } from "./parameters";
 import { boundedRead } from "./responses";
@@ -25,7 +26,9 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
       const { table, archive } = found.value;
       const id = asked.id as TxId;
       // It may wait for the archive, and must not hold up other reads meanwhile.
+      const behind = await unlessArchived(found.value, id);
       const state = await stateOf(table, archive, id);
+      if (behind !== undefined && state.ok && state.value.type === "unknown") return problem(behind);
       if (!state.ok || state.value.type !== "final") return answered(state);
       return boundedRead(context, limits, async () => {
         const receipt = await receiptOf(archive, id);
@@ -43,7 +46,13 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
     async run({ table, id }, context) {
       const found = sealedTable(tables, table);
       if (!found.ok) return problem(found.error);
+      const behind = await unlessArchived(found.value, id as TxId);
+      if (behind !== undefined) return problem(behind);
       return boundedRead(context, limits, async () => answered(await receiptOf(found.value.archive, id as TxId)));
     },
   });
 }
+
+/** An archive that is behind cannot tell that a transaction is not final. */
+const unlessArchived = async ({ table, archive }: SealedTable, id: TxId) =>
+  table.pace.isCurrent() || (await archive.find(id)) !== null ? undefined : behindRefusal(table);

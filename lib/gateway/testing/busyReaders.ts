@@ -4,7 +4,7 @@ import { isMainThread, parentPort, Worker, workerData } from "node:worker_thread
 import Sqlite from "libsql";
 import { createInterlock, terminate, uninterrupted } from "@/lib/gateway/evm/interlock";
 
-/** Without the interlock, the first or second worker aborts the process. */
+/** Without the interlock, about every second termination aborts the process. */
 const WORKERS = 8;
 
 if (isMainThread) {
@@ -16,7 +16,7 @@ if (isMainThread) {
   }
   process.stdout.write("all have ended\n");
 } else {
-  const read = new Sqlite(":memory:").prepare("select randomblob(65536)").raw();
+  const read = new Sqlite(":memory:").prepare(`select ${Array(500).fill("x'01'")}`).raw();
   for (let count = 0; ; count++) {
     uninterrupted(workerData, () => read.get([]));
     if (count === 0) parentPort?.postMessage("reading");

@@ -62,7 +62,16 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
   const observer = observerOf(chain, observed, watchers);
   const room = chain.table.genesis.roomCode;
   const evm = { folder, capacity: createCapacity({}, true) };
-  const table = createTable({ room, evm, observer, archive, isShared: false, wasHalted: false, warn });
+  const table = createTable({
+    room,
+    evm,
+    observer,
+    archive,
+    isShared: false,
+    wasHalted: false,
+    warn,
+    hasSeat: () => false,
+  });
   await table.follow(chain.sealed);
   const { height } = observer.view().tip;
   // `archived` gives up after a few seconds, which a busy machine may need for large blocks.

@@ -63,7 +63,16 @@ export async function startTestGateway(
   const settings = readSettings(env, 3001);
   if (!settings.ok) throw new Error(settings.error);
   const evm = { folder, capacity: createCapacity(settings.value, false) };
-  const table = createTable({ room, evm, observer, archive, isShared: false, wasHalted: false, warn });
+  const table = createTable({
+    room,
+    evm,
+    observer,
+    archive,
+    isShared: false,
+    wasHalted: false,
+    warn,
+    hasSeat: () => false,
+  });
   await network.until(() => table.archive !== null);
   const tables = {
     isStandalone: true,

@@ -176,7 +176,7 @@ export interface RoundtableApi {
    * const provider = await roundtable.ethereum();
    * const number = await provider.request({ method: "eth_blockNumber" });
    * @returns A provider with `request`, `on` and `removeListener`. It has the gateway's JSON-RPC methods, including
-   * `eth_subscribe`. A request waits up to 30 seconds for a node that is starting, and then fails with the code -32002.
+   * `eth_subscribe`. A request waits up to 30 seconds for a node that is starting or behind, and then fails with the code -32002.
    * If the node stops, open requests fail with the code 4900, subscriptions end, and the provider emits `disconnect`.
    * It emits `connect` when the node has restarted.
    * @throws `no-ethereum` if the table has no parameter `evm`, or the page could not load the node.

@@ -40,6 +40,7 @@ export async function createTestServer(params: Partial<EvmParams> = {}) {
       chain,
       storage,
       tableTip: () => table.tip,
+      isCurrent: () => table.tip <= chain.tableHeight(),
       onDamage: (damage) => expect.soft(damage).toBeUndefined(),
       tableReceipt: async (id) => ({ id }),
       async submit(txs) {

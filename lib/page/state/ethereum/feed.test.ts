@@ -93,6 +93,21 @@ test("is not live while a new observer has no block, or while the validator is f
   expect(reports.at(-1)?.status).toBe("live");
 });
 
+test("a reloaded tab is live only when it has heard from its peers and has all of their blocks", async () => {
+  const { feed, grow, show, session, reports } = open();
+  session.store.setState({ online: null });
+  grow(5);
+  feed.appended(5);
+  await pass(5_000);
+  show({ checked: { ...session.store.getState().view.checked, messages: 1 }, behindBy: 3 });
+  await pass();
+  expect(new Set(reports.map(({ status }) => status))).toEqual(new Set(["syncing"]));
+  show({ behindBy: 0, tip: { ...session.store.getState().view.tip, height: 8 } });
+  grow(8);
+  await pass(1_100);
+  expect(reports.at(-1)?.status).toBe("live");
+});
+
 test("gives nothing after it is closed, also of a read that had begun", async () => {
   const { feed, grow, heights } = open();
   grow(3);

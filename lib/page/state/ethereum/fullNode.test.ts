@@ -73,6 +73,18 @@ test("a request waits until the node has caught up, and rejects with the node's 
   expect(await answer).toMatchObject(error);
 });
 
+test("a node that has fallen far behind holds requests back again, except eth_syncing", async () => {
+  const { provider, show, appended, requests } = open();
+  appended();
+  show({ behindBy: 100 });
+  for (const method of ["eth_getBalance", "eth_syncing"]) void provider.request({ method });
+  await pass(100);
+  expect(requests()).toMatchObject([{ text: expect.stringContaining("eth_syncing"), isCurrent: false }]);
+  show({ behindBy: 0 });
+  await pass(0);
+  expect(requests()[1]).toMatchObject({ text: expect.stringContaining("eth_getBalance"), isCurrent: true });
+});
+
 test("a request fails if the node does not start, or stops first", async () => {
   const { provider, appended, fail } = open();
   const events: string[] = [];

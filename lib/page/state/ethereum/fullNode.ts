@@ -3,7 +3,7 @@ import { createStore, type StoreApi } from "zustand/vanilla";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import type { EthereumFault, EthereumGenesis } from "@/lib/port/ethereum";
 import type { TabMemory } from "@/lib/validator/session/platform";
-import type { Progress } from "./feed";
+import { LEFT, type Progress } from "./feed";
 import type { EthereumNode, EthereumState } from "./node";
 import { createProvider, PROVIDER_CODES, type Provider, ProviderError } from "./provider";
 import { FIRST_START, type Recovery, recoveryAfter } from "./recovery";
@@ -26,7 +26,7 @@ interface Running {
   readonly store: StoreApi<EthereumState>;
   readonly front: Provider;
   run: WorkerRun | null;
-  /** True once this run has caught up. Before that, its nonces and balances are out of date. */
+  /** False while the chain is behind, because its nonces and balances are then out of date. */
   isServing: boolean;
   slot: number | null;
   recovery: Recovery;
@@ -113,8 +113,11 @@ function start(node: Running): void {
 
 function onProgress(node: Running, progress: Progress): void {
   const { status, detail } = node.store.getState();
+  // A tab that has left its table still answers from the blocks that it has.
+  if (progress.status === "syncing" && progress !== LEFT) node.isServing = false;
   if (progress.status === "live" && !node.isServing) {
     node.isServing = true;
+    node.cancel();
     node.cancel = node.deps.after(HEALTHY_MS, () => {
       node.recovery = FIRST_START;
     });
@@ -150,7 +153,7 @@ async function send(node: Running, text: string, method: string): Promise<string
       PROVIDER_CODES.unavailable,
       "the Ethereum node is starting or catching up; try again later",
     );
-  const response = hasFailed() ? null : await node.run?.request(text);
+  const response = hasFailed() ? null : await node.run?.request(text, node.isServing);
   if (typeof response === "string") return response;
   throw new ProviderError(
     PROVIDER_CODES.disconnected,

@@ -27,7 +27,7 @@ export interface WorkerRun {
   /** False until the worker has opened its chain, and after `close`. */
   isOpen(): boolean;
   /** Resolves to null if the worker is not open, or ends first. */
-  request(text: string): Promise<string | null>;
+  request(text: string, isCurrent: boolean): Promise<string | null>;
   /** Resolves to those of the blocks that the chain has; to null as `request`. */
   headsAt(numbers: readonly number[]): Promise<readonly EthereumHead[] | null>;
   close(): void;
@@ -78,7 +78,8 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
   tell(open);
   return {
     isOpen: () => isOpen,
-    request: async (text) => (isOpen ? requests.ask((id) => tell({ type: "request", id, text })) : null),
+    request: async (text, isCurrent) =>
+      isOpen ? requests.ask((id) => tell({ type: "request", id, text, isCurrent })) : null,
     headsAt: async (numbers) => (isOpen ? heads.ask((id) => tell({ type: "getHeads", id, numbers })) : null),
     close() {
       isOpen = false;

@@ -23,7 +23,12 @@ const BLOCKS_PER_ANSWER = 8;
 
 export function createTestValidator() {
   const draw = seededDraw(1);
-  const state = { ...initialState("7QK4MZ2X", "Ada", null), record: sampleSealed(draw, 4), view: viewOf([]) };
+  const state = {
+    ...initialState("7QK4MZ2X", "Ada", null),
+    record: sampleSealed(draw, 4),
+    view: viewOf([]),
+    online: false,
+  };
   const store = createTabStore(state);
   const finals = createListeners<TraceEvent>(reportError);
   const chain = { tip: 0, first: 1, missing: new Set<number>() };

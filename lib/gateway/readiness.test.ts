@@ -1,0 +1,147 @@
+/** What a gateway says while it is behind, or while one of its jobs fails. The server, validators and gateways are real. */
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
+import { ACCOUNTS, sign, testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { whyNotReady } from "./readiness";
+import type { GatewayTable } from "./table";
+import { startTestGateway, type TestGateway } from "./testing/testGateway";
+import { type SiteGateway, startSite } from "./testing/testSite";
+
+const WAIT = { timeout: 45_000 };
+const [alice, bob] = ACCOUNTS;
+
+test("a gateway that joins or restarts gives no old head, nonce or state of a transaction", {
+  timeout: 120_000,
+}, async ({ onTestFinished }) => {
+  const site = await startSite();
+  onTestFinished(site.close);
+  const room = await site.room({
+    version: 3,
+    params: { evm: { ...defaultEvm(), accounts: testGenesis().params.accounts } },
+  });
+  const path = `/tables/${room}`;
+  const validator = await site.validator(room);
+  const rpc = (gateway: SiteGateway, method: string, ...params: unknown[]) =>
+    gateway.ask(`${path}/rpc`, { jsonrpc: "2.0", id: 1, method, params });
+  const first = await site.gateway();
+  await expect.poll(async () => (await first.ask(`/ready?table=${room}`)).http, WAIT).toBe(200);
+  const chainId = Number((await rpc(first, "eth_chainId")).result);
+  /** The first answer that is no refusal to try again. */
+  const answerOf = (ask: () => ReturnType<SiteGateway["ask"]>) =>
+    vi.waitFor(async () => {
+      const answer = await ask();
+      expect([answer.http, Object(answer.error).code]).toEqual([
+        expect.not.toSatisfy((status) => status === 503),
+        undefined,
+      ]);
+      return answer;
+    }, WAIT);
+
+  for (const nonce of [0, 1]) {
+    const raw = await sign(alice, { chainId, nonce, to: bob.address });
+    await rpc(first, "eth_sendRawTransactionSync", `0x${toHex(raw)}`);
+    const { id, height } = await first.ask(`${path}/transactions?wait=final`, { text: `after ${nonce}` });
+    const second = await site.gateway("second");
+    const [count, head, state, receipt, block] = await Promise.all([
+      answerOf(() => rpc(second, "eth_getTransactionCount", alice.address, "pending")),
+      ...["head", `transactions/${id}`, `transactions/${id}/receipt`, `blocks?from=${height}&count=1`].map((rest) =>
+        answerOf(() => second.ask(`${path}/${rest}`)),
+      ),
+    ]);
+    expect([Number(count.result), state?.type, receipt?.http, block?.next]).toEqual([
+      nonce + 1,
+      "final",
+      200,
+      Number(height) + 1,
+    ]);
+    expect(Object(head?.header).height).toBeGreaterThanOrEqual(Number(height));
+    await second.close();
+  }
+
+  // Without validators the archive is all that there is.
+  await validator.close();
+  const alone = await site.gateway("second");
+  expect(await answerOf(() => rpc(alone, "eth_getTransactionCount", alice.address))).toMatchObject({ result: "0x2" });
+  expect(await alone.ask(`/ready?table=${room}`)).toMatchObject({ http: 503, deserted: true });
+});
+
+describe("a table is not ready", () => {
+  let gateway: TestGateway;
+  beforeAll(async () => {
+    gateway = await startTestGateway();
+    await gateway.tell("/transactions?wait=final", { text: "a block" });
+  });
+  afterAll(() => gateway.close());
+  afterEach(() => void vi.restoreAllMocks());
+
+  /** The gateway's table, connected to these seats, after it has seen a block with all of them connected. */
+  function tableWith(seats: readonly number[], silentMs = 0, changes: object = {}): GatewayTable {
+    const { table } = gateway;
+    const peers = seats.map((seat) => ({ seat, state: "connected" }));
+    const view = { ...table.observer.view(), peers, waitingSince: null, ...changes } as never;
+    const lastBlock = () => ({ atMs: performance.now() - silentMs, connected: 4 });
+    return {
+      ...table,
+      observer: { ...table.observer, view: () => view },
+      newest: { ...table.newest, hasCaughtUp: () => true, lastBlock },
+    };
+  }
+  const ALL = [0, 1, 2, 3];
+  const withParams = (table: GatewayTable, params: object): GatewayTable => {
+    const archive = present(table.archive, "an archive");
+    const config = { ...archive.config, params: { ...archive.config.params, ...params } };
+    return { ...table, archive: { ...archive, config, sets: { ...archive.sets, config } } };
+  };
+  const faulty = (fault: string) => ({
+    ...tableWith(ALL),
+    faults: () => ({ ...gateway.table.faults(), [fault]: true }),
+  });
+
+  test.each<[string, string | undefined, () => GatewayTable]>([
+    ["unless all is well", undefined, () => tableWith(ALL)],
+    ["unless a quorum is connected", undefined, () => tableWith([0, 1, 2])],
+    ["unless it is idle for a minute", undefined, () => tableWith(ALL, 60_000)],
+    ["if it has halted", "halted", () => faulty("halted")],
+    ["if its observer has failed", "observer", () => faulty("observer")],
+    ["if its archive fails", "archive", () => faulty("archive")],
+    ["without a link", "not-connected", () => tableWith([])],
+    ["if links to a quorum are lost", "no-blocks", () => tableWith([0, 1])],
+    ["without a block for minutes", "no-blocks", () => tableWith(ALL, 180_000)],
+    ["if transactions wait for long", "no-blocks", () => tableWith(ALL, 50_000, { waitingSince: Date.now() - 50_000 })],
+    ["if the disk is full", "disk-full", () => tableWith(ALL, 0, { storageFull: true })],
+    ["if its log is full", "log-full", () => withParams(tableWith(ALL), { maxLogSize: 1 })],
+    [
+      "if it does not list the gateway's key",
+      "not-submitter",
+      () => withParams({ ...tableWith(ALL), submitter: "0a" as PublicKey }, { submitters: ["0b"] }),
+    ],
+    [
+      "unless the gateway has no key, and only reads",
+      undefined,
+      () => withParams(tableWith(ALL), { submitters: ["0b"] }),
+    ],
+    [
+      "if its Ethereum chain has stopped",
+      "ethereum",
+      () => ({ ...tableWith(ALL), evm: { ...gateway.table.evm, fault: () => "it has stopped" } }),
+    ],
+  ])("%s", async (_, reason, tableOf) => {
+    expect((await whyNotReady(tableOf()))?.reason).toBe(reason);
+  });
+
+  test("at a standalone gateway, and in its metrics, although another table is", async () => {
+    const tables = [tableWith(ALL)];
+    vi.spyOn(gateway.deps.tables, "all").mockReturnValue(tables);
+    expect((await gateway.ask("/ready")).status).toBe(200);
+    tables.push({ ...faulty("halted"), room: "SECOND" });
+    expect(await (await gateway.ask("/ready")).json()).toMatchObject({
+      status: 503,
+      detail: expect.stringContaining("SECOND"),
+    });
+    const failing = (await (await gateway.ask("/metrics")).text()).match(/^roundtable_table_not_ready.* 1$/gm);
+    expect(failing).toEqual(['roundtable_table_not_ready{table="SECOND",reason="halted"} 1']);
+  });
+});
