@@ -27,7 +27,7 @@ groups:
           summary: "The gateway {{ $labels.instance }} has ended more than twice in an hour; its log says why"
       # An average over all reasons, so that a gateway that is ready only now and then also fires the alert.
       - alert: GatewayNotReady
-        expr: sum without (reason) (avg_over_time(roundtable_table_not_ready[5m])) > 0.5 and sum without (reason) (roundtable_table_not_ready)
+        expr: sum without (reason) (avg_over_time(roundtable_table_not_ready[5m])) > 0.5
         for: 3m
         annotations:
           summary: "The gateway {{ $labels.instance }} is not ready; /api/v1/ready?table={{ $labels.table }} says why"
