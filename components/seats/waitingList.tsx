@@ -66,13 +66,21 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
         {standIn.isSuccessor && ", takes over your seat"}
       </span>
       {isSeated && vouchedFor !== "handover" && (
-        <Button size="sm" onClick={() => session.seats.vouch(signingKey, "handover")}>
-          {`Vouch for ${name} for a handover`}
+        <Button
+          size="sm"
+          aria-label={`Vouch for a handover: ${name}`}
+          onClick={() => session.seats.vouch(signingKey, "handover")}
+        >
+          Vouch for a handover
         </Button>
       )}
       {isSeated && hasTakeovers && vouchedFor !== "any" && (
-        <Button size="sm" onClick={() => session.seats.vouch(signingKey, "any")}>
-          {`Vouch for ${name} for any free seat`}
+        <Button
+          size="sm"
+          aria-label={`Vouch for any free seat: ${name}`}
+          onClick={() => session.seats.vouch(signingKey, "any")}
+        >
+          Vouch for any free seat
         </Button>
       )}
       {isSeated &&

@@ -61,7 +61,9 @@ export interface HandOverChoice {
 export function handOverChoices(view: View): readonly HandOverChoice[] {
   const { table, seat } = view;
   if (table?.params.awayMs === undefined || seat === null) return [];
-  return [...successorsOf(view), ...(canShrink(table) ? [null] : [])].map((successor) => ({
+  // A newcomer that renews its request moves to the end of the view's list, but a button must not move under the pointer.
+  const successors = successorsOf(view).toSorted((a, b) => (a.signingKey < b.signingKey ? -1 : 1));
+  return [...successors, ...(canShrink(table) ? [null] : [])].map((successor) => ({
     successor: successor?.signingKey ?? null,
     label:
       successor === null
