@@ -54,15 +54,20 @@ function append(chain: Chain, block: FinalBlock): void {
 }
 
 /**
- * The forged blocks start at height `from`. In half of the chains they have the real transactions, and differ only in their
+ * The forged blocks start at height `from`. In many chains they have the real transactions, and differ only in their
  * timestamps, so that the log root does not tell them from the real blocks.
  */
 export function forgedDisk(world: World, random: Random, from: Height): MemoryTables {
   const { archive } = world.oracle;
   const chain = realChain(world, from - 1);
-  const isCopy = chance(random, 0.5);
-  const until = pick(random, [integer(random, from, archive.length), archive.length + 3, archive.length + 40]);
-  const changes = pick(random, [0, 0, 0.1]);
+  const tactic = world.dials.forgery?.tactic;
+  const isForAnchor = tactic === "late anchor";
+  const isCopy = tactic === "true outline" || (!isForAnchor && chance(random, 0.5));
+  const longest = archive.length + 80;
+  const until = isForAnchor
+    ? longest
+    : pick(random, [integer(random, from, archive.length), archive.length + 3, longest]);
+  const changes = isForAnchor ? 0.1 : pick(random, [0, 0, 0.1]);
   for (let height = from; height <= until; height++) {
     const body = isCopy ? archive[height - 1]?.body : null;
     if (body && pendingChange(chain.table, height, body[0]) === null) forge(world, chain, body);

@@ -3,13 +3,14 @@
  * checkpoint. It answers late, and mixes its chain with the real one, which is public.
  */
 import { type Response, serve } from "@/lib/lab/simulator/hosts/history";
-import { peerOf, send } from "@/lib/lab/simulator/network/network";
+import { indexOfPeer, peerOf, send } from "@/lib/lab/simulator/network/network";
 import { chance, integer, pick, type Random } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { openTiles } from "@/lib/protocol/merkle/tiles";
 import type { Anchor, WireMessage } from "@/lib/protocol/wire/message";
+import { lastBefore } from "@/lib/validator/machine/sync/proof";
 import type { ServeRange } from "@/lib/validator/runtime/validatorRuntime";
 import { blockIn, logIn, tileIn } from "@/lib/validator/storage/tables";
 import { injectFault } from "./draws";
@@ -20,20 +21,36 @@ const DELAY_MS_MAX = 4_900;
 /** The forger's validator would halt if it heard of the real chain, so it hears only hellos and requests. */
 export const isHeardByForger = ({ type }: WireMessage): boolean => type === "hello" || type.startsWith("want");
 
-/** What the forger sends in place of the response of its own chain, and after which delay. */
-export function forgedResponse(world: World, host: Host, request: ServeRange, own: Response): [Response, number] {
+/** What the forger sends in place of the response of its own chain, and after which delay; null if it stays silent. */
+export function forgedResponse(
+  world: World,
+  host: Host,
+  request: ServeRange,
+  own: Response,
+): readonly [Response, number] | null {
   const random = streamOf(world, "forger");
-  const { forgery } = world.dials;
   const honest = world.hosts.find((other) => other.node !== null && isCorrect(other) && !other.joinsForProbe);
-  if (!forgery || !honest || !injectFault(world, "forged chain", `${random.counter}`)) return [own, 0];
-  const delayMs = chance(random, forgery.late) ? integer(random, 0, DELAY_MS_MAX) : 0;
-  if (!chance(random, forgery.mixed)) return [own, delayMs];
-  const real = serve(world, honest, request);
-  if (real.type === "anchor") return [withForgedBlock(world, host, random, real), delayMs];
-  return [
-    ("count" in request && chance(random, 0.5) && own.type === "range" && asOutline(host, request)) || real,
-    delayMs,
-  ];
+  if (!honest || !injectFault(world, "forged chain", `${random.counter}`)) return [own, 0];
+  const outlineOf = (source: Host) => ("count" in request && own.type === "range" && asOutline(source, request)) || own;
+  switch (world.dials.forgery?.tactic) {
+    case "late anchor":
+      if (own.type !== "anchor") return null;
+      return [own, own.start === null ? 0 : integer(random, DELAY_MS_MAX - 1_500, DELAY_MS_MAX)];
+    case "true outline": {
+      if (own.type === "headers") return [serve(world, honest, request), 0];
+      const isAboveTip = request.from > (world.hosts[indexOfPeer(request.to)]?.node?.core.tip.height ?? 0);
+      // A longer response would reach a block that the host has stored.
+      return [isAboveTip || own.type !== "range" ? outlineOf(honest) : { ...own, blocks: own.blocks.slice(0, 1) }, 0];
+    }
+    case "mixed": {
+      const real = serve(world, honest, request);
+      const other = real.type === "anchor" ? withForgedBlock(world, host, random, real) : outlineOf(host);
+      const sent = real.type === "headers" && chance(random, 0.9) ? real : pick(random, [own, real, other, other]);
+      return [sent, chance(random, 0.2) ? integer(random, 0, DELAY_MS_MAX) : 0];
+    }
+    default:
+      return [own, 0];
+  }
 }
 
 /** The real set changes and the real tip, around a forged block. */
@@ -50,9 +67,9 @@ function withForgedBlock({ oracle }: World, { disk }: Host, random: Random, real
   return { ...real, start: { ...real.start, block: { header, body: body ?? [], certificate }, edge } };
 }
 
-/** An outline may answer any request, and may try to skip the checkpoint. */
-function asOutline({ disk }: Host, { from, count }: { from: Height; count: number }): Response | null {
-  const last = blockIn(disk, Math.min(from + count - 1, disk.blocks.length));
+/** An outline may answer any request. A forged one may skip the checkpoint, and a true one ends at the next set change. */
+function asOutline({ disk, node }: Host, { from, count }: { from: Height; count: number }): Response | null {
+  const last = node && blockIn(disk, Math.min(from + count - 1, disk.blocks.length, lastBefore(node, from)));
   if (last === null || last.header.height < from) return null;
   const { header, body, certificate } = last;
   const skipped = logIn(disk, blockIn(disk, from - 1)?.header.logSize ?? 0, header.logSize - header.txCount);

@@ -12,7 +12,8 @@ export function forgeriesOf(seed: number, seats?: number): Dials {
   const { window, ...dials } = windowDials(seed, seats ?? size);
   const { network, node, params } = dials;
   const { submitters: _, dedupWindow, ...rest } = params;
-  const isVersion2 = chance(random, 0.3);
+  const tactic = pick(random, ["own chain", "mixed", "mixed", "late anchor", "true outline"] as const);
+  const isVersion2 = tactic !== "late anchor" && chance(random, 0.3);
   const version2 = { ...rest, maxLogSize: 2 ** 20, maxTxBytes: Math.max(CHANGE_BYTES_MIN, params.maxTxBytes) };
   return {
     ...dials,
@@ -33,9 +34,8 @@ export function forgeriesOf(seed: number, seats?: number): Dials {
       silent: 0,
     },
     forgery: {
-      headStartMs: pick(random, [0, 300, 3_000, 8_000]),
-      late: pick(random, [0, 0.5, 1]),
-      mixed: pick(random, [0, 0.5, 0.8]),
+      tactic,
+      headStartMs: tactic === "late anchor" ? 300 : pick(random, [0, 300, 3_000, 8_000]),
       farBehind: pick(random, [2, 200]),
       olderPeers: chance(random, 0.25),
     },

@@ -310,8 +310,8 @@ function respond(world: World, host: Host, request: Extract<Question, { type: "s
   const response = serve(world, host, request);
   const to = [request.to];
   if (host.role === "forger") {
-    const [message, delayMs] = forgedResponse(world, host, request, response);
-    return later(world, host, delayMs, { type: "act", act: { type: "send", to, message } });
+    const [message, delayMs] = forgedResponse(world, host, request, response) ?? [];
+    return message && later(world, host, delayMs ?? 0, { type: "act", act: { type: "send", to, message } });
   }
   if (response.type === "headers") return act(world, host, { type: "send", to, message: response });
   const message =

@@ -115,9 +115,11 @@ export interface WindowDials {
 export interface ForgeryDials {
   /** How much earlier the joining host meets the forger than the correct hosts. */
   readonly headStartMs: number;
-  /** The probability that the forger delays a response, and that it mixes the response with the real chain. */
-  readonly late: number;
-  readonly mixed: number;
+  /**
+   * `own chain`: the forger serves only its chain. `mixed`: it also serves parts of the real chain. `late anchor`: it sends
+   * its anchor after the host has synced the real chain. `true outline`: it lets the host skip blocks, and then forges them.
+   */
+  readonly tactic: "own chain" | "mixed" | "late anchor" | "true outline";
   /** As in {@link HistoryDials}. */
   readonly farBehind: number;
   /** No host announces its wire level, so the joining host reads the headers from ranges, as from release 1.1.0. */
