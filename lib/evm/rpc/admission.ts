@@ -7,6 +7,8 @@ import { TRANSACTION_BYTES_MAX, TRANSACTION_GAS_MAX } from "./limits";
 import { bytesOf } from "./params";
 import { decodeFields, type Fields } from "./transaction";
 
+/** EIP-4844 */
+const BLOB_TYPE = 3;
 /** EIP-3860 */
 const INIT_CODE_BYTES_MAX = 49_152;
 /** The rounding of EIP-1559 never lowers a base fee of 7 wei, so a lower fee cap can never be met. */
@@ -14,6 +16,8 @@ const FEE_CAP_MIN = 7n;
 
 /** Recovers the sender last, because that takes most of the time. @throws RpcError */
 export function admit(chain: EvmChain, raw: Bytes): { readonly signed: SignedTransaction; readonly fields: Fields } {
+  // A transaction with blobs is also too large, but a smaller one would not help.
+  if (raw[0] === BLOB_TYPE) throw refused("transaction type not supported");
   if (raw.length > TRANSACTION_BYTES_MAX)
     throw refused(`oversized data: transaction size ${raw.length}, limit ${TRANSACTION_BYTES_MAX}`);
   const fields = decodeFields(raw);

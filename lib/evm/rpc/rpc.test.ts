@@ -116,6 +116,12 @@ test.each<[string, unknown[], unknown]>([
   expect(await call(method, ...params)).toEqual(result);
 });
 
+test("a transaction with blobs is refused for its type, not for its size", async () => {
+  const { call } = await createTestServer();
+  const raw = `0x03${"00".repeat(limits.TRANSACTION_BYTES_MAX)}`;
+  await expect(call("eth_sendRawTransaction", raw)).rejects.toThrow("type not supported");
+});
+
 test("no malformed parameter causes an internal error", async () => {
   const { post } = await setUp();
   const values = [
