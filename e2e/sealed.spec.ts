@@ -67,6 +67,15 @@ test("a sealed text is unreadable until it is final, then another tab reads it a
   await page.getByRole("button", { name: /^Fill with/ }).click();
   for (const actor of [ada, ben]) await expectRole(actor, "validating");
 
+  await ben.page.bringToFront();
+  await openView(ben.page, "Pool");
+  const pool = ben.page.getByRole("region", { name: "Pool", exact: true });
+  await pool.getByLabel("Payload").fill("junk");
+  await pool.getByLabel("Namespace").fill("4294967294");
+  await pool.getByRole("button", { name: "Submit", exact: true }).click();
+  await expect(ben.page.getByText(/^Not submitted: .* reserved for the validators' answers/)).toBeVisible();
+  await page.bringToFront();
+
   // Two paused seats of four stop the table, while transactions still reach Ben.
   await expect.poll(() => page.evaluate(() => window.roundtable?.faults.practiceSeats().length)).toBe(2);
   await page.evaluate(async () => {

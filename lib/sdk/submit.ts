@@ -1,7 +1,8 @@
 /** Turns what callers submit into transactions, and refuses those that the table cannot take. outbox.ts sends the rest. */
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import { TRANSACTION_VERSION, type Transaction, transactionFault } from "@/lib/protocol/chain/transaction";
+import { submissionFault } from "@/lib/protocol/chain/reserved";
+import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import type { Payload, Submission } from "./api";
 import { namespaceOf } from "./arguments";
 import { RoundtableError } from "./error";
@@ -33,7 +34,7 @@ export interface SubmitDeps {
 }
 
 export async function submitOne({ outbox, table }: SubmitDeps, tx: Transaction): Promise<Submitted> {
-  const fault = transactionFault(tx, table.params);
+  const fault = submissionFault(tx, table.params);
   if (fault !== undefined) throw new RoundtableError(fault.code, fault.detail);
   const [outcome] = (await outbox.send([tx], true)) as readonly [Outcome];
   if ("id" in outcome) return outcome;
@@ -45,7 +46,7 @@ export async function submitMany(
   { outbox, table }: SubmitDeps,
   txs: readonly Transaction[],
 ): Promise<readonly Outcome[]> {
-  const faults = txs.map((tx) => transactionFault(tx, table.params));
+  const faults = txs.map((tx) => submissionFault(tx, table.params));
   const fit = txs.filter((_, i) => faults[i] === undefined);
   const outcomes = await outbox.send(fit, false);
   let at = 0;

@@ -77,13 +77,17 @@ test("lines in one block need the receipts of only the first line", async () => 
   expect(waitForOpening).toHaveBeenCalledTimes(heights.size);
 });
 
-test("the gateway refuses a client's transaction with the answer's tag", async () => {
-  await expect(client.submit(Uint8Array.of(...ANSWER_TAG, 1), ANSWERS_NAMESPACE)).rejects.toMatchObject({
-    code: "malformed",
-    detail: expect.stringContaining("answer"),
-    retryable: false,
-  });
-});
+test.each([[[...ANSWER_TAG, 1]], [[1]]])(
+  "the SDK and the gateway refuse %j in the answers' namespace",
+  async (bytes) => {
+    const refusal = { code: "malformed", detail: expect.stringContaining("reserved"), retryable: false };
+    const payload = Uint8Array.from(bytes);
+    await expect(client.submit(payload, ANSWERS_NAMESPACE)).rejects.toMatchObject(refusal);
+    const transactions = [ANSWERS_NAMESPACE, 7].map((namespace) => ({ payload: toHex(payload), namespace }));
+    const { results } = await gateway.tell<{ results: object[] }>("/transactions/batch", { transactions });
+    expect(results).toMatchObject([refusal, { id: expect.any(String) }]);
+  },
+);
 
 test("the gateway refuses envelopes beyond a namespace's quota, and the SDK sends them again in order", async () => {
   const flood = (mark: number) =>

@@ -7,12 +7,14 @@ import {
   blockIdPart,
   type Height,
   type NetworkId,
+  type PublicKey,
   type Seat,
   type TxId,
   txIdPart,
 } from "@/lib/protocol/chain/ids";
 import { PARAM_RANGES, type Params } from "@/lib/protocol/chain/params";
 import { encodedTxBytes, TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
+import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519";
 import { ascii, HASH_BYTES } from "@/lib/protocol/crypto/hash";
 import { type CheckedEnvelope, checkEnvelope, fits } from "./envelope";
@@ -71,14 +73,23 @@ export function answerToChecked(
 
 /** Divides entries, in order, among answers that each fit `maxTxBytes`. No entries give no answer. */
 export function splitEntries(params: Pick<Params, "maxTxBytes">, entries: readonly AnswerEntry[]): AnswerEntry[][] {
-  const overhead = encodedTxBytes(transactionOf(ANSWER_TAG)) + FIXED_BYTES;
-  const size = Math.floor((params.maxTxBytes - overhead) / ENTRY_BYTES_MAX);
+  const size = entriesPerAnswer(params);
   return Array.from({ length: Math.ceil(entries.length / size) }, (_, i) => entries.slice(i * size, (i + 1) * size));
 }
+
+export const entriesPerAnswer = ({ maxTxBytes }: Pick<Params, "maxTxBytes">): number =>
+  Math.floor((maxTxBytes - encodedTxBytes(transactionOf(ANSWER_TAG)) - FIXED_BYTES) / ENTRY_BYTES_MAX);
 
 /** What the seat's signing key signs. */
 export const answerBytes = (networkId: NetworkId, unsigned: UnsignedAnswer): Bytes =>
   concatBytes(SIGNATURE_LABEL, fromHex(networkId), unsignedCodec.encode(unsigned));
+
+/** @param signingKey of the answer's seat, in the set that decided the answered block */
+export const answerCheck = (networkId: NetworkId, signingKey: PublicKey, answer: Answer): SignatureCheck => ({
+  key: fromHex(signingKey),
+  bytes: answerBytes(networkId, answer),
+  signature: answer.signature,
+});
 
 export const answerTransaction = (unsigned: UnsignedAnswer, signature: Bytes): Transaction =>
   transactionOf(concatBytes(ANSWER_TAG, answerCodec.encode({ ...unsigned, signature })));

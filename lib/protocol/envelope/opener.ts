@@ -4,14 +4,14 @@
  * height. The caller supplies final, verified data.
  */
 import { assert, present } from "@/lib/base/assert";
-import { type Bytes, fromHex } from "@/lib/base/bytes";
+import type { Bytes } from "@/lib/base/bytes";
 import { ANSWER_HEIGHTS_MAX, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { type Answer, answerBytes, answerIn } from "./answer";
+import { type Answer, answerCheck, answerIn } from "./answer";
 import { type CheckedEnvelope, checkEnvelopes, type EnvelopeFault, fits, open } from "./envelope";
 import type { Primitives, SealTable } from "./types";
 
@@ -168,12 +168,12 @@ function startTallies(p: Primitives, params: Pick<Params, "sealedMax">, block: O
 }
 
 function count(p: Primitives, { blockId, table, openings, tallies }: Waiting, answer: Answer, answerId: TxId): void {
-  const { seat, entries, signature } = answer;
+  const { seat, entries } = answer;
   const validator = table.validators[seat];
   if (answer.blockId !== blockId || validator === undefined) return;
   // The signature is the expensive check, so it is made only if the answer could change a tally.
   if (!entries.some(({ txId }) => tallies.get(txId)?.shares.has(seat) === false)) return;
-  if (!p.verify({ key: fromHex(validator.signingKey), bytes: answerBytes(table.networkId, answer), signature })) return;
+  if (!p.verify(answerCheck(table.networkId, validator.signingKey, answer))) return;
   for (const { txId, share } of entries) {
     const tally = tallies.get(txId);
     if (tally === undefined || tally.shares.has(seat)) continue;

@@ -100,14 +100,10 @@ export function roomIn({ lanes }: Pool, lane: Exclude<LaneId, "own">): number {
   return Math.min(txs - queue.size, byBytes);
 }
 
-/**
- * Appends a transaction to a lane. One that a peer delivered moves to the own lane when it is submitted here. An answer
- * that another peer relayed moves to its validator's answer lane, so that the relay cannot delay it.
- */
+/** Appends a transaction to a lane. One that a peer delivered moves to the own lane when it is submitted here. */
 export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, after: TxId | null = null): Added {
   const held = pool.laneOf.get(id);
-  if (held !== undefined && (held === "own" || held === lane || !(lane === "own" || isOfAnswers(lane))))
-    return "duplicate";
+  if (held !== undefined && (held === "own" || lane !== "own")) return "duplicate";
   const into = laneIn(pool, lane);
   const bytes = encodedTxBytes(tx);
   const limit = lane === "own" ? LANE_LIMITS.own : LANE_LIMITS.other;

@@ -98,7 +98,7 @@ export async function openBlocks(
   const answersAt = pagedAnswers(deps, () => (opened.length === 0 ? untilMs : 0), kept);
   try {
     for (const block of blocks) {
-      // Any client can fill the answers' namespace with other data.
+      // A faulty proposer can fill the answers' namespace with other data.
       kept.delete(block.header.height);
       opened.push(await openBlock(deps, block, answersAt));
     }

@@ -3,6 +3,7 @@
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, seatOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
+import { isReserved } from "@/lib/protocol/chain/reserved";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
@@ -109,7 +110,12 @@ export function bootNode(
   node.submitter = submitter;
   if (isOfKeyFile && !image.intact) node.seating.mayHaveVoted = true;
   // P19: the store returns pending transactions in the order in which they were accepted.
+  const reserved: TxId[] = [];
   for (const { id, tx } of pool) {
+    if (isReserved(table.params, tx)) {
+      reserved.push(id);
+      continue;
+    }
     submitToPool(node.pool, id, tx);
     confirm(node.pool, id);
   }
@@ -122,7 +128,7 @@ export function bootNode(
   const context: Context = { node, now, out: [], queue: [] };
   translateAll(context, restored.effects);
   if (node.ancestry !== null) trace(context, { type: "behind", by: node.sync.goal - node.core.tip.height });
-  restoreExpired(context, image.expired ?? []);
+  restoreExpired(context, image.expired ?? [], reserved);
   reportUnsendable(context);
   restoreAnswering(context);
   if (!image.intact) context.queue.push({ type: "forgot" });

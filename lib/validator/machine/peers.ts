@@ -46,6 +46,7 @@ function neighbourOf(
     height: 0,
     asks: fullBucket(),
     ownAsks: fullBucket(),
+    discarded: new Set(),
     lookUps: 0,
   };
 }

@@ -34,6 +34,7 @@ import {
   loadOf,
   onAnnounce,
   onAnnouncedLookedUp,
+  onAnswersVerified,
   onDelivered,
   onTransactions,
 } from "@/lib/validator/machine/mempool/arrivals";
@@ -138,6 +139,8 @@ function apply(context: Context, input: NodeInput): void {
     case "unansweredFound":
       for (const height of onAnswering(context, input)) onHistory(context, { type: "damaged", height });
       return;
+    case "answersVerified":
+      return onAnswersVerified(context, input.delivery, input.valid);
     case "vouch":
       return onVouch(context, input.key, input.seat);
     case "leave":

@@ -2,7 +2,7 @@
  * P38: performs the effects of answering (machine/mempool/answering.ts). The runtime and the simulator share these
  * procedures. They call `pace` after each small piece of work, so that the runtime can handle votes in between.
  */
-import { type Bytes, fromHex } from "@/lib/base/bytes";
+import type { Bytes } from "@/lib/base/bytes";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { BlockId, Height, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -10,6 +10,7 @@ import {
   type Answer,
   type AnswerEntry,
   answerBytes,
+  answerCheck,
   answerIn,
   answerToChecked,
   answerTransaction,
@@ -99,7 +100,7 @@ const FORGERIES_MAX = 256;
 
 interface Search {
   readonly seats: ReadonlyMap<Height, Seat>;
-  readonly open: Map<Height, { readonly blockId: BlockId; readonly txIds: Set<TxId> }>;
+  readonly open: Map<Height, { readonly blockId: BlockId; readonly envelopes: number; readonly txIds: Set<TxId> }>;
   forgeries: number;
 }
 
@@ -113,7 +114,7 @@ function* findUnanswered(answerer: Answerer, { seats, tip }: Effect<"findUnanswe
     for (const block of blocks) yield* searchBlock(answerer, search, block);
     height += Math.max(1, blocks.length);
   }
-  const blocks = [...search.open].map(([height, { blockId, txIds }]) => ({ height, blockId, txIds: [...txIds] }));
+  const blocks = [...search.open].map(([height, block]) => ({ ...block, height, txIds: [...block.txIds] }));
   return { type: "unansweredFound", blocks, damaged };
 }
 
@@ -133,18 +134,18 @@ function* searchBlock(
     const answer = answerIn(tx);
     if (answer !== null) countAnswer(answerer, search, answer);
   }
-  if (search.seats.has(header.height)) search.open.set(header.height, { blockId, txIds: envelopes });
+  if (search.seats.has(header.height))
+    search.open.set(header.height, { blockId, envelopes: envelopes.size, txIds: envelopes });
 }
 
 /** Any proposer can put an answer in this seat's name into a block, so only one with a valid signature counts. */
 function countAnswer({ sets, primitives }: Answerer, search: Search, answer: Answer): void {
-  const { height, blockId, seat, entries, signature } = answer;
+  const { height, blockId, seat, entries } = answer;
   const open = search.open.get(height);
   if (open?.blockId !== blockId || search.seats.get(height) !== seat || search.forgeries >= FORGERIES_MAX) return;
   const { networkId, validators } = tableAt(sets, height);
   const key = validators[seat]?.signingKey;
   if (key === undefined || !entries.some(({ txId }) => open.txIds.has(txId))) return;
-  if (primitives.verify({ key: fromHex(key), bytes: answerBytes(networkId, answer), signature }))
-    for (const { txId } of entries) open.txIds.delete(txId);
+  if (primitives.verify(answerCheck(networkId, key, answer))) for (const { txId } of entries) open.txIds.delete(txId);
   else search.forgeries++;
 }

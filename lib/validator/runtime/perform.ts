@@ -94,6 +94,10 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
         dispatch(runtime, { type: "changeVerified", id, valid }),
       );
     }
+    case "verifyAnswers":
+      return ask(runtime, messageVerifier.verifyAll(effect.checks), (valid) =>
+        dispatch(runtime, { type: "answersVerified", delivery: effect.delivery, valid }),
+      );
     case "answerEnvelopes":
     case "findUnanswered":
       return answerEnvelopes(runtime, effect);

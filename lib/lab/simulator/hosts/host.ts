@@ -26,6 +26,7 @@ import {
 import { instantOf } from "@/lib/lab/simulator/world/clock";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { cryptoOf, identityOf, seatIn, signerOf } from "@/lib/lab/simulator/world/keys";
+import { sealingTierOf } from "@/lib/lab/simulator/world/primitives";
 import { integer, unit } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { count, type Host, type IncarnationEvent, mark, type World } from "@/lib/lab/simulator/world/world";
@@ -258,6 +259,7 @@ type Question = Extract<
       | "verifyDraw"
       | "verifyRange"
       | "verifyChange"
+      | "verifyAnswers"
       | "signSeating"
       | "historyIo"
       | "serveRange"
@@ -286,6 +288,10 @@ function ask(
     }
     case "verifyChange":
       return answer(1, { type: "changeVerified", id: effect.id, valid: effect.checks.every(verify) });
+    case "verifyAnswers": {
+      const valid = effect.checks.every(cryptoOf(sealingTierOf(world.dials)).verify);
+      return answer(1, { type: "answersVerified", delivery: effect.delivery, valid });
+    }
     case "signSeating": {
       const { bytes, purpose } = effect;
       const signature = sign(signerOf(present(host.key, "the key of a host that signs")), bytes);

@@ -1,122 +1,35 @@
-/** P38 in the state machine alone. The tests play the runtime, so envelopes and answers need no real cryptography. */
+/** P38 in the state machine alone. */
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
-import { ANSWER_HEIGHTS_MAX, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
-import { withSet } from "@/lib/protocol/chain/genesis";
-import type { Header } from "@/lib/protocol/chain/header";
-import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
-import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import {
-  changedSet,
-  changeFault,
-  changeIdOf,
-  changeIn,
-  changeTransaction,
-  type SeatChange,
-} from "@/lib/protocol/chain/seatChange";
-import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { setHashOf } from "@/lib/protocol/chain/validatorSet";
-import { genesisTip } from "@/lib/protocol/chain/validity";
-import { attested, carrying, commitment, nullified, proposal } from "@/lib/protocol/consensus/testing/testMessages";
-import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
-import { answerTransaction } from "@/lib/protocol/envelope/answer";
+import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
+import { changeFault, changeIdOf, changeIn, type SeatChange } from "@/lib/protocol/chain/seatChange";
+import { attested, carrying, nullified, proposal } from "@/lib/protocol/consensus/testing/testMessages";
 import { ownSize } from "@/lib/protocol/mempool/pool";
-import type { NodeEffect } from "@/lib/validator/machine/state/effect";
-import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
-import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
-import { idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import {
-  answerTo,
-  createTestNode,
-  effectsOf,
-  firstOf,
-  notesOf,
-  sentTo,
-  type TestNode,
-} from "@/lib/validator/machine/testing/testNode";
-import { settleAnswers } from "./answering";
-
-const SEAT = 2;
-const params = unboundedParams({ ...PRESETS.fast, sealedMax: 2 });
-/** A change is valid only if all keys are points on the curve. */
-const pointOf = (secret: number) => toHex(vrfKey(new Uint8Array(32).fill(secret)).publicKey) as PublicKey;
-const validatorOf = (i: number) => ({ signingKey: pointOf(i), vrfKey: pointOf(100 + i), name: `seat ${i}` });
-const table = withSet(createTestNode({ params }).table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
-
-const envelope = (mark: number): Transaction => ({ ...txOf(""), payload: Uint8Array.of(...ENVELOPE_TAG, mark) });
-const ENVELOPE = envelope(0);
-const FIRST = nextBlock(table, { tip: genesisTip(table), log: EMPTY_LOG }, [txOf("plain"), ENVELOPE]);
-const child = ({ tip, grown }: TestBlock, body: readonly Transaction[], header: Partial<Header> = {}): TestBlock =>
-  nextBlock(table, { tip, log: grown.log }, body, header);
-const answerOf = (seat: Seat): Transaction =>
-  answerTransaction(
-    { height: 1, blockId: FIRST.blockId, seat, entries: [{ txId: idIn(table, ENVELOPE), share: null }] },
-    new Uint8Array(64),
-  );
-
-const about = { before: present(table.setHash, "the hash of the set"), until: 200 };
-const ADDITION: SeatChange = { type: "add", ...about, seat: 4, newcomer: validatorOf(4) };
-const CHANGE = changeTransaction({
-  change: ADDITION,
-  consent: new Uint8Array(64),
-  approvals: [0, 1, 2].map((seat) => ({ seat, vouched: true, signature: new Uint8Array(64) })),
-});
-const CHANGING = { seatsAfter: setHashOf(table.networkId, changedSet(table, ADDITION, 2)) };
-
-function linked(seat: Seat | null = SEAT): TestNode {
-  const node = createTestNode({ seat, params });
-  Object.assign(node.node, { table, signingKey: seat === null ? null : pointOf(seat), holdUntilMs: null });
-  for (const other of [0, 1, 2, 3]) if (other !== seat) node.link(other);
-  return node;
-}
-
-/** Returns `effects` and all that follow from them. Every change has valid signatures, and the test makes every draw. */
-function all(node: TestNode, effects: readonly NodeEffect[]): NodeEffect[] {
-  const followed = [...effects];
-  for (const effect of followed) {
-    if (effect.type === "verifyChange")
-      followed.push(...node.dispatch({ type: "changeVerified", id: effect.id, valid: true }));
-    const input = effect.type === "prove" ? null : answerTo(effect, table, node.tables);
-    if (input !== null) followed.push(...node.dispatch(input));
-  }
-  return followed;
-}
-
-const deliver = (node: TestNode, from: Seat, ...txs: Transaction[]) =>
-  all(node, node.hear(from, { type: "transactions", txs, after: txs.map(() => "none") }));
-
-function propose(node: TestNode, block: TestBlock): NodeEffect[] {
-  const proposed = all(
-    node,
-    node.hear(PROPOSER, carrying(proposal(table, PROPOSER, block, { height: block.tip.height, round: 0 }))),
-  );
-  return [...proposed, ...deliver(node, PROPOSER, ...block.body)];
-}
-
-const decide = (node: TestNode, block: TestBlock) => [
-  ...propose(node, block),
-  ...all(node, node.hear(0, carrying({ ...block.certificate, signers: [0, 1, 3] }))),
-];
-
-const sign = (node: TestNode) =>
-  all(node, node.dispatch({ type: "envelopesAnswered", height: 1, answers: [answerOf(SEAT)] }));
-
-function draw(node: TestNode): NodeEffect[] {
-  const drawn = commitment(table, SEAT, { height: node.node.core.current.height, round: 0 });
-  return all(node, node.hear(0, { type: "commitment", commitment: drawn }));
-}
-
-const votes = (effects: readonly NodeEffect[]) => effectsOf(effects, "write").flatMap(({ vote }) => vote?.type ?? []);
-const built = (effects: readonly NodeEffect[]) =>
-  effectsOf(effects, "write").flatMap(({ batch }) => batch.candidates ?? [])[0]?.body;
-
-/** A validator at height 2 that has not signed its answer to the first block yet. */
-function owing(): TestNode {
-  const node = linked();
-  decide(node, FIRST);
-  return node;
-}
+  ADDITION,
+  all,
+  answerOf,
+  built,
+  CHANGE,
+  CHANGING,
+  child,
+  decide,
+  deliver,
+  draw,
+  ENVELOPE,
+  envelope,
+  FIRST,
+  linked,
+  owing,
+  params,
+  propose,
+  SEAT,
+  sign,
+  table,
+  votes,
+} from "@/lib/validator/machine/testing/sealingNode";
+import { idIn, PROPOSER, txOf } from "@/lib/validator/machine/testing/testChain";
+import { createTestNode, effectsOf, firstOf, notesOf, sentTo } from "@/lib/validator/machine/testing/testNode";
 
 describe("P38: a validator", () => {
   test("decrypts when the block is final, and not at its attestation or its finality vote", () => {
@@ -161,30 +74,6 @@ describe("P38: a validator", () => {
     }
     expect(repeated).toEqual([5, 9, 17, 33, 65, 129]);
     expect([node.node.answering.signed.size, node.node.pool.laneOf.size]).toEqual([0, 0]);
-  });
-
-  test("prunes no block before its answers to that block are final", () => {
-    const node = owing();
-    const second = child(FIRST, [txOf("a"), txOf("b"), txOf("c")]);
-    decide(node, second);
-    decide(node, child(second, [txOf("d"), txOf("e")]));
-    // With so small a window, the first block is old enough.
-    Object.assign(node.node, { retention: KEEP_WINDOW, table: { ...table, params: { ...params, dedupWindow: 1 } } });
-    const firstKeptMax = () => {
-      node.node.joining.pruneAtSize = 0;
-      const effects = node.dispatch({ type: "timer", timer: { type: "gather" }, lateMs: 0 });
-      return effectsOf(effects, "historyIo").flatMap(({ io }) => (io.type === "findAnchor" ? io.until - 1 : []));
-    };
-    expect(firstKeptMax()).toEqual([1]);
-    sign(node);
-    expect(firstKeptMax()).toEqual([1]);
-    settleAnswers(node.node, [...node.node.answering.signed.keys()]);
-    expect(firstKeptMax()).toEqual([2]);
-  });
-
-  test("refuses a client's transaction with the tag of an answer", () => {
-    const refused = linked().dispatch({ type: "submit", request: 1, tx: answerOf(0) });
-    expect(firstOf(refused, "answer").answer).toMatchObject({ ok: false, rejection: { code: "malformed" } });
   });
 
   test("answers a block that the search after its start did not find, once the block is backfilled", () => {
@@ -232,10 +121,9 @@ describe("P7, P38: a proposer", () => {
     expect(built(draw(node))).toEqual([answerOf(SEAT), txOf("a"), ...Array(taken).fill(envelope(1))]);
   });
 
-  test("puts an answer first, even if a faulty peer relayed it before, behind its own transactions", () => {
+  test("puts an answer first, even if a peer has forwarded it behind its own transactions", () => {
     const node = owing();
     deliver(node, 0, txOf("a"), txOf("b"), answerOf(1));
-    deliver(node, 1, answerOf(1));
     expect(built(draw(node))).toEqual([answerOf(1), txOf("a"), txOf("b")]);
   });
 
@@ -343,7 +231,7 @@ test.each([
 });
 
 test("P29: a table with `sealedMax` keeps four seats", () => {
-  const removal: SeatChange = { type: "remove", ...about, seat: 0 };
+  const removal: SeatChange = { type: "remove", before: ADDITION.before, until: ADDITION.until, seat: 0 };
   expect(changeFault(table, removal, 1)).toBe("got 3 seats, want at least 4 on a table with sealedMax");
   expect(changeFault({ ...table, params: { ...params, sealedMax: undefined } }, removal, 1)).toBeUndefined();
 });

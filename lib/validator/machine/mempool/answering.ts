@@ -7,12 +7,17 @@
  */
 import { present } from "@/lib/base/assert";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
-import type { Height, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import { resolve } from "@/lib/protocol/mempool/early";
-import { addToPool, removeFromPool } from "@/lib/protocol/mempool/pool";
+import { removeFromPool } from "@/lib/protocol/mempool/pool";
 import type { AnsweringInput } from "@/lib/validator/machine/state/answeringState";
-import { firstAnswerable, seatAt } from "@/lib/validator/machine/state/answerLanes";
+import {
+  firstAnswerable,
+  noteAnswer,
+  poolAnswer,
+  recentBlock,
+  seatAt,
+} from "@/lib/validator/machine/state/answerLanes";
 import { type Context, towardsSeats, trace } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -27,6 +32,8 @@ type Block = Pick<FinalBlock, "blockId" | "header" | "txIds" | "body">;
 const RESEND_HEIGHTS = 4;
 
 const mayAnswer = ({ table, signingKey }: NodeState): boolean => !!table.params.sealedMax && signingKey !== null;
+
+const ownKey = ({ signingKey }: NodeState): PublicKey => present(signingKey, "the key that signed an answer");
 
 /** Starts the search for answers that this validator still owes from before its start. */
 export function restoreAnswering({ node, out }: Context): void {
@@ -52,13 +59,23 @@ function markUnseen(node: NodeState, from: Height, until: Height) {
  * height, and after the node has entered the set that follows the blocks.
  */
 export function oweFinal({ node }: Context, blocks: readonly Block[]): void {
-  if (!mayAnswer(node)) return;
   const tip = present(blocks.at(-1), "a final block").header.height;
   const from = firstAnswerable(tip);
+  dropAnswersBelow(node, from);
+  if (!mayAnswer(node)) return;
   markUnseen(node, Math.max(from, node.core.tip.height + 1), tip + 1 - blocks.length);
   for (const block of blocks) if (block.header.height >= from) owe(node, block);
   // Older blocks are in the store, so a backlog costs only the memory of its IDs (P23).
   for (const [height, owed] of node.answering.owed) if (height <= tip - UNSTORED_MAX) owed.envelopes = null;
+}
+
+/** Must run before this validator builds its next block, in which these answers would no longer count. */
+function dropAnswersBelow({ answering: { recent }, pool }: NodeState, from: Height): void {
+  for (const [height, { answers }] of recent) {
+    if (height >= from) continue;
+    recent.delete(height);
+    for (const ids of answers.values()) removeFromPool(pool, ids);
+  }
 }
 
 /** Notes the envelopes of skipped or damaged blocks that the history fetcher has stored (P22). */
@@ -67,8 +84,7 @@ export function oweFetched({ node }: Context, blocks: readonly Block[]): void {
 }
 
 function owe(node: NodeState, { blockId, header, txIds: all, body }: Block): void {
-  const seat = seatAt(node, node.signingKey, header.height);
-  if (seat === null || body === null) return;
+  if (body === null) return;
   const txIds: TxId[] = [];
   const envelopes: Transaction[] = [];
   body.forEach((tx, at) => {
@@ -76,12 +92,20 @@ function owe(node: NodeState, { blockId, header, txIds: all, body }: Block): voi
     txIds.push(present(all[at], "the ID of an envelope"));
     envelopes.push(tx);
   });
-  if (txIds.length > 0) node.answering.owed.set(header.height, { blockId, seat, txIds, envelopes });
+  recentBlock(node, header.height).envelopes = txIds.length;
+  const seat = seatAt(node, node.signingKey, header.height);
+  if (seat !== null && txIds.length > 0) node.answering.owed.set(header.height, { blockId, seat, txIds, envelopes });
 }
 
 /** Forgets this validator's answers among these final transactions. */
-export function settleAnswers({ answering: { signed } }: NodeState, ids: readonly TxId[]): void {
-  if (signed.size > 0) for (const id of ids) signed.delete(id);
+export function settleAnswers(node: NodeState, ids: readonly TxId[]): void {
+  const { signed } = node.answering;
+  if (signed.size === 0) return;
+  for (const id of ids) {
+    const answer = signed.get(id);
+    if (answer !== undefined) noteAnswer(node, ownKey(node), id, answer.height);
+    signed.delete(id);
+  }
 }
 
 /** @returns the heights whose stored blocks could not be read */
@@ -89,18 +113,24 @@ export function onAnswering(context: Context, input: AnsweringInput): readonly H
   const { node } = context;
   const { answering } = node;
   if (input.type === "unansweredFound") {
-    for (const { height, blockId, txIds } of input.blocks) {
+    for (const { height, blockId, envelopes, txIds } of input.blocks) {
+      if (!answering.unseen.delete(height)) continue;
+      recentBlock(node, height).envelopes = envelopes;
       const seat = seatAt(node, node.signingKey, height);
-      if (answering.unseen.delete(height) && txIds.length > 0 && seat !== null)
-        answering.owed.set(height, { blockId, seat, txIds, envelopes: null });
+      if (txIds.length > 0 && seat !== null) answering.owed.set(height, { blockId, seat, txIds, envelopes: null });
     }
     return input.damaged;
   }
   const { height, answers } = input;
   answering.isWorking = false;
   // The height may have become too old meanwhile.
-  if (!answering.owed.delete(height)) return [];
+  const owed = answering.owed.get(height);
+  if (owed === undefined) return [];
+  answering.owed.delete(height);
   if (answers === null) return markUnseen(node, height, height + 1).map((unread) => unread.height);
+  // After a restart, the validator signs only those answers that are not final yet.
+  const block = recentBlock(node, height);
+  if (owed.txIds.length === block.envelopes) block.answersEach = answers.length;
   const ids = answers.map((tx) => {
     const id = txIdOf(node.table.networkId, tx);
     answering.signed.set(id, { height, tx, resendAt: node.core.tip.height + RESEND_HEIGHTS });
@@ -123,14 +153,13 @@ export function onAnswersLookedUp(context: Context, ids: readonly TxId[], places
   const bodies = new Map<TxId, Transaction>();
   const added: TxId[] = [];
   for (const [at, id] of ids.entries()) {
-    if (places[at] !== null) signed.delete(id);
-    const tx = signed.get(id)?.tx;
-    if (tx === undefined) continue;
-    const outcome = addToPool(node.pool, `answers ${present(node.signingKey, "the key that signed")}`, id, tx);
+    if (places[at] !== null) settleAnswers(node, [id]);
+    const answer = signed.get(id);
+    if (answer === undefined) continue;
+    const outcome = poolAnswer(node, ownKey(node), id, answer.tx, answer.height);
     if (typeof outcome === "object") continue;
     if (outcome === "added") added.push(id);
-    resolve(node.early, id);
-    bodies.set(id, tx);
+    bodies.set(id, answer.tx);
   }
   sendBodies(context, towardsSeats(context), bodies);
   if (added.length > 0) trace(context, { type: "pooled", ids: added, own: false });
@@ -159,13 +188,12 @@ function age(context: Context): void {
   const from = firstAnswerable(tip);
   for (const height of owed.keys()) if (height < from) owed.delete(height);
   for (const height of unseen) if (height < Math.max(from, node.kept.height)) unseen.delete(height);
+  // `oweFinal` may have dropped answers.
+  poolChanged(context);
   const late: TxId[] = [];
   for (const [id, answer] of signed) {
-    if (answer.height < from) {
-      signed.delete(id);
-      removeFromPool(node.pool, [id]);
-      poolChanged(context);
-    } else if (answer.resendAt <= tip) {
+    if (answer.height < from) signed.delete(id);
+    else if (answer.resendAt <= tip) {
       answer.resendAt = tip + (tip - answer.height);
       late.push(id);
     }

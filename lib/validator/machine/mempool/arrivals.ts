@@ -8,19 +8,20 @@
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
+import { isReserved } from "@/lib/protocol/chain/reserved";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { forgetAnnounced, got, want } from "@/lib/protocol/gossip/fetcher";
-import { awaitedBy, isHeld, offer, release, resolve } from "@/lib/protocol/mempool/early";
-import { addToPool, laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
+import { awaitedBy, isHeld, offer, release } from "@/lib/protocol/mempool/early";
+import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
-import { answerLaneOf } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
-import type { LookUpPurpose } from "@/lib/validator/machine/state/effect";
+import type { Delivery } from "@/lib/validator/machine/state/effect";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/state/state";
 import { mayDeliver } from "@/lib/validator/machine/state/submitters";
 import type { TxPlace } from "@/lib/validator/records/blocks";
+import { type Candidate, candidateOf, onForgedAnswer, takeAnswer } from "./peerAnswers";
 import { FORWARD_DELAY_MS, scheduleFlush } from "./spreading";
 import { isChangePooled, isNewChange } from "./submitters";
 import { poolChanged } from "./transactions";
@@ -42,7 +43,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   const ids: TxId[] = [];
   const after: (TxId | null)[] = [];
   let previous: TxId | null = null;
-  let lookUpsMax = LOOK_UPS_PER_PEER_MAX;
+  const answers: Candidate[] = [];
+  let hasReserved = false;
   for (const [i, tx] of message.txs.entries()) {
     if (transactionFault(tx, node.table.params) !== undefined) {
       const rejection = reject("oversize", "got a transaction larger than the genesis allows");
@@ -55,24 +57,53 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       node.txWants.deliveredAtMs.set(from, context.now.monotonicMs);
     if (endsRequest(node, from, id)) got(node.txWants, id);
     supplyBody(context, id, tx);
-    const answers = answerLaneOf(node, node.peers.get(from), tx);
-    // P38: a validator's answers get in even if its other transactions have used up its lookups.
-    if (answers !== null) lookUpsMax = 2 * LOOK_UPS_PER_PEER_MAX;
-    const isUnpooled = answers === null ? pooledTx(node.pool, id) === undefined : node.pool.laneOf.get(id) !== answers;
-    const isNew = isUnpooled && predecessor !== "unknown";
-    if (isNew && (isAllowed || answers !== null || isNewChange(context, from, id, tx, pendingAt))) {
+    const isNew = pooledTx(node.pool, id) === undefined && predecessor !== "unknown";
+    if (isReserved(node.table.params, tx)) {
+      const candidate = candidateOf(node, from, id, tx);
+      if (candidate !== null && isNew && answers.length < ANSWERS_PER_MESSAGE_MAX) answers.push(candidate);
+      hasReserved = true;
+    } else if (isNew && (isAllowed || isNewChange(context, from, id, tx, pendingAt))) {
       txs.push(tx);
       ids.push(id);
       after.push(predecessor === "none" ? null : predecessor === "previous" ? previous : predecessor);
     }
     previous = id;
   }
+  if (hasReserved && node.early.size > 0) {
+    releaseEarly(context);
+    poolChanged(context);
+  }
+  if (isStale(node, pendingAt)) return;
+  verifyAnswers(context, from, answers, pendingAt);
   const others = after.filter((id, i): id is TxId => id !== null && id !== ids[i - 1]);
   const asked = [...ids, ...others];
-  if (txs.length === 0 || isStale(node, pendingAt) || !mayLookUp(node, from, loadOf(asked, txs), lookUpsMax)) return;
+  if (txs.length === 0 || !mayLookUp(node, from, loadOf(asked, txs))) return;
   const tip = node.core.tip.height;
   const purpose = { type: "deliver", from, txs, after, pendingAt, tip, ...(toAll && { toAll }) } as const;
   out.push({ type: "lookUp", ids: asked, purpose });
+}
+
+/** More than a validator signs for one block. The sender repeats the rest. */
+const ANSWERS_PER_MESSAGE_MAX = 128;
+
+function verifyAnswers({ node, out }: Context, from: PeerId, answers: readonly Candidate[], pendingAt: number): void {
+  const [ids, txs, signers] = [
+    answers.map(({ id }) => id),
+    answers.map(({ tx }) => tx),
+    answers.map(({ signer }) => signer),
+  ];
+  // P38: a validator's answers get in even if its other transactions have used up its lookups.
+  if (ids.length === 0 || !mayLookUp(node, from, loadOf(ids, txs), 2 * LOOK_UPS_PER_PEER_MAX)) return;
+  const purpose = { type: "deliver", from, txs, after: [], signers, pendingAt, tip: node.core.tip.height } as const;
+  out.push({ type: "verifyAnswers", delivery: { ids, purpose }, checks: answers.map(({ check }) => check) });
+}
+
+export function onAnswersVerified(context: Context, { ids, purpose }: Delivery, valid: boolean): void {
+  const { node, out } = context;
+  if (valid) return void out.push({ type: "lookUp", ids, purpose: { ...purpose, tip: node.core.tip.height } });
+  const peer = node.peers.get(purpose.from);
+  if (peer !== undefined) peer.lookUps -= loadOf(ids, purpose.txs);
+  onForgedAnswer(context, purpose.from);
 }
 
 /** Handles the changes from peers that may not submit again, once the signatures of those changes are verified. */
@@ -104,7 +135,7 @@ function endsRequest({ txWants, pool, early }: NodeState, from: PeerId, id: TxId
  */
 export function onDelivered(
   context: Context,
-  { from, txs, after, pendingAt, toAll }: Extract<LookUpPurpose, { type: "deliver" }>,
+  { from, txs, after, pendingAt, toAll, signers }: Delivery["purpose"],
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): void {
@@ -119,18 +150,15 @@ export function onDelivered(
   const isAllowed = mayDeliver(node, node.peers.get(from));
   for (const [i, tx] of txs.entries()) {
     const id = ids[i] as TxId;
+    const signer = signers?.[i];
+    if (signer !== undefined && !isTooOld && takeAnswer(node, signer, id, tx, final.has(id))) added.push(id);
     if (final.has(id)) continue;
     // While the store was being queried, a proposal that contains this transaction may have arrived.
     if (node.txWants.wants.get(id)?.needed && got(node.txWants, id)) supplyBody(context, id, tx);
-    if (isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
-    const answers = answerLaneOf(node, node.peers.get(from), tx);
-    if (answers !== null) {
-      if (addToPool(node.pool, answers, id, tx) === "added") added.push(id);
-      if (node.pool.laneOf.has(id)) resolve(node.early, id);
-      continue;
-    }
+    if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
     const predecessor = after[i] ?? null;
-    const isPending = predecessor !== null && !final.has(predecessor);
+    const isPending =
+      predecessor !== null && !final.has(predecessor) && !node.peers.get(from)?.discarded.has(predecessor);
     const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: isPending ? predecessor : null });
     isFull ||= outcome === "full";
     if (outcome === "added") added.push(id);
@@ -173,8 +201,10 @@ export function onAnnounce({ node, out }: Context, from: PeerId, ids: readonly T
     const awaited = node.table.params.dedupWindow === undefined ? null : awaitedBy(node.early, from, id);
     return awaited !== null && !announced.has(awaited) && !isHeld(node.early, from, awaited);
   };
+  const discarded = node.peers.get(from)?.discarded;
   const unknown = ids.filter(
-    (id) => pooledTx(node.pool, id) === undefined && (!isHeld(node.early, from, id) || isOrphan(id)),
+    (id) =>
+      pooledTx(node.pool, id) === undefined && !discarded?.has(id) && (!isHeld(node.early, from, id) || isOrphan(id)),
   );
   if (unknown.length > 0 && mayLookUp(node, from, loadOf(unknown)))
     out.push({ type: "lookUp", ids: unknown, purpose: { type: "announce", from } });

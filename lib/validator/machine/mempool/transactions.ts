@@ -5,11 +5,11 @@
 
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
-import { isAnswer } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
+import { submissionFault } from "@/lib/protocol/chain/reserved";
+import { encodedTxBytes, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { bodyIn } from "@/lib/protocol/gossip/assembly";
 import { confirm, isOwn, ownSize, pooledTx, submitToPool, withdraw } from "@/lib/protocol/mempool/pool";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
@@ -35,15 +35,12 @@ const ANSWER_BYTES_MAX = PARAM_RANGES.maxBlockBytes[1];
  */
 export const NO_REQUEST = -1;
 
-const RESERVED_TAG = reject("malformed", "got a transaction with the tag of an answer, which only validators publish");
-
 export function onSubmit(context: Context, request: RequestId, tx: Transaction, retryFrom?: number): void {
   const { node, out } = context;
   const { tip } = node.core;
   const fault =
     submitterRefusal(node) ??
-    transactionFault(tx, node.table.params) ??
-    (isAnswer(node.table.params, tx) ? RESERVED_TAG : undefined) ??
+    submissionFault(tx, node.table.params) ??
     (node.storageFull
       ? reject("storage-full", "got a transaction while the disk is almost full, want room for votes first")
       : undefined);

@@ -59,6 +59,8 @@ export function expirePending(context: Context): void {
   // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.
   for (const [id, unwritten] of pool.unwritten) pool.unwritten.set(id, { ...unwritten, before: null });
   node.early.clear();
+  // P38: the dropped answers must not count as final.
+  for (const { answers } of node.answering.recent.values()) answers.clear();
   for (const id of [...node.txWants.wants.keys()]) got(node.txWants, id);
   for (const id of ids) expired.add(id);
   for (const id of expired) if (expired.size > EXPIRED_MAX) expired.delete(id);
@@ -68,10 +70,18 @@ export function expirePending(context: Context): void {
   if (ids.length > 0) trace(context, { type: "expired", ids });
 }
 
-/** Reports the stored list again after a restart, because the node may have stopped before the first report. */
-export function restoreExpired(context: Context, stored: readonly TxId[]): void {
-  const ids = stored.filter((id) => !context.node.pool.laneOf.has(id));
-  for (const id of ids) context.node.expired.add(id);
+/**
+ * Reports the stored list again after a restart, because the node may have stopped before the first report.
+ * @param reserved what release 1.1.0 has accepted in the answers' namespace. No peer takes it any more, so it expires too.
+ */
+export function restoreExpired(context: Context, stored: readonly TxId[], reserved: readonly TxId[]): void {
+  const { node, out } = context;
+  const ids = [...stored.filter((id) => !node.pool.laneOf.has(id)), ...reserved];
+  for (const id of ids.slice(-EXPIRED_MAX)) node.expired.add(id);
+  if (reserved.length > 0) {
+    const batch = { dropFromPool: reserved, expired: [...node.expired] };
+    out.push({ type: "write", batch, vote: null, purpose: { type: "nothing" } });
+  }
   if (ids.length > 0) trace(context, { type: "expired", ids });
 }
 

@@ -1,12 +1,19 @@
-/** P38: which seat answers a block, and the mempool lane in which that validator's answers wait. */
-import { ANSWER_HEIGHTS_MAX, isAnswer } from "@/lib/protocol/chain/envelopeTags";
+/** P38: which seat answers a block, which answers the mempool takes, and how long a block stays for late validators. */
+import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
 import { seatOf } from "@/lib/protocol/chain/genesis";
-import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import type { Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { answerIn } from "@/lib/protocol/envelope/answer";
-import type { AnswerLane } from "@/lib/protocol/mempool/pool";
+import { type Answer, entriesPerAnswer } from "@/lib/protocol/envelope/answer";
+import { type Added, addToPool } from "@/lib/protocol/mempool/pool";
+import type { RecentBlock } from "./answeringState";
 import { tableAt } from "./sets";
-import type { Neighbour, NodeState } from "./state";
+import type { NodeState } from "./state";
+import { UNSTORED_MAX } from "./unstored";
+
+/** A node takes answers to blocks that are this far above its tip, because the sender may have finalized them first. */
+const AHEAD_HEIGHTS = 16;
+/** A validator may sign its answers again after a restart, and some browsers randomize signatures. */
+const COPIES_MAX = 2;
 
 /** The lowest height whose answers still count in the block after `tip`. */
 export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - ANSWER_HEIGHTS_MAX);
@@ -16,12 +23,64 @@ export const seatAt = (node: NodeState, key: PublicKey | null, height: Height): 
   key === null ? null : seatOf(tableAt(node, height), key);
 
 /**
- * The lane for a recent answer that comes from the validator that it names; otherwise null. The link proves the sender,
- * so no signature is checked, and a faulty validator can fill only its own lane.
+ * True if this validator may have voted after a block whose answers still count at the table's height `head`. It may then be
+ * one of the f + 1 honest validators on whom the block's envelopes rely, and an anchor would discard that block.
  */
-export function answerLaneOf(node: NodeState, peer: Neighbour | undefined, tx: Transaction): AnswerLane | null {
-  if (!isAnswer(node.table.params, tx) || peer === undefined || peer.key === null) return null;
-  const answer = answerIn(tx);
-  if (answer === null || answer.height < firstAnswerable(node.core.tip.height)) return null;
-  return seatAt(node, peer.key, answer.height) === answer.seat ? `answers ${peer.key}` : null;
+export function mayOweAnswers(node: NodeState, head: Height): boolean {
+  const tip = node.core.tip.height;
+  const isRecent = tip + UNSTORED_MAX >= firstAnswerable(head);
+  return !!node.table.params.sealedMax && isRecent && seatAt(node, node.signingKey, tip + 1) !== null;
+}
+
+export function recentBlock({ answering: { recent } }: NodeState, height: Height): RecentBlock {
+  const block = recent.get(height) ?? { envelopes: null, answersEach: null, answers: new Map() };
+  recent.set(height, block);
+  return block;
+}
+
+/**
+ * True if an honest validator could have a reason to send this answer. A faulty or former validator can sign anything, so
+ * only this limit bounds what it gets ordered (P23).
+ */
+export function hasRoomFor(node: NodeState, signer: PublicKey, id: TxId, { height, entries }: Answer): boolean {
+  const { params } = node.table;
+  const tip = node.core.tip.height;
+  if (height < firstAnswerable(tip) || height > tip + AHEAD_HEIGHTS) return false;
+  const block = node.answering.recent.get(height);
+  const envelopes = block?.envelopes ?? params.sealedMax ?? 0;
+  const taken = block?.answers.get(signer);
+  if (entries.length > envelopes) return false;
+  return (
+    taken === undefined || taken.has(id) || taken.size < COPIES_MAX * Math.ceil(envelopes / entriesPerAnswer(params))
+  );
+}
+
+/** Records an answer with a valid signature that is in the mempool or final. */
+export function noteAnswer(node: NodeState, signer: PublicKey, id: TxId, height: Height): void {
+  const { answers } = recentBlock(node, height);
+  answers.set(signer, (answers.get(signer) ?? new Set<TxId>()).add(id));
+}
+
+/** Adds an answer with a valid signature to the lane of its signer. */
+export function poolAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Transaction, height: Height): Added {
+  const added = addToPool(node.pool, `answers ${signer}`, id, tx);
+  if (typeof added !== "object") noteAnswer(node, signer, id, height);
+  return added;
+}
+
+/**
+ * The lowest height whose envelopes may still need the answer of a validator that is behind; infinite if there is none.
+ * That validator can answer only if its peers still have the block.
+ */
+export function firstUnresolved(node: NodeState): Height {
+  const isFinal = (id: TxId): boolean => !node.pool.laneOf.has(id);
+  let first = Number.POSITIVE_INFINITY;
+  for (const [height, { envelopes, answersEach, answers }] of node.answering.recent) {
+    if (!envelopes || answersEach === 0 || height > first || seatAt(node, node.signingKey, height) === null) continue;
+    const whole = [...answers.values()].filter(
+      (ids) => answersEach !== null && [...ids].filter(isFinal).length >= answersEach,
+    );
+    if (whole.length < tableAt(node, height).q) first = height;
+  }
+  return first;
 }

@@ -1,5 +1,5 @@
 /** P38: the state, effects and inputs of answering (mempool/answering.ts). None of them holds a secret or an early share. */
-import type { BlockId, Height, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
 export interface Answering {
@@ -9,12 +9,23 @@ export interface Answering {
   readonly signed: Map<TxId, Signed>;
   /** The heights for which this validator may owe answers, because it has not seen their blocks since its start. */
   readonly unseen: Set<Height>;
+  /** What this node knows about the blocks whose answers it takes (answerLanes.ts). */
+  readonly recent: Map<Height, RecentBlock>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
   isWorking: boolean;
   /** True if this validator's proposal waits for answers (blocks/sealed.ts). */
   isAwaited: boolean;
   /** The first height at which this validator proposes a change of the set again, and the pause after that attempt. */
   retry: { readonly from: Height; readonly pause: number } | null;
+}
+
+export interface RecentBlock {
+  /** The number of envelopes; null if this node has not seen the block since its start. */
+  envelopes: number | null;
+  /** How many answers each honest validator signs for the block; null until this validator has signed its own. */
+  answersEach: number | null;
+  /** The IDs of the answers with a valid signature, by signer. Each answer is in the mempool or final. */
+  readonly answers: Map<PublicKey, Set<TxId>>;
 }
 
 export interface Owed {
@@ -55,6 +66,8 @@ export type AnsweringInput =
       readonly blocks: readonly {
         readonly height: Height;
         readonly blockId: BlockId;
+        /** The number of envelopes, answered or not. */
+        readonly envelopes: number;
         readonly txIds: readonly TxId[];
       }[];
       readonly damaged: readonly Height[];
@@ -64,6 +77,7 @@ export const createAnswering = (): Answering => ({
   owed: new Map(),
   signed: new Map(),
   unseen: new Set(),
+  recent: new Map(),
   isWorking: false,
   isAwaited: false,
   retry: null,

@@ -55,6 +55,8 @@ export type NodeEffect =
     }
   /** Verify the signatures of the validator set change in transaction `id` (P29). */
   | { readonly type: "verifyChange"; readonly id: TxId; readonly checks: readonly SignatureCheck[] }
+  /** Verify the signatures of a peer's answers (P38), and return `delivery` with the result. */
+  | { readonly type: "verifyAnswers"; readonly delivery: Delivery; readonly checks: readonly SignatureCheck[] }
   /** Sign a seat request or an approval with this node's signing key (P31). */
   | { readonly type: "signSeating"; readonly bytes: Bytes; readonly purpose: SeatingPurpose }
   /** Send a peer stored blocks, their headers or an anchor (P22), or the finality certificate of one height (P13). */
@@ -137,6 +139,8 @@ export type LookUpPurpose =
       readonly pendingAt: number;
       /** The sender has sent the transactions to every validator (P19). */
       readonly toAll?: true;
+      /** Present if the transactions are answers: the key that has signed each of them (P38). */
+      readonly signers?: readonly PublicKey[];
       readonly tip: Height;
     }
   /** This validator's own answers to envelopes (P38). */
@@ -144,6 +148,12 @@ export type LookUpPurpose =
   | { readonly type: "announce"; readonly from: PeerId }
   | { readonly type: "block"; readonly blockId: BlockId }
   | { readonly type: "range"; readonly peer: PeerId; readonly from: Height };
+
+/** A peer's transactions on their way into the mempool, with the IDs to look up. */
+export interface Delivery {
+  readonly ids: readonly TxId[];
+  readonly purpose: Extract<LookUpPurpose, { type: "deliver" }>;
+}
 
 export type NodeInput =
   | AnsweringInput
@@ -185,6 +195,7 @@ export type NodeInput =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly seat: VouchScope }
   /** The user gives up this validator's seat permanently: to this newcomer, or for removal if `successor` is null. */
   | { readonly type: "leave"; readonly successor: PublicKey | null }
+  | { readonly type: "answersVerified"; readonly delivery: Delivery; readonly valid: boolean }
   | { readonly type: "changeVerified"; readonly id: TxId; readonly valid: boolean }
   /**
    * A peer claims to have finalized a later height, so it may be able to serve the blocks up to that height (P33). The

@@ -21,6 +21,10 @@ export interface Joining extends Anchoring {
   pruneAtSize: number;
   /** The timestamp of the tip at which the node next looks for blocks that have become old enough to prune. */
   pruneAtMs: number;
+  /** The height at which the node looks again, because envelopes have kept an old block (P38); null if they have not. */
+  pruneAtHeight: Height | null;
+  /** True once storage has been short. */
+  isShort: boolean;
 }
 
 /** Which history the node may drop. */
@@ -73,6 +77,8 @@ export const createJoining = (): Joining => ({
   toldPruned: 0,
   pruneAtSize: 0,
   pruneAtMs: 0,
+  pruneAtHeight: null,
+  isShort: false,
 });
 
 /** P34: true while the node's validator set may be a former one, whose signatures prove nothing. */

@@ -13,6 +13,7 @@ import { IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { ban } from "@/lib/protocol/sync/sync";
 import { ANCHOR_STEPS_MAX } from "@/lib/protocol/wire/limits";
 import type { Anchor } from "@/lib/protocol/wire/message";
+import { mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, seatedPeers, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { Attempt, OpenedAnchor } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -165,13 +166,13 @@ export function onAnchorVerified(context: Context, valid: boolean): void {
 }
 
 /** Restarts the log at the anchor, if the node still wants that. */
-function adopt(context: Context, attempt: Attempt, { block, certificate, grown }: OpenedAnchor): void {
+function adopt(context: Context, attempt: Attempt, { block, certificate, grown, head }: OpenedAnchor): void {
   const { node, now } = context;
   endAttempt(context, attempt, false);
   const { height, logSize } = block.header;
   const { tip } = node.core;
   if (needsEveryBlock(node) || height <= tip.height + 1 || logSize - block.txIds.length < tip.logSize) return;
-  if (logSize < (eagerFrom(context) ?? Number.POSITIVE_INFINITY)) {
+  if (logSize < (eagerFrom(context) ?? Number.POSITIVE_INFINITY) || mayOweAnswers(node, head.height)) {
     const untilMs = now.monotonicMs + 2 * node.sync.timeoutMs;
     node.joining.trial ??= { tip, anchorHeight: height, untilMs, bytes: 0, headers: 0 };
     const { trial } = node.joining;

@@ -2,7 +2,9 @@
  * P22: decides when a pruning node prunes, and how far (genesis version 3). The first block that stays
  * must be able to serve as an anchor, so the node asks the store for such a block before it prunes.
  */
+
 import { firstNeeded } from "@/lib/validator/machine/state/answeringState";
+import { firstUnresolved } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
@@ -15,26 +17,34 @@ const SLACK = 1 / 4;
 /** The node prunes each time the log has grown by this part of the window, or this part of the minimum age has passed. */
 const STEP = 1 / 16;
 
+/** If envelopes keep a block for more heights than this, the node tries again after as many, even if the log has not grown. */
+const HELD_HEIGHTS = 16;
+
 /** Runs after every input. */
 export function pumpPruning({ node, out }: Context): void {
   const { retention, kept, joining } = node;
   const { logSize, height, timestampMs } = node.core.tip;
   const window = node.table.params.dedupWindow;
   if (retention.entries === null || window === undefined) return;
-  if (logSize < joining.pruneAtSize && (retention.ageMs === 0 || timestampMs < joining.pruneAtMs)) return;
+  const isDue = logSize >= joining.pruneAtSize || height >= (joining.pruneAtHeight ?? Number.POSITIVE_INFINITY);
+  if (!isDue && (retention.ageMs === 0 || timestampMs < joining.pruneAtMs)) return;
   joining.pruneAtSize = logSize + Math.ceil(STEP * window);
   joining.pruneAtMs = timestampMs + Math.ceil(STEP * retention.ageMs);
   const logSizeMax = logSize - Math.max(retention.entries, window + Math.ceil(SLACK * window));
-  // P38: a block stays until this validator's answers to its envelopes are final.
-  const until = Math.min(height, firstNeeded(node.answering) + 1);
+  joining.pruneAtHeight = null;
   if (logSizeMax <= kept.logIndex) return;
+  // P38: a block stays until this validator's answers are final and, unless storage is short, those of a quorum.
+  const held = Math.min(firstNeeded(node.answering), joining.isShort ? height : firstUnresolved(node));
+  if (held < height - HELD_HEIGHTS) joining.pruneAtHeight = height + HELD_HEIGHTS;
+  const until = Math.min(height, held + 1);
   const timestampMaxMs = timestampMs - retention.ageMs;
   out.push({ type: "historyIo", io: { type: "findAnchor", from: kept.height, until, logSizeMax, timestampMaxMs } });
 }
 
 /** Storage is short, so the node keeps only the window until it restarts. */
 export function keepOnlyWindow({ node }: Context): void {
-  if (node.retention.entries === 0 && node.retention.ageMs === 0) return;
+  if (node.joining.isShort) return;
+  node.joining.isShort = true;
   node.retention = KEEP_WINDOW;
   node.joining.pruneAtSize = 0;
 }

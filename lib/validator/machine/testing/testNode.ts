@@ -156,6 +156,8 @@ export function answerTo(effect: NodeEffect, table: ChainConfig, tables: MemoryT
     }
     case "verifyRange":
       return { type: "rangeVerified", peer: effect.peer, from: effect.from, valid: true };
+    case "verifyAnswers":
+      return { type: "answersVerified", delivery: effect.delivery, valid: true };
     default:
       return null;
   }

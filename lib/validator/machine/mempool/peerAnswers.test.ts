@@ -1,0 +1,228 @@
+/** P38: what gets into the answers' namespace, and how long a validator keeps a block with envelopes. */
+import { describe, expect, test } from "vitest";
+import type { PeerId } from "@/lib/base/peer";
+import { ANSWER_HEIGHTS_MAX, ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
+import { withSet } from "@/lib/protocol/chain/genesis";
+import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import { isReserved } from "@/lib/protocol/chain/reserved";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { answerTransaction } from "@/lib/protocol/envelope/answer";
+import { mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
+import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
+import {
+  all,
+  answerOf,
+  child,
+  decide,
+  deliver,
+  envelope,
+  FIRST,
+  linked,
+  owing,
+  params,
+  propose,
+  SEAT,
+  sign,
+  table,
+  validatorOf,
+  votes,
+} from "@/lib/validator/machine/testing/sealingNode";
+import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import {
+  createTestNode,
+  effectsOf,
+  firstOf,
+  notesOf,
+  sentTo,
+  type TestNode,
+} from "@/lib/validator/machine/testing/testNode";
+import { writeTo } from "@/lib/validator/storage/tables";
+
+const JUNK: Transaction = { ...txOf("junk"), namespace: ANSWERS_NAMESPACE };
+const pooled = ({ node }: TestNode) =>
+  [...node.pool.lanes.values()].flatMap(({ queue }) => [...queue.values()].map(({ tx }) => tx));
+
+function answerAt(height: number, seat: Seat, mark = 0, entries = 1): Transaction {
+  const entry = { txId: idIn(table, envelope(mark)), share: null };
+  return answerTransaction(
+    { height, blockId: FIRST.blockId, seat, entries: Array(entries).fill(entry) },
+    new Uint8Array(64),
+  );
+}
+
+const GUEST = "guest" as PeerId;
+
+/** Links a peer without a seat, and returns a function that delivers its transactions. */
+function guestOf(node: TestNode, key: PublicKey | null = null) {
+  node.dispatch({ type: "peerUp", peer: GUEST, seat: null, key });
+  node.hear(GUEST, { type: "hello", sealed: node.sealed });
+  return (...txs: Transaction[]) => node.hear(GUEST, { type: "transactions", txs, after: txs.map(() => "none") });
+}
+
+describe("P38: the answers' namespace", () => {
+  test.each([JUNK, answerOf(0)])("is refused to a client, and not taken from an observer", (tx) => {
+    const node = owing();
+    const refused = node.dispatch({ type: "submit", request: 1, tx });
+    expect(firstOf(refused, "answer").answer).toMatchObject({ ok: false, rejection: { code: "malformed" } });
+    const effects = all(node, guestOf(node)(tx, txOf("a")));
+    expect([...effectsOf(effects, "verifyAnswers"), ...effectsOf(effects, "blame")]).toEqual([]);
+    expect(pooled(node)).toEqual([txOf("a")]);
+  });
+
+  test("is open on a table without sealing, and to an Ethereum chain that the genesis has put there", () => {
+    const evm = { namespace: ANSWERS_NAMESPACE } as EvmParams;
+    expect(isReserved({ ...params, sealedMax: undefined }, answerOf(0))).toBe(false);
+    expect([JUNK, answerOf(0)].map((tx) => isReserved({ ...params, evm }, tx))).toEqual([false, true]);
+  });
+
+  test("may hold anything in a valid block", () => {
+    expect(votes(propose(owing(), child(FIRST, [JUNK, answerAt(1e9, 0)])))).toEqual(["attest"]);
+  });
+
+  test.each(["before", "after"])(
+    "does not hold up a peer of release 1.1.0 whose junk arrives %s its successor",
+    (when) => {
+      const node = owing();
+      const id = idIn(table, JUNK);
+      if (when === "before") deliver(node, 0, JUNK);
+      all(node, node.hear(0, { type: "transactions", txs: [txOf("a")], after: [id] }));
+      if (when === "after") deliver(node, 0, JUNK);
+      expect(pooled(node)).toEqual([txOf("a")]);
+      expect(effectsOf(node.hear(0, { type: "announce", ids: [id] }), "lookUp")).toEqual([]);
+    },
+  );
+
+  test("loses the junk that release 1.1.0 has stored as pending, and the node reports it", () => {
+    const { tables, table: own } = createTestNode({ params });
+    writeTo(tables, { pool: [JUNK, txOf("a")].map((tx) => ({ id: idIn(own, tx), tx })) });
+    const node = createTestNode({ params, tables });
+    node.settle(node.began);
+    expect(pooled(node)).toEqual([txOf("a")]);
+    expect(notesOf(node.began, "expired")).toMatchObject([{ ids: [idIn(own, JUNK)] }]);
+    expect([[...tables.pool.keys()], tables.expired]).toEqual([[idIn(own, txOf("a"))], [idIn(own, JUNK)]]);
+  });
+});
+
+describe("P38: a peer's answer", () => {
+  /** Seat 3 had its seat at heights 1 and 2, of which only the first has an envelope. */
+  function withFormer(submitters?: readonly PublicKey[]) {
+    const node = owing();
+    decide(node, child(FIRST, []));
+    const set = { from: 3, seats: table.validators.with(3, validatorOf(4)) };
+    const next = withSet({ ...table, params: { ...params, submitters } }, set);
+    Object.assign(node.node, { table: next, sets: [{ from: 1, seats: table.validators }, set] });
+    return { node, send: guestOf(node, validatorOf(3).signingKey) };
+  }
+
+  test.each([[undefined], [[]]])("is taken from a former validator twice at most, with submitters %j", (submitters) => {
+    const { node, send } = withFormer(submitters);
+    const flood = [0, 1, 2, 3].map((mark) => answerAt(1, 3, mark));
+    all(node, send(...flood));
+    expect(pooled(node)).toEqual(flood.slice(0, 2));
+    expect(sentTo(node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 }), 0)).toMatchObject([
+      { txs: flood.slice(0, 2) },
+    ]);
+    expect(effectsOf(send(answerAt(1, 3, 4)), "verifyAnswers")).toEqual([]);
+  });
+
+  test.each([
+    ["a block without envelopes", answerAt(2, 3)],
+    ["more envelopes than its block has", answerAt(1, 3, 0, 2)],
+    ["a height after its last", answerAt(3, 3)],
+    ["another seat", answerAt(1, 0)],
+    ["height 0", answerAt(0, 3)],
+  ])("of a former validator is not even verified if it names %s", (_, tx) => {
+    const { node, send } = withFormer();
+    expect(effectsOf(all(node, send(tx)), "verifyAnswers")).toEqual([]);
+    expect(pooled(node)).toEqual([]);
+  });
+
+  test("with a forged signature is dropped, and uses up nothing of its seat's limit", () => {
+    const { node, send } = withFormer();
+    const refuse = (effects: readonly NodeEffect[]) =>
+      node.dispatch({ type: "answersVerified", delivery: firstOf(effects, "verifyAnswers").delivery, valid: false });
+    expect(effectsOf(refuse(send(answerAt(1, 3))), "blame")).toHaveLength(1);
+    const txs = [answerAt(1, 0, 1), answerAt(1, 0, 2)];
+    // A validator of release 1.1.0 forwards the forgeries of observers.
+    expect(effectsOf(refuse(node.hear(0, { type: "transactions", txs, after: ["none", "none"] })), "blame")).toEqual(
+      [],
+    );
+    deliver(node, 0, answerOf(0));
+    expect(pooled(node)).toEqual([answerOf(0)]);
+    expect([...node.node.peers.values()].map(({ lookUps }) => lookUps)).toEqual([0, 0, 0, 0]);
+  });
+
+  test("is taken up to 16 heights early, and dropped when it no longer counts", () => {
+    const node = owing();
+    deliver(node, 0, answerOf(0), answerAt(17, 0), answerAt(18, 0));
+    expect(pooled(node)).toEqual([answerOf(0), answerAt(17, 0)]);
+    for (let block = child(FIRST, []); block.tip.height <= 1 + ANSWER_HEIGHTS_MAX; block = child(block, []))
+      decide(node, block);
+    expect(pooled(node)).toEqual([answerAt(17, 0)]);
+  });
+});
+
+describe("P22, P38: a validator", () => {
+  /** A validator that prunes, with so small a window that the first block is old enough. */
+  function pruning() {
+    const node = owing();
+    let block = FIRST;
+    const asked: number[] = [];
+    const note = (effects: readonly NodeEffect[]) =>
+      asked.push(
+        ...effectsOf(effects, "historyIo").flatMap(({ io }) => (io.type === "findAnchor" ? io.until - 1 : [])),
+      );
+    const grow = (...body: Transaction[]) => {
+      block = child(block, body);
+      const txs = {
+        type: "transactions",
+        txs: body,
+        after: body.map(() => "none" as const),
+        pendingAt: node.node.log.range.size,
+      } as const;
+      note([...all(node, node.hear(0, txs)), ...decide(node, block)]);
+    };
+    grow(txOf("a"), txOf("b"), txOf("c"), txOf("d"));
+    Object.assign(node.node, { retention: KEEP_WINDOW, table: { ...table, params: { ...params, dedupWindow: 1 } } });
+    return { node, grow, note, firstKeptMax: () => asked.at(-1) };
+  }
+
+  test.each([
+    ["its own answer", [0, 1, 3], SEAT],
+    ["the answers of a quorum", [SEAT, 0], 1],
+  ])("keeps a block for %s", (_, early, last) => {
+    const { node, grow, firstKeptMax } = pruning();
+    sign(node);
+    grow(...early.map(answerOf));
+    expect(firstKeptMax()).toBe(1);
+    grow(answerOf(last));
+    expect(firstKeptMax()).toBe(3);
+  });
+
+  test("keeps a block only for its own answer once storage is short", () => {
+    const { node, grow, note, firstKeptMax } = pruning();
+    sign(node);
+    grow(answerOf(SEAT));
+    expect(firstKeptMax()).toBe(1);
+    note(node.dispatch({ type: "storageFull", full: false, prune: true }));
+    expect(firstKeptMax()).toBe(2);
+  });
+
+  test("prunes an unanswered block after 256 heights, although the log has not grown", () => {
+    const { node, grow, firstKeptMax } = pruning();
+    sign(node);
+    while (node.node.core.tip.height < 32) grow();
+    grow(answerOf(SEAT));
+    while (node.node.core.tip.height < ANSWER_HEIGHTS_MAX) grow();
+    expect(firstKeptMax()).toBe(1);
+    for (let i = 0; i < 16; i++) grow();
+    expect(firstKeptMax()).toBeGreaterThan(ANSWER_HEIGHTS_MAX - 1);
+  });
+
+  test("prefers sync to an anchor only while its own blocks may need answers", () => {
+    expect([260, 261].map((head) => mayOweAnswers(owing().node, head))).toEqual([true, false]);
+    expect(mayOweAnswers(linked(null).node, 2)).toBe(false);
+  });
+});
