@@ -2,6 +2,8 @@
 import { edit, type Mutant } from "./mutant";
 
 const ANSWERING = "validator/machine/mempool/answering";
+const LANES = "validator/machine/state/answerLanes";
+const SEALED = "validator/machine/blocks/sealed";
 
 const BUGS: readonly Mutant[] = [
   {
@@ -45,7 +47,91 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: a change is attested without answering",
-    edits: [edit("validator/machine/blocks/sealed", "return hasAnswered(answering, txIds);", "return true;")],
+    edits: [edit(SEALED, "return hasAnswered(answering, txIds);", "return true;")],
+  },
+  {
+    name: "envelope: a change is not attested directly after the last answers",
+    edits: [
+      edit(
+        SEALED,
+        "return hasAnswered(answering, txIds);",
+        "return hasAnswered(answering, txIds) && !node.lastFinal?.body.some((tx) => isAnswer(table.params, tx));",
+      ),
+    ],
+  },
+  {
+    name: "envelope: the table does not wait for overdue answers",
+    edits: [edit(SEALED, "> OVERDUE_HEIGHTS) return false;", "> OVERDUE_HEIGHTS) return true;")],
+  },
+  {
+    name: "envelope: a reader waits only 128 heights",
+    edits: [edit("protocol/envelope/opener", "at + ANSWER_HEIGHTS_MAX;", "at + ANSWER_HEIGHTS_MAX / 2;")],
+  },
+  {
+    name: "envelope: a backfilled block is not answered",
+    edits: [
+      edit(
+        ANSWERING,
+        "unseen.delete(block.header.height)) owe(node, block);",
+        "unseen.delete(block.header.height)) continue;",
+      ),
+    ],
+  },
+  {
+    name: "envelope: a block is pruned while its signed answer is not final",
+    edits: [
+      edit("validator/machine/state/answeringState", ", ...[...signed.values()].map(({ height }) => height));", ");"),
+    ],
+  },
+  {
+    name: "envelope: a block is pruned before a quorum has answered",
+    edits: [edit("validator/machine/sync/prune", "joining.isShort ? height : firstUnresolved(node)", "height")],
+  },
+  {
+    name: "envelope: an anchor discards a block that needs an answer",
+    edits: [edit("validator/machine/sync/join", " || mayOweAnswers(node, head.height)", "")],
+  },
+  {
+    name: "envelope: a final answer is sent again after the window",
+    edits: [edit("validator/machine/sync/finalize", "  settleAnswers(node, ids);\n", "")],
+  },
+  {
+    name: "envelope: a former validator's answers need no signature",
+    edits: [
+      edit(
+        "validator/machine/mempool/arrivals",
+        "  if (valid) return void",
+        "  if (valid || node.peers.get(purpose.from)?.seat === null) return void",
+      ),
+    ],
+  },
+  {
+    name: "envelope: a former validator's answers have no limit",
+    edits: [
+      edit(
+        LANES,
+        "  if (entries.length > envelopes) return false;\n",
+        "  if (seatOf(node.table, signer) === null) return true;\n  if (entries.length > envelopes) return false;\n",
+      ),
+    ],
+  },
+  {
+    name: "envelope: answers to future blocks are taken",
+    edits: [edit(LANES, " || height > tip + AHEAD_HEIGHTS", "")],
+  },
+  {
+    name: "envelope: a client writes into the answers' namespace",
+    edits: [edit("protocol/chain/reserved", "(isReserved(params, tx) ? RESERVED", "(isAnswer(params, tx) ? RESERVED")],
+  },
+  {
+    name: "envelope: an observer gossips into the answers' namespace",
+    edits: [
+      edit(
+        "validator/machine/mempool/arrivals",
+        "if (isReserved(node.table.params, tx)) {",
+        "if (isReserved(node.table.params, tx) && tx.payload[0] === 0xff) {",
+      ),
+    ],
   },
 ];
 

@@ -32,6 +32,15 @@ test("P38: if 256 heights could pass before the answers, the table waits and the
   expect(readWhole(world).flatMap(({ openings }) => openings.flatMap((each) => each?.state ?? []))).toEqual(["opened"]);
 });
 
+test.each([
+  [8, "a validator pruned a block whose envelopes it had answered"],
+  [26, "a validator was more than 128 heights late with an answer"],
+] as const)("P38: the run with seed %i combines envelopes with other mechanisms, and %s", (seed, mark) => {
+  const { violation, marks } = run(seed, envelopesOf(seed));
+  expect(violation).toBeNull();
+  expect(marks).toHaveProperty([mark]);
+});
+
 test("a run with envelopes is repeated exactly (S12)", () => {
   const [first, second] = [run(3, envelopesOf(3, 4)), run(3, envelopesOf(3, 4))];
   expect(first.violation).toBeNull();

@@ -92,6 +92,7 @@ const SIMPLER: readonly ((dials: Dials) => Dials)[] = [
   faultyObservers(0, 1),
   faultyObservers(1),
   envelopes({ flood: 0, isFloodProbed: false }),
+  envelopes({ hasJunk: false }),
   envelopes({ malformed: 0 }),
   envelopes({ lies: 0 }),
   envelopes({ crashAtAnswer: 0 }),

@@ -74,8 +74,11 @@ export function answersInPlaceOf(world: World, host: Host, answer: UnsignedAnswe
   const { envelopes } = world.dials;
   if (envelopes === undefined || !host.liar || isTwin(world, host)) return [answer];
   const random = streamOf(world, `false answers ${host.index}`);
-  const kind = pick(random, FALSE_ANSWERS);
-  if (!chance(random, envelopes.lies) || !injectFault(world, kind, `${random.purpose}#${random.counter}`))
+  const kind = envelopes.late ? "withheld answer" : pick(random, FALSE_ANSWERS);
+  if (
+    !chance(random, envelopes.late ? 1 : envelopes.lies) ||
+    !injectFault(world, kind, `${random.purpose}#${random.counter}`)
+  )
     return [answer];
   const unfit = { ...answer, entries: answer.entries.map(({ txId }) => ({ txId, share: null })) };
   switch (kind) {

@@ -5,6 +5,7 @@ import { chance, integer, pick, type Random, randomStream } from "@/lib/lab/simu
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import type { Host, World } from "@/lib/lab/simulator/world/world";
 import { injectFault } from "./draws";
+import { scheduleJunk } from "./envelopeJunk";
 import { malformed, noise, wellFormed } from "./envelopeMakers";
 import { MALFORMED_ENVELOPES } from "./faultNames";
 
@@ -16,8 +17,11 @@ export function scheduleEnvelopes(world: World): void {
   const { envelopes, chaosMs } = world.dials;
   if (envelopes === undefined) return;
   const random = streamOf(world, "envelope plan");
-  for (let number = 0; number < envelopes.count; number++)
-    put(world.heap, integer(random, 0, chaosMs), { type: "envelope", number });
+  const { count, late, absence } = envelopes;
+  for (let number = 0; number < count; number++)
+    put(world.heap, integer(random, 0, late === undefined ? chaosMs : chaosMs >> 3), { type: "envelope", number });
+  if (absence !== undefined) put(world.heap, absence.atMs, { type: "away", host: absence.seat, forMs: absence.forMs });
+  scheduleJunk(world, 0);
   if (envelopes.flood > 0) put(world.heap, integer(random, 0, chaosMs), { type: "flood", number: envelopes.flood });
 }
 

@@ -50,6 +50,7 @@ export function envelopeDials(seed: number, seats?: number): Dials {
       answerMs: pick(random, [1, 1, 30, 800]),
       crashAtAnswer: pick(random, [0, 0, 0.1, 0.6]),
       isFloodProbed: sealedMax === 1 && dials.seats === 4 && chance(random, 0.05),
+      hasJunk: chance(random, 0.25),
     },
   };
 }

@@ -46,6 +46,9 @@ export const FALSE_ANSWERS = [
   "answers for other seats",
 ] as const;
 
+/** What a liar sends in the answers' namespace, also after it has lost its seat (envelopeJunk.ts). */
+export const JUNK_ANSWERS = ["unsigned answer", "answer to a future block", "flood of answers"] as const;
+
 /** Every fault that the simulator injects, apart from the behaviours of liars (lib/validator/faults/catalogue.ts). */
 export const FAULT_NAMES = [
   ...OBSERVER_FAULTS,
@@ -105,6 +108,9 @@ export const FAULT_NAMES = [
   ...MALFORMED_ENVELOPES,
   ...ALTERED_COPIES,
   ...FALSE_ANSWERS,
+  ...JUNK_ANSWERS,
+  "client in the answers' namespace",
+  "late answer",
   "flood of envelopes",
   "more envelopes than sealedMax",
   "envelope in a change",

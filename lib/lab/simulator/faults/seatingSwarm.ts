@@ -8,6 +8,7 @@ import type { Dials, Weakness } from "@/lib/lab/simulator/world/dials";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
 import { AWAY_RANGE_MS, CHANGE_BYTES_MIN } from "@/lib/protocol/chain/params";
 import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
+import { mixedDials } from "./envelopeMixes";
 import { envelopeDials } from "./envelopeSwarm";
 import { historyDials } from "./historySwarm";
 import { lateRoundsOf } from "./lateRoundSwarm";
@@ -115,13 +116,15 @@ export function windowsOf(seed: number, seats?: number): Dials {
 }
 
 /**
- * The dials of a run with envelopes (envelopeSwarm.ts). In a third of the small tables the validator set changes. Some of
+ * The dials of a run with envelopes (envelopeSwarm.ts, envelopeMixes.ts). In a third of the small tables the validator set changes. Some of
  * those end with the probe, in which a newcomer must get a seat while envelopes keep coming.
  */
 export function envelopesOf(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "envelope seating");
-  const plain = envelopeDials(seed, seats);
-  if (plain.seats > SEATS_MAX || !chance(random, 1 / 3)) return plain;
+  const plain = mixedDials(seed, seats) ?? envelopeDials(seed, seats);
+  // A liar that sends junk needs a successor, to go on as a former validator.
+  const share = plain.envelopes?.hasJunk && plain.chaosMs >= 8_000 && plain.weak.length > 0 ? 1 : 1 / 3;
+  if (plain.seats > SEATS_MAX || plain.envelopes?.late || !chance(random, share)) return plain;
   const dials = withPeople(random, plain, 0);
   return chance(random, 0.1) ? { ...dials, probe: { faultyObservers: [], attackEveryMs: 0 } } : dials;
 }

@@ -1,9 +1,10 @@
 /** P38: runs the runtime's procedures for answering envelopes with a simulated host's keys and disk. */
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import { drawFault } from "@/lib/lab/simulator/faults/draws";
+import { drawFault, injectFault } from "@/lib/lab/simulator/faults/draws";
 import { answersInPlaceOf } from "@/lib/lab/simulator/faults/envelopeLies";
-import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
+import { noteSigned } from "@/lib/lab/simulator/oracle/answers";
+import { latestSet, seatAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { cryptoOf, drawerOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { primitivesOf, sealingTierOf } from "@/lib/lab/simulator/world/primitives";
@@ -33,17 +34,33 @@ export function answerEnvelopes(world: World, host: Host, effect: AnsweringEffec
   const input = runSync(performAnswering(answerer, effect));
   if (input.type !== "envelopesAnswered" || !input.answers?.length) return input;
   if (input.height <= host.startHeight) mark(world, "a validator answered after a restart");
-  if (!host.liar) return input;
-  const answers = input.answers
-    .flatMap((tx) => answersInPlaceOf(world, host, present(answerIn(tx), "an own answer")))
-    .map((answer) => answerTransaction(answer, sign(answerBytes(world.table.networkId, answer))));
+  if (world.oracle.log.anchored.has(host.index)) mark(world, "a validator answered after joining by an anchor");
+  if (world.oracle.envelopes.fetched.has(`${host.index}/${input.height}`))
+    mark(world, "a validator answered a block that it had backfilled or repaired");
+  const answers = host.liar
+    ? input.answers
+        .flatMap((tx) => answersInPlaceOf(world, host, present(answerIn(tx), "an own answer")))
+        .map((answer) => answerTransaction(answer, sign(answerBytes(world.table.networkId, answer))))
+    : input.answers;
+  const own = answers.filter((tx) => answerIn(tx)?.seat === seatAt(world, input.height, host));
+  noteSigned(world, host, input.height, own, `${host.index}/${host.incarnation}/${input.height}`);
   return { ...input, answers };
 }
 
 /** Draws how long the host needs for the effect, and whether it crashes soon. */
-export function answeringMs(world: World, host: Host, { type }: AnsweringEffect): number {
+export function answeringMs(world: World, host: Host, effect: AnsweringEffect): number {
+  const delayMs = drawDelayMs(world, host, effect);
+  const { workingUntilMs } = world.oracle.envelopes;
+  workingUntilMs.set(host.index, Math.max(workingUntilMs.get(host.index) ?? 0, world.nowMs + delayMs));
+  return delayMs;
+}
+
+function drawDelayMs(world: World, host: Host, { type }: AnsweringEffect): number {
   const { envelopes } = world.dials;
   if (envelopes === undefined || world.healed) return 1;
+  const lateMs = envelopes.late?.seats.includes(host.index) ? envelopes.late.untilMs - world.nowMs : 0;
+  if (type === "answerEnvelopes" && lateMs > 0 && injectFault(world, "late answer", `host ${host.index}`))
+    return lateMs;
   const random = streamOf(world, `answering ${host.index}`);
   const [delayMs, effects] = [integer(random, 1, envelopes.answerMs), integer(random, 0, CRASH_AFTER_MAX)];
   if (type === "answerEnvelopes" && drawFault(world, random, "crash before answering", envelopes.crashAtAnswer))

@@ -11,6 +11,7 @@ import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { held } from "@/lib/validator/storage/tables";
+import { judgeAnswers } from "./answers";
 import { judgeCertificate } from "./certificates";
 import { judgeEnvelopes } from "./envelopes";
 import { drawOf, idOfHeader, seedAfter } from "./ownCodec";
@@ -67,6 +68,7 @@ function judgeBlock(world: World, block: FinalBlock, txIds: readonly TxId[]): vo
   if (body === null) fail("S5", `height ${height} is final without its transactions`);
   judgeExtension(world, header, txIds, body);
   judgeEnvelopes(world, { header, blockId, txIds, body });
+  judgeAnswers(world, { header, blockId, txIds, body });
   if (world.dials.forgery !== undefined) oracle.archive.push(block);
   if (world.dials.window !== undefined)
     for (const [i, tx] of body.entries()) oracle.log.bodies.set(txIds[i] as TxId, tx);

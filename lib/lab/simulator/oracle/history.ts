@@ -27,6 +27,7 @@ export function judgeFetched(world: World, host: Host, blocks: readonly FinalBlo
     if (idOfHeader(block.header) !== final?.blockId) fail("S17", `${name} that is not the final one`);
     const ids = txIdsOf(world.table.networkId, block.body ?? []);
     if (ids.join() !== final.txIds.join()) fail("S17", `${name} with other transactions`);
+    if (world.dials.envelopes !== undefined) world.oracle.envelopes.fetched.add(`${host.index}/${height}`);
     const needsCertificate = block.certified || setAt(world.oracle, height + 1).from === height + 1;
     if (needsCertificate && !isCertified(world, block)) fail("S17", `${name} and relies on its invalid certificate`);
   }

@@ -5,8 +5,10 @@
 
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
+import type { ProposalBundle } from "@/lib/protocol/chain/messages";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
-import { drawOf, faultyMax } from "./ownCodec";
+import { owesAnswer } from "./answers";
+import { drawOf, faultyMax, quorumOf } from "./ownCodec";
 import { seatAt, setAt, sizeAt } from "./setBooks";
 import { judgeSet } from "./sets";
 import { fail, freshHostBook, heightBook, hostBook } from "./state";
@@ -92,18 +94,31 @@ export function judgeNullified(world: World, height: Height, round: Round): void
     );
 }
 
+/** Records a fresh proposal that changes the set of a table with sealing, and which validators owe an answer by now. */
+export function noteChange(
+  world: World,
+  { proposal: { height, round, carriedFrom }, header, txIds }: ProposalBundle,
+): void {
+  const { changes } = world.oracle.envelopes;
+  if (!world.table.params.sealedMax || carriedFrom !== null || changes.has(`${height}/${round}`)) return;
+  if (header.seatsAfter === setAt(world.oracle, height).hash) return;
+  const debtors = world.hosts.filter((host) => owesAnswer(world, host, height, txIds)).map(({ index }) => index);
+  changes.set(`${height}/${round}`, { txIds, debtors });
+}
+
 /**
- * P38: with sealing, validators attest a change of the set only after their own answers, which its proposer cannot know.
- * Such a round may therefore fail. L5 requires that the change still happens.
+ * P38: validators attest a change of the set only after their own answers, which its proposer cannot know. The round may
+ * fail if the correct validators that owed no answer are no quorum. L5 requires that the change still happens.
  */
 function mayLackAnswers(world: World, height: Height, round: Round): boolean {
-  if (!world.table.params.sealedMax) return false;
-  const { hash } = setAt(world.oracle, height);
-  return world.hosts.some(({ node }) =>
-    [...(node?.core.current.blocks.values() ?? [])].some(
-      ({ header }) => header?.height === height && header.round === round && header.seatsAfter !== hash,
-    ),
-  );
+  const change = world.oracle.envelopes.changes.get(`${height}/${round}`);
+  if (change === undefined) return false;
+  // A validator that got the previous block after the proposal has come to owe its answers only since then.
+  const owes = (host: Host) => change.debtors.includes(host.index) || owesAnswer(world, host, height, change.txIds);
+  const free = world.hosts.filter((host) => isReliedOn(world, host, height) && !owes(host));
+  if (free.length >= quorumOf(sizeAt(world, height))) return false;
+  mark(world, "a change failed because validators owed answers");
+  return true;
 }
 
 function isGood(world: World, height: Height, round: Round): boolean {

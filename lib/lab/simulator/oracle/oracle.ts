@@ -1,5 +1,5 @@
 /**
- * The oracle checks the invariants S1 – S23, L1 and L3 – L11 against what correct hosts request, send, store and
+ * The oracle checks the invariants S1 – S24, L1 and L3 – L11 against what correct hosts request, send, store and
  * finalise, using its own records. It shares no predicate (quorum, draw, validity) with the code that it checks, so a
  * mistake in that code cannot hide itself. This file holds the hooks that the simulator calls. Each kind of check has
  * its own file in this folder.
@@ -11,6 +11,7 @@ import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { StandDownReason } from "@/lib/protocol/consensus/effect";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
+import { judgePruned, markAnswered } from "./answers";
 import { type Before, judgeBehaviour, lookBefore, markForwarding } from "./behaviour";
 import { judgeBounds } from "./bounds";
 import { judgeCertificate } from "./certificates";
@@ -18,7 +19,7 @@ import { judgeDisks, judgeFinal, judgeFound } from "./chain";
 import { judgeAnswered, judgeSecrecy } from "./envelopes";
 import { judgeAccusation, judgeBlame, judgeKnowledge, judgeVigilance, noteHeard } from "./evidence";
 import { judgeLogs, judgeSkipped } from "./history";
-import { judgeDecision, judgeEntry, judgeNullified } from "./liveness";
+import { judgeDecision, judgeEntry, judgeNullified, noteChange } from "./liveness";
 import { judgeLog } from "./log";
 import { judgeAnswer, judgePool, judgePromises, judgeUnsendable } from "./pool";
 import { judgeExpired, judgeSizes, judgeStore, judgeWrite } from "./pruning";
@@ -73,6 +74,7 @@ export const observe = {
   before(world: World, host: Host, input: NodeInput): Witnessed | null {
     if (!world.oracle.judging || host.liar || host.node === null) return null;
     if (input.type === "message") noteHeard(world, host, input.message);
+    if (input.type === "envelopesAnswered") markAnswered(world, input.height);
     noteVoice(world, host, input);
     noteDecision(world, host, input);
     markStaleGossip(world, host, input);
@@ -93,7 +95,10 @@ export const observe = {
   /** Every effect of every host, before it is carried out. */
   effect(world: World, host: Host, effect: NodeEffect): void {
     if (!world.oracle.judging) return onUnjudged(world, host, effect);
-    if (effect.type === "send" && effect.message.type === "proposal") onProposalSeen(world, effect.message.bundle);
+    if (effect.type === "send" && effect.message.type === "proposal") {
+      onProposalSeen(world, effect.message.bundle);
+      noteChange(world, effect.message.bundle);
+    }
     if (effect.type === "write") noteSubmission(world, effect);
     if (host.liar) return;
     markEffect(world, host, effect);
@@ -103,6 +108,7 @@ export const observe = {
           judgeIntent(world, host, effect);
           judgeWrite(world, host, effect);
           judgeAnswered(world, host, effect.vote);
+          if (effect.batch.pruneBefore !== undefined) judgePruned(world, host, effect.batch.pruneBefore);
         }
         for (const evidence of effect.batch.evidence ?? []) judgeAccusation(world, host, evidence);
         return;

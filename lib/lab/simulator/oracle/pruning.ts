@@ -8,6 +8,8 @@ import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/worl
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { Retention } from "@/lib/validator/machine/state/joinState";
+import { judgeAnchor } from "./answers";
+import { ANSWER_HEIGHTS, hasEnvelopeTag } from "./envelopes";
 import { idOfHeader } from "./ownCodec";
 import { releasePromise } from "./pool";
 import type { Demand } from "./progress";
@@ -43,6 +45,7 @@ export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<No
     fail("S19", `host ${host.index} keeps everything, but adopts an anchor although no peer has pruned`);
   const position = logSizeAt(world, height - 1);
   log.anchored.set(host.index, { position, behind: log.ids.length - logSizeAt(world, tip) });
+  judgeAnchor(world, host, height);
   mark(world, "a host joined by an anchor");
   if (sets.some(({ from }) => from > tip + 1 && from <= height + 1))
     mark(world, "a host joined by an anchor across a set change");
@@ -127,13 +130,25 @@ export function judgeSizes(world: World): void {
     const { ageMs } = retentionOf(world, host);
     const oldMs = host.node.core.tip.timestampMs - 2 * ageMs;
     const young = [...chain.values()].reduce((sum, it) => sum + (it.timestampMs > oldMs ? it.txIds.length : 0), 0);
-    const bound = 2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped + young;
+    const bound = 2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped + young + heldFor(world, host);
     if (disk.ids.length > bound || disk.places.size > bound)
       fail("S19", `host ${index} stores ${disk.ids.length} log entries, want at most ${bound}`);
     const old = disk.blocks.slice(0, disk.kept.height - 1).filter((block) => block).length;
     if (old >= sets.length) fail("S19", `host ${index} stores ${old} blocks below its first kept height`);
   }
 }
+
+/** P38: the log entries from the oldest block whose envelopes the host may still keep, for itself or a late validator. */
+function heldFor(world: World, host: Host): number {
+  const tip = host.node?.core.tip.height ?? 0;
+  const first = world.oracle.envelopes.blocks
+    .slice(Math.max(0, tip - HELD_HEIGHTS), tip)
+    .find(({ header, body }) => body.some(hasEnvelopeTag) && seatAt(world, header.height, host) >= 0);
+  return first === undefined ? 0 : logSizeAt(world, tip) - logSizeAt(world, first.header.height - 1);
+}
+
+/** The heights in which answers count, and those until the host next tries to prune. */
+const HELD_HEIGHTS = ANSWER_HEIGHTS + 16;
 
 /** S20: a correct host reports own transactions as expired, so they need not become final. */
 export function judgeExpired(world: World, host: Host, ids: readonly TxId[]): void {

@@ -31,13 +31,13 @@ const PARTIAL_READERS = 2;
 /** A partial reader gets an answer up to this many heights late. */
 const LATE_HEIGHTS = 6;
 
-const VOID_MARKS: Readonly<Record<Extract<Opening, { state: "void" }>["reason"], Mark | null>> = {
+const VOID_MARKS: Readonly<Record<Extract<Opening, { state: "void" }>["reason"], Mark>> = {
   malformed: "an envelope was void: malformed",
   "bad-signature": "an envelope was void: bad signature",
   "former-set": "an envelope was void: former set",
   inconsistent: "an envelope was void: inconsistent",
   "too-few-shares": "an envelope was void: too few shares",
-  unanswered: null,
+  unanswered: "an envelope was void after 256 heights",
 };
 
 /** Yields L9 for a reader of the whole log, and then checks S23. */
@@ -147,15 +147,16 @@ export function judgeOpenings(world: World, { block, openings }: OpenedBlock, re
       fail("S23", `${where} opened, want ${payload === null ? "void" : "another payload"}`);
     if (opening.state === "void" && payload !== null && isTolerable(world, height)) {
       if (opening.reason !== "unanswered") fail("S23", `${where} void (${opening.reason}), want it opened`);
-      if (reader === "whole" && height + ANSWER_HEIGHTS > (world.oracle.healedAt?.height ?? 0) + BOUND.blocks)
-        fail("L9", `${where} unanswered, although the network had healed`);
+      if (reader === "whole") fail("L9", `${where} unanswered, want it opened`);
     }
-    if (reader === "whole") note(world, opening);
+    if (reader === "whole") note(world, height, opening);
   }
 }
 
-function note(world: World, opening: Opening): void {
+function note(world: World, height: Height, opening: Opening): void {
   count(world, `envelopes ${opening.state}`);
-  const reached = opening.state === "void" ? VOID_MARKS[opening.reason] : "an envelope was opened";
-  if (reached !== null) mark(world, reached);
+  // A reader continues a shorter log with empty heights, which proves nothing about the validators.
+  const isInvented =
+    opening.state === "void" && opening.reason === "unanswered" && height + ANSWER_HEIGHTS > world.oracle.chain.size;
+  if (!isInvented) mark(world, opening.state === "void" ? VOID_MARKS[opening.reason] : "an envelope was opened");
 }

@@ -84,6 +84,16 @@ export interface EnvelopeBook {
   readonly secret: Map<number, { readonly id: TxId; readonly seat: Seat }>;
   /** The final blocks, from height 1. */
   readonly blocks: OpenerBlock[];
+  /** Every answer that a host has signed for its own seat (answers.ts). */
+  readonly answers: Map<TxId, { readonly key: number | null; readonly height: Height; readonly batch: string }>;
+  /** "proposer/batch" → the answers of the batch that this honest proposer has ordered. */
+  readonly ordered: Map<string, Set<TxId>>;
+  /** "host/height" of the blocks that correct hosts have backfilled or repaired. */
+  readonly fetched: Set<string>;
+  /** By host: when its latest work on answers ends. */
+  readonly workingUntilMs: Map<number, number>;
+  /** "height/round" → a fresh proposal that changes the set, and the hosts that owed an answer when it was made. */
+  readonly changes: Map<string, { readonly txIds: readonly TxId[]; readonly debtors: readonly number[] }>;
 }
 
 /** What the sender of a well-formed envelope knows. */
@@ -224,7 +234,16 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
     anchored: new Map(),
     unauthorised: new Set(),
   },
-  envelopes: { sealed: new Map(), secret: new Map(), blocks: [] },
+  envelopes: {
+    sealed: new Map(),
+    secret: new Map(),
+    blocks: [],
+    answers: new Map(),
+    ordered: new Map(),
+    workingUntilMs: new Map(),
+    changes: new Map(),
+    fetched: new Set(),
+  },
   accepted: new Map(),
   submitted: new Map(),
   waiting: 0,
@@ -276,7 +295,7 @@ export function hostBook({ hosts }: Oracle, host: number): HostBook {
   return book;
 }
 
-/** A violated invariant, by its id: S1 – S23, L1, L3 – L10, or the rule P13. */
+/** A violated invariant, by its id: S1 – S24, L1, L3 – L10, or the rule P13. */
 export class Violation extends Error {
   override readonly name = "Violation";
   readonly invariant: string;

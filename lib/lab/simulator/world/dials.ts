@@ -139,6 +139,12 @@ export interface EnvelopeDials {
   readonly crashAtAnswer: number;
   /** Whether the run checks L10 with a further flood after healing. Requires a `sealedMax` of 1. */
   readonly isFloodProbed: boolean;
+  /** Clients, observers and a liar write into the answers' namespace (envelopeJunk.ts). */
+  readonly hasJunk?: boolean;
+  /** A validator that crashes or pauses for a long time. */
+  readonly absence?: { readonly seat: Seat; readonly atMs: number; readonly forMs: number };
+  /** Validators that finish no answer before this time. Envelopes then come early, and liars withhold their answers. */
+  readonly late?: { readonly seats: readonly Seat[]; readonly untilMs: number };
 }
 
 export interface NodeDials {

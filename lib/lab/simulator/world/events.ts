@@ -2,6 +2,7 @@
 
 import { unreachable } from "@/lib/base/assert";
 import { breakLinks, clog, split } from "@/lib/lab/simulator/faults/disturbances";
+import { sendJunk } from "@/lib/lab/simulator/faults/envelopeJunk";
 import { flood, sendEnvelope } from "@/lib/lab/simulator/faults/envelopeSenders";
 import {
   crashAll,
@@ -59,6 +60,8 @@ export function happen(world: World, event: SimEvent): void {
       return sendEnvelope(world, event.number);
     case "flood":
       return flood(world, event.number);
+    case "junk":
+      return sendJunk(world, event.number);
     case "attack":
       return attack(world, event.number);
     case "restart":

@@ -1,0 +1,115 @@
+/**
+ * Checks answers (P38) against the oracle's record of what each validator has signed.
+ *
+ * S24: in the answers' namespace, an honest proposer orders only answers that their seat has signed, to recent blocks, and
+ * no more for one block than a validator can need. S19: a validator keeps a block until its own shares and the answers of
+ * a quorum are final.
+ */
+import { toHex } from "@/lib/base/bytes";
+import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
+import type { Height, TxId } from "@/lib/protocol/chain/ids";
+import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
+import type { OpenerBlock } from "@/lib/protocol/envelope/opener";
+import { ANSWER_HEIGHTS, ANSWERS, hasEnvelopeTag, isBelowAnchor, sharesOf } from "./envelopes";
+import { quorumOf } from "./ownCodec";
+import { keyAt, seatAt, sizeAt } from "./setBooks";
+import { fail } from "./state";
+
+/** A proposer may know an answer to a block that is this far above its own. */
+const AHEAD_HEIGHTS = 16;
+const OVERDUE_HEIGHTS = 128;
+/** The bytes of an answer's entry, and more than those of its other fields. */
+const BYTES = { entry: 65, rest: 200 };
+
+/** @param batch names the answers that count towards one limit */
+export function noteSigned(world: World, host: Host, height: Height, txs: readonly Transaction[], batch: string): void {
+  const { envelopes, log } = world.oracle;
+  for (const id of txIdsOf(world.table.networkId, txs)) {
+    // S8: a validator that signs an answer again after a restart is like a client that submits again.
+    if (envelopes.answers.has(id)) log.repeatable.add(id);
+    envelopes.answers.set(id, { key: host.key, height, batch });
+  }
+}
+
+/** S19: a correct host is about to adopt an anchor. */
+export function judgeAnchor(world: World, host: Host, anchor: Height): void {
+  const { oracle, table } = world;
+  const tip = host.node?.core.tip.height ?? 0;
+  const mayOwe =
+    table.params.sealedMax && seatAt(world, tip + 1, host) >= 0 && oracle.chain.size - tip < ANSWER_HEIGHTS;
+  if (mayOwe && host.node?.joining.trial === null)
+    fail("S19", `host ${host.index} may owe answers at height ${tip}, but adopts an anchor without trying to sync`);
+  // S8: the validator cannot know which of its answers are among the skipped blocks, and sends them again.
+  for (const [id, { key }] of oracle.envelopes.answers) {
+    const height = oracle.log.heights[oracle.log.newest.get(id) ?? -1] ?? 0;
+    if (key === host.key && height > tip && height < anchor) oracle.log.repeatable.add(id);
+  }
+}
+
+/** S24, for a new final block. */
+export function judgeAnswers(world: World, { header, txIds, body }: OpenerBlock): void {
+  if (world.dials.envelopes === undefined) return;
+  const { answers, ordered } = world.oracle.envelopes;
+  const proposer = keyAt(world, header.height, header.proposer) ?? 0;
+  if ((world.oracle.faulty >> proposer) & 1) return;
+  const { sealedMax = 0, maxTxBytes } = world.table.params;
+  const max = 2 * Math.ceil(sealedMax / Math.floor((maxTxBytes - BYTES.rest) / BYTES.entry));
+  for (const id of txIds.filter((_, at) => body[at]?.namespace === ANSWERS)) {
+    const where = `honest host ${proposer} orders ${id} at height ${header.height}`;
+    const { height, batch } = answers.get(id) ?? fail("S24", `${where}, which is no signed answer`);
+    if (height < header.height - ANSWER_HEIGHTS || height >= header.height + AHEAD_HEIGHTS)
+      fail("S24", `${where}, which answers height ${height}`);
+    const ids = (ordered.get(`${proposer}/${batch}`) ?? new Set<TxId>()).add(id);
+    ordered.set(`${proposer}/${batch}`, ids);
+    if (ids.size > max) fail("S24", `${where}, and so more than ${max} answers of one validator to height ${height}`);
+  }
+}
+
+/** Marks what has happened while a correct host was working on its answers to a height. */
+export function markAnswered(world: World, height: Height): void {
+  const { chain } = world.oracle;
+  if (chain.size < height + OVERDUE_HEIGHTS) return;
+  const next = world.oracle.heights.get(chain.size + 1);
+  if (chain.size > height + OVERDUE_HEIGHTS) mark(world, "a validator was more than 128 heights late with an answer");
+  else if (next?.certified.has("nullify/2"))
+    mark(world, "the table waited for a validator that was late with an answer");
+}
+
+/** S19: a correct host is about to prune the blocks below a height. */
+export function judgePruned(world: World, host: Host, firstKept: Height): void {
+  const { blocks, answers } = world.oracle.envelopes;
+  const tip = host.node?.core.tip.height ?? 0;
+  const from = Math.max(host.disk.kept.height, tip + 1 - ANSWER_HEIGHTS, 1);
+  for (const block of blocks.slice(from - 1, firstKept - 1)) {
+    const { height } = block.header;
+    if (!block.body.some(hasEnvelopeTag) || seatAt(world, height, host) < 0 || isBelowAnchor(world, host, height))
+      continue;
+    const published = blocks.slice(height).flatMap(({ body }) => body.filter(({ namespace }) => namespace === ANSWERS));
+    for (const { id, share } of sharesOf(world, host, block))
+      if (!published.some(({ payload }) => toHex(payload).includes(toHex(share))))
+        fail("S19", `host ${host.index} prunes height ${height} before its answer to envelope ${id} is final`);
+    const answered = [...answers].filter(([id, answer]) => answer.height === height && world.oracle.final.has(id));
+    const seats = new Set(answered.map(([, { key }]) => key)).size;
+    // A block whose envelopes all fail the public checks needs no answers.
+    if (answered.some(([, { key }]) => key === host.key) && seats < quorumOf(sizeAt(world, height)))
+      fail("S19", `host ${host.index} prunes height ${height}, although only ${seats} seats have answered`);
+    mark(world, "a validator pruned a block whose envelopes it had answered");
+  }
+}
+
+/**
+ * Whether a correct validator may not attest a block with these transactions that changes the set: it is working on
+ * answers, it has signed one that is neither final nor in that block, or it lacks a block that may need one.
+ */
+export function owesAnswer(world: World, host: Host, at: Height, proposed: readonly TxId[]): boolean {
+  const { final, envelopes } = world.oracle;
+  const isRecent = (height: Height): boolean => height >= at - ANSWER_HEIGHTS && seatAt(world, height, host) >= 0;
+  if ((envelopes.workingUntilMs.get(host.index) ?? -1) >= world.nowMs) return true;
+  const { from, until } = host.disk.missing ?? { from: 0, until: 0 };
+  const lacking = [...host.unreadable, ...Array.from({ length: until - from }, (_, i) => from + i)];
+  const isPending = (id: TxId): boolean => (final.get(id) ?? at) >= at && !proposed.includes(id);
+  return (
+    lacking.some(isRecent) ||
+    [...envelopes.answers].some(([id, { key, height }]) => key === host.key && isRecent(height) && isPending(id))
+  );
+}
