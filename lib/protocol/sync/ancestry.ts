@@ -25,6 +25,7 @@ export interface Ancestry {
 export interface Source {
   /** The open request: the first height of the response, and the height of the header that the node needed. */
   request: { readonly from: Height; readonly needed: Height } | null;
+  /** The peer with the earliest time goes first. A new peer starts at the present, so reconnecting gains a peer nothing. */
   askedAtMs: number;
   /** True if the peer's last response did not help, or never came. */
   hasFailed: boolean;
@@ -92,15 +93,17 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 /**
  * Returns the peer to ask now, if any. The peers take turns, and a late response makes the node ask the next peer too. A
  * faulty peer can therefore delay the node only by about a second for each response of an honest peer.
+ * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(
   { sources, lowest }: Ancestry,
   peers: readonly PeerId[],
   nowMs: number,
 ): readonly [PeerId, Source] | null {
+  for (const peer of sources.keys()) if (!peers.includes(peer)) sources.delete(peer);
   for (const peer of peers)
     if (!sources.has(peer))
-      sources.set(peer, { request: null, askedAtMs: nowMs - TIMEOUT_MS, hasFailed: false, span: RANGE_BLOCKS_MAX });
+      sources.set(peer, { request: null, askedAtMs: nowMs, hasFailed: false, span: RANGE_BLOCKS_MAX });
   const isWaiting = ({ request, askedAtMs }: Source): boolean => request !== null && nowMs - askedAtMs < TIMEOUT_MS;
   for (const source of sources.values()) source.hasFailed ||= source.request !== null && !isWaiting(source);
   const waiting = [...sources.values()].filter(

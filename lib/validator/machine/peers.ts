@@ -59,7 +59,6 @@ export function onPeerDown(context: Context, peer: PeerId): void {
   forgetHolder(node.blockWants, peer);
   dropPeer(node.sync, peer);
   forgetPeer(node.joining, peer);
-  node.ancestry?.sources.delete(peer);
   node.history.costs.delete(peer);
   node.wantsChanged = true;
   minds(node, context.now.monotonicMs);

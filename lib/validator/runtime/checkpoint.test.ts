@@ -160,6 +160,28 @@ describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
     context.expect([host(5).tables.kept.height, host(5).blamed]).toEqual([ANCHOR, []]);
   });
 
+  test("not because a former validator alone reports that it has pruned", async (context) => {
+    const { network, host, fill } = await aged(context);
+    const [former, joiner] = [host(3), host(7)];
+    fill(3, TIP);
+    let anchors = 0;
+    former.alter = (message) => {
+      if (message.type === "anchor" && message.start !== null) anchors++;
+      return message.type === "headers" ? { ...message, headers: [], prunedBelow: TIP } : message;
+    };
+    // The honest peer is slow. Its key is not in the genesis, which is the only set that the newcomer knows.
+    fill(4, TIP);
+    host(4).alter = (message) => (["hello", "level", "status"].includes(message.type) ? message : null);
+    joiner.options = { checkpoint: checkpointOf(host(0), 6) };
+    for (const at of [0, 1]) host(at).runner.stop();
+    for (const at of [3, 4, 7]) network.restart(at);
+    const { joining } = joiner.runner.node;
+    await context.expect.poll(() => joining.trial, TIMEOUT).not.toBeNull();
+    Object.assign(present(joining.trial, "the trial"), { untilMs: performance.now() });
+    await context.expect.poll(() => anchors > 1 && joining.attempt?.peer.startsWith("3/") !== true, TIMEOUT).toBe(true);
+    context.expect([joiner.runner.node.kept.height, joiner.blamed]).toEqual([1, []]);
+  });
+
   test("of no chain that lacks its checkpoint", async (context) => {
     const { network, host } = await aged(context, CHANGING, WINDOW);
     for (const at of [0, 1]) host(at).alter = (message) => (message.type === "headers" ? null : message);

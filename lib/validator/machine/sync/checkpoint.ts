@@ -60,6 +60,8 @@ export function onAncestryResponse(context: Context, peer: PeerId, response: Hea
   // Another peer may have been quicker with the needed header.
   const hasHelped = learned > 0 || (needed > ancestry.lowest.height && headers.some(({ height }) => height === needed));
   source.hasFailed = !hasHelped && (response.type === "headers" || needed === response.from);
+  // A peer that has sent a full page keeps its turn, so silent peers and peers of level 0 delay only the first page.
+  if (learned === HEADERS_MAX) source.askedAtMs = 0;
   if (response.type === "range") source.span = nextSpan(source, hasHelped, needed - response.from + 1, headers);
   if (node.joining.trial !== null) node.joining.trial.headers += learned;
   const { height, id } = node.core.tip;

@@ -15,7 +15,7 @@ import { ANCHOR_STEPS_MAX } from "@/lib/protocol/wire/limits";
 import type { Anchor } from "@/lib/protocol/wire/message";
 import { mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, seatedPeers, sendTo, trace } from "@/lib/validator/machine/state/context";
-import type { Attempt, OpenedAnchor } from "@/lib/validator/machine/state/joinState";
+import { type Attempt, isBelowCheckpoint, type OpenedAnchor } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { checkAnchor, checkSteps, judgeAnchor, setOf } from "./anchorCheck";
 import { writeFinal } from "./finalize";
@@ -108,9 +108,13 @@ function wantedFrom(context: Context): number | null {
 
 /** True if every linked validator, or more than f of them, has reported that it has pruned the next block. */
 function isPruningConfirmed(context: Context): boolean {
-  const { joining, core, table } = context.node;
+  const { joining, core, table, sync } = context.node;
+  const hasReported = (peer: PeerId): boolean => hasPruned(joining, peer, core.tip.height + 1);
+  // P34: below the checkpoint the node knows only former validators, so every peer that has passed it must agree.
+  if (isBelowCheckpoint(context.node))
+    return [...sync.heads].every(([peer, head]) => head < sync.landmark || hasReported(peer));
   const validators = seatedPeers(context);
-  const reports = validators.filter((peer) => hasPruned(joining, peer, core.tip.height + 1)).length;
+  const reports = validators.filter(hasReported).length;
   return reports === validators.length || reports > table.f;
 }
 

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import type { PeerId } from "@/lib/base/peer";
+import type { BlockId } from "@/lib/protocol/chain/ids";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { createAncestry, nextSource } from "./ancestry";
+
+const HONEST = "honest" as PeerId;
+
+test("P34: peers that reconnect do not overtake a peer that waits for its turn", () => {
+  const ancestry = createAncestry({ height: 100_000, blockId: hashOf<BlockId>("the checkpoint") });
+  const askedAtMs: number[] = [];
+  for (let step = 0; step < 25; step++) {
+    const nowMs = 100_000 + 400 * step;
+    const next = nextSource(ancestry, [`${step}` as PeerId, `${step + 1}` as PeerId, HONEST], nowMs);
+    if (next === null) continue;
+    const [peer, source] = next;
+    source.askedAtMs = nowMs;
+    if (peer === HONEST) askedAtMs.push(nowMs);
+    else source.request = { from: 1, needed: ancestry.lowest.height };
+  }
+  const waitsMs = askedAtMs.slice(1).map((atMs, i) => atMs - present(askedAtMs[i], "the request before"));
+  expect(waitsMs.length).toBeGreaterThan(4);
+  expect(Math.max(...waitsMs)).toBeLessThanOrEqual(2_000);
+  expect(ancestry.sources.size).toBe(3);
+});
