@@ -124,10 +124,7 @@ export function usePathUrl(): (path: string) => string {
 /** What links say of the table, at the time when they are made. */
 function useIdentity(): () => string | null {
   const { session } = useTab();
-  return useCallback(() => {
-    const { networkId, view } = session.store.getState();
-    return networkId === null ? null : identityOf(networkId, view);
-  }, [session]);
+  return useCallback(() => identityOf(session.store.getState()), [session]);
 }
 
 /** The same for blocks by their height. */

@@ -9,7 +9,7 @@ import { cn } from "@/components/ui/cn";
 import { rootSummary } from "@/lib/page/selectors/rootWords";
 import type { EthereumNode, EthereumPeer, EthereumState } from "@/lib/page/state/ethereum/node";
 import { useNodeState } from "@/lib/page/state/ethereum/wallet/useWallet";
-import { inviteUrl } from "@/lib/page/state/joining/invite";
+import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { Card } from "./card";
 import { BlockLink } from "./explorer/links";
@@ -121,11 +121,11 @@ const Peer = ({ peer: { name, seat, number, stateRoot, verdict } }: { readonly p
 
 function AnotherTab({ isAlone }: { readonly isAlone: boolean }) {
   const { roomCode } = useTab();
-  const networkId = useTabState((state) => state.networkId);
+  const identity = useTabState(identityOf);
   return (
     <div className="mt-auto flex flex-wrap items-center gap-x-3 gap-y-2">
       <Button asChild size="sm">
-        <a href={`${inviteUrl("", roomCode, null, "watch")}&v=ethereum#${networkId}`} target="_blank" rel="noreferrer">
+        <a href={`${inviteUrl("", roomCode, null, "watch")}&v=ethereum#${identity}`} target="_blank" rel="noreferrer">
           <ExternalLink /> Open another tab
         </a>
       </Button>

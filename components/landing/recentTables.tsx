@@ -36,10 +36,10 @@ export function RecentTables() {
         Tables in this browser
       </h2>
       <ul className="mt-2 divide-y divide-line border-line border-y">
-        {tables.map(({ code, name, networkId, seenAtMs }) => (
+        {tables.map(({ code, name, networkId, identity, seenAtMs }) => (
           <li key={code} className="flex items-center gap-3">
             <Link
-              href={`/r/${code}${networkId === null ? "" : `#${networkId}`}`}
+              href={`/r/${code}${networkId === null ? "" : `#${identity ?? networkId}`}`}
               prefetch={false}
               className="flex min-w-0 flex-1 flex-wrap items-baseline gap-x-3 py-2.5 hover:underline"
             >

@@ -44,10 +44,7 @@ export function Invitation() {
   const { roomCode, session } = useTab();
   const networkId = useTabState((state) => state.networkId);
   // The link stays as it is while it is displayed, though blocks come.
-  const identity = useMemo(
-    () => (networkId === null ? null : identityOf(networkId, session.store.getState().view)),
-    [networkId, session],
-  );
+  const identity = useMemo(() => identityOf({ ...session.store.getState(), networkId }), [networkId, session]);
   const origins = useOrigins();
   const [chosen, choose] = useState(origins?.[0] ?? window.location.origin);
   // Copied links use this page's address; the QR code may need another one for other devices.
@@ -134,10 +131,10 @@ const Reach = ({ origins, chosen, onChoose }: ReachProps) =>
 /** Opens a new tab, which is another validator with its own keys. */
 function AnotherValidator() {
   const { roomCode } = useTab();
-  const networkId = useTabState((state) => state.networkId);
+  const identity = useTabState(identityOf);
   return (
     <Button asChild>
-      <a href={inviteUrl("", roomCode, networkId, "another")} target="_blank" rel="noreferrer">
+      <a href={inviteUrl("", roomCode, identity, "another")} target="_blank" rel="noreferrer">
         <ExternalLink /> Open another validator here
       </a>
     </Button>

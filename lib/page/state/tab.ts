@@ -34,7 +34,7 @@ import { keepStorage } from "@/lib/page/state/notices/keepStorage";
 import { freshSalt, sendDraft } from "@/lib/page/state/transactions/draft";
 import { followOwn } from "@/lib/page/state/transactions/followOwn";
 import { type Accepted, createSubmissions, type Submissions } from "@/lib/page/state/transactions/submissions";
-import { readIdentity } from "@/lib/protocol/chain/checkpoint";
+import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { History } from "@/lib/trace/history";
 import type { Proof } from "@/lib/trace/proof";
 import type { TraceFile } from "@/lib/trace/traceFile";
@@ -216,7 +216,9 @@ function keepLink({ location, history }: Window, { networkId }: TabState): void 
     history.replaceState(history.state, "", `${location.pathname}${location.search}#${networkId}`);
 }
 
-function rememberInList({ roomCode, room, networkId, view }: TabState): void {
+function rememberInList({ roomCode, room, networkId, checkpoint, view }: TabState): void {
   const name = view.table?.name ?? room?.name;
-  if (name !== undefined) rememberTable(localMemory(), { code: roomCode, name, networkId, seenAtMs: Date.now() });
+  const link = networkId !== null && checkpoint !== null && { identity: identityText({ networkId, checkpoint }) };
+  if (name !== undefined)
+    rememberTable(localMemory(), { code: roomCode, name, networkId, ...link, seenAtMs: Date.now() });
 }

@@ -65,8 +65,8 @@ export interface Session {
 }
 
 export function createSession(options: SessionOptions): Session {
-  const { platform, roomCode, name, networkId } = options;
-  const store = trackSteps(createTabStore(initialState(roomCode, name, networkId)), platform.nowMs);
+  const { platform, roomCode, name, networkId, checkpoint = null } = options;
+  const store = trackSteps(createTabStore({ ...initialState(roomCode, name, networkId), checkpoint }), platform.nowMs);
   const drawn = createListeners<readonly TraceEvent[]>(sayMistake);
   const watchers = createWatchers((types) => active?.node.post({ type: "watch", types }));
   let active: ActiveSession | null = null;

@@ -5,6 +5,7 @@
 import type { Linkage } from "@/lib/network/signaling/links";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { RoomView } from "@/lib/network/signaling/signalingEvents";
+import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { BlockId, NetworkId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { emptyView } from "@/lib/trace/reduce";
@@ -33,6 +34,8 @@ export interface TabState {
   /** Whether the browser may discard this tab when it is hidden, or has: null until that matters. */
   readonly discard: "possible" | "happened" | null;
   readonly networkId: NetworkId | null;
+  /** The checkpoint in the link that opened the session (P34). */
+  readonly checkpoint: Checkpoint | null;
   /** The genesis signed by all seats (P25), from which this page's own checks start. Null in the lobby. */
   readonly record: SignedGenesis | null;
   /** Whether signaling is connected; the mesh works without it. Null before the first attempt. */
@@ -100,6 +103,7 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   clockOffMs: null,
   discard: null,
   networkId,
+  checkpoint: null,
   record: null,
   online: null,
   trouble: null,

@@ -14,8 +14,21 @@ describe("links to a table", () => {
 
   test("P34: name the last final block once the validators have changed", () => {
     const tip = { height: 140, id: "cd".repeat(32) as BlockId };
-    expect(identityOf(ID as NetworkId, { seatedFrom: 1, tip })).toBe(ID);
-    expect(identityOf(ID as NetworkId, { seatedFrom: 101, tip })).toBe(`${ID}.140.${tip.id}`);
+    const bare = { networkId: ID as NetworkId, checkpoint: null };
+    expect(identityOf({ ...bare, view: { seatedFrom: 1, tip } })).toBe(ID);
+    expect(identityOf({ ...bare, view: { seatedFrom: 101, tip } })).toBe(`${ID}.140.${tip.id}`);
+  });
+
+  test.each([
+    ["has no block", 0, 100],
+    ["knows only an earlier set change", 40, 100],
+    ["knows a later set change", 120, 120],
+  ])("P34: name no older block than the link of a tab that %s", (_, changed, named) => {
+    const at = (height: number) => ({ height, blockId: height.toString(16).padStart(64, "0") as BlockId });
+    const tip = { height: changed, id: at(changed).blockId };
+    const view = { seatedFrom: changed + 1, tip, ...(changed > 0 && { checkpoint: at(changed) }) };
+    const identity = identityOf({ networkId: ID as NetworkId, checkpoint: at(100), view });
+    expect(identity).toBe(`${ID}.${named}.${at(named).blockId}`);
   });
 
   test.each([

@@ -6,8 +6,8 @@
 import { countOf } from "@/lib/base/words";
 import { isPlace } from "@/lib/page/state/chain/tableAddress";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
-import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { View } from "@/lib/trace/view";
+import type { TabState } from "@/lib/validator/session/state";
 
 export type Invitation = "sit" | "watch" | "another";
 
@@ -17,15 +17,20 @@ export function inviteUrl(origin: string, code: string, identity: string | null,
   return `${origin}/r/${code}${query}${identity === null ? "" : `#${identity}`}`;
 }
 
-/** In genesis version 3 the checkpoint is the newest validator set change, because validators never prune that block. */
-export const identityOf = (
-  networkId: NetworkId,
-  { seatedFrom, tip, checkpoint }: Pick<View, "seatedFrom" | "tip" | "checkpoint">,
-): string =>
-  identityText({
-    networkId,
-    checkpoint: checkpoint ?? (seatedFrom > 1 ? { height: tip.height, blockId: tip.id } : null),
-  });
+/**
+ * In genesis version 3 the checkpoint is the newest validator set change, because validators never prune that block. A link
+ * never names an older block than the tab's own link did, which matters while the tab catches up. Null in the lobby.
+ */
+export function identityOf({ networkId, checkpoint: given, view }: Linked): string | null {
+  const { seatedFrom, tip } = view;
+  const own = view.checkpoint ?? (seatedFrom > 1 ? { height: tip.height, blockId: tip.id } : null);
+  const checkpoint = (given?.height ?? 0) > (own?.height ?? 0) ? given : own;
+  return networkId === null ? null : identityText({ networkId, checkpoint });
+}
+
+type Linked = Pick<TabState, "networkId" | "checkpoint"> & {
+  readonly view: Pick<View, "seatedFrom" | "tip" | "checkpoint">;
+};
 
 /**
  * Parses the query: `?watch` never takes a seat, and `?new` takes a new one. Trailing punctuation from a sentence

@@ -22,6 +22,14 @@ describe("tables of this browser", () => {
     expect(new Set(codes).size).toBe(8);
   });
 
+  test("P34: keep the checkpoint of their link, if it is of that network", () => {
+    const [kept, networkId] = [memory(), "ab".repeat(32)];
+    const linked = { ...table("00000000"), networkId, identity: `${networkId}.7.${"cd".repeat(32)}` };
+    rememberTable(kept, linked);
+    rememberTable(kept, { ...linked, code: "11111111", identity: "ef".repeat(32) });
+    expect(recentTables(kept)).toEqual([linked]);
+  });
+
   test("can be forgotten", () => {
     const kept = memory();
     rememberTable(kept, table("00000000"));

@@ -1,5 +1,6 @@
 /** The tables that this browser has visited, newest first, so that a closed tab can be found again. */
 import { isHex } from "@/lib/base/bytes";
+import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { ROOM_CODE } from "@/lib/protocol/chain/names";
 
 export interface RecentTable {
@@ -9,6 +10,8 @@ export interface RecentTable {
    * The network id of a sealed table. It is part of the link, so that the server cannot substitute another table (P25).
    */
   readonly networkId: string | null;
+  /** What the link said after `#`, if it named a checkpoint. A tab that has not caught up needs it again (P34). */
+  readonly identity?: string;
   readonly seenAtMs: number;
 }
 
@@ -46,12 +49,13 @@ function keep(memory: TableMemory | null, tables: readonly RecentTable[]): void 
 /** The stored value is untrusted: another program or version may have written it. */
 function isTable(value: unknown): value is RecentTable {
   if (typeof value !== "object" || value === null) return false;
-  const { code, name, networkId, seenAtMs } = value as Partial<Record<keyof RecentTable, unknown>>;
+  const { code, name, networkId, identity, seenAtMs } = value as Partial<Record<keyof RecentTable, unknown>>;
   return (
     typeof code === "string" &&
     ROOM_CODE.test(code) &&
     typeof name === "string" &&
     (networkId === null || (typeof networkId === "string" && isHex(networkId, 32))) &&
+    (identity === undefined || (typeof identity === "string" && readIdentity(identity)?.networkId === networkId)) &&
     typeof seenAtMs === "number"
   );
 }
