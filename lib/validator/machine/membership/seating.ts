@@ -218,7 +218,10 @@ export function onVouch(context: Context, key: PublicKey, scope: VouchScope): vo
   remember(seating.words, key, scope, 2 * ASKS_MAX);
   // A validator that gives its own seat to a newcomer hands that seat over.
   if (scope === core.seat) return onLeave(context, key);
-  if (typeof scope === "number") invite(context, key, scope);
+  if (typeof scope === "number") {
+    if (seating.leaving?.successor === key) seating.leaving = null;
+    invite(context, key, scope);
+  }
   tellStandIns(context);
   lookAtAsks(context);
 }

@@ -132,6 +132,14 @@ test("P31: a leaving validator approves only its successor, even if its user has
   expect(approvals({ type: "leave", successor: EVE.signingKey })).toEqual([true]);
 });
 
+test("P31: a vouch that gives the successor another seat ends the handover", () => {
+  const { node, approvals, look } = askedFor(1);
+  node.seating.knownSince.set(keysOf(EVE), 0);
+  for (const seat of [1, 2]) approvals({ type: "vouch", key: EVE.signingKey, seat });
+  node.seating.knownSince.set(keysOf(EVE), -3);
+  expect(look()).toEqual([]);
+});
+
 test("P31: a validator that names a second successor no longer offers its seat to the first", () => {
   const { node, approvals, look } = askedFor(1);
   node.seating.knownSince.set(keysOf(EVE), 0);
