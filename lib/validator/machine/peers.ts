@@ -46,7 +46,7 @@ function neighbourOf(
     height: 0,
     asks: fullBucket(),
     ownAsks: fullBucket(),
-    discarded: new Set(),
+    discarded: new Map(),
     lookUps: 0,
   };
 }

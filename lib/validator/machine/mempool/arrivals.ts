@@ -11,7 +11,7 @@ import { reject } from "@/lib/protocol/chain/rejection";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { forgetAnnounced, got, want } from "@/lib/protocol/gossip/fetcher";
-import { awaitedBy, isHeld, offer, release } from "@/lib/protocol/mempool/early";
+import { awaitedBy, heldAfter, isHeld, offer, release } from "@/lib/protocol/mempool/early";
 import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
@@ -21,7 +21,7 @@ import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/state/state";
 import { mayDeliver } from "@/lib/validator/machine/state/submitters";
 import type { TxPlace } from "@/lib/validator/records/blocks";
-import { type Candidate, candidateOf, onForgedAnswer, takeAnswer } from "./peerAnswers";
+import { type Candidate, candidateOf, discard, inherited, onForgedAnswer, takeAnswer } from "./peerAnswers";
 import { FORWARD_DELAY_MS, scheduleFlush } from "./spreading";
 import { isChangePooled, isNewChange } from "./submitters";
 import { poolChanged } from "./transactions";
@@ -44,7 +44,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   const after: (TxId | null)[] = [];
   let previous: TxId | null = null;
   const answers: Candidate[] = [];
-  let hasReserved = false;
+  const discarded: TxId[] = [];
   for (const [i, tx] of message.txs.entries()) {
     if (transactionFault(tx, node.table.params) !== undefined) {
       const rejection = reject("oversize", "got a transaction larger than the genesis allows");
@@ -58,21 +58,21 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     if (endsRequest(node, from, id)) got(node.txWants, id);
     supplyBody(context, id, tx);
     const isNew = pooledTx(node.pool, id) === undefined && predecessor !== "unknown";
+    const named =
+      predecessor === "previous" ? previous : predecessor === "none" || predecessor === "unknown" ? null : predecessor;
+    const awaited = inherited(node, from, named);
     if (isReserved(node.table.params, tx)) {
       const candidate = candidateOf(node, from, id, tx);
       if (candidate !== null && isNew && answers.length < ANSWERS_PER_MESSAGE_MAX) answers.push(candidate);
-      hasReserved = true;
+      if (isNew && isAllowed && discard(node, from, id, tx, awaited)) discarded.push(id);
     } else if (isNew && (isAllowed || isNewChange(context, from, id, tx, pendingAt))) {
       txs.push(tx);
       ids.push(id);
-      after.push(predecessor === "none" ? null : predecessor === "previous" ? previous : predecessor);
+      after.push(awaited);
     }
     previous = id;
   }
-  if (hasReserved && node.early.size > 0) {
-    releaseEarly(context);
-    poolChanged(context);
-  }
+  deliverSuccessors(context, from, discarded);
   if (isStale(node, pendingAt)) return;
   verifyAnswers(context, from, answers, pendingAt);
   const others = after.filter((id, i): id is TxId => id !== null && id !== ids[i - 1]);
@@ -81,6 +81,15 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   const tip = node.core.tip.height;
   const purpose = { type: "deliver", from, txs, after, pendingAt, tip, ...(toAll && { toAll }) } as const;
   out.push({ type: "lookUp", ids: asked, purpose });
+}
+
+/** Delivers the held transactions that wait for these discarded ones again, so that they inherit their predecessors. */
+function deliverSuccessors(context: Context, from: PeerId, discarded: readonly TxId[]): void {
+  const { early, log } = context.node;
+  const held = [...new Set(discarded)].flatMap((id) => heldAfter(early, from, id).map((tx) => ({ tx, id })));
+  if (held.length === 0) return;
+  const [txs, after] = [held.map(({ tx }) => tx), held.map(({ id }) => id)];
+  onTransactions(context, from, { type: "transactions", txs, after, pendingAt: log.range.size });
 }
 
 /** More than a validator signs for one block. The sender repeats the rest. */
@@ -157,14 +166,19 @@ export function onDelivered(
     if (node.txWants.wants.get(id)?.needed && got(node.txWants, id)) supplyBody(context, id, tx);
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
     const predecessor = after[i] ?? null;
-    const isPending =
-      predecessor !== null && !final.has(predecessor) && !node.peers.get(from)?.discarded.has(predecessor);
+    const isPending = predecessor !== null && !final.has(predecessor);
     const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: isPending ? predecessor : null });
     isFull ||= outcome === "full";
     if (outcome === "added") added.push(id);
   }
   // The mempool's queue (lane) for this peer is full, so do not request the peer's other announced transactions.
   if (isFull) forgetAnnounced(node.txWants, from);
+  // A predecessor may have been discarded during the lookup.
+  deliverSuccessors(
+    context,
+    from,
+    after.filter((id): id is TxId => id !== null && !!node.peers.get(from)?.discarded.has(id)),
+  );
   // If the peer has disconnected meanwhile, drop those of its transactions that could not enter the mempool yet.
   if (!node.peers.has(from)) node.early.delete(from);
   onPooled(context, from, added, toAll);
@@ -194,17 +208,16 @@ function onPooled(context: Context, from: PeerId, ids: readonly TxId[], toAll = 
 
 export function onAnnounce({ node, out }: Context, from: PeerId, ids: readonly TxId[]): void {
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
-  const announced = new Set(ids);
+  const discarded = node.peers.get(from)?.discarded;
+  const announced = new Set(ids.filter((id) => !discarded?.has(id)));
   // The predecessor of a held transaction may have expired at the peer, and will then never arrive. If the peer no
   // longer announces the predecessor, request the transaction again to learn its current predecessor.
   const isOrphan = (id: TxId): boolean => {
     const awaited = node.table.params.dedupWindow === undefined ? null : awaitedBy(node.early, from, id);
     return awaited !== null && !announced.has(awaited) && !isHeld(node.early, from, awaited);
   };
-  const discarded = node.peers.get(from)?.discarded;
-  const unknown = ids.filter(
-    (id) =>
-      pooledTx(node.pool, id) === undefined && !discarded?.has(id) && (!isHeld(node.early, from, id) || isOrphan(id)),
+  const unknown = [...announced].filter(
+    (id) => pooledTx(node.pool, id) === undefined && (!isHeld(node.early, from, id) || isOrphan(id)),
   );
   if (unknown.length > 0 && mayLookUp(node, from, loadOf(unknown)))
     out.push({ type: "lookUp", ids: unknown, purpose: { type: "announce", from } });

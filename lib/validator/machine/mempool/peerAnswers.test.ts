@@ -8,6 +8,7 @@ import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { answerTransaction } from "@/lib/protocol/envelope/answer";
+import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
@@ -81,18 +82,35 @@ describe("P38: the answers' namespace", () => {
     expect(votes(propose(owing(), child(FIRST, [JUNK, answerAt(1e9, 0)])))).toEqual(["attest"]);
   });
 
-  test.each(["before", "after"])(
-    "does not hold up a peer of release 1.1.0 whose junk arrives %s its successor",
-    (when) => {
-      const node = owing();
-      const id = idIn(table, JUNK);
-      if (when === "before") deliver(node, 0, JUNK);
-      all(node, node.hear(0, { type: "transactions", txs: [txOf("a")], after: [id] }));
-      if (when === "after") deliver(node, 0, JUNK);
-      expect(pooled(node)).toEqual([txOf("a")]);
-      expect(effectsOf(node.hear(0, { type: "announce", ids: [id] }), "lookUp")).toEqual([]);
+  test.each(["ajb", "abj", "jab", "jba", "baj", "bja"])(
+    "neither holds up nor reorders a peer of release 1.1.0, whose a, junk and b arrive as %s",
+    (order) => {
+      const [a, b] = [txOf("a"), txOf("b")];
+      const sent = (name: string): TransactionsMessage => {
+        const [tx, before] = name === "a" ? [a] : name === "j" ? [JUNK, a] : [b, JUNK];
+        return { type: "transactions", txs: [tx], after: [before === undefined ? "none" : idIn(table, before)] };
+      };
+      const [calm, racing] = [owing(), owing()];
+      for (const name of order) all(calm, calm.hear(0, sent(name)));
+      // All three arrive before the first lookup ends.
+      all(
+        racing,
+        [...order].flatMap((name) => racing.hear(0, sent(name))),
+      );
+      expect([pooled(calm), pooled(racing)]).toEqual([
+        [a, b],
+        [a, b],
+      ]);
+      expect(effectsOf(calm.hear(0, { type: "announce", ids: [idIn(table, JUNK)] }), "lookUp")).toEqual([]);
     },
   );
+
+  test("ends a cycle of discarded predecessors", () => {
+    const node = owing();
+    const id = idIn(table, JUNK);
+    all(node, node.hear(0, { type: "transactions", txs: [JUNK, txOf("a")], after: [id, id] }));
+    expect(pooled(node)).toEqual([txOf("a")]);
+  });
 
   test("loses the junk that release 1.1.0 has stored as pending, and the node reports it", () => {
     const { tables, table: own } = createTestNode({ params });

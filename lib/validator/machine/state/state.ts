@@ -194,8 +194,8 @@ export interface Neighbour {
   readonly asks: TokenBucket;
   /** The rate limiter for this peer's own seat requests. */
   readonly ownAsks: TokenBucket;
-  /** The IDs of the peer's newest transactions that no mempool takes, because of their namespace (P38). */
-  readonly discarded: Set<TxId>;
+  /** The peer's newest transactions that no mempool takes because of their namespace, each with its predecessor (P38). */
+  readonly discarded: Map<TxId, TxId | null>;
   /** The number of store lookups in progress for this peer. A large lookup counts as several lookups. */
   lookUps: number;
 }
