@@ -1,7 +1,8 @@
 /** The gateway behind the web server: real sockets, the real front, and the client's own address. */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, connect } from "node:net";
+import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { listen } from "@/lib/gateway/server/server";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
@@ -83,6 +84,16 @@ test("each client's address has limits of its own, and nobody can claim another'
   const rpc = `${at}/tables/${gateway.table.room}/rpc?key=${KEY}`;
   const withKey = await fetch(rpc, { method: "POST", headers: { "x-forwarded-for": "192.0.2.3" }, body: "{}" });
   expect(await withKey.json()).toMatchObject({ detail: expect.stringContaining("no parameter evm") });
+});
+
+test("a WebSocket handshake with an absolute URL gets one response, from the JSON-RPC endpoint", async () => {
+  const { host, port } = new URL(at);
+  const client = connect(Number(port), "127.0.0.1");
+  const target = `${at}/tables/${gateway.table.room}/rpc`;
+  client.write(`GET ${target} HTTP/1.1\r\nhost: ${host}\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n`);
+  const received = await text(client);
+  expect(received.match(/HTTP\/1\.1 \d+/g)).toEqual(["HTTP/1.1 404"]);
+  expect(received).toContain("no parameter evm");
 });
 
 test("without a gateway the web server says so, and delivers pages", async () => {

@@ -41,7 +41,7 @@ export const rpcTableIn = (url: string): string | null =>
 export const RPC_COST = 1 / 20;
 
 /** Whether the request opens a WebSocket to a JSON-RPC endpoint. */
-export const isRpcUpgrade = ({ method, url = "", headers }: IncomingMessage): boolean =>
+export const isRpcUpgrade = ({ method, headers }: IncomingMessage, url: string): boolean =>
   method === "GET" &&
   rpcTableIn(url) !== null &&
   headers.upgrade?.toLowerCase() === "websocket" &&

@@ -36,7 +36,7 @@ import { createTransfers, isMomentRead, type Transfers } from "./transfers";
  */
 class UpgradingOnlyRpc extends IncomingMessage {
   get upgrade(): boolean {
-    return this.method === "CONNECT" || isRpcUpgrade(this);
+    return this.method === "CONNECT" || isRpcUpgrade(this, originForm(this));
   }
   set upgrade(_offered: boolean) {}
 }
@@ -281,7 +281,8 @@ async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   const { gateway } = front.hub;
   socket.on("error", () => socket.destroy());
   const address = identifyClient(front, request);
-  const paid = front.gate({ url: request.url ?? "", address, contentLength: undefined });
+  request.url = originForm(request);
+  const paid = front.gate({ url: request.url, address, contentLength: undefined });
   if (!paid.ok) return refuseHandshake(socket, paid.error);
   await gateway?.start?.();
   forwardSocket(gateway?.place ?? null, address, handshake);
