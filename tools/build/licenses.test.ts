@@ -11,6 +11,7 @@ test("the page's list has the libraries of its components and workers, their cra
   const expected = ["lucide-react", "geist", "idb", "simple-peer", "readable-stream", "revm", "curve25519-dalek"];
   expect(namesIn(text)).toEqual(expect.arrayContaining(expected));
   expect(namesIn(text)).not.toContain("vitest");
+  expect(text).toContain("===== The Rust standard library");
   expect(text).toContain(readFileSync(join(ROOT, "node_modules/uplot/LICENSE"), "utf8").trim());
   expect(text).toMatch(/^===== @sqlite\.org\/sqlite-wasm \d.*Apache-2\.0.*Emscripten.*disclaims copyright/ms);
 });
@@ -19,4 +20,9 @@ test("a bundle gets only its own libraries, also one whose license is in its REA
   const text = licensesOf(["lib/base/bytes.ts", "node_modules/pg-types/index.js", "node_modules/pg-types/lib/a.js"]);
   expect(namesIn(text)).toEqual(["pg-types"]);
   expect(text).toMatch(/Copyright.*Carlson/);
+});
+
+test("a package that ships as one file brings the licenses of the packages in that file", () => {
+  const names = namesIn(licensesOf(["node_modules/tar/dist/esm/index.min.js"]));
+  expect(names).toEqual(expect.arrayContaining(["tar", "minipass", "minizlib", "yallist"]));
 });

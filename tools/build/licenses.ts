@@ -8,17 +8,25 @@ import { WASM_MODULES } from "./wasm";
 const SQLITE = "@sqlite.org/sqlite-wasm";
 /** What reaches the page without an import: the framework's runtime, the base styles, and two files of SQLite. */
 const UNIMPORTED = ["next", "@swc/helpers", "react", "react-dom", "scheduler", "tailwindcss", SQLITE];
-/** The imported file of this package is a bundle of its dependencies. */
-const PREBUNDLED = "simple-peer";
+/** The imported file of each of these packages is a bundle of its dependencies. */
+const PREBUNDLED = ["simple-peer", "tar"];
+/** The compiler links these into every WebAssembly module, and Cargo does not list them. */
+const RUST_LIBRARY = `===== The Rust standard library and its allocator, dlmalloc =====
+
+License: MIT OR Apache-2.0
+Copyright (c) The Rust Project Developers
+Copyright (c) 2014 Alex Crichton`;
 
 /** @param files the bundled files, relative to the repository's root */
 export function licensesOf(files: readonly string[]): string {
   const folders = files.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []);
   const all = new Set(folders.map((folder) => resolve(ROOT, folder)));
-  if (all.has(installed(PREBUNDLED))) for (const folder of withDependencies(installed(PREBUNDLED))) all.add(folder);
+  const prebundled = PREBUNDLED.map((name) => installed(name)).filter((folder) => all.has(folder));
+  for (const folder of prebundled.flatMap(withDependencies)) all.add(folder);
   const crates = Object.values(WASM_MODULES)
     .filter(({ folder }) => files.some((file) => resolve(ROOT, file) === join(folder, "module.json")))
     .map(({ folder }) => readText(join(folder, "LICENSES.txt")));
+  if (crates.length > 0) crates.push(RUST_LIBRARY);
   const terms = readText(join(ROOT, "LICENSE")).replace(/^.*?(?=Permission)/s, "");
   const mit = `===== The MIT license, for the entries above that only name it =====\n\n${terms}`;
   return `${[...new Set([...all].toSorted().map(entryOf)), ...crates, mit].join("\n\n")}\n`;
