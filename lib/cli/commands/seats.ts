@@ -22,7 +22,7 @@ const USAGE = helpText("seats", "ACTION --data FOLDER [options]", [
   ["--data <text>", "data folder of the running validator (required)"],
   [
     "--seat <n>",
-    "with vouch: the seat to give; the number of seats adds one; any also covers absent validators' seats (default: only a seat that is handed over)",
+    "with vouch: the seat to give. To add a seat, pass the number of seats. Pass any to also cover the seat of an absent validator (default: only a seat that is handed over)",
   ],
   ["--remove", "with hand-over: remove the seat (default if no newcomer waits)"],
   ["--dry-run", "print what vouch or hand-over would do, and do nothing"],

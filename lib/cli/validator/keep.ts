@@ -10,14 +10,14 @@ type Keep = HeadlessOptions["keep"];
 export const KEEP_OPTIONS = {
   keep: {
     type: "integer",
-    what: "prune all but this many of the newest log entries, and never the deduplication window; 0 keeps everything",
+    what: "prune all but this many of the newest log entries, and never the deduplication window; 0 keeps everything, unless --keep-for is given",
     min: 0,
     max: 1e12,
     default: 0,
   },
   "keep-for": {
     type: "text",
-    what: "prune only blocks that are older than this, such as 0s, 90m, 24h or 7d (default 24h with --keep)",
+    what: "prune, but keep every block younger than this, such as 0s, 90m, 24h or 7d (default 24h with --keep)",
     default: "",
   },
 } as const satisfies Record<string, OptionSpec>;
