@@ -1,12 +1,12 @@
 /** The methods of a wallet, which the page's provider answers with the page's account. No method asks the user first. */
 import { fromString, type Hex } from "ox/Hex";
 import { getSignPayload as messageHash } from "ox/PersonalMessage";
-import { getSignPayload as typedDataHash } from "ox/TypedData";
 import * as z from "zod/mini";
 import type { Account } from "@/lib/page/state/ethereum/account";
 import type { Signer } from "@/lib/page/state/ethereum/node";
 import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
 import { addressField, hexField, quantityField } from "./answers";
+import { typedDataHash, typedDataSchema } from "./typedData";
 
 const optional = <T>(field: z.ZodMiniType<T>) =>
   z.pipe(
@@ -32,13 +32,6 @@ const transactionSchema = z.object({
   accessList: z.optional(z.tuple([])),
 });
 
-const typedDataSchema = z.object({
-  types: z.record(z.string(), z.array(z.object({ name: z.string(), type: z.string() }))),
-  primaryType: z.string(),
-  domain: z._default(z.looseObject({ chainId: z.optional(z.coerce.number()) }), {}),
-  message: z._default(z.looseObject({}), {}),
-});
-
 const INVALID_PARAMS = -32602;
 /** EIP-1193 */
 const UNAUTHORIZED = 4100;
@@ -50,7 +43,7 @@ export function signerOf(account: Account, chainId: number): Signer {
     if (address !== undefined && address.toLowerCase() !== account.address.toLowerCase())
       throw new ProviderError(UNAUTHORIZED, `got the account ${address}, want ${account.address}`);
   }
-  function requireChain(given: bigint | number | undefined, code: number): null {
+  function requireChain(given: unknown, code: number): null {
     if (given === undefined || Number(given) === chainId) return null;
     throw new ProviderError(code, `got chainId ${given}, want ${chainId}`);
   }
@@ -74,9 +67,9 @@ export function signerOf(account: Account, chainId: number): Signer {
       async eth_signTypedData_v4(params) {
         const [address, given] = listOf(params);
         requireOwn(read(addressField, address, "address"));
-        const json = typeof given === "string" ? ofTypedData(() => JSON.parse(given, refuseRounded)) : given;
+        const json = typeof given === "string" ? ofTypedData(() => JSON.parse(given)) : given;
         const typed = read(typedDataSchema, json, "typed data");
-        requireChain(typed.domain.chainId, INVALID_PARAMS);
+        requireChain(typed.domain.chainId ?? undefined, INVALID_PARAMS);
         return account.signHash(ofTypedData(() => typedDataHash(typed)));
       },
       wallet_switchEthereumChain: async (params) => requireChain(chainIn(params), UNKNOWN_CHAIN),
@@ -91,12 +84,6 @@ function ofTypedData<T>(step: () => T): T {
   } catch (fault) {
     throw new ProviderError(INVALID_PARAMS, `invalid typed data: ${fault instanceof Error ? fault.message : fault}`);
   }
-}
-
-/** The account must not sign another amount than the one that the JSON text has. */
-function refuseRounded(name: string, value: unknown): unknown {
-  if (typeof value !== "number" || Number.isSafeInteger(value)) return value;
-  throw new Error(`${name} must be an integer below 2^53, or a string`);
 }
 
 const listOf = (params: unknown): readonly unknown[] => (Array.isArray(params) ? params : []);

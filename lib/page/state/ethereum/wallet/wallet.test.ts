@@ -217,7 +217,16 @@ test("the page's provider signs typed data for viem and ethers, and knows one ch
     provider.request({ method, params }).catch(({ code }) => code);
   const text = (changes: object) =>
     JSON.stringify({ types: { Move: fields("uint64 to") }, primaryType: "Move", message: { to: 1 }, ...changes });
-  expect(await codeOf("eth_signTypedData_v4", address, text({}))).toMatch(/^0x/);
+  const plain = await codeOf("eth_signTypedData_v4", address, text({}));
+  expect(plain).toMatch(/^0x/);
+  // The example in MetaMask's manual has a fraction in a field that no type names.
+  for (const changes of [{ message: { to: 1, attachedMoneyInEth: 4.2 } }, { domain: { chainId: null } }])
+    expect(await codeOf("eth_signTypedData_v4", address, text(changes))).toBe(plain);
+  const [byNumber, byText] = [chainId, `${chainId}`].map((id) =>
+    codeOf("eth_signTypedData_v4", address, text({ domain: { chainId: id } })),
+  );
+  expect(await byText).toBe(await byNumber);
+  const misfit = (type: string, to: unknown) => ({ types: { Move: fields(`${type} to`) }, message: { to } });
   expect(await codeOf("eth_signTypedData_v4", BOB, text({}))).toBe(4100);
   for (const changes of [
     { domain: { chainId: "0x1" } },
@@ -225,8 +234,15 @@ test("the page's provider signs typed data for viem and ethers, and knows one ch
     { message: {} },
     { message: { to: 2 ** 60 } },
     { message: { to: "-1" } },
+    { message: { to: "" } },
+    misfit("string", undefined),
+    misfit("string[]", [{ a: 1 }]),
+    misfit("bytes", "abcd"),
+    misfit("bytes4", "aabbccddee"),
+    { types: { Move: fields("uint64 to"), EIP712Domain: fields("string name") } },
   ])
-    expect(await codeOf("eth_signTypedData_v4", address, text(changes))).toBe(-32602);
+    for (const given of [text(changes), JSON.parse(text(changes))])
+      expect(await codeOf("eth_signTypedData_v4", address, given)).toBe(-32602);
   expect(await codeOf("eth_signTypedData_v4", address, "{")).toBe(-32602);
   await client.switchChain({ id: chainId });
   expect(await codeOf("wallet_switchEthereumChain", { chainId: "0x1" })).toBe(4902);
