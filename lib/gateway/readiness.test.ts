@@ -136,6 +136,7 @@ describe("a table is not ready", () => {
     const tables = [tableWith(ALL)];
     vi.spyOn(gateway.deps.tables, "all").mockReturnValue(tables);
     expect((await gateway.ask("/ready")).status).toBe(200);
+    expect((await fetch((await gateway.head("/ready")).url, { method: "OPTIONS" })).status).toBe(204);
     tables.push({ ...faulty("halted"), room: "SECOND" });
     expect(await (await gateway.ask("/ready")).json()).toMatchObject({
       status: 503,

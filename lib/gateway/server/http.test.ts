@@ -158,6 +158,13 @@ describe.each(WAYS)("the %s", (way) => {
     expect((await headersOf(`/ready?table=${gateway.table.room}`))["retry-after"]).toBe("1");
   });
 
+  test("answers OPTIONS, which is HAProxy's default check, with 503 while it is not ready", async () => {
+    const statusOf = async (path: string, headers = {}) => (await ask(path, { method: "OPTIONS", headers })).status;
+    const unready = `/ready?table=${gateway.table.room}`;
+    expect(await statusOf(unready)).toBe(503);
+    expect(await statusOf(unready, { origin: SITE })).toBe(204);
+  });
+
   test("answers HTTP/1.0 without chunks", async () => {
     const response = await exchange(headOf(`GET ${at}/head`, {}, "1.0"));
     expect(JSON.parse(response.split("\r\n\r\n")[1] ?? "")).toHaveProperty("certificate");

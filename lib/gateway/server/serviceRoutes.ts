@@ -15,10 +15,10 @@ import { type GatewayTable, refusalOf, unobservedRefusal } from "@/lib/gateway/t
 import { readyRefusal, type Tables, tableNamed } from "@/lib/gateway/tables";
 import { healthOf } from "@/lib/network/server/shared/health";
 import { toJson } from "@/lib/protocol/lightClient/json";
-import { answered, json, mount } from "./endpoint";
+import { answered, json, mount, problem } from "./endpoint";
 import { ADDRESS_RATE, KEY_FACTOR, type Limits, STREAMS_MAX, STREAMS_PER_ADDRESS_MAX } from "./limits";
 import { MEMORY_LIMITS } from "./memory";
-import { tableParam } from "./parameters";
+import { parametersIn, tableParam } from "./parameters";
 import { boundedRead } from "./responses";
 import { BATCH_BYTES_MAX, BODY_BYTES_MAX, WAIT_MS_MAX } from "./submitRoutes";
 
@@ -37,6 +37,10 @@ const LIMITS = {
   memoryBytes: MEMORY_LIMITS.bytes.total,
 };
 
+const readyParameters = z.strictObject({
+  table: tableParam.optional().openapi({ description: "Check the gateway's jobs for this table." }),
+});
+
 export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
   mount(app, {
     id: "getHealth",
@@ -47,15 +51,18 @@ export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limit
     answer: healthSchema,
     run: async () => json({ ...healthOf(tables.database), version: VERSION, tables: tables.all().length }),
   });
+  // HAProxy checks with OPTIONS unless it is given another method, and takes the usual 204 for "ready".
+  app.use("/ready", async ({ req }, next) => {
+    if (req.method !== "OPTIONS") return next();
+    const asked = parametersIn(readyParameters, {}, new URL(req.url).searchParams);
+    const refusal = asked.ok ? await readyRefusal(tables, asked.value.table) : asked.error;
+    return refusal === undefined ? next() : problem(refusal);
+  });
   mount(app, {
     id: "getReady",
     method: "get",
     path: "/ready",
-    takes: {
-      table: tableParam.optional().openapi({
-        description: "Check the gateway's jobs for this table.",
-      }),
-    },
+    takes: readyParameters.shape,
     answer: readySchema,
     what: "Readiness check. Responds with 200 if the gateway does all of its jobs, and with 503 otherwise.",
     async run({ table }) {
