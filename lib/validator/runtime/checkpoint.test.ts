@@ -82,10 +82,10 @@ describe.concurrent("P34: a node with a checkpoint", TIMEOUT, () => {
       joiner.runner.packet(peer, "sync", wireOf(network.table).encode(present(late.shift(), "an anchor")));
     };
     for (const at of [FORGER, JOINER]) network.restart(at);
-    await network.until(() => late.length > 0);
+    await context.expect.poll(() => late.length, TIMEOUT).toBeGreaterThan(0);
     Object.assign(present(joiner.runner.node.joining.attempt, "the forger's turn"), { deadlineMs: Infinity });
     answer();
-    await network.until(() => late.length > 0);
+    await context.expect.poll(() => late.length, TIMEOUT).toBeGreaterThan(0);
     await meetHonest();
     context.expect(joiner.runner.node.joining.attempt?.setFrom).not.toBe(1);
     answer();
