@@ -72,7 +72,8 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
   wantRange: (draw) => ({ type: "wantRange", from: sampleHeight(draw), count: draw(2 ** 32 - 1) }),
   range: (draw, n) => ({
     type: "range",
-    from: sampleHeight(draw),
+    // No block has height 0: an empty range from there is the encoding of a level.
+    from: Math.max(1, sampleHeight(draw)),
     blocks: Array.from({ length: draw(3) }, () => ({
       header: sampleHeader(draw),
       body: Array.from({ length: draw(3) }, () => sampleTx(draw)),
