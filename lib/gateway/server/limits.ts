@@ -110,7 +110,7 @@ export function createLimits(
       const key = holderOf({ keys }, credential);
       // A gateway without keys takes a token for one that was meant for a proxy.
       if (credential !== undefined && key === null && keys.size > 0)
-        return err(refuse("unauthorized", "unknown API key: send a key listed in the gateway's API_KEYS, or no key"));
+        return err(refuse("unauthorized", "unknown API key: send a key listed in the gateway's API_KEYS"));
       return ok({ address, key });
     },
     charge({ address, key }, cost) {
