@@ -1,4 +1,4 @@
-import { BrowserProvider, Contract, ContractFactory, Wallet } from "ethers";
+import { BrowserProvider, Contract, ContractFactory, Wallet, type WebSocketLike, WebSocketProvider } from "ethers";
 import {
   createWalletClient,
   custom,
@@ -8,7 +8,7 @@ import {
   publicActions,
   serializeTransaction,
 } from "viem";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import { createTestServer, STORE_ABI, STORE_CODE } from "./testing/testServer";
@@ -94,3 +94,31 @@ test("ethers deploys, writes, reads, finds events, and recognizes errors", async
   await expect(wallet.sendTransaction(tooMuch)).rejects.toMatchObject({ code: "INSUFFICIENT_FUNDS" });
   provider.destroy();
 });
+
+test.each([20, 200, 280, 450, 700])(
+  "ethers with its default cache, over a WebSocket, sees the receipt of a last block that comes after %i ms",
+  async (ms) => {
+    const { rpc, order } = await createTestServer();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const receive = (data: string) => socket.onmessage?.({ data });
+    const { handle } = rpc().connect(receive, { delaysReceipts: true });
+    const socket: WebSocketLike = {
+      ...{ onopen: null, onmessage: null, onerror: null, readyState: 1 },
+      send: (text) => void handle(text).then(receive),
+      close: () => undefined,
+    };
+    const wallet = new Wallet(bob.privateKey, new WebSocketProvider(socket));
+    socket.onopen?.();
+    const statuses: unknown[] = [];
+    async function pay(): Promise<void> {
+      const sent = await wallet.sendTransaction({ to: alice.address });
+      setTimeout(order, ms);
+      statuses.push((await sent.wait())?.status);
+    }
+    const paid = pay().then(pay);
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect(statuses).toEqual([1, 1]);
+    await paid;
+  },
+);

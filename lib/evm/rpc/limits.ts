@@ -49,6 +49,8 @@ export const QUEUE_PAUSE_MS = 2000;
 export const LOST_MS = 30_000;
 export const LOST_TABLE_BLOCKS = 8;
 
+/** Over a WebSocket, the delay of a request for the receipt of a transaction in the pool. */
+export const PENDING_RECEIPT_MS = 300;
 export const SYNC_WAIT_MS_DEFAULT = 20_000;
 export const SYNC_WAIT_MS_MAX = 60_000;
 export const FUNDS_WAIT_MS = 20_000;

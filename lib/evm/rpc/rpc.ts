@@ -8,7 +8,8 @@ import { CODES, RpcError, refused } from "./errors";
 import { feeMethods } from "./fees";
 import { createFilters } from "./filters";
 import { createFunds } from "./funds";
-import type { Methods } from "./params";
+import { PENDING_RECEIPT_MS } from "./limits";
+import { type Methods, parseHash } from "./params";
 import { openPool, type PoolDeps } from "./pool";
 import { accountMethods, blockMethods, nodeMethods, type TableReader } from "./reads";
 import { createWaiters, sendingMethods } from "./sending";
@@ -22,8 +23,11 @@ export interface RpcDeps extends PoolDeps, TableReader {
 export interface Rpc {
   /** One HTTP body: a request or a batch. Never rejects; "" if there is nothing to answer. */
   handle(text: string): Promise<string>;
-  /** A WebSocket: `send` gets the notifications of its subscriptions. */
-  connect(send: (text: string) => void): { handle(text: string): Promise<string>; close(): void };
+  /** A WebSocket, or a tab's provider: `send` gets the notifications of its subscriptions. */
+  connect(
+    send: (text: string) => void,
+    options?: { readonly delaysReceipts: boolean },
+  ): { handle(text: string): Promise<string>; close(): void };
   /** The host calls this after each `chain.append`. */
   onDerived(derived: Derived): void;
   close(): void;
@@ -55,23 +59,35 @@ export function createRpc(deps: RpcDeps): Rpc {
   };
   let closed = false;
 
+  function lookup(own: Methods, name: string) {
+    if (closed) throw refused("the server is closing");
+    const method = [own, shared].find((methods) => Object.hasOwn(methods, name))?.[name];
+    if (method !== undefined && !deps.isCurrent() && needsNewestBlock(name)) throw catchingUp();
+    return method;
+  }
+
   const handler = (own: Methods) => (text: string) =>
     answer(
       text,
-      (name) => {
-        if (closed) throw refused("the server is closing");
-        const method = [shared, own].find((methods) => Object.hasOwn(methods, name))?.[name];
-        if (method !== undefined && !deps.isCurrent() && needsNewestBlock(name)) throw catchingUp();
-        return method;
-      },
+      (name) => lookup(own, name),
       (error) => error instanceof Damage && deps.onDamage(error),
     );
 
+  /**
+   * ethers caches a missing receipt for 250 ms, and asks again only when it is told of a block. If the transaction's block
+   * comes within that time, and the chain is then idle, ethers waits forever. A late response outlasts the cache.
+   */
+  function eth_getTransactionReceipt(params: readonly unknown[]): unknown {
+    const read = () => lookup({}, "eth_getTransactionReceipt")?.(params);
+    if (pool.get(parseHash(params[0])) === undefined) return read();
+    return new Promise((resolve) => setTimeout(resolve, PENDING_RECEIPT_MS)).then(read);
+  }
+
   return {
     handle: handler({ eth_subscribe: needsConnection, eth_unsubscribe: needsConnection }),
-    connect(send) {
+    connect(send, options) {
       const { methods, close } = subscriptions.connect(send);
-      return { handle: handler(methods), close };
+      return { handle: handler({ ...methods, ...(options?.delaysReceipts && { eth_getTransactionReceipt }) }), close };
     },
     onDerived(derived) {
       if (closed) return;

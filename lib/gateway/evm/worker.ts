@@ -74,7 +74,7 @@ function exitIfFull(): void {
 }
 
 function connectionOf(socket: number): ReturnType<typeof rpc.connect> {
-  const connection = sockets.get(socket) ?? rpc.connect(notifier.senderFor(socket));
+  const connection = sockets.get(socket) ?? rpc.connect(notifier.senderFor(socket), { delaysReceipts: true });
   sockets.set(socket, connection);
   return connection;
 }
