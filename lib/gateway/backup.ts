@@ -10,6 +10,7 @@ import Sqlite from "libsql";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { FILE_MODE, makeFile, makeFolder } from "@/lib/validator/headless/privateFiles";
+import { codeOf } from "@/lib/validator/headless/processes";
 import { syncFolder } from "@/lib/validator/headless/syncFolder";
 import { tablesIn } from "./tableFolder";
 
@@ -17,6 +18,7 @@ import { tablesIn } from "./tableFolder";
 const NOTES = ["sealed", "halted", "memory.json", "peers.json"];
 /** A gateway locks readers out only while it opens or closes a file. */
 const BUSY_MS = 5_000;
+const LOCKED = ". A gateway of a release before 1.2.0 must be stopped for a backup";
 
 /**
  * Resolves to the names of the tables in the copy. The copy gets its name only when it is complete and on the disk.
@@ -27,8 +29,7 @@ export async function backUp(folder: string, target: string): Promise<Result<rea
   const draft = `${resolve(target)}.${randomUUID()}.partial`;
   let current = folder;
   try {
-    // Only a gateway writes this note, so a validator's folder with its votes is never taken for a table's folder.
-    const tables = tablesIn(folder).filter((name) => existsSync(join(folder, name, "sealed")));
+    const tables = tablesIn(folder).filter((name) => isOfGateway(join(folder, name)));
     if (tables.length === 0) return err(notOfGateway(folder));
     current = target;
     for (const name of tables) makeFolder(join(draft, name));
@@ -44,8 +45,17 @@ export async function backUp(folder: string, target: string): Promise<Result<rea
   } catch (fault) {
     // The first fault is the one to report.
     await rm(draft, { recursive: true, force: true }).catch(() => undefined);
-    return err(`${current}: ${fileFault(fault)}`);
+    return err(`${current}: ${fileFault(fault)}${codeOf(fault) === "SQLITE_BUSY" ? LOCKED : ""}`);
   }
+}
+
+/**
+ * A validator's folder, which holds votes, can have a table's name too. Only a gateway writes the note `sealed`, but not
+ * in release 1.0.0. A validator of any release writes `memory.json` before it votes.
+ */
+function isOfGateway(table: string): boolean {
+  const has = (name: string): boolean => existsSync(join(table, name));
+  return has("sealed") || !(has("memory.json") || has("binding.json"));
 }
 
 const notOfGateway = (folder: string): string =>

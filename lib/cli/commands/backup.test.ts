@@ -1,7 +1,7 @@
 /** Backing up a running gateway with the command, and restoring it after the validator has pruned. All parts are real. */
 import { execFile } from "node:child_process";
 import { cpSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { programArgs } from "@/lib/cli/tools";
@@ -81,6 +81,11 @@ test("a clean stop leaves whole files, and a backup takes neither a validator's 
   expect(files().filter((path) => path.endsWith("-wal") && statSync(path).size > 0)).toEqual([]);
   expect(await backUp(site.home, copy)).toMatchObject({ error: expect.stringContaining("must never be backed up") });
   expect(await backUp(data, site.home)).toMatchObject({ error: expect.stringContaining("already exists") });
+  // Release 1.0.0 wrote no such note.
+  rmSync(join(data, roomCode, "sealed"));
+  const older = join(site.home, "older");
+  expect(await backUp(data, older)).toEqual({ ok: true, value: [roomCode] });
+  expect(readdirSync(join(older, roomCode))).toContain(basename(store));
   writeFileSync(store, "damaged".repeat(1_000));
   expect(await backUp(data, copy)).toMatchObject({ error: expect.stringContaining("not a database") });
   expect(files().filter((path) => path.startsWith(copy))).toEqual([]);
