@@ -7,6 +7,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
+import { heldUpLines } from "@/lib/cli/control/heldUp";
 import type { SeatsRequest, SeatsResponse, SeatsState } from "@/lib/cli/control/seats";
 import { askControl } from "@/lib/cli/control/socket";
 import { helpText } from "@/lib/cli/help";
@@ -113,6 +114,7 @@ async function run({ folder, request, json, mayAsk }: Wanted): Promise<number> {
   else {
     if (shown === null && response.effect !== undefined) console.log(response.effect);
     console.log(isPermanent && request.dryRun ? "Nothing was done (--dry-run)." : CONFIRMATIONS[request.action]);
+    if (isPermanent) for (const line of heldUpLines(response)) console.log(line);
   }
   return 0;
 }
@@ -173,6 +175,7 @@ function listOf({
       ];
       return `     ${signingKey}  ${name}  (${notes.join(", ")})`;
     }),
+    ...heldUpLines({ seats, missing }),
     `This process: ${self.mode}`,
     ...notReady.map(({ detail }) => `Not ready: ${detail}`),
   ].join("\n");

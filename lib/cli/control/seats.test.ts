@@ -7,6 +7,7 @@ import type { RoundtableApi } from "@/lib/validator/session/api";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
 import { createSeats } from "@/lib/validator/session/seatsApi";
 import type { Session } from "@/lib/validator/session/session";
+import { heldUpLines } from "./heldUp";
 import { respondTo, type SeatsState } from "./seats";
 
 const newcomer = (name: string, key: number) => ({
@@ -38,4 +39,18 @@ test("a handover that the operator has confirmed is refused if its successor has
   expect(successors).toEqual([]);
   await handOver({});
   expect(successors).toEqual([hexId(8)]);
+});
+
+test.each([
+  [4, 0, null],
+  [4, 1, "no other validator can be replaced, and no seat can be added; not connected: V0 (seat 0)."],
+  [6, 1, "no other validator can be replaced; not connected: V0 (seat 0)."],
+  [7, 1, null],
+])("with %i seats and %i missing, the command says which changes must wait", (count, lost, words) => {
+  const seats = Array.from({ length: count }, (_, seat) => newcomer(`V${seat}`, seat)).map((it, seat) => ({
+    ...it,
+    seat,
+  }));
+  const missing = seats.slice(0, lost).map((it) => ({ ...it, why: "not-connected" as const }));
+  expect(heldUpLines({ seats, missing })).toEqual(words === null ? [] : [expect.stringContaining(words)]);
 });
