@@ -164,3 +164,14 @@ test.skipIf(process.platform === "win32")("a folder that also holds other files 
   folder = await openFolder(path);
   expect([modeOf(path), modeOf(path, "notes.txt")]).toEqual(["755", "755"]);
 });
+
+test.each([
+  ["its validator closes late", 60_000],
+  ["no validator closes", 0],
+])("a released folder has no open file of a seat that %s", async (_, graceMs) => {
+  const store = await folder.seats.create(...(await identity("7QK4MZ2X")));
+  const released = folder.release(graceMs);
+  if (graceMs > 0) setTimeout(store.close, 50);
+  await released;
+  expect(readdirSync(path)).toEqual([expect.stringMatching(/\.db$/)]);
+});

@@ -16,8 +16,11 @@ import { createSqliteSeat, openSqliteSeat, type SqliteOptions, type SqliteStore 
 export interface SeatFolder {
   readonly seats: Seats;
   readonly memory: TabMemory;
-  /** Waits until all seats are closed, then unlocks the folder. */
-  release(): Promise<void>;
+  /**
+   * Closes all seats, then unlocks the folder.
+   * @param graceMs how long a stopping validator may take to finish its writes and to close its seat itself
+   */
+  release(graceMs?: number): Promise<void>;
 }
 
 /**
@@ -35,17 +38,41 @@ export async function openFolder(path: string, options: SqliteOptions = {}): Pro
     await lock.release();
     throw fault;
   }
-  const open = new Map<string, SqliteStore>();
+  const open = new Map<string, OpenSeat>();
   let isReleased = false;
   return {
     seats: createSeats(root, open, () => isReleased, options),
     memory: createMemory(join(root, "memory.json")),
-    async release() {
+    async release(graceMs = 0) {
       isReleased = true;
-      await Promise.all(Array.from(open.values(), (store) => store.closed()));
+      await Promise.all(Array.from(open.values(), (seat) => closeWithin(seat, graceMs)));
       await lock.release();
     },
   };
+}
+
+interface OpenSeat extends SqliteStore {
+  /** Resolves when `close` is called. */
+  readonly closing: Promise<void>;
+}
+
+async function closeWithin(seat: OpenSeat, graceMs: number): Promise<void> {
+  const timer = setTimeout(seat.close, graceMs);
+  await seat.closing;
+  clearTimeout(timer);
+  await seat.closed();
+}
+
+function watched(store: SqliteStore): OpenSeat {
+  let tell = (): void => {};
+  const closing = new Promise<void>((done) => {
+    tell = done;
+  });
+  const close = (): void => {
+    store.close();
+    tell();
+  };
+  return { ...store, closing, close };
 }
 
 /** The names of seats, each once, of which there is an entry with such an ending. */
@@ -69,7 +96,7 @@ function tighten(root: string): void {
 /** Names a seat after its room and key. The lock of the data folder covers all seats. */
 function createSeats(
   root: string,
-  open: Map<string, SqliteStore>,
+  open: Map<string, OpenSeat>,
   isReleased: () => boolean,
   options: SqliteOptions,
 ): Seats {
@@ -77,7 +104,8 @@ function createSeats(
   const refuseReleased = (): void => {
     if (isReleased()) throw new StorageError("lost", "the folder was released");
   };
-  const keep = (name: string, store: SqliteStore): SqliteStore => {
+  const keep = (name: string, opened: SqliteStore): SqliteStore => {
+    const store = watched(opened);
     open.set(name, store);
     if (isReleased()) store.close();
     refuseReleased();

@@ -130,7 +130,7 @@ export async function openHeadless(
       session.leave();
       wires?.close();
       await Promise.race([platform.settled(), new Promise<void>((late) => platform.after(LEAVE_MS, late))]);
-      await folder.value.release();
+      await folder.value.release(LEAVE_MS);
     },
   });
 }
