@@ -40,11 +40,18 @@ test("a change of the set names who left and who joined, and later lines use the
 });
 
 test.each([
-  [[], " waiting for Ada (seat 0)"],
-  [[drawn(2)], " waiting for Cleo (seat 2)"],
-  [[drawn(2), proposed(2)], ""],
-])("a failed round names the leader whose message did not arrive (%#)", (facts, named) => {
-  const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [1] } as const;
+  [[], 1, " waiting for Ada (seat 0)"],
+  [[drawn(2)], 2, " waiting for Cleo (seat 2)"],
+  [[drawn(2), proposed(2)], 2, ""],
+  // The voters had Ada's commitment, which only this node has missed.
+  [[], 2, ""],
+] as const)("a failed round names the leader whose message did not arrive (%#)", (facts, why, named) => {
+  const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [why] } as const;
   const [line] = linesOf(entered(), ...facts, { type: "certified", certificate });
   expect(line?.split(":")[0]).toBe(`round 0 of height 1 failed${named}`);
+});
+
+test("a recovering validator logs each count of reported heights once", () => {
+  const heard = (count: number): TraceFact => ({ type: "mode", mode: { type: "amnesiac", heard: count, needed: 3 } });
+  expect(linesOf(heard(1), heard(2), heard(2), heard(3))).toHaveLength(3);
 });

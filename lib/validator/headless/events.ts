@@ -124,8 +124,8 @@ interface Known {
   validators: readonly ValidatorView[];
   /** The first height that `validators` decide. */
   from: Height;
-  /** The seat whose message the current round is waiting for. */
-  leader: { readonly height: Height; readonly round: Round; readonly seat: Seat } | null;
+  /** The seat whose message the current round is waiting for, and the reason that voters give if it does not arrive. */
+  leader: { readonly height: Height; readonly round: Round; readonly seat: Seat; readonly reason: string } | null;
 }
 
 /** Reports the events of a session from now on. */
@@ -134,8 +134,15 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
     for (const event of changes(state, before)) tell(event);
   });
   const known: Known = { validators: [], from: 1, leader: null };
+  let lastMode = "";
   for (const type of REPORTED)
     session.onEvent(type, (event) => {
+      if (event.type === "mode") {
+        // A recovering validator records its mode again for every status of a peer.
+        const mode = JSON.stringify(event.mode);
+        if (mode === lastMode && "heard" in event.mode) return;
+        lastMode = mode;
+      }
       const { table, seatedFrom } = session.store.getState().view;
       if (known.validators.length === 0 && table !== null)
         [known.validators, known.from] = [table.validators, seatedFrom];
@@ -149,8 +156,10 @@ function learn(known: Known, event: TraceEvent): void {
   if (event.type === "began") [known.validators, known.from] = [event.table.validators, 1];
   else if (event.type === "sets") known.from = event.from;
   else if (event.type === "seated") [known.validators, known.from] = [event.validators, event.from];
-  else if (event.type === "entered" && event.cause !== "roused") known.leader = { ...event, seat: event.committer };
-  else if (event.type === "drawn" && isLed(known, event)) known.leader = { ...event, seat: event.proposer };
+  else if (event.type === "entered" && event.cause !== "roused")
+    known.leader = { ...event, seat: event.committer, reason: "no-commitment" };
+  else if (event.type === "drawn" && isLed(known, event))
+    known.leader = { ...event, seat: event.proposer, reason: "no-proposal" };
   else if (event.type === "proposed" && isLed(known, event)) known.leader = null;
 }
 
@@ -317,8 +326,8 @@ function failedRound(
     const word = reason === undefined ? "unknown" : NULLIFY_REASONS[reason];
     reasons[word] = [...(reasons[word] ?? []), seat];
   }
-  const waitedFor = membersOf(known.validators).find(
-    ({ seat }) => isLed(known, certificate) && seat === known.leader?.seat,
-  );
+  // A node that has just connected lacks messages that the voters received, and must not blame their sender.
+  const leader = isLed(known, certificate) ? known.leader : null;
+  const waitedFor = membersOf(known.validators).find(({ seat }) => seat === leader?.seat && leader.reason in reasons);
   return { event: "round-failed", height, round, reasons, ...(waitedFor && { waitedFor }) };
 }
