@@ -1,10 +1,8 @@
 /** Finds out how far the database has a table's chain without a hole, and reads what appending to that chain needs. */
-import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { DatabaseFault } from "@/lib/network/server/shared/health";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
-import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import type { Log } from "@/lib/validator/machine/state/log";
 import { readLog } from "@/lib/validator/runtime/readLog";
 import { readAnchor } from "./anchors";
@@ -46,12 +44,8 @@ export async function readChain({ database, slow }: Storage, config: ChainConfig
   const [head = null] = whole === 0 ? [] : await reads.heads(whole, 1);
   const log = await readLog(reads, head?.header.logSize ?? 0);
   if (log === undefined) throw damaged(`the log up to block ${whole}`);
-  const sets = await readSets(
-    setsFrom(config, earlier ?? []),
-    await changeHeights(slow, network_id, whole),
-    async (height) => present((await reads.blocks(height, 1, true))[0], "a block of the archive"),
-  );
-  if (head !== null && head.header.seatsAfter !== sets.config.setHash) throw damaged("a change of validators");
+  const before = setsFrom(config, earlier ?? []);
+  const sets = head === null ? before : await readSets(before, first, head.header, reads);
   return { chain: { first, head, log, sets }, lowest, last };
 }
 
@@ -86,18 +80,4 @@ async function readHeights(
     .limit(1)
     .executeTakeFirstOrThrow();
   return { lowest: first, unbroken: height, last };
-}
-
-/** Of the blocks up to a height with transactions that may change the set of validators. */
-async function changeHeights(database: Database, network_id: Bytes, until: Height): Promise<readonly Height[]> {
-  const rows = await database
-    .selectFrom("transactions")
-    .select("height")
-    .distinct()
-    .where("network_id", "=", network_id)
-    .where("namespace", "=", CHANGES_NAMESPACE)
-    .where("height", "<=", until)
-    .orderBy("height")
-    .execute();
-  return rows.map(({ height }) => height);
 }

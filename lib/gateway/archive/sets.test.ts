@@ -2,13 +2,17 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { receiptOf } from "@/lib/gateway/receipt";
+import { PATIENT } from "@/lib/network/server/testing/postgres";
+import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { receiptFromJson, verifyReceipt } from "@/lib/protocol/lightClient/receipt";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { openArchive } from "./archive";
+import { openSqlite } from "./database";
+import { openTable } from "./tableArchive";
 
 test("an archive knows every set of validators, after a restart too, and its receipts prove them", async () => {
   const chain = await growingChain();
@@ -38,4 +42,28 @@ test("an archive knows every set of validators, after a restart too, and its rec
   }
   await second.close();
   rmSync(folder, { recursive: true });
+});
+
+test("a start reads only the blocks that changed the set, whatever clients wrote into the namespace of changes", async () => {
+  const chain = await growingChain();
+  const changes = [1, 2, 40, 64];
+  for (let height = 1; height <= 64; height++)
+    await (changes.includes(height) ? chain.replace(height % 4) : chain.add([txOf(`${height}`, CHANGES_NAMESPACE)]));
+
+  const storage = await openSqlite(":memory:", { log: () => undefined, timing: PATIENT });
+  onTestFinished(storage.close);
+  const written = await openTable(storage, chain.sealed);
+  for (const block of chain.blocks) await written.append(block);
+
+  let bodies = 0;
+  const database = storage.database.withPlugin({
+    transformQuery: ({ node }) => node,
+    async transformResult({ result }) {
+      bodies += result.rows.filter((row) => "tx" in row).length;
+      return result;
+    },
+  });
+  const { sets } = await openTable({ ...storage, database }, chain.sealed);
+  expect(sets.steps).toEqual(chain.steps);
+  expect(bodies).toBe(changes.length);
 });

@@ -1,13 +1,11 @@
-/**
- * P28, P30: the validators that decide a table, followed through its archive. A change is the first transaction of its
- * block, in a namespace of its own, by which a restart finds all changes again.
- */
+/** P28, P30: the validators that decide a table, followed through its archive. */
 import { present } from "@/lib/base/assert";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
+import type { Header } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { setAfter } from "@/lib/validator/machine/state/sets";
-import type { ArchivedBlock } from "./reads";
+import type { ArchivedBlock, Reads } from "./reads";
 
 export interface Sets {
   /** With the validators that decide the next block. */
@@ -31,16 +29,21 @@ export function setsAfter(sets: Sets, { header, body, certificate }: Omit<Archiv
 }
 
 /**
- * The sets after all blocks of an archive.
- * @param before the sets before its first block
- * @param heights of the blocks that may have changed the set, ascending
+ * The sets after the blocks from `first` to `head`. A set's hash covers its first height, so a hash never returns, and a
+ * binary search of the headers finds each change. Any client can write into the namespace of changes, so a search of that
+ * namespace would have no bound.
+ * @param before the sets before block `first`
  */
-export async function readSets(
-  before: Sets,
-  heights: readonly Height[],
-  read: (height: Height) => Promise<ArchivedBlock>,
-): Promise<Sets> {
+export async function readSets(before: Sets, first: Height, head: Header, reads: Reads): Promise<Sets> {
   let sets = before;
-  for (const height of heights) sets = setsAfter(sets, await read(height));
+  for (let low = first; sets.config.setHash !== head.seatsAfter; low++) {
+    for (let high = head.height; low < high; ) {
+      const middle = Math.floor((low + high) / 2);
+      const { header } = present((await reads.heads(middle, 1))[0], "a header of the archive");
+      if (header.seatsAfter === sets.config.setHash) low = middle + 1;
+      else high = middle;
+    }
+    sets = setsAfter(sets, present((await reads.blocks(low, 1, true))[0], "a block of the archive"));
+  }
   return sets;
 }
