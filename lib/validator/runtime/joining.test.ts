@@ -246,6 +246,21 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     context.expect([host(4).tables.kept.height, notes(host(4), "expired")]).toEqual([1, []]);
   });
 
+  test("keeps blocks that only its own clock takes for older than the minimum age", async (context) => {
+    const { network, host, fill } = await aged(context);
+    // The timestamps of the whole chain span 32 ms, so the system clock is soon far ahead of them.
+    const ageMs = 2 * TIP;
+    await context.expect.poll(() => Date.now() - network.table.genesis.genesisTimeMs).toBeGreaterThan(2 * ageMs);
+    fill(4, 8);
+    host(4).options = { retention: { entries: WINDOW, ageMs, maySkip: true } };
+    for (const at of [0, 1]) host(at).alter = (message) => (message.type === "range" ? null : message);
+    network.restart(4);
+    await context.expect
+      .poll(() => host(4).runner.node.joining.trial !== null || finalHeight(host(4)) > 8, TIMEOUT)
+      .toBe(true);
+    context.expect(host(4).tables.kept.height).toBe(1);
+  });
+
   test("ends a trial when it has synced one full range of large transactions", async (context) => {
     const large = (at: number) => Array.from({ length: 15 }, (_, i) => txOf(`${at} ${i}`.padEnd(60_000)));
     const past: Past = (chain) => [...blocks(chain, 1), () => chain.add(large(0)), ...blocks(chain, 20)];

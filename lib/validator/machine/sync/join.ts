@@ -79,13 +79,14 @@ export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean
 /**
  * An anchor discards the node's history and expires its pending transactions. If the node has little to lose, returns the
  * smallest log size of an anchor that the node adopts at once. Otherwise returns null.
+ * @param atMs the time from which the age of the node's tip is measured
  */
-function eagerFrom({ node: { sync, core, table, pool, retention, kept }, now }: Context): number | null {
+function eagerFrom({ sync, core, table, pool, retention, kept }: NodeState, atMs: number): number | null {
   const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
   if (!retention.maySkip || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
   if (logSize === 0) return 1;
-  if (retention.ageMs > 0 && now.wallMs - timestampMs < retention.ageMs) return null;
+  if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
   // The node has only just joined, or the table was young when the node last saw it.
   if (logSize - kept.logIndex <= 2 * window) return logSize + window;
   // A pruning node would drop its present history anyway once it has caught up.
@@ -103,7 +104,7 @@ function wantedFrom(context: Context): number | null {
   const isPruned = [...joining.prunedBelow.keys()].some((peer) => hasPruned(joining, peer, core.tip.height + 1));
   // A gateway also asks during its trial, to compare the anchors of all peers.
   const isDue = node.sync.wholeUntil === IN_ORDER || now.monotonicMs >= (joining.trial?.untilMs ?? 0);
-  return isPruned && isDue ? core.tip.logSize : eagerFrom(context);
+  return isPruned && isDue ? core.tip.logSize : eagerFrom(node, now.wallMs);
 }
 
 /** True if every linked validator, or more than f of them, has reported that it has pruned the next block. */
@@ -173,10 +174,11 @@ export function onAnchorVerified(context: Context, valid: boolean): void {
 function adopt(context: Context, attempt: Attempt, { block, certificate, grown, head }: OpenedAnchor): void {
   const { node, now } = context;
   endAttempt(context, attempt, false);
-  const { height, logSize } = block.header;
+  const { height, logSize, timestampMs } = block.header;
   const { tip } = node.core;
   if (needsEveryBlock(node) || height <= tip.height + 1 || logSize - block.txIds.length < tip.logSize) return;
-  if (logSize < (eagerFrom(context) ?? Number.POSITIVE_INFINITY) || mayOweAnswers(node, head.height)) {
+  // The node's own clock may be wrong, so only a certified timestamp can make its history old enough to drop.
+  if (logSize < (eagerFrom(node, timestampMs) ?? Number.POSITIVE_INFINITY) || mayOweAnswers(node, head.height)) {
     const untilMs = now.monotonicMs + 2 * node.sync.timeoutMs;
     node.joining.trial ??= { tip, anchorHeight: height, untilMs, bytes: 0, headers: 0 };
     const { trial } = node.joining;
