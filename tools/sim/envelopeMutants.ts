@@ -96,6 +96,16 @@ const BUGS: readonly Mutant[] = [
     edits: [edit("validator/machine/sync/finalize", "  settleAnswers(node, ids);\n", "")],
   },
   {
+    name: "envelope: an answer below the window is sent again after a restart",
+    edits: [
+      edit(
+        "validator/machine/validator",
+        "onAnswersLookedUp(context, ids, places)",
+        "onAnswersLookedUp(context, ids, withinWindow(context.node, places))",
+      ),
+    ],
+  },
+  {
     name: "envelope: a former validator's answers need no signature",
     edits: [
       edit(

@@ -281,7 +281,8 @@ function onLookedUp(
     case "announce":
       return onAnnouncedLookedUp(context, purpose.from, ids, withinWindow(context.node, places));
     case "answers":
-      return onAnswersLookedUp(context, ids, withinWindow(context.node, places));
+      // No client resubmits an answer, so an entry below the window counts too.
+      return onAnswersLookedUp(context, ids, places);
     case "block":
       return onRepeatsFound(context, purpose.blockId, ids, places);
     case "range":

@@ -23,12 +23,9 @@ const BYTES = { entry: 65, rest: 200 };
 
 /** @param batch names the answers that count towards one limit */
 export function noteSigned(world: World, host: Host, height: Height, txs: readonly Transaction[], batch: string): void {
-  const { envelopes, log } = world.oracle;
-  for (const id of txIdsOf(world.table.networkId, txs)) {
-    // S8: a validator that signs an answer again after a restart is like a client that submits again.
-    if (envelopes.answers.has(id)) log.repeatable.add(id);
-    envelopes.answers.set(id, { key: host.key, height, batch });
-  }
+  const { answers } = world.oracle.envelopes;
+  for (const id of txIdsOf(world.table.networkId, txs))
+    answers.set(id, { key: host.key, height, batch, isAgain: answers.has(id) });
 }
 
 /** S19: a correct host is about to adopt an anchor. */
@@ -39,10 +36,11 @@ export function judgeAnchor(world: World, host: Host, anchor: Height): void {
     table.params.sealedMax && seatAt(world, tip + 1, host) >= 0 && oracle.chain.size - tip < ANSWER_HEIGHTS;
   if (mayOwe && host.node?.joining.trial === null)
     fail("S19", `host ${host.index} may owe answers at height ${tip}, but adopts an anchor without trying to sync`);
-  // S8: the validator cannot know which of its answers are among the skipped blocks, and sends them again.
-  for (const [id, { key }] of oracle.envelopes.answers) {
+  // S8: the validator cannot look up its answers below the anchor. It sends those again that it has not seen become final,
+  // or has signed again after a restart.
+  for (const [id, { key, isAgain }] of oracle.envelopes.answers) {
     const height = oracle.log.heights[oracle.log.newest.get(id) ?? -1] ?? 0;
-    if (key === host.key && height > tip && height < anchor) oracle.log.repeatable.add(id);
+    if (key === host.key && height > (isAgain ? 0 : tip) && height < anchor) oracle.log.repeatable.add(id);
   }
 }
 

@@ -84,8 +84,11 @@ export interface EnvelopeBook {
   readonly secret: Map<number, { readonly id: TxId; readonly seat: Seat }>;
   /** The final blocks, from height 1. */
   readonly blocks: OpenerBlock[];
-  /** Every answer that a host has signed for its own seat (answers.ts). */
-  readonly answers: Map<TxId, { readonly key: number | null; readonly height: Height; readonly batch: string }>;
+  /** Every answer that a host has signed for its own seat (answers.ts). `isAgain`: it was signed more than once. */
+  readonly answers: Map<
+    TxId,
+    { readonly key: number | null; readonly height: Height; readonly batch: string; readonly isAgain: boolean }
+  >;
   /** "proposer/batch" → the answers of the batch that this honest proposer has ordered. */
   readonly ordered: Map<string, Set<TxId>>;
   /** "host/height" of the blocks that correct hosts have backfilled or repaired. */

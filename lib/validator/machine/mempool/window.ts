@@ -16,7 +16,7 @@ import { storedLogSize } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { EXPIRED_MAX } from "@/lib/validator/records/expired";
 
-/** Discards the places below the window. A store may still know such places, but no decision may depend on them. */
+/** Discards the places below the window. A store may still know such places, but no verdict on a peer's transaction may depend on them. */
 export function withinWindow(
   { table, log }: NodeState,
   places: readonly (TxPlace | null)[],
