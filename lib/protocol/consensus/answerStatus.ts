@@ -29,7 +29,14 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   // A height counts only with its certificate; height 1 needs none.
   if (peer.seat !== null && (status.tipCertificate !== null || status.height === 1))
     noteFinalHeight(context, peer.seat, status.height - 1);
-  if (status.height > current.height) return;
+  answerStatus(context, from, status);
+}
+
+/** Sends what the peer lacks, and learns nothing from its Status. */
+export function answerStatus(context: StepContext, from: PeerId, status: Status): void {
+  const { current, peers } = context.state;
+  const peer = peers.get(from);
+  if (peer === undefined || status.height > current.height) return;
   const isLevel = status.height === current.height;
   if (mayAnswer(context, from, peer, isLevel ? "level" : "behind")) answer(context, from, status);
   // No proposal can be made without the commitment, and a commitment is about as short as the Status that asks for it.

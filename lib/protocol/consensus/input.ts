@@ -9,6 +9,7 @@ import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { CheckedCommitment, VerifiedMessage } from "@/lib/protocol/chain/messages";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
+import type { Status } from "@/lib/protocol/chain/status";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";
 import type { Timer } from "./effect";
@@ -21,6 +22,8 @@ export interface Instant {
 
 export type Input =
   | { readonly type: "message"; readonly from: PeerId; readonly message: VerifiedMessage }
+  /** A Status that the node answers (P13) but does not believe, because the node is below its checkpoint (P34). */
+  | { readonly type: "untrustedStatus"; readonly from: PeerId; readonly status: Status }
   | { readonly type: "peerUp"; readonly peer: PeerId /** Null for an observer. */; readonly seat: Seat | null }
   | { readonly type: "peerDown"; readonly peer: PeerId }
   /** Messages reach this neighbour in little time (P35). */

@@ -254,6 +254,14 @@ describe("P13: across heights", () => {
     expect(sentTo(seat.hear(2, level), 2)).toContainEqual(expect.objectContaining({ type: "certificate" }));
   });
 
+  test("P34: a node below its checkpoint answers a Status, but takes no certificate from it", () => {
+    const asked = { type: "untrustedStatus", from: peerOf(2) } as const;
+    const answered = decided(createTestSeat({ seat: 1 })).dispatch({ ...asked, status: status({ height: 1 }) });
+    expect(answered).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);
+    const ahead = status({ height: 2, tipId: made.blockId, tipCertificate: certificate });
+    expect(createTestSeat({ seat: 1 }).dispatch({ ...asked, status: ahead })).toEqual([]);
+  });
+
   test("an observer serves like a seat", () => {
     const effects = decided(createTestSeat({ seat: null })).hear(2, status({ height: 1 }));
     expect(effects).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);

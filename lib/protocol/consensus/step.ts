@@ -21,6 +21,7 @@
  *     }
  */
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import { answerStatus } from "./answerStatus";
 import { onAnswered, onBlockChecked } from "./blocks";
 import { isCollector, voteToAll } from "./collect";
 import type { Effect } from "./effect";
@@ -55,6 +56,8 @@ function apply(context: StepContext, input: Input): void {
   switch (input.type) {
     case "message":
       return onMessage(context, input.from, input.message);
+    case "untrustedStatus":
+      return answerStatus(context, input.from, input.status);
     case "timer":
       return onTimer(context, input.timer, input.lateMs);
     case "stored":

@@ -204,7 +204,10 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       if (message.type === "status") heardStatus(context, from, message.status);
       // P34: below the checkpoint the node knows only former validators, so their signatures prove nothing.
       if (!isBelowCheckpoint(node)) feed(context, { type: "message", from, message: message as VerifiedMessage });
-      else if (message.type === "status") noteClaim(node.sync, from, message.status.height - 1);
+      else if (message.type === "status") {
+        noteClaim(node.sync, from, message.status.height - 1);
+        feed(context, { type: "untrustedStatus", from, status: message.status });
+      }
   }
 }
 
