@@ -160,7 +160,7 @@ test("nothing lies on the table that Live can be read as", { tag: "@long" }, asy
 test("a recording has nobody to play, and says so", async ({ page }) => {
   await openTrace(page, "lab");
   await expect(page.getByRole("article").first()).toContainText("This is a recording");
-  await expect(page.getByText("not sealed yet")).toHaveCount(0);
+  await expect(page.getByText("not started yet")).toHaveCount(0);
 });
 
 test("with type twice as large no line of a list lies on another", async () => {

@@ -82,7 +82,7 @@ test("signaling bodies that are not what they should be get a 4xx with a code an
 test("tables that are not there, or not for us, are told apart", async ({ network }) => {
   const nowhere = await network.tab("ZZZZZZZZ", "?new");
   expect(await expectTrouble(nowhere, "unknown-room")).toMatchObject({ action: "home" });
-  await expect(nowhere.submit("to nobody")).rejects.toThrow(/before the table is sealed/);
+  await expect(nowhere.submit("to nobody")).rejects.toThrow(/before the table has started/);
 
   const [ada, ben] = (await network.open(2)) as [Actor, Actor];
   const late = await network.tab((await ada.status()).room, "?new");

@@ -73,7 +73,7 @@ export function BlockPage({ book, height, onTransaction }: BlockPageProps) {
             ? `Your validator does not have block ${height}.`
             : isSandbox
               ? "Blocks of a sandbox cannot be verified, because it does not use real signatures."
-              : `Your validator cannot answer now: ${asked.detail}.`}
+              : `Your validator cannot respond now: ${asked.detail}.`}
         </Missing>
       </div>
     );

@@ -133,7 +133,7 @@ function LobbyRing({ lobby: { seats, takenCount, isSealing, watching } }: { read
             {takenCount}
             <span className="text-faint">/{n}</span>
           </span>
-          <span className="mt-1 text-muted text-sm">{isSealing ? "sealing" : "seats taken"}</span>
+          <span className="mt-1 text-muted text-sm">{isSealing ? "starting" : "seats taken"}</span>
           {watching > 0 && <span className="text-faint text-xs">{`${watching} watching`}</span>}
         </div>
       )}

@@ -62,7 +62,7 @@ export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
           <Button size="lg" disabled={isLost} onClick={() => void session.begin(starter)}>
             <Play /> {`Start now with ${countOf(lobby.takenCount, "seat")}`}
           </Button>
-          <Said>{`Seals the table with only ${presentWords(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed permanently.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
+          <Said>{`Starts the table with only ${presentWords(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed permanently.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
         </>
       )}
     </div>

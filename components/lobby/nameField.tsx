@@ -40,7 +40,7 @@ export function NameField() {
     );
   return (
     <form onSubmit={save} noValidate>
-      <Field label="Your name" hint="Your name cannot be changed once the table is sealed." fault={fault}>
+      <Field label="Your name" hint="Your name cannot be changed once the table has started." fault={fault}>
         {(aria) => (
           <div className="flex gap-2">
             <Input

@@ -17,7 +17,7 @@ groups:
         expr: up{job="roundtable-gateway"} == 0
         for: 2m
         annotations:
-          summary: "The gateway {{ $labels.instance }} does not answer"
+          summary: "The gateway {{ $labels.instance }} does not respond"
       # The second part counts the restarts by a service manager, which the gateway itself cannot count.
       - alert: GatewayCrashes
         expr: >-

@@ -6,7 +6,7 @@ groups:
         expr: up{job="roundtable-validator"} == 0
         for: 2m
         annotations:
-          summary: "The validator {{ $labels.instance }} does not answer"
+          summary: "The validator {{ $labels.instance }} does not respond"
       - alert: ValidatorCrashes
         expr: changes(roundtable_process_start_time_seconds{job="roundtable-validator"}[1h]) > 2
         annotations:

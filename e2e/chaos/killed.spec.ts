@@ -52,7 +52,7 @@ test("a tab that sleeps while the table is sealed loses its seat, and sits down 
   const [ben] = awake as [Actor];
   const lobby = ben.page.getByRole("main");
   // P25: a quorum is connected, and the fourth has fifteen seconds to sign the draft.
-  await expect(lobby).toContainText("did not answer while the table was being sealed. 3 of 4 seats taken.", {
+  await expect(lobby).toContainText("did not respond while the table was starting. 3 of 4 seats taken.", {
     timeout: JOIN_MS,
   });
   await other.signalRenderers("SIGCONT");

@@ -9,7 +9,7 @@ if (!existsSync(file)) {
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ name: "Devnet", seats: 4, version: 3 }),
   });
-  if (!response.ok) throw new Error(`The server answered ${response.status}: ${await response.text()}`);
+  if (!response.ok) throw new Error(`The server responded with ${response.status}: ${await response.text()}`);
   writeFileSync(`${file}.new`, (await response.json()).code, { flush: true });
   renameSync(`${file}.new`, file);
 }

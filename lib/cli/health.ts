@@ -19,11 +19,11 @@ export async function checkHealth(env: Environment): Promise<Result<string, stri
   for (const url of urls.value) {
     try {
       const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_MS), redirect: "manual" });
-      const said = `${url} answers ${response.status}: ${(await response.text()).slice(0, ANSWER_CHARS_MAX)}`;
+      const said = `${url} responds with ${response.status}: ${(await response.text()).slice(0, ANSWER_CHARS_MAX)}`;
       return response.ok ? ok(said) : err(said);
     } catch (fault) {
       const { message, cause } = fault as Error & { readonly cause?: NodeJS.ErrnoException };
-      if (cause?.code !== "ECONNREFUSED") return err(`${url} does not answer: ${cause?.message ?? message}`);
+      if (cause?.code !== "ECONNREFUSED") return err(`${url} does not respond: ${cause?.message ?? message}`);
     }
   }
   return err(`Nothing listens at ${urls.value.join(" or ")}. A validator listens only if METRICS_PORT is set.`);

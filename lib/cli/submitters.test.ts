@@ -57,7 +57,7 @@ async function keyFile(name: string) {
 /** Posts a transaction once the gateway is ready to decide on it. */
 async function post(gateway: ReturnType<typeof run>, text: string, key?: string) {
   const [, url] = await gateway.line(/The gateway is ready: (\S+)/);
-  await gateway.line(/the table is sealed/);
+  await gateway.line(/the table has started/);
   await vi.waitFor(async () => expect((await fetch(`${url}`)).status).toBe(200), PATIENCE);
   const headers = { "content-type": "application/json", ...(key && { authorization: `Bearer ${key}` }) };
   const response = await fetch(`${url}/transactions`, { method: "POST", headers, body: JSON.stringify({ text }) });

@@ -51,7 +51,7 @@ export function createMetrics(tables: Tables, streams: () => number, restarts: n
   }).inc(restarts);
   const requests = new Counter({
     name: "roundtable_http_requests_total",
-    help: "HTTP requests answered",
+    help: "HTTP requests served",
     registers,
     labelNames: ["route", "method", "status"],
   });

@@ -144,5 +144,5 @@ export function unreachable(address: string, fault: unknown): RoundtableError {
   const cause = fault instanceof Error && fault.cause instanceof Error ? fault.cause : fault;
   // When every address of a host name refuses the connection, Node's error has a code and no message.
   const why = cause instanceof Error ? cause.message || String("code" in cause ? cause.code : cause) : String(cause);
-  return new RoundtableError("unreachable", `got no answer from ${address} (${why})`, true);
+  return new RoundtableError("unreachable", `got no response from ${address} (${why})`, true);
 }

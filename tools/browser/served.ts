@@ -39,10 +39,10 @@ export async function serveBundle(
   const child = endWithUs(spawn(process.execPath, program, options));
   for (const endMs = Date.now() + READY_MS; !(await isReady(url)); ) {
     if (child.exitCode !== null || child.signalCode !== null)
-      throw new Error(`The server ended before it answered, with ${child.signalCode ?? `code ${child.exitCode}`}.`);
+      throw new Error(`The server ended before it responded, with ${child.signalCode ?? `code ${child.exitCode}`}.`);
     if (Date.now() > endMs) {
       child.kill("SIGKILL");
-      throw new Error(`The server did not answer within ${READY_MS / 1_000} s.`);
+      throw new Error(`The server did not respond within ${READY_MS / 1_000} s.`);
     }
     await pause(100);
   }

@@ -91,7 +91,7 @@ function manifest(): object {
   return {
     name: "roundtable-sdk",
     version: VERSION,
-    description: `Reads and writes tables of Roundtable, and verifies every answer. ${description}`,
+    description: `Reads and writes tables of Roundtable, and verifies every response. ${description}`,
     license,
     type: "module",
     engines: { node: ">=20" },

@@ -30,7 +30,7 @@ export const BlockTime = ({ atMs }: { readonly atMs: number }) => (
 /** In place of what has not been read. */
 export function Unread({ reading }: { readonly reading: Exclude<Reading<unknown>, { type: "read" }> }) {
   if (reading.type === "failed")
-    return <Missing>{`This tab's Ethereum node cannot answer: ${reading.detail}`}</Missing>;
+    return <Missing>{`This tab's Ethereum node cannot respond: ${reading.detail}`}</Missing>;
   return (
     <div role="status" aria-label="Loading" className="flex flex-col gap-3">
       <Skeleton className="h-7 w-48" />

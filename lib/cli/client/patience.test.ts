@@ -5,7 +5,7 @@ import { createPatience } from "./patience";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-const away = new RoundtableError("unreachable", "got no answer from http://x", true);
+const away = new RoundtableError("unreachable", "got no response from http://x", true);
 
 test("an outage is reported once, also while a retry is far off, and so is its end; a short one is not", () => {
   const told: string[] = [];
@@ -22,7 +22,7 @@ test("an outage is reported once, also while a retry is far off, and so is its e
   vi.advanceTimersByTime(60_000);
   patience.goOn();
   patience.goOn();
-  expect(told).toEqual(["Waiting for the server: got no answer from http://x", "The server is responding again."]);
+  expect(told).toEqual(["Waiting for the server: got no response from http://x", "The server is responding again."]);
 });
 
 test("backpressure is explained once, is no outage, and ends one", () => {
@@ -43,7 +43,7 @@ test("backpressure is explained once, is no outage, and ends one", () => {
   patience.wait(away);
   vi.advanceTimersByTime(3_000);
   patience.wait(full);
-  expect(told).toEqual(["Waiting for the server: got no answer from http://x", "The server is responding again."]);
+  expect(told).toEqual(["Waiting for the server: got no response from http://x", "The server is responding again."]);
 });
 
 test("a slow answer is named although no request has failed", async () => {

@@ -9,7 +9,7 @@ export function lineOf(event: HeadlessEvent): string {
     case "joined":
       return `joined room ${event.room}${event.seatKey === null ? " to watch" : `, seat key ${short(event.seatKey)}`}`;
     case "sealed":
-      return `the table is sealed: network ${short(event.networkId)}`;
+      return `the table has started: network ${short(event.networkId)}`;
     case "table":
       return `${event.seat === null ? "watching" : `seat ${event.seat} of`} ${event.validators.join(", ")}`;
     case "validators":

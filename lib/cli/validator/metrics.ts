@@ -24,7 +24,7 @@ const GAUGES: readonly (readonly [
   string,
   (view: View, vitals: Vitals) => number | boolean | null | undefined,
 ])[] = [
-  ["ready", "1 while /ready answers 200", (_, vitals) => whyNotReady(vitals).length === 0],
+  ["ready", "1 while /ready responds with 200", (_, vitals) => whyNotReady(vitals).length === 0],
   ["voting", "1 while the validator has a seat and votes", ({ mode }) => mode.type === "validating"],
   ["seat", "The validator's seat; NaN for an observer", ({ seat }) => seat],
   ["height", "Height of the last final block", ({ tip }) => tip.height],
@@ -75,7 +75,7 @@ const LABELLED: readonly (readonly [string, string, readonly string[], (vitals: 
   ["info", "Always 1; the label `version` is the release", ["version"], () => [[{ version: VERSION }, true]]],
   [
     "not_ready",
-    "1 for each `reason` why /ready answers 503",
+    "1 for each `reason` why /ready responds with 503",
     ["reason"],
     (vitals) => {
       const found = whyNotReady(vitals).map(({ reason }) => reason);

@@ -31,7 +31,7 @@ export function describeRpcRoute(app: OpenAPIHono): void {
     id: "callRpc",
     method: "post",
     path: "/tables/{table}/rpc",
-    what: "Answers an Ethereum JSON-RPC request or batch, if the table has the parameter `evm`. The path also takes WebSocket connections.",
+    what: "Executes an Ethereum JSON-RPC request or batch, if the table has the parameter `evm`. The path also takes WebSocket connections.",
     takes: parameters.shape,
     body: { "application/json": { schema: messages } },
     answer: messages,

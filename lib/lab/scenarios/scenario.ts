@@ -135,7 +135,7 @@ export function unmet(
   liars: readonly number[],
 ): string | null {
   const [min, max] = needs.seats;
-  if (table === null) return "The table is not sealed yet.";
+  if (table === null) return "The table has not started yet.";
   if (table.n < min || table.n > max)
     return min === max
       ? `It needs a table of ${countOf(min, "seat")}; this one has ${table.n}.`

@@ -79,7 +79,7 @@ export function createSealedLink(
     },
     signal(signal) {
       if (end.isClosed || signal.type === "candidate") return;
-      if (!signal.isSealed) return fail(end, "got an answer for a different link type");
+      if (!signal.isSealed) return fail(end, "got a response for a different link type");
       end.remote = fromHex(signal.fingerprint);
       if (end.half !== null) join(end, end.half, end.remote);
     },

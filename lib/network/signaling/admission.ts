@@ -18,7 +18,7 @@ export function admit(step: RoomStep, seatKey: PublicKey): RoomStep {
     return refusing(step, "malformed", "got an admission, but the table is not by invitation");
   if (seats.includes(seatKey)) return step;
   if (seats.length >= seatsMax) return refusing(step, "room-full", `all ${seatsMax} seats are taken`);
-  if (phase.type === "sealing") return refusing(step, "room-sealing", "the table is being sealed");
+  if (phase.type === "sealing") return refusing(step, "room-sealing", "the table is starting");
   const next = changed(step, {
     admitted: [...admitted.filter((key) => key !== seatKey), seatKey].slice(-ADMITTED_MAX),
   });

@@ -68,7 +68,7 @@ export async function verifyEnvelope(
     return err(refuse("wrong-version", `got signaling version ${envelope.version}, want ${SIGNAL_VERSION}`));
   if (await verifier.verify(bytesOf(envelope.signature), envelopeBytes(envelope), fromHex(envelope.from)))
     return ok(envelope as Verified<Envelope>);
-  return err(refuse("bad-signature", "got an envelope that its sender did not sign"));
+  return err(refuse("bad-signature", "got a signaling message that its sender did not sign"));
 }
 
 const TAG = ascii("rt/envelope/v1");

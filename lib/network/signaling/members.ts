@@ -184,7 +184,7 @@ function seatFault(room: Room, { seatKey, vrfKey, networkId }: Presence): Fault 
   if (seats.some((key) => key === seatKey)) return undefined;
   if (seats.length >= seatsMax) return ["room-full", `all ${seatsMax} seats are taken`];
   return phase.type === "sealing"
-    ? ["room-sealing", "no seat can be claimed while the table is being sealed"]
+    ? ["room-sealing", "no seat can be claimed while the table is starting"]
     : undefined;
 }
 

@@ -75,7 +75,7 @@ describe("a sealed record in hexadecimal", () => {
 
   test.each([
     ["is no hexadecimal", "xyz", "body: want lower-case hexadecimal"],
-    ["is no record", "00", "body: got 1 bytes that are no sealed record"],
+    ["is no record", "00", "body: got 1 bytes that are no signed genesis"],
     ["is too long", "00".repeat(29_000), "body: want at most 57344"],
   ])("that %s is refused", (_what, text, why) => {
     expect(join(text)).toContain(why);

@@ -41,7 +41,7 @@ describe("the sentence", () => {
   });
 
   test.each<[string, Parameters<typeof viewOf>[0], number]>([
-    ["The table is not sealed yet.", [], 0],
+    ["The table has not started yet.", [], 0],
     ["Only votes are accepted for 0.9 s, so that late votes are counted first.", [entered()], 100],
     ["It is the turn of Ada to publish the random value. Without it the round is skipped in 6 s.", [entered()], 1_100],
     [

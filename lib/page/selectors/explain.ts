@@ -18,7 +18,7 @@ export type Part =
 
 export function explain(view: View, nowMs: number): readonly Part[] {
   const round = currentRound(view);
-  if (view.table === null || round === undefined) return ["The table is not sealed yet."];
+  if (view.table === null || round === undefined) return ["The table has not started yet."];
   switch (presentUnknown(view)) {
     case "connecting":
       return ["Connecting to the validators. The table's current height is not known yet."];
@@ -30,7 +30,7 @@ export function explain(view: View, nowMs: number): readonly Part[] {
     return [`Your validator ${words}. This was the state in round ${round.round} of #${view.height}.`];
   switch (phaseOf(view, nowMs)) {
     case "lobby":
-      return ["The table is not sealed yet."];
+      return ["The table has not started yet."];
     case "clearing":
       return clearing(round);
     case "commit":

@@ -31,7 +31,7 @@ export const sealedRecordPart = struct<SignedGenesis>({
   acknowledgements: listUpTo(SEATS_MAX, fixedBytes(64)),
 });
 
-export const sealedRecordCodec = codec("sealed record", sealedRecordPart);
+export const sealedRecordCodec = codec("signed genesis", sealedRecordPart);
 
 /** An acknowledgement to verify. */
 export interface Acknowledgement {

@@ -37,7 +37,7 @@ export async function verifyBundle(
   const blockId = blockIdOf(header);
   return runChecks(
     [
-      ["acknowledgements", () => holds(`all ${countOf(table.n, "seat")} sealed network ${table.networkId}`)],
+      ["acknowledgements", () => holds(`all ${countOf(table.n, "seat")} signed the genesis of network ${table.networkId}`)],
       [
         "transaction id",
         () => {

@@ -53,8 +53,8 @@ export async function verifyReceipt(
         "acknowledgements",
         () =>
           table.networkId === networkId
-            ? holds(`all ${countOf(table.n, "seat")} sealed network ${networkId}`)
-            : fails(`got network ${networkId}, want ${table.networkId}, the ID of the sealed genesis`),
+            ? holds(`all ${countOf(table.n, "seat")} signed the genesis of network ${networkId}`)
+            : fails(`got network ${networkId}, want ${table.networkId}, the ID of the signed genesis`),
       ],
       [
         "validators",
@@ -153,7 +153,7 @@ const SEALED_BYTES_MAX = 64 * 1024;
 
 export const sealedForm: Form<SignedGenesis> = (value, at, unknownFields) => {
   const decoded = sealedRecordCodec.decode(bytesUpTo(SEALED_BYTES_MAX)(value, at, unknownFields));
-  return decoded.ok ? decoded.value : refuseForm(at, value, `a sealed record: ${decoded.error.detail}`);
+  return decoded.ok ? decoded.value : refuseForm(at, value, `a signed genesis: ${decoded.error.detail}`);
 };
 
 const setForm: Form<ValidatorSet> = (value, at, unknownFields) => {

@@ -31,7 +31,7 @@ const FULL_WAIT_MS = 15_000;
 const { txs: REQUESTS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
 const BUSY = reject(
   "pool-full",
-  `got a transaction while others wait for an answer, want fewer than ${REQUESTS_MAX} and ${BYTES_MAX} bytes of them`,
+  `got a transaction while others wait for a response, want fewer than ${REQUESTS_MAX} and ${BYTES_MAX} bytes of them`,
 );
 const FULL = reject(
   "pool-full",

@@ -136,7 +136,7 @@ export function planHandOver(view: View, named?: unknown): SeatPlan {
 }
 
 function mustChange({ table }: View): void {
-  if (table === null) throw new NodeError("not-started", "got a request before the table is sealed");
+  if (table === null) throw new NodeError("not-started", "got a request before the table has started");
   if (!canChange(table))
     throw new NodeError("fixed-seats", "got a table with a fixed validator set, want one that allows changes");
 }

@@ -27,10 +27,10 @@ const WORDS: Readonly<Record<string, Words>> = {
   ],
   "room-sealed": [
     "The seats of this table are fixed",
-    "It was sealed before you joined. You can watch: your tab verifies every block, but does not vote.",
+    "It started before you joined. You can watch: your tab verifies every block, but does not vote.",
     "watch",
   ],
-  "room-sealing": ["The table is being sealed", "In a few seconds you will know whether a seat is free.", "retry"],
+  "room-sealing": ["The table is starting", "In a few seconds you will know whether a seat is free.", "retry"],
   "members-full": ["This table has reached its visitor limit", "You can join when another visitor leaves.", "retry"],
   "key-taken": ["Another tab has this key", "Two tabs must not sign with one key. Take a new seat.", "reload"],
   replaced: [
@@ -138,12 +138,12 @@ const WORDS: Readonly<Record<string, Words>> = {
   ],
   "not-started": [
     "The table has not started",
-    "Transactions are accepted once all seats are filled and the table is sealed.",
+    "Transactions are accepted once all seats are filled and the table has started.",
     "none",
   ],
   paused: ["Your validator is paused", "It accepts transactions again when you resume it.", "none"],
   left: ["This tab has left the table", "Rejoin it to submit.", "none"],
-  oversize: ["That is too large for one transaction", "The size limit was fixed when the table was sealed.", "none"],
+  oversize: ["That is too large for one transaction", "The size limit was fixed when the table started.", "none"],
   "sealing-off": ["This table has no sealed transactions", "Submit without sealing, or start a new table.", "none"],
   stale: [
     "This tab's newest block may be too old for sealing",

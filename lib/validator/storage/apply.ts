@@ -180,13 +180,13 @@ function refuseSealed(tables: Tables, sealed: SignedGenesis, promisedWith: numbe
   const { sealed: held } = tables;
   if (held !== null) {
     if (compareBytes(genesisCodec.encode(held.genesis), genesisCodec.encode(sealed.genesis)) === 0) return;
-    throw new StorageError("conflict", "got a second sealed record, but this store already belongs to another network");
+    throw new StorageError("conflict", "got a second signed genesis, but this store already belongs to another network");
   }
   const promised = Math.max(tables.promisedAttempt, promisedWith ?? tables.promisedAttempt);
   if (sealed.attempt < promised)
     throw new StorageError(
       "conflict",
-      `got the sealed record of attempt ${sealed.attempt}, but this validator has acknowledged attempt ${promised}`,
+      `got the signed genesis of attempt ${sealed.attempt}, but this validator has acknowledged attempt ${promised}`,
     );
 }
 

@@ -36,7 +36,7 @@ const error = (code: string, detail: string): Answer => ({ type: "error", code, 
 
 /** @param answering null before the table is sealed */
 export async function answerTo(question: Question, answering: Answering | null): Promise<Answer> {
-  if (answering === null) return error("not-started", "this call is not available before the table is sealed");
+  if (answering === null) return error("not-started", "this call is not available before the table has started");
   const { node } = answering.runner;
   const { kept } = node;
   try {

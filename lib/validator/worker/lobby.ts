@@ -97,12 +97,12 @@ export function createLobby(
       err(
         reject(
           "stale",
-          `got the sealed record of attempt ${attempt}, but this validator has acknowledged attempt ${promised}`,
+          `got the signed genesis of attempt ${attempt}, but this validator has acknowledged attempt ${promised}`,
         ),
       );
     if (keys !== null && attempt < promised) return stale();
     if (!(await areValid(verifier, opened.value.toVerify)))
-      return err(reject("bad-signature", "got a sealed record with a wrong signature"));
+      return err(reject("bad-signature", "got a signed genesis with a wrong signature"));
     const hadBegun = begun;
     begun = true;
     // P36: only the store that acknowledged this very attempt knows that its keys have not voted yet.
@@ -152,7 +152,7 @@ function faultOf(
   if (introducedBy === "peer" && !isOurs)
     return ignore(
       "wrong-network",
-      "a peer sent a sealed record that does not include this validator; only the server can introduce such a table",
+      "a peer sent a signed genesis that does not include this validator; only the server can introduce such a table",
     );
   return undefined;
 }

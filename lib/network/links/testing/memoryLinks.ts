@@ -113,7 +113,7 @@ function createEnd(network: Network, host: string, initiator: boolean, events: L
       if (end.isClosed) return;
       if (signal.type !== "candidate" && signal.isSealed) {
         close(network, end);
-        return end.events.closed("got an answer for a different link type");
+        return end.events.closed("got a response for a different link type");
       }
       if (signal.type === "candidate") end.hasCandidate = true;
       else end.remote = signal;

@@ -155,7 +155,7 @@ async function check(sender: Sender, envelope: Envelope): Promise<Refusal | unde
   const { hub, code } = sender;
   const fault = senderFault(sender, envelope.from) ?? ageFault(hub, envelope);
   if (fault !== undefined) return fault;
-  if (envelope.room !== code) return refuse("malformed", `got an envelope for another room, ${envelope.room}`);
+  if (envelope.room !== code) return refuse("malformed", `got a signaling message for another room, ${envelope.room}`);
   const checked = await hub.checks.envelope(envelope);
   if (!checked.ok) return checked.error;
   const to = hub.rooms.get(code)?.streams.get(envelope.to);
@@ -174,7 +174,7 @@ async function handOn(sender: Sender): Promise<void> {
 function ageFault(hub: Hub, { issuedAtMs }: Envelope): Refusal | undefined {
   const ageMs = hub.dateMs() - issuedAtMs;
   if (ageMs <= ENVELOPE_AGE_MAX_MS) return clockFault(hub, issuedAtMs);
-  return refuse("clock-off", `got an envelope ${ageMs} ms old, want at most ${ENVELOPE_AGE_MAX_MS} ms`, {
+  return refuse("clock-off", `got a signaling message ${ageMs} ms old, want at most ${ENVELOPE_AGE_MAX_MS} ms`, {
     limit: ENVELOPE_AGE_MAX_MS,
   });
 }

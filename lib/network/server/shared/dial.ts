@@ -117,7 +117,7 @@ export async function isWritable({ client }: Connection, limitMs: number): Promi
 /** Rejects with a DatabaseFault if the work takes longer. The work goes on until its socket is destroyed. */
 export function inTime<T>(work: Promise<T>, limitMs: number): Promise<T> {
   return new Promise((resolve, reject) => {
-    const giveUp = (): void => reject(new DatabaseFault("unreachable", `got no answer within ${limitMs / 1_000} s`));
+    const giveUp = (): void => reject(new DatabaseFault("unreachable", `got no response within ${limitMs / 1_000} s`));
     // If this process was stalled, the answer may be waiting in the socket: setImmediate lets Node read it first.
     const timer = setTimeout(() => setImmediate(giveUp), limitMs);
     work.then(resolve, reject).finally(() => clearTimeout(timer));

@@ -62,7 +62,7 @@ async function opened({ session }: Tab, record: SignedGenesis, tell: Tell): Prom
   const fromMs = nowMs();
   const table = await openRecord(record, verifier());
   const found = table.ok
-    ? `all ${countOf(table.value.n, "seat")} sealed network ${table.value.networkId}`
+    ? `all ${countOf(table.value.n, "seat")} signed the genesis of network ${table.value.networkId}`
     : table.error;
   tell({ name: "acknowledgements", ok: table.ok, found, tookMs: nowMs() - fromMs });
   if (!table.ok) return null;

@@ -61,9 +61,9 @@ describe("the lobby", () => {
   });
 
   test.each<[number, number, string]>([
-    [3, 1, "Seals the table with Ada, you, Cai and 1 practice validator: no one else can take a seat. It runs"],
-    [1, 3, "Seals the table with Ada and 3 practice validators: no one else can take a seat. They run"],
-    [0, 4, "Seals the table with 4 practice validators: no one else can take a seat. They run"],
+    [3, 1, "Starts the table with Ada, you, Cai and 1 practice validator: no one else can take a seat. It runs"],
+    [1, 3, "Starts the table with Ada and 3 practice validators: no one else can take a seat. They run"],
+    [0, 4, "Starts the table with 4 practice validators: no one else can take a seat. They run"],
     [1, 1, "It runs in this page and stops when the page closes."],
   ])("with %i seats taken says what %i practice validators do", (taken, more, words) => {
     const lobby = lobbyOf(stateOf({ self: selfOf(1), lobbySeats: keys.slice(0, taken) }));
@@ -73,15 +73,15 @@ describe("the lobby", () => {
   test.each<[string, Partial<TabState>]>([
     ["3 of 4 seats taken. The table starts when the last one is.", {}],
     ["1 of 4 seats taken. The table starts when all are.", { lobbySeats: keys.slice(0, 1) }],
-    ["Sealing the table: Ben and Cai still have to sign.", { acknowledged: [0] }],
-    ["Sealing the table: Cai still has to sign.", { acknowledged: [0, 1] }],
+    ["Starting the table: Ben and Cai still have to sign.", { acknowledged: [0] }],
+    ["Starting the table: Cai still has to sign.", { acknowledged: [0, 1] }],
     ["All validators have signed. The table is starting.", { acknowledged: [0, 1, 2] }],
     [
-      "Ben did not answer while the table was being sealed. 2 of 4 seats taken. The table starts when all are.",
+      "Ben did not respond while the table was starting. 2 of 4 seats taken. The table starts when all are.",
       { freed: { names: ["Ben"], reason: "silent" }, lobbySeats: keys.slice(0, 2) },
     ],
     [
-      "A validator left while the table was being sealed. 3 of 4 seats taken. The table starts when the last one is.",
+      "A validator left while the table was starting. 3 of 4 seats taken. The table starts when the last one is.",
       { freed: { names: [], reason: "left" } },
     ],
     [

@@ -98,7 +98,7 @@ export function practiceWords(lobby: Lobby, more: number): string {
       : "They run in this page and stop when the page closes.";
   if (lobby.takenCount + more < lobby.seats.length) return theirs;
   const all = listWords([...presentOf(lobby), countOf(more, "practice validator")]);
-  return `Seals the table with ${all}: no one else can take a seat. ${theirs}`;
+  return `Starts the table with ${all}: no one else can take a seat. ${theirs}`;
 }
 
 function presentOf({ seats, takenCount }: Lobby): readonly string[] {
@@ -128,21 +128,21 @@ function sentenceOf(
   if (isSealing)
     return missing.length === 0
       ? "All validators have signed. The table is starting."
-      : `Sealing the table: ${listWords(missing)} still ${missing.length === 1 ? "has" : "have"} to sign.`;
+      : `Starting the table: ${listWords(missing)} still ${missing.length === 1 ? "has" : "have"} to sign.`;
   const free = size - taken.length;
   const isUnlinked = linkage !== null && linkage.unlinked.length > 0;
   const now =
     isUnlinked && (free <= 0 || linkage.starting)
       ? `${free <= 0 ? "All seats are taken." : "An early start was requested."} The table starts when ${quorumWords(taken.length)} are connected to each other.`
       : free <= 0
-        ? "All seats are taken. The table is about to be sealed."
+        ? "All seats are taken. The table is about to start."
         : `${taken.length} of ${countOf(size, "seat")} taken. The table starts when ${free === 1 ? "the last one is" : "all are"}.`;
   return freed === null ? now : `${freedWords(freed)} ${now}`;
 }
 
 function freedWords({ names, reason }: NonNullable<Known["freed"]>): string {
   const who = names.length === 0 ? "A validator" : listWords(names);
-  return `${who} ${reason === "left" ? "left" : "did not answer"} while the table was being sealed.`;
+  return `${who} ${reason === "left" ? "left" : "did not respond"} while the table was starting.`;
 }
 
 /** Lists each missing connection once, starting with this tab and then the seats that lack the most connections. */

@@ -84,7 +84,7 @@ test("a play whose table goes out of sight stops with the reason, heals, and doe
   lab.run("committer-silent");
   await look();
   show(false);
-  expect(lab.run("happy")).toBe("There is no table to run it on: it is not sealed yet, or this tab has left it.");
+  expect(lab.run("happy")).toBe("There is no table to run it on: it has not started yet, or this tab has left it.");
   await look();
   const why = "this tab left the table, or was rewound to before the scenario began";
   expect(lab.store.getState().play).toMatchObject({ state: "aborted", why });

@@ -146,7 +146,7 @@ function beginOn(stage: Stage, id: string): Play | string {
   return unmetOn(stage, scenario) ?? goOn(stage, beginPlay(scenario, sight), sight);
 }
 
-const NO_TABLE = "There is no table to run it on: it is not sealed yet, or this tab has left it.";
+const NO_TABLE = "There is no table to run it on: it has not started yet, or this tab has left it.";
 /** Rejoining creates a new session, which does not have the injected faults. */
 const TABLE_GONE = "this tab left the table, or was rewound to before the scenario began";
 /** Longer than any scenario's id. */

@@ -98,7 +98,7 @@ export async function probeGateway(
     if (result === chainId) return { type: "serving" };
     return { type: "failing", reason: error?.message ?? detail ?? `got chain ID ${result}, want ${chainId}` };
   } catch {
-    return { type: "failing", reason: "the server does not answer" };
+    return { type: "failing", reason: "the server does not respond" };
   }
 }
 
@@ -106,7 +106,7 @@ export async function probeGateway(
 export function obstacleOf({ rpcUrls }: WalletChain, gateway: Gateway | null, walletCount: number): string | null {
   if (gateway === null) return "Asking the gateway …";
   if (gateway.type === "absent")
-    return "No gateway serves this table, so this URL does not answer. To use a wallet, start a table with “Open to programs”.";
+    return "No gateway serves this table, so this URL does not respond. To use a wallet, start a table with “Open to programs”.";
   if (gateway.type === "needs-key")
     return rpcUrls[0].includes("?key=")
       ? "The gateway does not know this API key."
