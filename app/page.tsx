@@ -39,7 +39,8 @@ export default async function LandingPage() {
             </h1>
             <p className="max-w-prose text-pretty text-lg text-muted">
               Open a link and your tab is a validator. Together the tabs are the sequencer of a Layer-2 network: a block
-              is final once enough of them have signed it, and no server decides.
+              is final once enough of them have signed it, and no server decides. A table can also run an Ethereum
+              chain, and keep sealed transactions encrypted until their order is final.
             </p>
           </div>
           <div className="lg:col-start-2 lg:row-span-4 lg:row-start-1">
