@@ -1,0 +1,46 @@
+/** The manual stays short enough to read in an evening, and describes today's product everywhere but on one page. */
+import { describe, expect, test } from "vitest";
+import { PAGES, read } from "./docPages";
+
+const PARTS = [
+  { part: "the README", pages: /^README\.md$/, wordsMax: 600 },
+  { part: "the security page", pages: /^SECURITY\.md$/, wordsMax: 1_600 },
+  // Every folder without a limit of its own counts here, so that a new folder cannot evade the limit.
+  { part: "the user's manual", pages: /^docs\/(?!internals\/|reference\/|specification\/)/, wordsMax: 22_000 },
+];
+
+test.each(PARTS)("$part has at most $wordsMax words, as `wc -w` counts them", ({ pages, wordsMax }) => {
+  const words = PAGES.filter((path) => pages.test(path)).flatMap((path) => read(path).match(/\S+/g) ?? []);
+  expect(words.length).toBeGreaterThan(0);
+  expect(words.length).toBeLessThanOrEqual(wordsMax);
+});
+
+describe("releases and genesis versions", () => {
+  const COMPATIBILITY = "docs/operating/upgrading.md";
+  /** These pages must be complete, so they describe every version that the code accepts. */
+  const COMPLETE = /^docs\/(reference|specification|internals)\//;
+
+  test(`are named only in ${COMPATIBILITY}`, () => {
+    const others = PAGES.filter((path) => path !== COMPATIBILITY && !COMPLETE.test(path));
+    expect(others.flatMap((path) => versionsIn(read(path)).map((name) => `${path}: ${name}`))).toEqual([]);
+    expect(versionsIn(read(COMPATIBILITY))).not.toEqual([]);
+  });
+
+  test.each([
+    ["Tables of genesis\nversions 1 and 2 stop.", ["genesis versions 1"]],
+    ["In version 3, a tab prunes.", ["version 3"]],
+    ["Release 1.0 lacks the marker, and so does 0.1.0.", ["Release 1.0", "0.1.0"]],
+    ["Foundry 1.7.1 and Node 20.19 reach 127.0.0.1 and 10.0.0.0.", []],
+    ["<!-- figures: demo -->\nRelease 1.1.0, 2 CPUs.\n<!-- /figures -->", []],
+  ])("in %j are %j", (page, names) => {
+    expect(versionsIn(page)).toEqual(names);
+  });
+});
+
+/** Generated figures are left out, because their label is the release that was measured. */
+function versionsIn(page: string): readonly string[] {
+  const text = page.replace(/<!-- figures:.*?<!-- \/figures -->/gs, "").replace(/\s+/g, " ");
+  return (
+    text.match(/\b(?:genesis )?versions? [1-9](?!\.?\d)|\breleases? \d[\d.]*\d|(?<![\d.])[01]\.\d\.0(?!\.?\d)/gi) ?? []
+  );
+}
