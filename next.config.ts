@@ -1,6 +1,6 @@
 /** How Next builds and serves the page. */
 import type { NextConfig } from "next";
-import { DATA_POLICY, FILE_POLICY, SECURITY_HEADERS } from "@/lib/network/server/http/policy";
+import { DATA_POLICY, FILE_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 
 const listed = (headers: Readonly<Record<string, string>>) =>
   Object.entries(headers).map(([key, value]) => ({ key, value }));

@@ -1,6 +1,6 @@
 /** Gives each page a content security policy with a fresh nonce. Next calls it before it renders the page. */
 import { type NextRequest, NextResponse } from "next/server";
-import { NONCE_HEADER, pagePolicy } from "@/lib/network/server/http/policy";
+import { NONCE_HEADER, pagePolicy } from "@/lib/network/http/policy";
 
 const PAGE_NAME = /^\/(r|m|remote|replay|sandbox)(?=\/|$)/i;
 

@@ -5,8 +5,8 @@ import type { Metadata, Viewport } from "next";
 import { headers } from "next/headers";
 import type { ReactNode } from "react";
 import { Providers } from "@/components/theme/providers";
-import { FIRST_SCRIPT } from "@/lib/network/server/http/firstScript";
-import { NONCE_HEADER } from "@/lib/network/server/http/policy";
+import { FIRST_SCRIPT } from "@/lib/network/http/firstScript";
+import { NONCE_HEADER } from "@/lib/network/http/policy";
 import "./globals.css";
 
 export const metadata: Metadata = {

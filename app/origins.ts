@@ -1,7 +1,7 @@
 /** The addresses at which other devices reach the requested page, for its links and QR codes. */
 import { hostname, networkInterfaces } from "node:os";
 import { headers } from "next/headers";
-import { listenAddress, originsForOthers } from "@/lib/network/server/http/reach";
+import { listenAddress, originsForOthers } from "@/lib/network/http/reach";
 
 /** Null if the page's own address works for others too. */
 export async function originsHere(): Promise<readonly string[] | null> {

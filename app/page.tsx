@@ -17,8 +17,8 @@ import { OriginsProvider } from "@/components/shell/origins";
 import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
 import { VERSION } from "@/lib/base/version";
+import { originOf } from "@/lib/network/http/door";
 import { packagePath } from "@/lib/network/server/front/packages";
-import { originOf } from "@/lib/network/server/http/door";
 
 export default async function LandingPage() {
   const origins = await originsHere();

@@ -35,7 +35,7 @@ export const ALL_SUMMARIES = {
   "sim:model": "Checks every reachable state of a small model of the voting rules.",
   sdk: "Builds the roundtable-sdk package.",
   wasm: "Compiles the WebAssembly modules for VRF proofs, signatures and the EVM. Requires Rust.",
-  layers: "Generates the import rules in lib/layers.biome.json from lib/layers.ts.",
+  layers: "Generates the import rules in tools/layers/layers.biome.json from tools/layers/layers.ts.",
   docs: "Regenerates the marked blocks of docs/reference from the code.",
 } as const;
 

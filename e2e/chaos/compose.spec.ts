@@ -10,7 +10,7 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { expect, test } from "@playwright/test";
 import { READY_MS } from "@/e2e/processes";
 import { programArgs } from "@/lib/cli/tools";
-import { freePorts } from "@/lib/network/server/testing/freePorts";
+import { freePorts } from "@/lib/network/testing/freePorts";
 import { COMPOSE_FILE, readServices } from "@/tools/checks/composeFile";
 
 const SERVICES = readServices();

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect as expectBriefly, test } from "@playwright/test";
-import { freePorts } from "@/lib/network/server/testing/freePorts";
+import { freePorts } from "@/lib/network/testing/freePorts";
 import { type Installation, install, type Service } from "./operators";
 
 const expect = expectBriefly.configure({ timeout: 120_000 });

@@ -6,7 +6,7 @@ import { test as base, expect } from "@playwright/test";
 import { READY_MS } from "@/e2e/processes";
 import { createPeerProcesses, finalIds, type PeerProcess } from "@/lib/cli/testing/peerProcesses";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
-import { freePorts } from "@/lib/network/server/testing/freePorts";
+import { freePorts } from "@/lib/network/testing/freePorts";
 import { openPeersFile } from "@/lib/validator/headless/peersFile";
 
 type Processes = ReturnType<typeof createPeerProcesses>;

@@ -2,7 +2,7 @@
  * Reads the server's port, and formats the URLs at which users reach the server. server/listen.ts does the listening.
  */
 import { err, ok, type Result } from "@/lib/base/result";
-import { type Interfaces, isEveryInterface, lanAddresses, originOfAddress } from "@/lib/network/server/http/reach";
+import { type Interfaces, isEveryInterface, lanAddresses, originOfAddress } from "@/lib/network/http/reach";
 
 const PORT_DEFAULT = 3000;
 const PORT_MAX = 65_535;

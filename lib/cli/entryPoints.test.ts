@@ -10,7 +10,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { identityIn, momentIdIn, momentKeyIn } from "@/lib/base/pasted";
 import type { Result } from "@/lib/base/result";
 import { hashParam, heightParam, tableParam } from "@/lib/gateway/server/parameters";
-import type { Endpoint } from "@/lib/network/server/http/costs";
+import type { Endpoint } from "@/lib/network/server/costs";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { nameField, parse } from "@/lib/network/signaling/fields";
 import { heightIn, idIn } from "@/lib/page/selectors/finds";

@@ -2,7 +2,7 @@
 import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { readSettings } from "@/lib/gateway/settings";
-import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/server/http/reach";
+import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/http/reach";
 import { parsePort } from "./address";
 import { readMonitorAddress } from "./validator/monitorAddress";
 

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
-import { freePorts } from "@/lib/network/server/testing/freePorts";
+import { freePorts } from "@/lib/network/testing/freePorts";
 import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { checkHealth } from "./health";
 import { commandArgs, type RestartedCommand } from "./restarts";

@@ -1,7 +1,7 @@
 /** With `--no-webrtc`, real processes finalize blocks without a UDP socket and without the native module. */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "@/lib/network/server/testing/freePorts";
+import { freePorts } from "@/lib/network/testing/freePorts";
 import { startEvmDevnet } from "./devnet/testing/evmDevnet";
 import { createPeerProcesses } from "./testing/peerProcesses";
 

@@ -4,7 +4,7 @@
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
-import type { Trouble } from "@/lib/network/server/shared/health";
+import type { Trouble } from "@/lib/network/postgres/health";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";

@@ -6,8 +6,8 @@
 import { setTimeout } from "node:timers/promises";
 import { present } from "@/lib/base/assert";
 import type { Result } from "@/lib/base/result";
-import type { ListedTable } from "@/lib/network/server/rooms/listing";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
+import type { ListedTable } from "@/lib/network/signaling/listedTable";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { newDatabase, POSTGRES_FOLDER, startPostgres, urlAt } from "@/lib/network/server/testing/postgres";
+import { newDatabase, POSTGRES_FOLDER, startPostgres, urlAt } from "@/lib/network/testing/postgres";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import { txOf } from "@/lib/validator/machine/testing/testChain";

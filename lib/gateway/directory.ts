@@ -1,6 +1,7 @@
 /** How a gateway learns which tables a room has, and whether their validators are present. */
-import { hasSeatOf, type ListedTable } from "@/lib/network/server/rooms/listing";
+
 import { parse } from "@/lib/network/signaling/fields";
+import { hasSeatOf, type ListedTable } from "@/lib/network/signaling/listedTable";
 import { snapshotSchema } from "@/lib/network/signaling/messages";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 

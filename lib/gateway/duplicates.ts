@@ -3,8 +3,8 @@
  * submission up in its archive, so that a client that submits the same bytes much later makes no second entry.
  */
 import { err, ok, type Result } from "@/lib/base/result";
-import { createBatches } from "@/lib/network/server/shared/batches";
-import { DatabaseFault } from "@/lib/network/server/shared/health";
+import { createBatches } from "@/lib/network/postgres/batches";
+import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { TRANSACTION_VERSION, txIdOf } from "@/lib/protocol/chain/transaction";

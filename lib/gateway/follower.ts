@@ -5,7 +5,7 @@
  * them again. If the observer starts at a later block than the archive needs, an empty archive starts there too, and any
  * other archive waits and reports the gap.
  */
-import { DatabaseFault } from "@/lib/network/server/shared/health";
+import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { KeptStart, StoredBlock } from "@/lib/protocol/chain/proof";

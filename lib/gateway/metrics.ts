@@ -4,7 +4,7 @@
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import { dropOldest } from "@/lib/base/recent";
-import { databaseMetrics } from "@/lib/network/server/shared/health";
+import { databaseMetrics } from "@/lib/network/postgres/health";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";

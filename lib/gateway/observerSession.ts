@@ -1,6 +1,6 @@
 /** One session of a table's observer: a headless session without a seat, as much of it as a gateway uses. */
 import { ok, type Result } from "@/lib/base/result";
-import { hasSeatOf } from "@/lib/network/server/rooms/listing";
+import { hasSeatOf } from "@/lib/network/signaling/listedTable";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";

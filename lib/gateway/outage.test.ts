@@ -1,7 +1,7 @@
 /** A gateway at a running table, whose Postgres falls silent and comes back without its latest blocks. */
 import { expect, onTestFinished, test } from "vitest";
-import { startRelay } from "@/lib/network/server/testing/databaseRelay";
-import { POSTGRES_FOLDER, runSql, startPostgres, urlAt } from "@/lib/network/server/testing/postgres";
+import { startRelay } from "@/lib/network/testing/databaseRelay";
+import { POSTGRES_FOLDER, runSql, startPostgres, urlAt } from "@/lib/network/testing/postgres";
 import { startTestGateway } from "./testing/testGateway";
 
 const SOON = { timeout: 30_000, interval: 50 };

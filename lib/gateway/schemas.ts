@@ -4,7 +4,7 @@
  * ignore unknown fields.
  */
 import { z } from "@hono/zod-openapi";
-import { DATABASE_STATES } from "@/lib/network/server/shared/health";
+import { DATABASE_STATES } from "@/lib/network/postgres/health";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT } from "@/lib/protocol/lightClient/receipt";
 

@@ -1,6 +1,6 @@
 /** What the operator of a gateway decides by environment variables: where it listens, who may write, which sites. */
 import { err, ok, type Result } from "@/lib/base/result";
-import { readTarget } from "@/lib/network/server/shared/target";
+import { readTarget } from "@/lib/network/postgres/target";
 
 export interface Settings {
   readonly host: string;

@@ -1,6 +1,6 @@
 /** The tables that a gateway serves, found by room code or network id. */
 import { err, ok, type Result } from "@/lib/base/result";
-import type { DatabaseStatus } from "@/lib/network/server/shared/health";
+import type { DatabaseStatus } from "@/lib/network/postgres/health";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { databaseRefusal } from "./answers";
 import { type ApiRefusal, refuse } from "./problems";

@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
-import { LAYERS } from "@/lib/layers";
-import type { Layer } from "@/lib/protocolLayers";
+import { LAYERS } from "@/tools/layers/layers";
+import type { Layer } from "@/tools/layers/protocolLayers";
 import { FENCES_FILE } from "./fences";
 
 const longFunction = `export function long() {\n${"  void 0;\n".repeat(81)}}`;
@@ -68,6 +68,8 @@ const PLANTS: readonly (readonly [string, string, string | undefined])[] = [
   ["lib/validator/machine/state/b19.ts", importing("@/lib/validator/machine/sync/x"), "noRestrictedImports"],
   ["lib/validator/machine/sync/b20.ts", importing("@/lib/validator/machine/validator"), "noRestrictedImports"],
   ["lib/validator/machine/sync/b21.ts", importing("@/lib/validator/storage/store"), "noRestrictedImports"],
+  ["lib/gateway/server/b24.ts", importing("@/lib/network/server/hub"), "noRestrictedImports"],
+  ["lib/gateway/server/a13.ts", importing("@/lib/network/http/body"), undefined],
   ["lib/cli/b22.ts", importing("playwright"), "noRestrictedImports"],
   ["lib/cli/b23.ts", importing("@/tools/browser/browser"), "noRestrictedImports"],
   ["tools/a12.ts", importing("playwright"), undefined],
@@ -88,7 +90,7 @@ let refused: ReadonlyMap<string, readonly string[]>;
 
 beforeAll(() => {
   tree = mkdtempSync(join(tmpdir(), "roundtable-fences-"));
-  mkdirSync(join(tree, "lib"));
+  mkdirSync(dirname(join(tree, FENCES_FILE)), { recursive: true });
   for (const name of ["biome.json", FENCES_FILE, "package.json", "tsconfig.json"])
     copyFileSync(resolve(ROOT, name), join(tree, name));
   for (const [path, text] of PLANTS) {
@@ -123,8 +125,8 @@ describe("the table", () => {
     expect(upward).toEqual([]);
   });
 
-  /** The packages that several folders may import: the schema library, the query builder, SQLite and two for Ethereum. */
-  const SHARED = ["zod", "kysely", "libsql", "ox", "viem"];
+  /** The packages that several folders may import: the schema library, three for SQL and two for Ethereum. */
+  const SHARED = ["zod", "kysely", "pg", "libsql", "ox", "viem"];
 
   test("gives each package one home among the folders", () => {
     const homes = layers

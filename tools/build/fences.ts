@@ -3,8 +3,8 @@
  * clocks, randomness and timers. Biome applies the last matching override, so the more permissive overrides for test
  * files come after those for sources. `npm run layers` writes the overrides to a file that biome.json extends.
  */
-import { LAYERS } from "@/lib/layers";
-import type { Layer } from "@/lib/protocolLayers";
+import { LAYERS } from "@/tools/layers/layers";
+import type { Layer } from "@/tools/layers/protocolLayers";
 
 type Severity = "error" | "off";
 type Rule = Severity | { readonly level: Severity; readonly options: Readonly<Record<string, unknown>> };
@@ -14,7 +14,7 @@ export interface Override {
 }
 
 /** Generated; biome.json extends it. */
-export const FENCES_FILE = "lib/layers.biome.json";
+export const FENCES_FILE = "tools/layers/layers.biome.json";
 
 const FOLDERS: readonly (readonly [string, Layer])[] = Object.entries(LAYERS);
 const ANY_TEST = "**/*.test.{ts,tsx}";
@@ -56,7 +56,7 @@ export function fences(): readonly Override[] {
 
 function sourceFence(folder: string, layer: Layer): Override {
   const may = [...layer.folders, ...layer.packages].join(", ");
-  const message = `${folder} may import ${may || "nothing outside itself"}: see lib/layers.ts.`;
+  const message = `${folder} may import ${may || "nothing outside itself"}: see tools/layers/layers.ts.`;
   return override(within([folder]), {
     style: { noRestrictedImports: restrictImports(folder, layer.folders, layer.packages, message) },
   });
@@ -64,7 +64,7 @@ function sourceFence(folder: string, layer: Layer): Override {
 
 /** A test may also import its folder's transitive dependencies, and the test libraries. */
 function testFence(folder: string, layer: Layer): Override {
-  const message = `Tests of ${folder} may import only the folder's transitive dependencies and test libraries: see lib/layers.ts.`;
+  const message = `Tests of ${folder} may import only the folder's transitive dependencies and test libraries: see tools/layers/layers.ts.`;
   const packages = [...layer.packages, ...TEST_PACKAGES];
   return override([`${folder}/${ANY_TEST}`], {
     style: { noRestrictedImports: restrictImports(folder, foundations(layer), packages, message) },

@@ -5,13 +5,13 @@
  */
 import { expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
+import { CHARGED_HEADER, receiptOf } from "@/lib/network/http/door";
 import { createDispatch } from "@/lib/network/links/dispatch";
 import { createMesh } from "@/lib/network/links/mesh";
 import type { LinkFactory } from "@/lib/network/links/ports";
 import { createMemoryNetwork } from "@/lib/network/links/testing/memoryLinks";
 import { createVirtualTime, type VirtualTime } from "@/lib/network/links/testing/virtualTime";
-import { ENDPOINT_COST } from "@/lib/network/server/http/costs";
-import { CHARGED_HEADER, receiptOf } from "@/lib/network/server/http/door";
+import { ENDPOINT_COST } from "@/lib/network/server/costs";
 import { charge, contextOf, createHub, sweep } from "@/lib/network/server/hub";
 import { createRoutes } from "@/lib/network/server/routes";
 import { attach } from "@/lib/network/server/streams/stream";

@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
-import { LAYERS } from "@/lib/layers";
-import type { Layer } from "@/lib/protocolLayers";
+import { LAYERS } from "@/tools/layers/layers";
+import type { Layer } from "@/tools/layers/protocolLayers";
 
 const PROGRAMS = { core: "tsconfig.core.json", worker: "tsconfig.worker.json", page: "tsconfig.json" } as const;
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
-import { LAYERS } from "@/lib/layers";
+import { LAYERS } from "@/tools/layers/layers";
 import { readSources } from "@/tools/testing/sources";
 import { citationFindings, rulesIn, type SourceFile } from "./citations";
 
@@ -79,13 +79,10 @@ describe("a citation", () => {
   });
 });
 
-/**
- * The row of the table that a file belongs to, its own folder if there is none; nothing for files in lib itself or in
- * public.
- */
+/** The row of the table that a file belongs to, its own folder if there is none; nothing for files in public. */
 function folderOf(path: string): string {
   const folders = path.split("/").slice(0, -1);
-  if (folders[0] === "public" || folders.join("/") === "lib") return "";
+  if (folders[0] === "public") return "";
   const rows = folders.map((_, depth) => folders.slice(0, depth + 1).join("/"));
   return rows.find((row) => row in LAYERS) ?? folders.join("/");
 }

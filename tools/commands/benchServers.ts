@@ -3,7 +3,7 @@
  * tables and members. Measures join time, signaling latency, CPU use and memory.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { POSTGRES_FOLDER } from "@/lib/network/server/testing/postgres";
+import { POSTGRES_FOLDER } from "@/lib/network/testing/postgres";
 import { commandNow, originNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
 import { serversTable } from "@/tools/bench/servers";

@@ -1,5 +1,5 @@
 /**
- * `npm run layers`: generates the linter's import rules from lib/layers.ts, in a file that biome.json extends. With
+ * `npm run layers`: generates the linter's import rules from tools/layers/layers.ts, in a file that biome.json extends. With
  * `--check`, it writes nothing and fails if that file is out of date.
  */
 import { readFileSync, writeFileSync } from "node:fs";
@@ -21,7 +21,8 @@ async function layers({ check }: Options<typeof OPTIONS>): Promise<number> {
   if (check) {
     const config = JSON.parse(readFileSync(CONFIG, "utf8")) as Record<string, unknown>;
     const stale = JSON.stringify(config.overrides) !== JSON.stringify(fences());
-    if (stale) console.error(`${FENCES_FILE} does not match lib/layers.ts. Run \`npm run layers\` and commit both.`);
+    if (stale)
+      console.error(`${FENCES_FILE} does not match tools/layers/layers.ts. Run \`npm run layers\` and commit both.`);
     return stale ? 1 : 0;
   }
   writeFileSync(CONFIG, JSON.stringify({ overrides: fences() }));

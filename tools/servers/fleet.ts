@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { programArgs } from "@/lib/cli/tools";
-import { type Postgres, startPostgres } from "@/lib/network/server/testing/postgres";
+import { type Postgres, startPostgres } from "@/lib/network/testing/postgres";
 
 export interface WebServer {
   readonly origin: string;

@@ -5,8 +5,9 @@
  */
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { answerApi } from "@/lib/network/server/front/api";
-import { createFront, FRONT_OPTIONS } from "@/lib/network/server/front/front";
+import { createFront } from "@/lib/network/server/front/front";
 import { routes, theHub } from "@/lib/network/server/instance";
 import { connectDatabase } from "@/lib/network/server/shared/connect";
 

@@ -27,7 +27,7 @@ import type { Directory } from "@/lib/gateway/directory";
 import { BOUNDS } from "@/lib/gateway/evm/capacity";
 import type { Gateway, GatewayOptions } from "@/lib/gateway/gateway";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
-import { DatabaseFault } from "@/lib/network/server/shared/health";
+import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";

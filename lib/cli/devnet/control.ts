@@ -2,9 +2,9 @@
 import { hash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
+import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import type { Handle } from "@/lib/network/server/front/front";
 import { answerRefusal } from "@/lib/network/server/front/refusals";
-import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/http/policy";
 import { controlSchema, type Outcome } from "@/lib/network/signaling/devnet";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";

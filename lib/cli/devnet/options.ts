@@ -6,7 +6,7 @@ import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
 import { LOG_VARIABLES } from "@/lib/cli/log";
 import { readTcpOnly } from "@/lib/cli/peerOptions";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
-import { listenAddress } from "@/lib/network/server/http/reach";
+import { listenAddress } from "@/lib/network/http/reach";
 import { readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { PRESETS } from "@/lib/protocol/chain/params";

@@ -9,7 +9,7 @@ import { stopChild } from "@/lib/cli/children";
 import { commandArgs, createRestarts } from "@/lib/cli/restarts";
 import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
-import type { GatewayDoor, GatewayPlace } from "@/lib/network/server/gatewayDoor";
+import type { GatewayDoor, GatewayPlace } from "@/lib/network/http/gatewayDoor";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { createRequests, type FromGateway, type ToGateway } from "./messages";
 

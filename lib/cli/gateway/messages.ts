@@ -1,5 +1,5 @@
 /** The IPC messages between the web server and its gateway process. A response has its request's `id`. */
-import type { ListedTable } from "@/lib/network/server/rooms/listing";
+import type { ListedTable } from "@/lib/network/signaling/listedTable";
 import type { Refusal } from "@/lib/network/signaling/problem";
 
 export type ToGateway =

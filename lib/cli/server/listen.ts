@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
 import { typed } from "@/lib/cli/tools";
-import { FRONT_OPTIONS } from "@/lib/network/server/front/front";
-import { isEveryInterface, originOfAddress } from "@/lib/network/server/http/reach";
+import { isEveryInterface, originOfAddress } from "@/lib/network/http/reach";
+import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 
 export interface Listening {
   readonly server: Server;

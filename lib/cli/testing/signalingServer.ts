@@ -7,11 +7,11 @@ import { pipeline } from "node:stream/promises";
 import type { ReadableStream } from "node:stream/web";
 import { createHub } from "@/lib/network/server/hub";
 import { createRoutes } from "@/lib/network/server/routes";
-import { freePorts } from "@/lib/network/server/testing/freePorts";
 import { type ApiClient, clientOf } from "@/lib/network/server/testing/serverFixtures";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
+import { freePorts } from "@/lib/network/testing/freePorts";
 
 export interface SignalingServer extends Pick<ApiClient, "room"> {
   readonly url: string;

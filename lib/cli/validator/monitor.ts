@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
-import { originOfAddress } from "@/lib/network/server/http/reach";
+import { originOfAddress } from "@/lib/network/http/reach";
 import { createValidatorMetrics, type ValidatorMetrics } from "./metrics";
 import type { MonitorAddress } from "./monitorAddress";
 import { missingIn, type Unready, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";

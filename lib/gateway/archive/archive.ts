@@ -5,8 +5,8 @@
  */
 import { resolve } from "node:path";
 import { fromHex } from "@/lib/base/bytes";
-import type { DatabaseStatus } from "@/lib/network/server/shared/health";
-import { TIMING } from "@/lib/network/server/shared/postgres";
+import type { DatabaseStatus } from "@/lib/network/postgres/health";
+import { TIMING } from "@/lib/network/postgres/postgres";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
 import { bytesOf, type Database, openShared, openSqlite, type StorageOptions } from "./database";

@@ -8,15 +8,9 @@ import Sqlite from "libsql";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Result } from "@/lib/base/result";
 import { closeWhole } from "@/lib/gateway/closeWhole";
-import { codeIn, messageIn } from "@/lib/network/server/shared/faults";
-import { DatabaseFault, type DatabaseHealth, type Trouble } from "@/lib/network/server/shared/health";
-import {
-  createHealth,
-  openPostgres,
-  type Schema,
-  type Timing,
-  untilAvailable,
-} from "@/lib/network/server/shared/postgres";
+import { codeIn, messageIn } from "@/lib/network/postgres/faults";
+import { DatabaseFault, type DatabaseHealth, type Trouble } from "@/lib/network/postgres/health";
+import { createHealth, openPostgres, type Schema, type Timing, untilAvailable } from "@/lib/network/postgres/postgres";
 
 /** Bytes as a driver returns them: libsql gives buffers, pg views of one. */
 export type Stored = ArrayBuffer | Uint8Array;

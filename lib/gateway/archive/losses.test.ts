@@ -7,7 +7,7 @@ import Sqlite from "libsql";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { createFollower } from "@/lib/gateway/follower";
-import { DatabaseFault } from "@/lib/network/server/shared/health";
+import { DatabaseFault } from "@/lib/network/postgres/health";
 import {
   newDatabase,
   PATIENT,
@@ -15,7 +15,7 @@ import {
   type Postgres,
   startPostgres,
   urlAt,
-} from "@/lib/network/server/testing/postgres";
+} from "@/lib/network/testing/postgres";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";

@@ -5,7 +5,7 @@
  */
 import { sql } from "kysely";
 import { fromHex, toHex } from "@/lib/base/bytes";
-import { createBatches } from "@/lib/network/server/shared/batches";
+import { createBatches } from "@/lib/network/postgres/batches";
 import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import { bytesOf, type Database, type Stored } from "./database";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { receiptOf } from "@/lib/gateway/receipt";
-import { PATIENT } from "@/lib/network/server/testing/postgres";
+import { PATIENT } from "@/lib/network/testing/postgres";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { receiptFromJson, verifyReceipt } from "@/lib/protocol/lightClient/receipt";

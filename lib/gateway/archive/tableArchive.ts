@@ -7,7 +7,7 @@
  */
 import { fromHex } from "@/lib/base/bytes";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
-import { DatabaseFault } from "@/lib/network/server/shared/health";
+import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";
 import type { KeptStart } from "@/lib/protocol/chain/proof";

@@ -5,8 +5,8 @@ import type { Metrics } from "@/lib/gateway/metrics";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import type { Tables } from "@/lib/gateway/tables";
-import { rpcTableIn } from "@/lib/network/server/gatewayDoor";
-import { DatabaseFault } from "@/lib/network/server/shared/health";
+import { rpcTableIn } from "@/lib/network/http/gatewayDoor";
+import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { Caller, Limits, RequestHead } from "./limits";
 import { siteRefusal } from "./sites";
 

@@ -7,7 +7,7 @@ import type { Context, Next } from "hono";
 import { methodNotAllowed } from "hono/method-not-allowed";
 import { routePath } from "hono/route";
 import { refuse } from "@/lib/gateway/problems";
-import { discardBody, isUnread } from "@/lib/network/server/http/body";
+import { discardBody, isUnread } from "@/lib/network/http/body";
 import { type AppDeps, admit, faultRefusal } from "./admission";
 import { documentOf } from "./describe";
 import { BASE_PATH, json, problem, UNCACHED } from "./endpoint";

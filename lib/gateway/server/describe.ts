@@ -3,7 +3,7 @@ import { type OpenAPIHono, type RouteConfig, z } from "@hono/zod-openapi";
 import { VERSION } from "@/lib/base/version";
 import { codesWith } from "@/lib/gateway/problems";
 import { problemSchema } from "@/lib/gateway/schemas";
-import { KEY_HEADER } from "@/lib/network/server/http/credential";
+import { KEY_HEADER } from "@/lib/network/http/credential";
 
 export interface Description<T extends z.ZodRawShape, A extends z.ZodType> {
   /** The operation ID, which generated clients use as the name of a function. */

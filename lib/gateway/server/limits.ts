@@ -7,10 +7,10 @@ import type { Context } from "hono";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
-import { CLIENT_HEADER } from "@/lib/network/server/gatewayDoor";
-import { type BucketSize, createBuckets } from "@/lib/network/server/http/buckets";
-import { credentialOf } from "@/lib/network/server/http/credential";
-import { addressKey } from "@/lib/network/server/http/door";
+import { type BucketSize, createBuckets } from "@/lib/network/http/buckets";
+import { credentialOf } from "@/lib/network/http/credential";
+import { addressKey } from "@/lib/network/http/door";
+import { CLIENT_HEADER } from "@/lib/network/http/gatewayDoor";
 import { connectionOf, createMemory, type Memory, type Reader } from "./memory";
 
 /** Requests a second and at once. */

@@ -1,11 +1,11 @@
 /**
  * Bounds the memory that requests hold: bodies that are arriving or waiting for the table, and responses that their
- * clients have not read yet. The limits are in bytes, for each client and for all of them (lib/network/server/http/budget.ts).
+ * clients have not read yet. The limits are in bytes, for each client and for all of them (lib/network/http/budget.ts).
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { HttpBindings } from "@hono/node-server";
 import type { Context } from "hono";
-import { type Budget, type BudgetSize, createBudget, FREE, type Lease } from "@/lib/network/server/http/budget";
+import { type Budget, type BudgetSize, createBudget, FREE, type Lease } from "@/lib/network/http/budget";
 
 const KIB = 1024;
 const MIB = KIB * KIB;

@@ -7,7 +7,7 @@ import { overLimit } from "@/lib/evm/rpc/errors";
 import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
 import type { EvmHost } from "@/lib/gateway/evm/host";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
-import { RPC_COST, rpcTableIn } from "@/lib/network/server/gatewayDoor";
+import { RPC_COST, rpcTableIn } from "@/lib/network/http/gatewayDoor";
 import { type AppDeps, admit } from "./admission";
 import { describeEndpoint } from "./describe";
 import { problemReply, type Reply, UNCACHED } from "./endpoint";

@@ -13,7 +13,7 @@ import {
 } from "@/lib/gateway/schemas";
 import { type GatewayTable, refusalOf, unobservedRefusal } from "@/lib/gateway/table";
 import { readyRefusal, type Tables, tableNamed } from "@/lib/gateway/tables";
-import { healthOf } from "@/lib/network/server/shared/health";
+import { healthOf } from "@/lib/network/postgres/health";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { answered, json, mount, problem } from "./endpoint";
 import { ADDRESS_RATE, KEY_FACTOR, type Limits, STREAMS_MAX, STREAMS_PER_ADDRESS_MAX } from "./limits";

@@ -5,10 +5,10 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
-import { rpcTableIn } from "@/lib/network/server/gatewayDoor";
-import { KEY_HEADER } from "@/lib/network/server/http/credential";
-import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/http/policy";
-import { isLoopback } from "@/lib/network/server/http/reach";
+import { KEY_HEADER } from "@/lib/network/http/credential";
+import { rpcTableIn } from "@/lib/network/http/gatewayDoor";
+import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
+import { isLoopback } from "@/lib/network/http/reach";
 import type { RequestHead } from "./limits";
 
 type Origins = Settings["origins"];

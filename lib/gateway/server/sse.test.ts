@@ -1,7 +1,7 @@
 import { Hono } from "hono";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
-import { FREE } from "@/lib/network/server/http/budget";
+import { FREE } from "@/lib/network/http/budget";
 import { createLimits } from "./limits";
 import type { Held } from "./memory";
 import { encodeEvents, streamTo } from "./sse";

@@ -4,8 +4,8 @@
  */
 import type { ServerResponse } from "node:http";
 import type { Context } from "hono";
-import { FREE } from "@/lib/network/server/http/budget";
-import { eventResponse } from "@/lib/network/server/http/door";
+import { FREE } from "@/lib/network/http/budget";
+import { eventResponse } from "@/lib/network/http/door";
 import { problem } from "./endpoint";
 import { headOf, type Limits } from "./limits";
 import { connectionOf, type Held, PIECE_BYTES, pacedBody, type Reader } from "./memory";

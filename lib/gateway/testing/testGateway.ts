@@ -16,7 +16,7 @@ import { createLimits } from "@/lib/gateway/server/limits";
 import { listen } from "@/lib/gateway/server/server";
 import { readSettings } from "@/lib/gateway/settings";
 import { createTable, type GatewayTable } from "@/lib/gateway/table";
-import { QUICK } from "@/lib/network/server/testing/postgres";
+import { QUICK } from "@/lib/network/testing/postgres";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { TraceEvent } from "@/lib/trace/trace";

@@ -3,11 +3,11 @@
  * still.
  */
 import { beforeEach, describe, expect, test } from "vitest";
-import { API_BUCKET } from "@/lib/network/server/http/costs";
 import { STREAM_IDLE_MS } from "@/lib/network/server/streams/streams";
 import { PRESENCE_MS } from "@/lib/network/signaling/members";
 import type { Created, RoomSnapshot } from "@/lib/network/signaling/messages";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { API_BUCKET } from "./costs";
 import { type Server, START_MS, startServer, streamId } from "./testing/serverFixtures";
 
 const HOUR_MS = 3_600_000;

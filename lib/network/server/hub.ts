@@ -3,8 +3,9 @@
  * members' streams. The endpoints are in rooms/create.ts, rooms/join.ts and rooms/signal.ts.
  */
 import { ok, type Result } from "@/lib/base/result";
-import { type Buckets, createBuckets } from "@/lib/network/server/http/buckets";
-import { API_BUCKET } from "@/lib/network/server/http/costs";
+import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
+import type { GatewayDoor } from "@/lib/network/http/gatewayDoor";
+import type { DatabaseStatus } from "@/lib/network/postgres/health";
 import type { Moments } from "@/lib/network/server/moments/moments";
 import type { RoomEntry, StreamKey } from "@/lib/network/server/rooms/entry";
 import { createMemoryRooms } from "@/lib/network/server/rooms/memoryRooms";
@@ -28,9 +29,8 @@ import type { IceServers } from "@/lib/network/signaling/ice";
 import { toJson } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { snapshotOf } from "@/lib/network/signaling/state";
-import type { GatewayDoor } from "./gatewayDoor";
+import { API_BUCKET } from "./costs";
 import { createRemotes, type Remotes } from "./remotes";
-import type { DatabaseStatus } from "./shared/health";
 
 export interface HubDeps {
   /**

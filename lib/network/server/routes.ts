@@ -4,7 +4,6 @@
  */
 import { codeIn, momentIdIn, remoteIdIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import { ENDPOINT_COST, type Endpoint, messagesCost } from "@/lib/network/server/http/costs";
 import {
   type ApiRequest,
   addressOf,
@@ -18,7 +17,9 @@ import {
   problemResponse,
   readBytes,
   readJson,
-} from "@/lib/network/server/http/door";
+} from "@/lib/network/http/door";
+import { GATEWAY_DOWN } from "@/lib/network/http/gatewayDoor";
+import { databaseMetrics, healthOf } from "@/lib/network/postgres/health";
 import { hearAlive } from "@/lib/network/server/rooms/alive";
 import { createRoom, lookAt } from "@/lib/network/server/rooms/create";
 import { type Caller, join } from "@/lib/network/server/rooms/join";
@@ -39,9 +40,8 @@ import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
-import { GATEWAY_DOWN } from "./gatewayDoor";
+import { ENDPOINT_COST, type Endpoint, messagesCost } from "./costs";
 import { bill, charge, type Hub, listen } from "./hub";
-import { databaseMetrics, healthOf } from "./shared/health";
 
 export type Handler = (request: ApiRequest, context: RouteContext) => Promise<Response>;
 /**

@@ -5,8 +5,9 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { ok } from "@/lib/base/result";
+import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { answerApi } from "@/lib/network/server/front/api";
-import { createFront, FRONT_OPTIONS } from "@/lib/network/server/front/front";
+import { createFront } from "@/lib/network/server/front/front";
 import { createHub, sweep } from "@/lib/network/server/hub";
 import { createRoutes } from "@/lib/network/server/routes";
 import { createSignalChecks } from "@/lib/network/signaling/checks";

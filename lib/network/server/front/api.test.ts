@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Endpoint } from "@/lib/network/server/http/costs";
+import type { Endpoint } from "@/lib/network/server/costs";
 import { createRoutes, type Methods } from "@/lib/network/server/routes";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { answerApi } from "./api";

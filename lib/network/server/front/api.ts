@@ -4,9 +4,9 @@
  * development server.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Endpoint } from "@/lib/network/server/http/costs";
-import { type ApiRequest, textOf } from "@/lib/network/server/http/door";
-import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/http/policy";
+import { type ApiRequest, textOf } from "@/lib/network/http/door";
+import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
+import type { Endpoint } from "@/lib/network/server/costs";
 import type { Methods } from "@/lib/network/server/routes";
 
 type Routes = Readonly<Record<Endpoint, Methods>>;

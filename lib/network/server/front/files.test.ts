@@ -6,10 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { FILE_POLICY } from "@/lib/network/server/http/policy";
+import { FILE_POLICY } from "@/lib/network/http/policy";
+import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { createFiles } from "./files";
-import { createFront, FRONT_OPTIONS } from "./front";
+import { createFront } from "./front";
 
 const SCRIPT = `say("${"äß ".repeat(1_000)}");`;
 const FONT = Buffer.from([0, 1, 2, 254, 255]);

@@ -8,7 +8,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, resolve, sep } from "node:path";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { FILE_POLICY, SECURITY_HEADERS } from "@/lib/network/server/http/policy";
+import { FILE_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 
 /** Serves a request for a static file. @returns false if the request is for something else */
 export type AnswerFile = (request: IncomingMessage, response: ServerResponse) => boolean;

@@ -7,9 +7,9 @@ import {
   type ServerResponse,
   request as send,
 } from "node:http";
-import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayDoor } from "@/lib/network/server/gatewayDoor";
-import { allowBody, discardBody, isUnread } from "@/lib/network/server/http/body";
-import { afterEarlierResponses } from "@/lib/network/server/http/pipelined";
+import { allowBody, discardBody, isUnread } from "@/lib/network/http/body";
+import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayDoor } from "@/lib/network/http/gatewayDoor";
+import { afterEarlierResponses } from "@/lib/network/http/pipelined";
 import { answerRefusal } from "./refusals";
 
 /**

@@ -1,7 +1,9 @@
 /** Proxies a WebSocket handshake to the gateway, and then copies bytes in both directions with backpressure. */
-import { type IncomingHttpHeaders, type IncomingMessage, STATUS_CODES, request as send } from "node:http";
+
+import { type IncomingMessage, request as send } from "node:http";
 import { type Duplex, pipeline } from "node:stream";
-import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayPlace } from "@/lib/network/server/gatewayDoor";
+import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayPlace } from "@/lib/network/http/gatewayDoor";
+import { headOf, refuseSocket } from "@/lib/network/http/rawSocket";
 import { headersOf, problemOf, type Refusal } from "@/lib/network/signaling/problem";
 import { withoutHops } from "./forward";
 
@@ -52,18 +54,4 @@ export function refuseHandshake(socket: Duplex, refusal: Refusal): void {
   const problem = problemOf(refusal);
   const headers = { "content-type": "application/problem+json", ...headersOf(problem) };
   refuseSocket(socket, { status: problem.status, headers, text: JSON.stringify(problem) });
-}
-
-/** Responds on a socket that the HTTP server has given up, and closes it. */
-export function refuseSocket(
-  socket: Duplex,
-  { status, headers, text }: { readonly status: number; readonly headers: IncomingHttpHeaders; readonly text: string },
-): void {
-  const all = { ...headers, "content-length": String(Buffer.byteLength(text)), connection: "close" };
-  socket.end(headOf(status, all) + text, () => socket.destroy());
-}
-
-function headOf(status: number, headers: IncomingHttpHeaders): string {
-  const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
-  return `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines.join("")}\r\n`;
 }

@@ -13,13 +13,14 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { API_BUCKET, ENDPOINT_COST, type Endpoint, FAULT_BUCKET } from "@/lib/network/server/http/costs";
+import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
+import { API_BUCKET, ENDPOINT_COST, type Endpoint, FAULT_BUCKET } from "@/lib/network/server/costs";
 import { createRoutes, type Methods } from "@/lib/network/server/routes";
 import { RAW_REQUESTS } from "@/lib/network/server/testing/rawRequests";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { parse } from "@/lib/network/signaling/fields";
 import { problemSchema } from "@/lib/network/signaling/problem";
-import { createFront, FRONT_OPTIONS, type FrontDeps, type Handle } from "./front";
+import { createFront, type FrontDeps, type Handle } from "./front";
 
 interface Running {
   readonly server: Server;

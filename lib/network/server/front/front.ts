@@ -5,18 +5,18 @@
  * The front serves static files (files.ts) and keep-alives (alive.ts) itself, and proxies gateway requests
  * (forward.ts). All other requests go through a queue that is fair between addresses (lanes.ts).
  */
-import { IncomingMessage, type Server, type ServerOptions, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { err } from "@/lib/base/result";
-import { isForGateway, isRpcUpgrade } from "@/lib/network/server/gatewayDoor";
-import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/network/server/http/body";
-import { type Buckets, createBuckets } from "@/lib/network/server/http/buckets";
-import { ALIVE_PATH, FAULT_BUCKET } from "@/lib/network/server/http/costs";
-import { credentialOf } from "@/lib/network/server/http/credential";
-import { addressKey, CHARGED_HEADER, nearestOf, receiptOf } from "@/lib/network/server/http/door";
+import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/network/http/body";
+import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
+import { credentialOf } from "@/lib/network/http/credential";
+import { addressKey, CHARGED_HEADER, nearestOf, receiptOf } from "@/lib/network/http/door";
+import { isForGateway } from "@/lib/network/http/gatewayDoor";
+import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
+import { ALIVE_PATH, FAULT_BUCKET } from "@/lib/network/server/costs";
 import type { Hub } from "@/lib/network/server/hub";
 import { answerAlive } from "@/lib/network/server/rooms/alive";
-import { STUCK_MS } from "@/lib/network/server/streams/stream";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { isForApi } from "./api";
 import type { AnswerFile } from "./files";
@@ -29,36 +29,6 @@ import { answerClientError, answerRefusal, answerTooBusy } from "./refusals";
 import { createResponseDelay, type ResponseDelay } from "./responseDelay";
 import { boundSockets } from "./sockets";
 import { createTransfers, isMomentRead, type Transfers } from "./transfers";
-
-/**
- * Node gives every request with an Upgrade header to the server's `upgrade` listener. Java's HTTP client and curl offer
- * HTTP/2 in that header. Their requests get an ordinary response, as RFC 9110 §7.8 allows.
- */
-class UpgradingOnlyRpc extends IncomingMessage {
-  get upgrade(): boolean {
-    return this.method === "CONNECT" || isRpcUpgrade(this, originForm(this));
-  }
-  set upgrade(_offered: boolean) {}
-}
-
-/**
- * For `createServer`. Browsers send their headers at once; slow headers are typical of attempts to hold connections.
- */
-export const FRONT_OPTIONS: ServerOptions = {
-  IncomingMessage: UpgradingOnlyRpc,
-  headersTimeout: 10_000,
-  /** Includes the body: 64 KiB over a very slow mobile connection. */
-  requestTimeout: 20_000,
-  /**
-   * Proxies keep a connection open for 60 s (nginx, AWS load balancers), and respond with 502 if the server closes it
-   * just as they send a request. `headersTimeout` starts at the first byte of a request, so it may be shorter.
-   */
-  keepAliveTimeout: 75_000,
-  connectionsCheckingInterval: 2_000,
-  maxHeaderSize: 16 * 1024,
-  /** Disabled because Node's own refusal gives no reason. `hostFault` performs the check instead. */
-  requireHostHeader: false,
-};
 
 export interface FrontDeps {
   readonly hub: Hub;
@@ -182,12 +152,6 @@ async function toGateway({ gateway }: Hub, address: string, request: IncomingMes
   await gateway?.start?.();
   if (response.destroyed) return;
   handOn(gateway, address, request, response);
-}
-
-/** The request target without the scheme and host that a proxy may prepend (RFC 9112 §3.2.2). */
-function originForm({ url = "", headers }: IncomingMessage): string {
-  const [, host, path] = /^https?:\/\/([^/?#]+)(\/.*)$/i.exec(url) ?? [];
-  return path !== undefined && host === headers.host ? path : url;
 }
 
 /** RFC 9112 §3.2. */

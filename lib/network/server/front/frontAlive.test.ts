@@ -3,11 +3,12 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { API_BUCKET } from "@/lib/network/server/http/costs";
+import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
+import { API_BUCKET } from "@/lib/network/server/costs";
 import { createRoutes } from "@/lib/network/server/routes";
 import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import { answerApi } from "./api";
-import { createFront, FRONT_OPTIONS } from "./front";
+import { createFront } from "./front";
 
 const WAITING = 20;
 const SESSION = "ab".repeat(32);

@@ -1,6 +1,6 @@
 /** Which addresses pass, what they cost, and from which bucket: what Next would read otherwise does not get through. */
 import { beforeEach, describe, expect, test } from "vitest";
-import { API_BUCKET, ENDPOINT_COST, PAGE_BUCKET } from "@/lib/network/server/http/costs";
+import { API_BUCKET, ENDPOINT_COST, PAGE_BUCKET } from "@/lib/network/server/costs";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { createGate, type Gate } from "./gate";

@@ -3,8 +3,8 @@
  * flood does little harm. The routes validate the body.
  */
 import { err, ok, type Result } from "@/lib/base/result";
-import { createBuckets } from "@/lib/network/server/http/buckets";
-import { bodyBytesMax, FILE_BUCKET, kindOf, PAGE_BUCKET } from "@/lib/network/server/http/costs";
+import { createBuckets } from "@/lib/network/http/buckets";
+import { bodyBytesMax, FILE_BUCKET, kindOf, PAGE_BUCKET } from "@/lib/network/server/costs";
 import { charge, type Hub } from "@/lib/network/server/hub";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 

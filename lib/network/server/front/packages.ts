@@ -5,7 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/http/policy";
+import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import type { AnswerFile } from "./files";
 
 export type PackageName = "roundtable" | "roundtable-sdk";

@@ -2,7 +2,7 @@
  * Pages and files allow only GET and HEAD. Next would render a page for any method, and respond with 500 for a file.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { SECURITY_HEADERS } from "@/lib/network/server/http/policy";
+import { SECURITY_HEADERS } from "@/lib/network/http/policy";
 import { refuse } from "@/lib/network/signaling/problem";
 import { answerRefusal } from "./refusals";
 

@@ -5,8 +5,8 @@
 import { createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { discardBody, isDiscarding, isUnread } from "@/lib/network/server/http/body";
-import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/http/policy";
+import { discardBody, isDiscarding, isUnread } from "@/lib/network/http/body";
+import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import { headersOf, type Problem, problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
 
 /** Roughly the time that it takes to drain a full queue. */

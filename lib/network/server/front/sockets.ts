@@ -5,7 +5,7 @@
  */
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
-import { addressKey } from "@/lib/network/server/http/door";
+import { addressKey } from "@/lib/network/http/door";
 import { createLanes } from "./lanes";
 
 /** Each takes about 20 KiB. Event streams have their own limit in lib/network/server/streams/streams.ts. */

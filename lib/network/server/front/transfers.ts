@@ -1,9 +1,9 @@
 /** Bounds the memory that the web server holds for slow clients: bodies that are arriving, and moments being sent. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { allowBody, readBody } from "@/lib/network/server/http/body";
-import { createBudget } from "@/lib/network/server/http/budget";
-import { bodyBytesMax } from "@/lib/network/server/http/costs";
-import { afterEarlierResponses } from "@/lib/network/server/http/pipelined";
+import { allowBody, readBody } from "@/lib/network/http/body";
+import { createBudget } from "@/lib/network/http/budget";
+import { afterEarlierResponses } from "@/lib/network/http/pipelined";
+import { bodyBytesMax } from "@/lib/network/server/costs";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { answerRefusal, answerTooBusy } from "./refusals";

@@ -3,8 +3,8 @@
  * `POST /api/moments` stores a moment, and `GET /api/moments/:id` returns it.
  */
 import { err, ok, type Result } from "@/lib/base/result";
-import { createBuckets } from "@/lib/network/server/http/buckets";
-import { MOMENT_BUCKET } from "@/lib/network/server/http/costs";
+import { createBuckets } from "@/lib/network/http/buckets";
+import { MOMENT_BUCKET } from "@/lib/network/server/costs";
 import { MOMENT_KEPT_MS, type SharedMoment } from "@/lib/network/signaling/moment";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 

@@ -4,10 +4,10 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
+import { jsonIn, originFault } from "@/lib/network/http/door";
+import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
+import { ENDPOINT_COST } from "@/lib/network/server/costs";
 import { answerRefusal } from "@/lib/network/server/front/refusals";
-import { ENDPOINT_COST } from "@/lib/network/server/http/costs";
-import { jsonIn, originFault } from "@/lib/network/server/http/door";
-import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/server/http/policy";
 import { bill, type Hub } from "@/lib/network/server/hub";
 import { parse } from "@/lib/network/signaling/fields";
 import { type AliveAnswer, aliveSchema } from "@/lib/network/signaling/messages";

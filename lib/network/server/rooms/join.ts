@@ -5,7 +5,7 @@
 
 import { networkInterfaces } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
-import type { Asked } from "@/lib/network/server/http/reach";
+import type { Asked } from "@/lib/network/http/reach";
 import { chargeSession, type Hub } from "@/lib/network/server/hub";
 import { stunUrls } from "@/lib/network/server/stun/stunUrls";
 import type { ProvenRecord } from "@/lib/network/signaling/checks";

@@ -6,10 +6,10 @@
  * {@link OPEN_ATTEMPT_FIRST} instead of 0. Every validator signs that number, so a third party can neither add nor
  * remove the mark, and clients of every release preserve it.
  */
+
 import { recordField } from "@/lib/network/signaling/fields";
+import { hasSeatOf, type ListedTable } from "@/lib/network/signaling/listedTable";
 import { toJson } from "@/lib/network/signaling/messages";
-import type { Presence } from "@/lib/network/signaling/presence";
-import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { RoomEntry } from "./entry";
 
@@ -17,20 +17,6 @@ import type { RoomEntry } from "./entry";
 export const OPEN_ATTEMPT_FIRST = 2 ** 30;
 
 export const isMarkedOpen = ({ attempt }: Pick<SignedGenesis, "attempt">): boolean => attempt >= OPEN_ATTEMPT_FIRST;
-
-/** A lobby, or one of the networks that a sealed room lists. */
-export interface ListedTable {
-  /** Null for a lobby. */
-  readonly networkId: NetworkId | null;
-  /** The verified sealed record in hexadecimal; null for a lobby. */
-  readonly record: string | null;
-  /**
-   * `unknown`: a restored table without the mark. Version 1.0 may have created it open; the gateway checks its archive.
-   */
-  readonly access: "open" | "closed" | "unknown";
-  /** Whether a validator of the table is in the room. */
-  readonly hasSeat: boolean;
-}
 
 /** The tables under a room's code, in the room's order. Empty for a room that is unknown or closed. */
 export function listTables(entry: RoomEntry | undefined): readonly ListedTable[] {
@@ -53,12 +39,3 @@ export function listTables(entry: RoomEntry | undefined): readonly ListedTable[]
     };
   });
 }
-
-/**
- * Stand-ins count, because a validator that got its seat after the genesis keeps that role (P31).
- * @param networkId null for any network
- */
-export const hasSeatOf = (members: readonly Presence[], networkId: NetworkId | null): boolean =>
-  members.some(
-    (member) => member.role !== "observer" && (networkId === null || (member.networkId ?? networkId) === networkId),
-  );

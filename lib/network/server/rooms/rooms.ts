@@ -63,11 +63,6 @@ export type OnChange = (
   events: readonly ServerEvent[],
 ) => void;
 
-/** The shared database cannot be reached. The same request may succeed later. */
-export class Unreachable extends Error {
-  override readonly name = "Unreachable";
-}
-
 /**
  * Converts an `Unreachable` error to a refusal. It checks the name, because Next's bundles have their own copy of the
  * class.

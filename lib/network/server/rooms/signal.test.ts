@@ -1,6 +1,6 @@
 /** Messages of the people in a room: forwarded, counted, or refused one by one. */
 import { beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { API_BUCKET, ENDPOINT_COST } from "@/lib/network/server/http/costs";
+import { API_BUCKET, ENDPOINT_COST } from "@/lib/network/server/costs";
 import {
   type Listener,
   type Server,

@@ -1,7 +1,7 @@
 /** When a server takes its notifications for missing, and for working again. */
 import { expect, test } from "vitest";
+import { createDatabaseHealth } from "@/lib/network/postgres/health";
 import { createEcho } from "./echo";
-import { createDatabaseHealth } from "./health";
 
 test.each([
   ["shshshshshsh", "ok", false, 0],

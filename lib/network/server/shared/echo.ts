@@ -2,7 +2,7 @@
  * Checks that notifications arrive. A server broadcasts keep-alives once a second, even if the list is empty, and
  * receives its own broadcasts. It must therefore receive a notification at least that often.
  */
-import { DatabaseFault, type DatabaseHealth } from "./health";
+import { DatabaseFault, type DatabaseHealth } from "@/lib/network/postgres/health";
 
 /** Numbers of sends without any notification, after which the server starts polling, and reports and reconnects. */
 const UNHEARD = { poll: 3, report: 5 };

@@ -2,7 +2,12 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createHub } from "@/lib/network/server/hub";
 import { createRoutes } from "@/lib/network/server/routes";
-import { startRelay } from "@/lib/network/server/testing/databaseRelay";
+import { type ApiClient, clientOf, streamId } from "@/lib/network/server/testing/serverFixtures";
+import { createSignalChecks } from "@/lib/network/signaling/checks";
+import { readIceServers } from "@/lib/network/signaling/ice";
+import type { RoomSnapshot } from "@/lib/network/signaling/messages";
+import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { startRelay } from "@/lib/network/testing/databaseRelay";
 import {
   newDatabase,
   PATIENT,
@@ -12,12 +17,7 @@ import {
   runSql,
   startPostgres,
   urlAt,
-} from "@/lib/network/server/testing/postgres";
-import { type ApiClient, clientOf, streamId } from "@/lib/network/server/testing/serverFixtures";
-import { createSignalChecks } from "@/lib/network/signaling/checks";
-import { readIceServers } from "@/lib/network/signaling/ice";
-import type { RoomSnapshot } from "@/lib/network/signaling/messages";
-import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+} from "@/lib/network/testing/postgres";
 import { connectDatabase } from "./connect";
 
 const SOON = { timeout: 20_000, interval: 50 };

@@ -1,9 +1,9 @@
 /** Reads and writes the database tables of shared rooms, batching many rooms into one query. */
 import { sql } from "kysely";
 import { present } from "@/lib/base/assert";
+import { createBatches } from "@/lib/network/postgres/batches";
 import type { StreamKey } from "@/lib/network/server/rooms/entry";
 import type { RoomCode } from "@/lib/network/signaling/fields";
-import { createBatches } from "./batches";
 import { type Database, failed, type RoomTables } from "./tables";
 
 export type InputRow = RoomTables["room_inputs"];

@@ -5,13 +5,13 @@ import { createHub, type Hub, sweep } from "@/lib/network/server/hub";
 import { createMoments } from "@/lib/network/server/moments/moments";
 import { keyOf } from "@/lib/network/server/rooms/entry";
 import { createRoutes } from "@/lib/network/server/routes";
-import { POSTGRES_FOLDER, type Postgres, startPostgres } from "@/lib/network/server/testing/postgres";
 import { type ApiClient, clientOf, streamId } from "@/lib/network/server/testing/serverFixtures";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { StreamId } from "@/lib/network/signaling/fields";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import type { RoomSnapshot, SignalMessage } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
+import { POSTGRES_FOLDER, type Postgres, startPostgres } from "@/lib/network/testing/postgres";
 import { connectDatabase, type SharedDatabase } from "./connect";
 import { SIGNS_CHANNEL } from "./signs";
 

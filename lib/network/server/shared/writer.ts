@@ -4,8 +4,9 @@
  * retries. So no decision rests on a stale state, and every change confirmed to a client is in the database.
  */
 import { err, ok, type Result } from "@/lib/base/result";
+import { Unreachable } from "@/lib/network/postgres/health";
 import { type EntryInput, entryStep, type RoomEntry } from "@/lib/network/server/rooms/entry";
-import { type OnChange, Unreachable } from "@/lib/network/server/rooms/rooms";
+import type { OnChange } from "@/lib/network/server/rooms/rooms";
 import { inputToJson } from "@/lib/network/server/rooms/storedRoom";
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import type { Refusal } from "@/lib/network/signaling/problem";

@@ -6,6 +6,7 @@
  * ends with the time, from which another server can tell what the client has missed.
  */
 
+import { STUCK_MS } from "@/lib/network/http/serverOptions";
 import type { StreamKey } from "@/lib/network/server/rooms/entry";
 import type { StreamId } from "@/lib/network/signaling/fields";
 import type { Ring } from "./ring";
@@ -16,8 +17,6 @@ import type { Ring } from "./ring";
 const PING_MS = 15_000;
 /** An event, because EventSource does not report comments; without an id, so that the last event id stays the same. */
 const PING = "event: ping\ndata:\n\n";
-/** A client that reads nothing for this long is disconnected; it reconnects by itself. */
-export const STUCK_MS = 60_000;
 /** Events buffered in the ReadableStream. */
 const AHEAD_MAX = 8;
 

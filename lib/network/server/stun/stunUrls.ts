@@ -5,14 +5,8 @@
  */
 import { BlockList, isIPv4 } from "node:net";
 import type { NetworkInterfaceInfo } from "node:os";
-import { addressKey } from "@/lib/network/server/http/door";
-import {
-  type Asked,
-  type Interfaces,
-  isEveryInterface,
-  isLoopback,
-  lanAddresses,
-} from "@/lib/network/server/http/reach";
+import { addressKey } from "@/lib/network/http/door";
+import { type Asked, type Interfaces, isEveryInterface, isLoopback, lanAddresses } from "@/lib/network/http/reach";
 import type { StunPlace } from "./stunSocket";
 
 /** Browsers query every URL for each new link. */

@@ -1,6 +1,6 @@
 /** A server without a network: the real routes over a hub whose clock is ours, and a reader of its event streams. */
 
-import type { Endpoint } from "@/lib/network/server/http/costs";
+import type { Endpoint } from "@/lib/network/server/costs";
 import { createHub, type Hub, sweep } from "@/lib/network/server/hub";
 import { momentFiles } from "@/lib/network/server/moments/momentFiles";
 import { createMoments } from "@/lib/network/server/moments/moments";

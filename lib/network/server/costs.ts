@@ -3,10 +3,11 @@
  * signatures cost more than those that read. The front of the server (gate.ts) and the routes (routes.ts) use the same
  * table, so that a flood is refused at the front, where that is cheap.
  */
-import { RPC_COST, rpcTableIn } from "@/lib/network/server/gatewayDoor";
+
+import type { BucketSize } from "@/lib/network/http/buckets";
+import { RPC_COST, rpcTableIn } from "@/lib/network/http/gatewayDoor";
 import { BODY_BYTES_MAX, type SignalMessage } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
-import type { BucketSize } from "./buckets";
 
 export type Endpoint =
   | "rooms"

@@ -1,5 +1,4 @@
 /** The condition of a database as one process sees it, for the log, the health endpoints and the metrics. */
-import { Unreachable } from "@/lib/network/server/rooms/rooms";
 
 /** The ways in which a database can fail, worst first, each with its wording in the log. */
 const TROUBLES = {
@@ -15,6 +14,11 @@ const TROUBLES = {
 export type Trouble = keyof typeof TROUBLES;
 export type DatabaseState = "ok" | Trouble;
 export const DATABASE_STATES = ["ok", ...Object.keys(TROUBLES)] as readonly DatabaseState[];
+
+/** The shared database cannot be reached. The same request may succeed later. */
+export class Unreachable extends Error {
+  override readonly name = "Unreachable";
+}
 
 /** A request that fails with this error may be retried. The message can name hosts: it is for the log, not for clients. */
 export class DatabaseFault extends Unreachable {

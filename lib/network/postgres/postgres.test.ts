@@ -4,7 +4,7 @@ import { chownSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sql } from "kysely";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { startRelay } from "@/lib/network/server/testing/databaseRelay";
+import { startRelay } from "@/lib/network/testing/databaseRelay";
 import {
   newDatabase,
   PATIENT,
@@ -14,7 +14,7 @@ import {
   startPostgres,
   type Postgres as TestPostgres,
   urlAt,
-} from "@/lib/network/server/testing/postgres";
+} from "@/lib/network/testing/postgres";
 import { DatabaseFault, databaseMetrics } from "./health";
 import { openPostgres, type Postgres, type Schema } from "./postgres";
 

@@ -1,7 +1,7 @@
 /**
  * Who may import whom. The sources have parts under lib, each with folders of its own, and one direction: a folder
  * may import only what is listed here, and every row names rows above it. `npm run layers` turns the table into the
- * import fences of biome.json.
+ * import rules in layers.biome.json.
  */
 
 import { type Layer, PROTOCOL_LAYERS } from "./protocolLayers";
@@ -54,11 +54,31 @@ export const LAYERS = {
     folders: ["base", "protocol/crypto", "protocol/chain", "trace", "port", "network/signaling"],
     packages: ["simple-peer"],
   },
+  "lib/network/http": {
+    what: "HTTP for the web server and the gateway: bodies, rate limits, security headers, what the two agree on",
+    program: "page",
+    folders: ["base", "network/signaling"],
+    packages: ["node:*"],
+  },
+  "lib/network/postgres": {
+    what: "Postgres for the web server and the gateway: DATABASE_URL, connections, failover, health",
+    program: "page",
+    folders: ["base"],
+    packages: ["kysely", "pg", "node:*"],
+    tests: ["network/testing"],
+  },
+  "lib/network/testing": {
+    what: "free ports, a real Postgres and a relay that fails, for tests",
+    program: "page",
+    folders: ["network/postgres"],
+    packages: ["pg", "node:*"],
+  },
   "lib/network/server": {
     what: "the web server: its front, the signaling API behind the routes, event streams, limits",
     program: "page",
-    folders: ["base", "protocol/chain", "network/signaling"],
+    folders: ["base", "protocol/chain", "network/signaling", "network/http", "network/postgres"],
     packages: ["zod", "kysely", "pg", "node:*"],
+    tests: ["network/testing"],
   },
   ...VALIDATOR_LAYERS,
   "lib/lab/scenarios": {
@@ -146,7 +166,8 @@ export const LAYERS = {
       "trace",
       "port",
       "network/signaling",
-      "network/server",
+      "network/http",
+      "network/postgres",
       "validator/records",
       "validator/storage",
       "validator/machine",
@@ -160,6 +181,13 @@ export const LAYERS = {
       "evm/rpc",
     ],
     packages: ["hono", "@hono/node-server", "@hono/zod-openapi", "kysely", "libsql", "prom-client", "ws", "node:*"],
+    tests: ["network/server", "network/testing"],
+  },
+  "lib/gateway/testing": {
+    what: "a gateway behind a real web server, for tests",
+    program: "page",
+    folders: ["lib"],
+    packages: ["libsql", "node:*"],
   },
   "lib/page/ring": {
     what: "the ring: where things stand, and what moves on it, painted in a thread of its own",
@@ -263,7 +291,7 @@ export const LAYERS = {
   app: {
     what: "routes and composition",
     program: "page",
-    folders: ["components", "network/signaling", "network/server", "page/state", "base"],
+    folders: ["components", "network/signaling", "network/http", "network/server", "page/state", "base"],
     packages: ["react", "react-dom", "next", "geist", "node:*"],
   },
   e2e: {

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import type { Timing } from "@/lib/network/server/shared/postgres";
+import type { Timing } from "@/lib/network/postgres/postgres";
 import { freePorts } from "./freePorts";
 
 export interface Postgres {

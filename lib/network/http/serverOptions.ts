@@ -1,0 +1,42 @@
+/** The settings of Node's HTTP server that the web server and the gateway share. */
+import { IncomingMessage, type ServerOptions } from "node:http";
+import { isRpcUpgrade } from "./gatewayDoor";
+
+/**
+ * Node gives every request with an Upgrade header to the server's `upgrade` listener. Java's HTTP client and curl offer
+ * HTTP/2 in that header. Their requests get an ordinary response, as RFC 9110 §7.8 allows.
+ */
+class UpgradingOnlyRpc extends IncomingMessage {
+  get upgrade(): boolean {
+    return this.method === "CONNECT" || isRpcUpgrade(this, originForm(this));
+  }
+  set upgrade(_offered: boolean) {}
+}
+
+/**
+ * For `createServer`. Browsers send their headers at once; slow headers are typical of attempts to hold connections.
+ */
+export const FRONT_OPTIONS: ServerOptions = {
+  IncomingMessage: UpgradingOnlyRpc,
+  headersTimeout: 10_000,
+  /** Includes the body: 64 KiB over a very slow mobile connection. */
+  requestTimeout: 20_000,
+  /**
+   * Proxies keep a connection open for 60 s (nginx, AWS load balancers), and respond with 502 if the server closes it
+   * just as they send a request. `headersTimeout` starts at the first byte of a request, so it may be shorter.
+   */
+  keepAliveTimeout: 75_000,
+  connectionsCheckingInterval: 2_000,
+  maxHeaderSize: 16 * 1024,
+  /** Disabled because Node's own refusal gives no reason. `hostFault` performs the check instead. */
+  requireHostHeader: false,
+};
+
+/** A client that reads nothing for this long is disconnected; it reconnects by itself. */
+export const STUCK_MS = 60_000;
+
+/** The request target without the scheme and host that a proxy may prepend (RFC 9112 §3.2.2). */
+export function originForm({ url = "", headers }: IncomingMessage): string {
+  const [, host, path] = /^https?:\/\/([^/?#]+)(\/.*)$/i.exec(url) ?? [];
+  return path !== undefined && host === headers.host ? path : url;
+}

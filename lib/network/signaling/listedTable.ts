@@ -1,0 +1,26 @@
+/** What a gateway is told about the tables of a room. */
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+import type { Presence } from "./presence";
+
+/** A lobby, or one of the networks that a sealed room lists. */
+export interface ListedTable {
+  /** Null for a lobby. */
+  readonly networkId: NetworkId | null;
+  /** The verified sealed record in hexadecimal; null for a lobby. */
+  readonly record: string | null;
+  /**
+   * `unknown`: a restored table without the mark. Version 1.0 may have created it open; the gateway checks its archive.
+   */
+  readonly access: "open" | "closed" | "unknown";
+  /** Whether a validator of the table is in the room. */
+  readonly hasSeat: boolean;
+}
+
+/**
+ * Stand-ins count, because a validator that got its seat after the genesis keeps that role (P31).
+ * @param networkId null for any network
+ */
+export const hasSeatOf = (members: readonly Presence[], networkId: NetworkId | null): boolean =>
+  members.some(
+    (member) => member.role !== "observer" && (networkId === null || (member.networkId ?? networkId) === networkId),
+  );
