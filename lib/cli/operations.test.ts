@@ -79,7 +79,10 @@ describe.skipIf(!isWebRtcInstalled())("operating processes", { timeout: 3 * PATI
     const alone = { status: "unavailable", detail: "1 of 2 validators are connected, 2 needed" };
     await vi.waitFor(async () => expect(await ready()).toMatchObject(alone), PATIENCE);
     expect([(await ask("/ready")).status, (await ask("/constructor")).status]).toEqual([503, 404]);
-    expect(await checkHealth(env)).toMatchObject({ ok: true, value: expect.stringContaining("/health responds with 200") });
+    expect(await checkHealth(env)).toMatchObject({
+      ok: true,
+      value: expect.stringContaining("/health responds with 200"),
+    });
     const logged = { level: "info", name: "validator", event: "block", height: 1, msg: expect.any(String) };
     expect(ada.out.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining(logged));
   });

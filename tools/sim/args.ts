@@ -72,7 +72,10 @@ export const USAGE = helpText(
     ],
     ["--twins <n>", "runs in which a seat's key is used twice at once"],
     ["--forks <n>", `runs with more liars than the protocol bears (default 40 from ${CAMPAIGN_SEEDS} seeds on)`],
-    ["--sealings <n>", `runs in which founders sign a genesis (default a tenth of the seeds, from ${CAMPAIGN_SEEDS} on)`],
+    [
+      "--sealings <n>",
+      `runs in which founders sign a genesis (default a tenth of the seeds, from ${CAMPAIGN_SEEDS} on)`,
+    ],
     ["--effects <n>", `crash at one effect in n (0 none; default 1 from ${CAMPAIGN_SEEDS} seeds on)`],
     ["--effect <n>", "crash at this one effect"],
     ["--swaps <n>", "instead of a campaign: swaps against a front-running validator, unsealed and sealed"],

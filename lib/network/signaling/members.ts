@@ -183,9 +183,7 @@ function seatFault(room: Room, { seatKey, vrfKey, networkId }: Presence): Fault 
     return ["key-taken", "this key is already in use at this table; generate new keys"];
   if (seats.some((key) => key === seatKey)) return undefined;
   if (seats.length >= seatsMax) return ["room-full", `all ${seatsMax} seats are taken`];
-  return phase.type === "sealing"
-    ? ["room-sealing", "no seat can be claimed while the table is starting"]
-    : undefined;
+  return phase.type === "sealing" ? ["room-sealing", "no seat can be claimed while the table is starting"] : undefined;
 }
 
 const overlap = (a: readonly (PublicKey | null)[], b: readonly (PublicKey | null)[]): boolean =>

@@ -37,7 +37,10 @@ export async function verifyBundle(
   const blockId = blockIdOf(header);
   return runChecks(
     [
-      ["acknowledgements", () => holds(`all ${countOf(table.n, "seat")} signed the genesis of network ${table.networkId}`)],
+      [
+        "acknowledgements",
+        () => holds(`all ${countOf(table.n, "seat")} signed the genesis of network ${table.networkId}`),
+      ],
       [
         "transaction id",
         () => {

@@ -180,7 +180,10 @@ function refuseSealed(tables: Tables, sealed: SignedGenesis, promisedWith: numbe
   const { sealed: held } = tables;
   if (held !== null) {
     if (compareBytes(genesisCodec.encode(held.genesis), genesisCodec.encode(sealed.genesis)) === 0) return;
-    throw new StorageError("conflict", "got a second signed genesis, but this store already belongs to another network");
+    throw new StorageError(
+      "conflict",
+      "got a second signed genesis, but this store already belongs to another network",
+    );
   }
   const promised = Math.max(tables.promisedAttempt, promisedWith ?? tables.promisedAttempt);
   if (sealed.attempt < promised)
