@@ -17,6 +17,7 @@ export const ALL_SUMMARIES = {
   "chaos:servers": "Kills web servers and their Postgres database, and checks that no acknowledged data is lost.",
   shots: "Takes screenshots of the web UI from real browser tabs.",
   bench: "Runs the microbenchmarks, or maintains the stored results in bench/.",
+  "bench:all": "Reruns every benchmark of the manual and stores the results. Requires Linux and Go.",
   "bench:ui": "Measures the web UI's script size, CPU use, frame rate and memory in a real browser.",
   "bench:surface": "Measures an honest client's response times while the server is flooded with requests.",
   "bench:pruning": "Measures whether a pruning validator's disk, memory and restart time stay level as its table ages.",

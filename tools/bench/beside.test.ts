@@ -1,12 +1,11 @@
 import { expect, test } from "vitest";
-import { type BesideRun, besideTable, withRuns } from "./beside";
+import { type BesideRun, besideTable, headlineTable, withRuns } from "./beside";
 import { parseSettings, settingNamesIn } from "./cometbft";
 import { keysIn } from "./cometbftLoad";
-import { headlineLines } from "./results";
-import { readFigures } from "./stored";
 
 const run = (rate: number, ours: number, theirs: number, visible = false): BesideRun => ({
   commit: "1234567",
+  release: "1.0.0",
   rulesVersion: 2,
   rate,
   visible,
@@ -17,14 +16,15 @@ const run = (rate: number, ours: number, theirs: number, visible = false): Besid
 const apiRun = (rate: number, ours: number, tps = rate): BesideRun => ({
   ...run(rate, ours, 40),
   way: "api",
+  path: "webServer",
   ours: { tps, sent: rate, refused: 7, lost: 0, duplicated: 0, finalityMs: { p50: ours, p99: ours } },
 });
 
 test("each way has its own row, with the median of the runs' ratios and not the ratio of the medians", () => {
   const runs = [apiRun(50, 20), run(50, 100, 400), run(50, 100, 50), run(50, 300, 600)];
   expect(besideTable({ runs }).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
-    "| tabs | 50 | 3 | 100 / 400 | 0.50 | 200 / 400 | 1.00 | 50 / 100 | 0.50 | 3 | 50 | | 2 (outdated) |",
-    "| api | 50 | 1 | 20 / 40 | 0.50 | 20 / 40 | 0.50 | 50 / 100 | 0.50 | | | 7 | 2 (outdated) |",
+    "| tabs | 50 | 100 / 400 (0.50) | 200 / 400 (1.00) | 50 / 100 (0.50) |",
+    "| HTTP | 50 | 20 / 40 (0.50) | 20 / 40 (0.50) | 50 / 100 (0.50) |",
   ]);
 });
 
@@ -34,15 +34,12 @@ test("new runs replace those of the same way and load, and a stored run without 
   expect(withRuns([api, old, busy, shown], [fresh])).toEqual([fresh, busy, shown, api]);
 });
 
-test("the README's headline gives the API's figures if they are stored, and the tabs' figures in any case", () => {
-  const headline = (...runs: BesideRun[]) => headlineLines(readFigures("demo"), { runs }, readFigures("page"));
-  const [latency, throughput, ...rest] = headline(apiRun(8_000, 900, 3_000), apiRun(4_000, 300), apiRun(50, 20)).split(
-    "\n",
-  );
-  expect(latency).toMatch(/API: \*\*20 ms\*\* .* at 50 transactions .* CometBFT: 40 ms/);
-  expect(throughput).toMatch(/API: \*\*4,000\*\* .* 4,000 offered .* CometBFT: 8,000/);
-  expect(rest.join("\n")).toBe(headline(run(50, 1, 1)));
-  expect(rest[0]).toMatch(/^- In tabs: /);
+test("the README's headline takes the lowest and the highest load of each way, even if another load looks better", () => {
+  const runs = [apiRun(8_000, 900, 3_200), apiRun(4_000, 10), apiRun(50, 20), run(50, 60, 40), run(50, 1, 40, true)];
+  expect(headlineTable({ runs }).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
+    "| tabs | 1.50 × at 50 tx/s | 0.50 × at 50 tx/s offered |",
+    "| HTTP | 0.50 × at 50 tx/s | 0.20 × at 8,000 tx/s offered |",
+  ]);
 });
 
 test("an override of a CometBFT setting is a name and a value, and the name includes the section", () => {

@@ -3,7 +3,7 @@ import type { Figures } from "@/tools/demo/figures";
 import type { ApiFigures } from "./api/ledger";
 import type { LoadFigures } from "./cometbftLoad";
 import { medianOf } from "./measure";
-import { type Machine, rulesLabel, type Source } from "./origin";
+import type { Machine, Source } from "./origin";
 import { figure, markdownTable } from "./table";
 
 /** How transactions reach the table: submitted inside four tabs, or sent to the gateway of four headless validators. */
@@ -11,10 +11,13 @@ export const WAYS = ["tabs", "api"] as const;
 
 export type Way = (typeof WAYS)[number];
 
+/** The port that the way `api` uses. The first is the one whose address `npm start` and `devnet` print. */
+export const PATHS = ["webServer", "gateway"] as const;
+
 /** Roundtable's half of a run. A stored run without a `way` is a run of the tabs. */
 export type Ours =
   | { readonly way?: "tabs"; readonly ours: LoadFigures & Pick<Figures, "roundsNullified" | "longestTaskMs"> }
-  | { readonly way: "api"; readonly ours: ApiFigures };
+  | { readonly way: "api"; readonly path: (typeof PATHS)[number]; readonly ours: ApiFigures };
 
 export type BesideRun = Source &
   Ours & {
@@ -49,37 +52,37 @@ export const loadsOf = (runs: readonly BesideRun[]): readonly BesideRun[] =>
  * it: a machine's speed drifts, but the halves of a run follow each other directly and so see about the same speed.
  */
 export function besideTable({ runs }: Pick<BesideResults, "runs">): string {
-  const rows = loadsOf(withRuns([], runs)).map((load) => {
-    const alike = runs.filter((run) => isAlike(run, load));
-    const tabs = alike.flatMap((run) => (run.way === "api" ? [] : [run.ours]));
-    const api = alike.flatMap((run) => (run.way === "api" ? [run.ours] : []));
-    return [
-      `${wayOf(load)}${load.visible ? ", all visible" : ""}`,
-      figure(load.rate),
-      String(alike.length),
-      ...[p50, p99, tps].flatMap((of) => {
-        const { ours, theirs, ratio } = compare(alike, of);
-        return [`${figure(ours)} / ${figure(theirs)}`, ratio.toFixed(2)];
-      }),
-      tabs.length === 0 ? "" : String(sum(tabs.map(({ roundsNullified }) => roundsNullified))),
-      tabs.length === 0 ? "" : figure(median(tabs.map(({ longestTaskMs }) => longestTaskMs))),
-      api.length === 0 ? "" : figure(sum(api.map(({ refused }) => refused))),
-      rulesLabel(load),
-    ];
-  });
-  const compared = ["p50, ms", "ratio", "p99, ms", "ratio", "final, tx/s", "ratio"];
-  const own = ["failed rounds", "longest task, ms", "refused"];
-  return markdownTable([["way", "offered, tx/s", "runs", ...compared, ...own, "rules version"], ...rows]);
+  const rows = loadsOf(withRuns([], runs)).map((load) => [
+    nameOf(load),
+    figure(load.rate),
+    ...[p50, p99, tps].map((of) => comparison(runs, load, of)),
+  ]);
+  return markdownTable([["way", "offered, tx/s", "p50, ms", "p99, ms", "final, tx/s"], ...rows]);
 }
 
-/** The median latency and throughput of each load of the way `api`, from the lowest load to the highest. */
-export const apiLoadsOf = (runs: readonly BesideRun[]) =>
-  loadsOf(withRuns([], runs))
-    .filter(({ way }) => way === "api")
-    .map((load) => {
-      const alike = runs.filter((run) => isAlike(run, load));
-      return { load, p50: compare(alike, p50), tps: compare(alike, tps) };
-    });
+/** The README's figures: for each way, the ratios of the latency at the lowest load and the throughput at the highest. */
+export function headlineTable({ runs }: Pick<BesideResults, "runs">): string {
+  const loads = loadsOf(withRuns([], runs)).filter(({ visible }) => !visible);
+  const rows = WAYS.flatMap((way) => {
+    const own = loads.filter((load) => wayOf(load) === way);
+    const [low, high] = [own[0], own.at(-1)];
+    if (low === undefined || high === undefined) return [];
+    const cell = (load: BesideRun, of: Of): string =>
+      `${compare(runs, load, of).ratio.toFixed(2)} × at ${figure(load.rate)} tx/s`;
+    return [[nameOf(low), cell(low, p50), `${cell(high, tps)} offered`]];
+  });
+  return markdownTable([["relative to CometBFT", "median latency", "throughput"], ...rows]);
+}
+
+function nameOf(run: BesideRun): string {
+  if (run.way === "api") return run.path === "gateway" ? "HTTP, gateway's port" : "HTTP";
+  return run.visible ? "tabs, all visible" : "tabs";
+}
+
+function comparison(runs: readonly BesideRun[], load: BesideRun, of: Of): string {
+  const { ours, theirs, ratio } = compare(runs, load, of);
+  return `${figure(ours)} / ${figure(theirs)} (${ratio.toFixed(2)})`;
+}
 
 type Of = (figures: LoadFigures) => number;
 
@@ -87,11 +90,13 @@ const p50: Of = ({ finalityMs }) => finalityMs.p50 ?? Number.POSITIVE_INFINITY;
 const p99: Of = ({ finalityMs }) => finalityMs.p99 ?? Number.POSITIVE_INFINITY;
 const tps: Of = (figures) => figures.tps;
 
-const compare = (runs: readonly BesideRun[], of: Of) => ({
-  ours: Math.round(median(runs.map(({ ours }) => of(ours)))),
-  theirs: Math.round(median(runs.map(({ theirs }) => of(theirs)))),
-  ratio: median(runs.map(({ ours, theirs }) => of(ours) / of(theirs))),
-});
+function compare(runs: readonly BesideRun[], load: BesideRun, of: Of) {
+  const alike = runs.filter((run) => isAlike(run, load));
+  return {
+    ours: Math.round(median(alike.map(({ ours }) => of(ours)))),
+    theirs: Math.round(median(alike.map(({ theirs }) => of(theirs)))),
+    ratio: median(alike.map(({ ours, theirs }) => of(ours) / of(theirs))),
+  };
+}
 
 const median = (values: readonly number[]): number => medianOf(values.toSorted((a, b) => a - b));
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

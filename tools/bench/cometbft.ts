@@ -127,7 +127,10 @@ export async function startCometBft(program: string, overrides: Settings): Promi
 /** Four nodes share the CPUs, so each is faster with one thread and fewer garbage collections. */
 const GO_RUNTIME = { GOMAXPROCS: "1", GOGC: "800" };
 
-/** docs/internals/benchmarks.md lists these settings. */
+/**
+ * The fastest settings that we found. `mempool.broadcast = false` raises the throughput by about a tenth, but is left
+ * out because each transaction then waits in one node's mempool only.
+ */
 const SETTINGS = {
   "consensus.timeout_commit": "0s",
   "consensus.skip_timeout_commit": "true",

@@ -10,16 +10,11 @@ import { ROOT } from "@/lib/cli/tools";
 import { apiTable } from "@/tools/bench/api/results";
 import { evmTable } from "@/tools/bench/evm/results";
 import { joiningTable } from "@/tools/bench/joining/results";
-import { leastTable } from "@/tools/bench/least/results";
-import { browserTable } from "@/tools/bench/long/browserResults";
-import { longTable } from "@/tools/bench/long/results";
-import { pruningTable } from "@/tools/bench/pruning/results";
 import { sealedTable } from "@/tools/bench/sealed/results";
-import { realSeatsTable, seatsTable } from "@/tools/bench/seats/results";
-import { besideTable } from "./beside";
-import { type Machine, rulesLabel, type Source } from "./origin";
-import { campaignTable, demoTable, headlineLines, pageTable, partsTable } from "./results";
-import { serversTable } from "./servers";
+import { seatsTable } from "@/tools/bench/seats/results";
+import { besideTable, headlineTable } from "./beside";
+import type { Machine, Source } from "./origin";
+import { campaignTable, demoTable } from "./results";
 import { readFigures, type Stored, writeFigures } from "./stored";
 
 /** Stores a result and regenerates the tables. */
@@ -30,49 +25,33 @@ export function keepFigures<K extends keyof Stored>(name: K, figures: Stored[K])
 
 /** The generated tables, by the path of their page and then by the name in their marker. */
 export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string, string>>>> {
-  const api = readFigures("api");
   return {
-    "README.md": { headline: headlineLines(readFigures("demo"), readFigures("beside"), readFigures("page")) },
+    "README.md": { headline: captioned(headlineTable, readFigures("beside")) },
     "docs/internals/benchmarks.md": {
-      demo: captioned(demoTable, readFigures("demo")),
       beside: captioned(besideTable, readFigures("beside")),
-      api: api.runs.length === 0 ? "No results are stored." : captioned(apiTable, api),
+      demo: captioned(demoTable, readFigures("demo")),
+      api: captioned(apiTable, readFigures("api")),
+      evm: captioned(evmTable, readFigures("evm")),
+      sealed: captioned(sealedTable, readFigures("sealed")),
       seats: captioned(seatsTable, readFigures("seats")),
-      seatsReal: captioned(realSeatsTable, readFigures("seatsReal")),
-    },
-    "docs/internals/benchmarks-cpu.md": {
-      least: captioned(leastTable, readFigures("least")),
-      page: captioned(pageTable, readFigures("page")),
-      parts: captioned(partsTable, readFigures("results")),
-    },
-    "docs/internals/benchmarks-capacity.md": {
       joining: captioned(joiningTable, readFigures("joining")),
-      servers: captioned(serversTable, readFigures("servers")),
-      long: captioned(longTable, readFigures("long")),
-      pruning: captioned(pruningTable, readFigures("pruning")),
-      longBrowser: captioned(browserTable, readFigures("longBrowser")),
     },
-    "docs/internals/benchmarks-ethereum.md": { evm: captioned(evmTable, readFigures("evm")) },
-    "docs/internals/benchmarks-sealed.md": { sealed: captioned(sealedTable, readFigures("sealed")) },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },
   };
 }
 
-/** A simulated result has no machine. A file whose runs are saved one at a time has a rules version in each row. */
-type Captioned = (Machine | Source) & { readonly browser?: string };
+/** A simulated result has no machine. A file whose runs are saved one at a time has a source in each run. */
+type Captioned = (Source | { readonly runs: readonly Source[] }) & Partial<Machine> & { readonly browser?: string };
 
-/** The table, followed by the machine and the rules version with which it was measured. */
-function captioned<R extends Captioned>(tableOf: (results: R) => string, results: R): string {
-  return `${tableOf(results)}\n\n${captionOf(results)}`;
+/** The table, followed by every release that it has figures of, and by the machine. */
+export function captioned<R extends Captioned>(tableOf: (results: R) => string, results: R): string {
+  const { machine, node, browser } = results;
+  const setup = machine === undefined ? [] : [machine, `Node ${node}`, ...(browser === undefined ? [] : [browser])];
+  return `${tableOf(results)}\n\n${[`Release ${releasesOf(results).join(" and ")}`, ...setup].join(", ")}.`;
 }
 
-function captionOf(results: Captioned): string {
-  const browser = results.browser === undefined ? "" : `, ${results.browser}`;
-  return [
-    ...("machine" in results ? [`Measured on ${results.machine}, Node ${results.node}${browser}.`] : []),
-    ...("rulesVersion" in results ? [`Rules version: ${rulesLabel(results)}.`] : []),
-  ].join(" ");
-}
+const releasesOf = (results: Captioned): readonly string[] =>
+  "release" in results ? [results.release] : [...new Set(results.runs.map(({ release }) => release))];
 
 export function writePages(): void {
   for (const [path, tables] of Object.entries(tablesOfPages())) {

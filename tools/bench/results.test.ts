@@ -13,7 +13,7 @@ const line = (change: Partial<Measured>): Measured => ({
   aim: null,
   ...change,
 });
-const origin = { machine: "One, 2 CPUs", node: "20.20.2", commit: "1234567", rulesVersion: 1 };
+const origin = { machine: "One, 2 CPUs", node: "20.20.2", commit: "1234567", release: "1.0.0", rulesVersion: 1 };
 const results = (change: Partial<Measured>): PartResults => ({
   ...origin,
   command: "npm run bench",

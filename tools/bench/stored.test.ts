@@ -1,46 +1,65 @@
 import { execFile } from "node:child_process";
-import { readdirSync } from "node:fs";
-import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
+import { VERSION } from "@/lib/base/version";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { RULES_VERSION } from "@/lib/trace/rules";
-import { isStale, originNow, rulesLabel } from "./origin";
-import { readFigures, staleText, storedResults } from "./stored";
+import type { CommandName } from "@/tools/help";
+import { flagsIn, readHelp } from "@/tools/testing/help";
+import { originNow } from "./origin";
+import { type CampaignRun, hasOlderRules, rulesLabel } from "./results";
+import { readFigures, sourcesOf, staleResults, staleText } from "./stored";
+import { BENCHMARKS, SUITE, typedCommand } from "./suite";
 
-test("every file in bench/ is covered, and every result has a commit and a rules version that exists", () => {
-  const results = storedResults();
-  const files = readdirSync(resolve(ROOT, "bench")).map((name) => `bench/${name}`);
-  const empty = readFigures("api").runs.length === 0 ? ["bench/api.json"] : [];
-  expect(new Set([...results.map(({ file }) => file), ...empty])).toEqual(new Set(files));
+test.each(BENCHMARKS)("every stored result of %s has a commit and a release", (name) => {
+  expect(sourcesOf(name).length).toBeGreaterThan(0);
+  for (const { commit, release } of sourcesOf(name))
+    expect(`${commit} ${release}`).toMatch(/^[0-9a-f]{7}\S* \d+\.\d+\.\d+$/);
+});
+
+test("every test run has a commit and a rules version that exists", () => {
   const versions = [null, ...Array.from({ length: RULES_VERSION }, (_, i) => i + 1)];
-  for (const { command, commit, rulesVersion } of results) {
+  for (const { command, commit, rulesVersion } of readFigures("campaign").runs) {
     expect(commit, command).toMatch(/^[0-9a-f]{7}/);
     expect(versions, command).toContain(rulesVersion);
   }
 });
 
+test("the suite replaces every stored run of the demo, and is planned for less than 45 minutes", () => {
+  expect(SUITE.demo.commands.map(typedCommand)).toEqual(readFigures("demo").runs.map(({ command }) => command));
+  expect(BENCHMARKS.reduce((sum, name) => sum + SUITE[name].minutes, 0)).toBeLessThan(45);
+});
+
+test("the suite's commands exist and take their flags", async () => {
+  const help = await readHelp();
+  for (const command of BENCHMARKS.flatMap((name) => SUITE[name].commands)) {
+    const taken = flagsIn(help.get(command.split(" ")[0] as CommandName) ?? "");
+    expect(taken, command).toEqual(expect.arrayContaining([...flagsIn(command), "save"]));
+  }
+}, 120_000);
+
 test.each([
   [RULES_VERSION, false, `${RULES_VERSION}`],
   [RULES_VERSION - 1, true, `${RULES_VERSION - 1} (outdated)`],
   [null, true, "unknown (outdated)"],
-])("a result with rules version %s is stale: %s", (rulesVersion, stale, label) => {
-  const source = { commit: "1234567", rulesVersion };
-  expect([isStale(source), rulesLabel(source)]).toEqual([stale, label]);
+])("a test run with rules version %s is stale: %s", (rulesVersion, stale, label) => {
+  const run: CampaignRun = { what: "", command: "", result: "", commit: "1234567", rulesVersion };
+  expect([hasOlderRules(run), rulesLabel(run)]).toEqual([stale, label]);
 });
 
-test("a new result has the current rules version", () => {
-  expect(originNow().rulesVersion).toBe(RULES_VERSION);
+test("a new result has the current release and rules version", () => {
+  expect(originNow()).toMatchObject({ release: VERSION, rulesVersion: RULES_VERSION });
 });
 
 test("the list of stale results names the file and the command of each, or says that there is none", () => {
-  const result = { file: "bench/long.json", command: "npm run bench:long", commit: "1234567", rulesVersion: 8 };
-  expect(staleText([result])).toMatch(/^\| bench\/long\.json +\| 8 +\| npm run bench:long +\|$/m);
-  expect(staleText([])).toMatch(/^All stored results were measured with the current rules/);
+  const run = { file: "bench/a.json", command: "npm run a", commit: "1234567", rulesVersion: 8 };
+  expect(staleText([run])).toMatch(/^\| bench\/a\.json +\| rules version 8 +\| npm run a +\|$/m);
+  expect(staleText([{ ...run, release: "1.0.0" }])).toMatch(/\| release 1\.0\.0 +\|/);
+  expect(staleText([])).toMatch(/^All stored results are current/);
 });
 
 test("npm run bench -- --stale prints exactly the stale results", async () => {
   const args = [...programArgs("tools/commands/bench.ts"), "--stale", "--json"];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: ROOT });
-  expect(JSON.parse(stdout)).toEqual(storedResults().filter(({ rulesVersion }) => rulesVersion !== RULES_VERSION));
+  expect(JSON.parse(stdout)).toEqual(staleResults());
 }, 60_000);

@@ -3,13 +3,15 @@ import { execFileSync } from "node:child_process";
 import { ROOT } from "@/lib/cli/tools";
 
 /**
- * The current commit, with `-dirty` appended if there are uncommitted changes. Returns `unknown` without git or a
- * repository.
+ * The current commit, with `-dirty` appended if there are uncommitted changes. Stored results and Markdown files do not
+ * count, because each benchmark of a series changes them. Returns `unknown` without git or a repository.
  */
 export function commitNow(folder = ROOT): string {
   try {
-    const args = ["describe", "--always", "--dirty", "--exclude", "*"];
-    return execFileSync("git", args, { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
+    const git = (...args: readonly string[]): string =>
+      execFileSync("git", args, { cwd: folder, encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
+    const changes = git("status", "--porcelain", "--untracked-files=no", "--", ":!bench", ":!*.md");
+    return `${git("rev-parse", "--short", "HEAD")}${changes === "" ? "" : "-dirty"}`;
   } catch {
     return "unknown";
   }

@@ -9,12 +9,12 @@ import { CORE_BENCHES } from "@/tools/bench/core";
 import { CODEC_BENCHES, CRYPTO_BENCHES } from "@/tools/bench/crypto";
 import { LOG_BENCHES } from "@/tools/bench/log";
 import { type Bench, type Measured, measure } from "@/tools/bench/measure";
-import { commandNow, isStale, originNow } from "@/tools/bench/origin";
-import { keepFigures, writePages } from "@/tools/bench/pages";
+import { commandNow, originNow } from "@/tools/bench/origin";
+import { writePages } from "@/tools/bench/pages";
 import { missed, type PartResults, partsTable } from "@/tools/bench/results";
 import { SANDBOX_BENCHES } from "@/tools/bench/sandbox";
 import { SIM_BENCHES } from "@/tools/bench/sim";
-import { staleText, storedResults } from "@/tools/bench/stored";
+import { staleResults, staleText, writeFigures } from "@/tools/bench/stored";
 import { runWith } from "@/tools/help";
 
 const BENCHES: readonly Bench[] = [
@@ -37,9 +37,12 @@ const OPTIONS = {
     default: 7,
   },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/results.json and update the docs" },
+  save: { type: "flag", what: "store the results in bench/results.json, which git ignores" },
   tables: { type: "flag", what: "regenerate the tables in the docs from bench/*.json, without measuring" },
-  stale: { type: "flag", what: "list the stored results that predate the current rules version, without measuring" },
+  stale: {
+    type: "flag",
+    what: "list the stored results of older releases, and the test runs of older rules, without measuring",
+  },
 } as const satisfies Record<string, OptionSpec>;
 
 process.exitCode = await runWith("bench", OPTIONS, bench);
@@ -51,7 +54,7 @@ async function bench(options: Options<typeof OPTIONS>): Promise<number> {
     return 0;
   }
   if (options.stale) {
-    const stale = storedResults().filter(isStale);
+    const stale = staleResults();
     console.log(json ? JSON.stringify(stale, null, 1) : staleText(stale));
     return 0;
   }
@@ -66,7 +69,7 @@ async function bench(options: Options<typeof OPTIONS>): Promise<number> {
   }
   const results = await run(chosen, options);
   console.log(json ? JSON.stringify(results, null, 1) : partsTable(results));
-  if (save) keepFigures("results", results);
+  if (save) writeFigures("results", results);
   for (const { name } of missed(results)) console.error(`Missed its required value: ${name}`);
   return missed(results).length === 0 ? 0 : 1;
 }

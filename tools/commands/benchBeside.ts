@@ -7,7 +7,7 @@ import { EXIT_USAGE } from "@/lib/cli/command";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
 import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";
 import { measurePath, TX_BYTES } from "@/tools/bench/api/paths";
-import { type BesideRun, besideTable, type Ours, WAYS, withRuns } from "@/tools/bench/beside";
+import { type BesideRun, besideTable, type Ours, PATHS, WAYS, withRuns } from "@/tools/bench/beside";
 import { buildCometBft, parseSettings, type Settings, startCometBft } from "@/tools/bench/cometbft";
 import { type LoadFigures, loadCometBft } from "@/tools/bench/cometbftLoad";
 import { machineNow, sourceNow } from "@/tools/bench/origin";
@@ -19,6 +19,7 @@ import { runWith } from "@/tools/help";
 
 const OPTIONS = {
   ways: { type: "text", what: "comma-separated list of the ways to submit", default: WAYS.join(",") },
+  path: { type: "choice", what: "for the way api: the port that receives the requests", of: PATHS, default: PATHS[0] },
   rates: {
     type: "text",
     what: "comma-separated list of rates, in transactions per second",
@@ -40,6 +41,7 @@ process.exitCode = await runWith("bench:beside", OPTIONS, benchBeside);
 
 async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
   const { seconds } = options;
+  const path = options.path === "gateway" ? "gateway" : "webServer";
   const [ways, rates] = [parseNames("ways", options.ways, WAYS), parseRates(options.rates)];
   const peer = parseSettings(options.peer);
   if (!ways.ok) return giveUp(ways.error, EXIT_USAGE);
@@ -59,7 +61,7 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
         const half: Ours =
           way === "tabs"
             ? await runTabs(rate, options)
-            : { way, ours: await measurePath(folder, "gateway", { rate, seconds }) };
+            : { way, path, ours: await measurePath(folder, path, { rate, seconds }) };
         runs.push({ ...sourceNow(), rate, visible: way === "tabs" && options.visible, ...half, theirs });
         console.error(`… ${rate} tx/s, ${way}: ${summaryOf(half.ours)}; CometBFT: ${summaryOf(theirs)}`);
       }
@@ -84,10 +86,14 @@ async function runTabs(rate: number, { seconds, visible }: Options<typeof OPTION
   return { way: "tabs", ours: { tps, lost, finalityMs, roundsNullified, longestTaskMs } };
 }
 
-function summaryOf(figures: LoadFigures & { readonly duplicated?: number }): string {
-  const { finalityMs, tps, lost, duplicated } = figures;
-  const repeats = duplicated === undefined ? "" : `, ${duplicated} duplicated`;
-  return `p50 ${finalityMs.p50} ms, p99 ${finalityMs.p99} ms, ${tps} tx/s, ${lost} lost${repeats}`;
+function summaryOf(
+  figures: LoadFigures & Partial<Record<"duplicated" | "refused" | "roundsNullified", number>>,
+): string {
+  const { finalityMs, tps, lost, duplicated, refused, roundsNullified } = figures;
+  const faults = Object.entries({ lost, duplicated, refused, "rounds failed": roundsNullified }).flatMap(
+    ([name, count]) => (count === undefined ? [] : [`${count} ${name}`]),
+  );
+  return `p50 ${finalityMs.p50} ms, p99 ${finalityMs.p99} ms, ${tps} tx/s, ${faults.join(", ")}`;
 }
 
 function giveUp(reason: string, exitCode: number): number {

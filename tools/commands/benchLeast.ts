@@ -8,7 +8,7 @@ import { EXIT_USAGE } from "@/lib/cli/command";
 import { measureLeast } from "@/tools/bench/least/measure";
 import { type LeastRun, leastTable, type ProductRun } from "@/tools/bench/least/results";
 import { commandNow, originNow } from "@/tools/bench/origin";
-import { keepFigures } from "@/tools/bench/pages";
+import { writeFigures } from "@/tools/bench/stored";
 import { runDemo } from "@/tools/demo/run";
 import { runWith } from "@/tools/help";
 
@@ -21,7 +21,7 @@ const OPTIONS = {
     what: "after each run, also run the demo with the same number of tabs at 50 transactions per second",
   },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/least.json and update the docs" },
+  save: { type: "flag", what: "store the results in bench/least.json, which git ignores" },
 } as const satisfies Record<string, OptionSpec>;
 
 const [SEATS_MIN, SEATS_MAX] = [2, 16];
@@ -47,7 +47,7 @@ async function benchLeast(options: Options<typeof OPTIONS>): Promise<number> {
     }
   const results = { ...originNow(), command: commandNow("bench:least"), runs, product };
   console.log(json ? JSON.stringify(results, null, 1) : leastTable(results));
-  if (save) keepFigures("least", results);
+  if (save) writeFigures("least", results);
   return 0;
 }
 

@@ -15,7 +15,7 @@ import { type BrowserRun, browserTable } from "@/tools/bench/long/browserResults
 import { measureStore } from "@/tools/bench/long/measure";
 import { type LongRun, longTable } from "@/tools/bench/long/results";
 import { commandNow, originNow } from "@/tools/bench/origin";
-import { keepFigures } from "@/tools/bench/pages";
+import { writeFigures } from "@/tools/bench/stored";
 import type { BrowserLaunch } from "@/tools/browser/browser";
 import { type Served, serveBundle } from "@/tools/browser/served";
 import { onStage } from "@/tools/browser/stage";
@@ -37,7 +37,7 @@ const OPTIONS = {
     default: "",
   },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/ and update the docs" },
+  save: { type: "flag", what: "store the results in bench/long.json or bench/longBrowser.json, which git ignores" },
 } as const satisfies Record<string, OptionSpec>;
 
 /** The number of blocks that the second validator must sync at each length. */
@@ -69,7 +69,7 @@ async function benchBrowser({ blocks, keep, json, save }: Options<typeof OPTIONS
     }
     const results = { ...originNow(), browser, command: commandNow("bench:long"), runs };
     console.log(json ? JSON.stringify(results, null, 1) : browserTable(results));
-    if (save) keepFigures("longBrowser", results);
+    if (save) writeFigures("longBrowser", results);
     return 0;
   };
   try {
@@ -91,7 +91,7 @@ async function benchHeadless({ blocks, json, save }: Options<typeof OPTIONS>): P
   try {
     const results = { ...originNow(), command: commandNow("bench:long"), runs: await measureAll(lengths, folder) };
     console.log(json ? JSON.stringify(results, null, 1) : longTable(results));
-    if (save) keepFigures("long", results);
+    if (save) writeFigures("long", results);
   } finally {
     rmSync(folder, { recursive: true });
   }

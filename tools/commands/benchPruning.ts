@@ -8,9 +8,9 @@ import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { ROOT } from "@/lib/cli/tools";
 import { medianOf } from "@/tools/bench/measure";
 import { commandNow, originNow } from "@/tools/bench/origin";
-import { keepFigures } from "@/tools/bench/pages";
 import { createTable, measureAged, measureMemory, measureRestart } from "@/tools/bench/pruning/measure";
 import { type PruningRun, pruningTable } from "@/tools/bench/pruning/results";
+import { writeFigures } from "@/tools/bench/stored";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
@@ -18,7 +18,7 @@ const OPTIONS = {
   runs: { type: "integer", what: "tables of each age", min: 1, max: 99, default: 3 },
   restarts: { type: "integer", what: "restarts of each table", min: 1, max: 99, default: 3 },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/ and update the docs" },
+  save: { type: "flag", what: "store the results in bench/pruning.json, which git ignores" },
 } as const satisfies Record<string, OptionSpec>;
 
 /** The measurements at one age: sizes in bytes, and times in milliseconds. */
@@ -56,7 +56,7 @@ async function benchPruning({ window, runs, restarts, json, save }: Options<type
   const command = commandNow("bench:pruning");
   const results = { ...originNow(), command, window, young: mediansOf(young), old: mediansOf(old) };
   console.log(json ? JSON.stringify(results, null, 1) : pruningTable(results));
-  if (save) keepFigures("pruning", results);
+  if (save) writeFigures("pruning", results);
   return 0;
 }
 

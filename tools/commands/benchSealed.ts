@@ -6,7 +6,7 @@ import { commandNow, originNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
 import { measureFlood } from "@/tools/bench/sealed/flood";
 import { measureSeats } from "@/tools/bench/sealed/measure";
-import { type SealedFigures, sealedTable } from "@/tools/bench/sealed/results";
+import { floodTable, type SealedFigures, sealedTable } from "@/tools/bench/sealed/results";
 import { runWith } from "@/tools/help";
 
 const SEATS = ["4", "7", "16"];
@@ -39,7 +39,9 @@ async function benchSealed(options: Options<typeof OPTIONS>): Promise<number> {
   }
   console.error("Measuring floods.");
   const results = { ...origin, tables, flood: await measureFlood(2 * options.seconds) };
-  console.log(options.json ? JSON.stringify(results, null, 1) : sealedTable(results));
+  console.log(
+    options.json ? JSON.stringify(results, null, 1) : `${sealedTable(results)}\n\n${floodTable(results.flood)}`,
+  );
   if (options.save) keepFigures("sealed", results);
   // A client may still poll the devnet that has ended.
   return exitSoon(0);

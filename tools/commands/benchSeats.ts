@@ -5,12 +5,12 @@
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
-import { commandNow, machineNow, originNow, sourceNow } from "@/tools/bench/origin";
+import { commandNow, originNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
 import { measureReal, paceOf } from "@/tools/bench/seats/real";
 import { type RealSeatsResults, realSeatsTable, seatsTable } from "@/tools/bench/seats/results";
 import { type SeatsRun, simulateSeats } from "@/tools/bench/seats/simulate";
-import { readFigures } from "@/tools/bench/stored";
+import { writeFigures } from "@/tools/bench/stored";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
@@ -23,7 +23,7 @@ const OPTIONS = {
   webrtc: { type: "flag", what: "with --real: connect the validators over WebRTC instead of TCP" },
   seconds: { type: "integer", what: "duration of each run, in seconds", min: 1, max: 3_600, default: 10 },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/ and update the docs" },
+  save: { type: "flag", what: "store the results in bench/; without --real, also update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 type SavedRun = RealSeatsResults["runs"][number];
 type Wanted = Options<typeof OPTIONS>;
@@ -63,14 +63,6 @@ async function measure(sizes: readonly number[], { seconds, webrtc, json, save }
   }
   const results = { ...originNow(), runs };
   console.log(json ? JSON.stringify(results, null, 1) : realSeatsTable(results));
-  if (save) keepFigures("seatsReal", { ...machineNow(), runs: withOthers(runs) });
+  if (save) writeFigures("seatsReal", results);
   return runs.every(({ lost, doubled }) => lost + doubled === 0) ? 0 : 1;
-}
-
-/** Keeps the stored results for other sizes and transports, because each takes minutes to measure. */
-function withOthers(runs: readonly SavedRun[]): readonly SavedRun[] {
-  const others = readFigures("seatsReal").runs.filter(
-    ({ seats, links }) => !runs.some((run) => run.seats === seats && run.links === links),
-  );
-  return [...others, ...runs].toSorted((a, b) => a.seats - b.seats);
 }

@@ -5,8 +5,8 @@
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { POSTGRES_FOLDER } from "@/lib/network/testing/postgres";
 import { commandNow, originNow } from "@/tools/bench/origin";
-import { keepFigures } from "@/tools/bench/pages";
 import { serversTable } from "@/tools/bench/servers";
+import { writeFigures } from "@/tools/bench/stored";
 import { EXIT_UNAVAILABLE } from "@/tools/browser/stage";
 import { runWith } from "@/tools/help";
 import { measureLoad } from "@/tools/servers/load";
@@ -35,7 +35,7 @@ const OPTIONS = {
     default: 30,
   },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/servers.json and update the docs" },
+  save: { type: "flag", what: "store the results in bench/servers.json, which git ignores" },
 } as const satisfies Record<string, OptionSpec>;
 
 process.exitCode = await runWith("bench:servers", OPTIONS, benchServers);
@@ -48,6 +48,6 @@ async function benchServers({ rooms, json, save, ...load }: Options<typeof OPTIO
   const figures = await measureLoad({ rooms: rooms - (rooms % 4), ...load }, (line) => console.error(`… ${line}`));
   const results = { ...originNow(), command: commandNow("bench:servers"), ...figures };
   console.log(json ? JSON.stringify(results, null, 1) : serversTable(results));
-  if (save) keepFigures("servers", results);
+  if (save) writeFigures("servers", results);
   return figures.failed === 0 ? 0 : 1;
 }

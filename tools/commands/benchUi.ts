@@ -5,10 +5,8 @@
 import { type Browser, chromium } from "playwright";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { EXIT_USAGE } from "@/lib/cli/command";
 import { originNow } from "@/tools/bench/origin";
-import { keepFigures } from "@/tools/bench/pages";
-import { readFigures } from "@/tools/bench/stored";
+import { writeFigures } from "@/tools/bench/stored";
 import {
   cpuShares,
   eventsPerSecond,
@@ -38,7 +36,7 @@ const OPTIONS = {
   sandbox: { type: "flag", what: "measure the sandbox only" },
   weight: { type: "flag", what: "measure only the script size of the landing page and a table's page" },
   json: { type: "flag", what: "print only the results, as JSON" },
-  save: { type: "flag", what: "store the results in bench/page.json and update the docs" },
+  save: { type: "flag", what: "store the results in bench/page.json, which git ignores" },
 } as const satisfies Record<string, OptionSpec>;
 
 interface BenchOptions {
@@ -76,16 +74,12 @@ const MINUTE_MS = 60 * SECOND_MS;
 process.exitCode = await runWith("bench:ui", OPTIONS, benchUi);
 
 async function benchUi({ save, weight, ...options }: Options<typeof OPTIONS>): Promise<number> {
-  if (save && options.minutes === 0 && !options.sandbox && !weight) {
-    console.error("--save needs --minutes, so that the stored run includes the memory measurement.");
-    return EXIT_USAGE;
-  }
   const say = options.json ? () => {} : (line: string) => console.error(line);
   if (weight)
     return onServer(async ({ url }) => {
       const firstRouteKiB = await weights(url);
       console.log(JSON.stringify({ ...originNow(), firstRouteKiB }, null, 2));
-      if (save) keepFigures("page", { ...readFigures("page"), firstRouteKiB });
+      if (save) writeFigures("page", { ...originNow(), firstRouteKiB });
       return 0;
     });
   return onStage(async ({ url }, launch) => {
@@ -99,9 +93,7 @@ async function benchUi({ save, weight, ...options }: Options<typeof OPTIONS>): P
         sandbox: await measureSandbox(browser, url, options, say),
       };
       console.log(JSON.stringify(figures, null, 2));
-      // With `--sandbox`, only the sandbox's results in the stored run are replaced.
-      if (save)
-        keepFigures("page", { ...readFigures("page"), ...(options.sandbox ? { sandbox: figures.sandbox } : figures) });
+      if (save) writeFigures("page", figures);
       return 0;
     } finally {
       await browser.close();

@@ -16,6 +16,7 @@ const figures = (p50: number, change: Partial<ReadersFigures> = {}): ReadersFigu
 const run = (measurement: Measurement): ApiRun => ({
   ...measurement,
   commit: "1234567",
+  release: "1.0.0",
   rulesVersion: 2,
   command: "npm run bench:api",
 });
@@ -25,7 +26,7 @@ const large = run({ part: "large", bytes: 65_500, turns: [figures(1)] });
 const rowsOf = (...runs: ApiRun[]): string[] =>
   apiTable({ runs })
     .split("\n")
-    .slice(4)
+    .slice(2)
     .map((line) => line.replace(/ +/g, " "));
 
 test("each path shows the median of its ratios to the gateway's port, and the sum of its faults", () => {
@@ -35,17 +36,17 @@ test("each path shows the median of its ratios to the gateway's port, and the su
     { gateway: figures(10), webServer: figures(12), sdk: figures(13, { refused: 3 }) },
   ];
   expect(rowsOf(run({ part: "paths", rate: 50, turns }), large)).toEqual([
-    "| 50 tx/s at the gateway's port | p50 50 ms | | 0 / 0 / 0 | 2 (outdated) |",
-    "| 50 tx/s through the web server | p50 100 ms, ratio 1.20 | ratio ≤ 1.5 | 0 / 0 / 0 | 2 (outdated) |",
-    "| 50 tx/s through the SDK, verified | p50 60 ms, ratio 1.30 | ratio ≤ 1.5 | 5 / 1 / 0 | 2 (outdated) |",
-    "| 64 KiB transactions, finalized | 13.1 MB/s | | 0 / 0 / 0 | 2 (outdated) |",
+    "| 50 tx/s at the gateway's port | p50 50 ms |",
+    "| 50 tx/s through the web server | p50 100 ms, ratio 1.20 |",
+    "| 50 tx/s through the SDK, verified | p50 60 ms, ratio 1.30, 5 refused, 1 lost |",
+    "| 64 KiB transactions, finalized | 13.1 MB/s |",
   ]);
 });
 
 test("a loss, a duplicate or a dropped reader fails a run, but a refusal does not", () => {
   const changes = [{ lost: 1 }, { duplicated: 1 }, { dropped: 1 }, { refused: 1 }];
   expect(changes.map(readers).map(isExact)).toEqual([false, false, false, true]);
-  expect(rowsOf(readers({ dropped: 4 }))[1]).toContain("p50 30 ms, ratio 3.00, dropped readers: 4 | ratio ≤ 2");
+  expect(rowsOf(readers({ dropped: 4 }))[1]).toContain("p50 30 ms, ratio 3.00, dropped readers: 4 |");
 });
 
 test("new runs replace only the stored runs of their part", () => {

@@ -1,7 +1,7 @@
 /** The results of `npm run bench:api`, and their table. */
 import { unreachable } from "@/lib/base/assert";
 import { medianOf } from "@/tools/bench/measure";
-import { type Machine, rulesLabel, type Source } from "@/tools/bench/origin";
+import type { Machine, Source } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
 import type { CatchUpFigures, OverloadFigures } from "./capacity";
 import type { ApiFigures } from "./ledger";
@@ -44,15 +44,11 @@ export const isExact = (measurement: Measurement): boolean =>
   );
 
 export function apiTable({ runs }: Pick<ApiResults, "runs">): string {
-  const rows = runs.flatMap((run) =>
-    rowsOf(run).map(({ what, result, required = "", of }) => {
-      const counts = (["refused", "lost", "duplicated"] as const).map((name) => figure(sum(of, name)));
-      return [what, result, required, counts.join(" / "), rulesLabel(run)];
-    }),
-  );
-  const head = ["measurement", "result", "required", "refused / lost / duplicated", "rules version"];
-  const commands = [...new Set(runs.map(({ command }) => `\`${command}\``))];
-  return `${commands.join(", ")}:\n\n${markdownTable([head, ...rows])}`;
+  const rows = runs.flatMap(rowsOf).map(({ what, result, of }) => {
+    const faults = (["refused", "lost", "duplicated"] as const).filter((name) => sum(of, name) > 0);
+    return [what, [result, ...faults.map((name) => `${figure(sum(of, name))} ${name}`)].join(", ")];
+  });
+  return markdownTable([["measurement", "result"], ...rows]);
 }
 
 type Counts = Pick<ApiFigures, "lost" | "duplicated"> & Partial<Pick<ReadersFigures, "refused" | "dropped">>;
@@ -60,7 +56,6 @@ type Counts = Pick<ApiFigures, "lost" | "duplicated"> & Partial<Pick<ReadersFigu
 interface Row {
   readonly what: string;
   readonly result: string;
-  readonly required?: string;
   /** The runs behind the result. */
   readonly of: readonly Counts[];
 }
@@ -72,8 +67,8 @@ function rowsOf(measured: Measurement): readonly Row[] {
       const on = (path: Path) => measured.turns.map((turn) => turn[path]);
       return [
         latencyRow(`${load} at the gateway's port`, on("gateway")),
-        ratioRow(`${load} through the web server`, on("webServer"), on("gateway"), 1.5),
-        ratioRow(`${load} through the SDK, verified`, on("sdk"), on("gateway"), 1.5),
+        ratioRow(`${load} through the web server`, on("webServer"), on("gateway")),
+        ratioRow(`${load} through the SDK, verified`, on("sdk"), on("gateway")),
       ];
     }
     case "large": {
@@ -83,7 +78,7 @@ function rowsOf(measured: Measurement): readonly Row[] {
     case "readers": {
       const load = `${figure(measured.rate)} tx/s`;
       const [one, many] = [measured.turns.map((turn) => turn.one), measured.turns.map((turn) => turn.many)];
-      const row = ratioRow(`${load} with ${figure(measured.readers)} stream readers`, many, one, 2);
+      const row = ratioRow(`${load} with ${figure(measured.readers)} stream readers`, many, one);
       const dropped = sum(many, "dropped");
       return [
         latencyRow(`${load} with 1 stream reader`, one),
@@ -99,7 +94,6 @@ function rowsOf(measured: Measurement): readonly Row[] {
       const memoryRow = (name: string, field: "gatewayMib" | "validatorMib"): Row => ({
         what: `overload: RSS of ${name} after ${times} s`,
         result: `${measured.samples.map((sample) => figure(sample[field])).join(" / ")} MiB`,
-        required: "level",
         of: [measured],
       });
       return [
@@ -120,10 +114,10 @@ const latencyRow = (what: string, of: readonly ApiFigures[]): Row => ({
 });
 
 /** @param baseline the runs of the same turns as `of`, in the same order */
-function ratioRow(what: string, of: readonly ApiFigures[], baseline: readonly ApiFigures[], ratioMax: number): Row {
+function ratioRow(what: string, of: readonly ApiFigures[], baseline: readonly ApiFigures[]): Row {
   const ratio = median(of.map((run, turn) => p50(run) / p50(baseline[turn])));
   const result = `${latencyRow(what, of).result}, ratio ${ratio.toFixed(2)}`;
-  return { what, result, required: `ratio ≤ ${ratioMax}`, of };
+  return { what, result, of };
 }
 
 const p50 = (run: ApiFigures | undefined): number => run?.finalityMs.p50 ?? Number.POSITIVE_INFINITY;

@@ -14,9 +14,9 @@ test("each turn's devnet is compared with the best interval of anvil in that tur
   });
   expect(rowsOf({ part: "transfers", turns: [turn(100, 200, 400), turn(900, 1_000, 300), turn(50, 100, 90)] })).toEqual(
     [
-      "| transfers: anvil, a block every 1 s | 200 tx/s | | |",
-      "| transfers: anvil, a block every 2 s | 300 tx/s | | |",
-      "| transfers: devnet | 100 tx/s | 0.50 × anvil's best | ≥ 0.3 |",
+      "| transfers: anvil, a block every 1 s | 200 tx/s | |",
+      "| transfers: anvil, a block every 2 s | 300 tx/s | |",
+      "| transfers: devnet | 100 tx/s | 0.50 × anvil's best |",
     ],
   );
 });
@@ -26,6 +26,6 @@ test("the latency is compared by its difference, and the restart by its ratio", 
   expect(latency.at(-1)).toContain("| p50 75 ms | API − 5 ms |");
   const turns = [{ short: 2_000, long: 3_000 }];
   expect(rowsOf({ part: "restart", transfers: { short: 1_000, long: 10_000 }, turns }).at(-1)).toBe(
-    "| restart after 10,000 transfers | 3.00 s | 1.50 × the row above | ≤ 2 |",
+    "| restart after 10,000 transfers | 3.00 s | 1.50 × the row above |",
   );
 });

@@ -24,7 +24,7 @@ export interface EvmResults extends Origin {
 }
 
 export function evmTable({ command, anvil, measurements }: Omit<EvmResults, keyof Origin>): string {
-  const head = ["measurement", "result", "comparison", "required"];
+  const head = ["measurement", "result", "comparison"];
   return `\`${command}\`, with anvil ${anvil}:\n\n${markdownTable([head, ...measurements.flatMap(rowsOf)])}`;
 }
 
@@ -39,9 +39,8 @@ function rowsOf(measured: Measurement): string[][] {
           `transfers: anvil, a block every ${blockSeconds} s`,
           tps(({ anvil }) => anvil[at]?.tps ?? 0),
           "",
-          "",
         ]),
-        ["transfers: devnet", tps(({ devnet }) => devnet), `${ratio.toFixed(2)} × anvil's best`, "≥ 0.3"],
+        ["transfers: devnet", tps(({ devnet }) => devnet), `${ratio.toFixed(2)} × anvil's best`],
       ];
     }
     case "latency": {
@@ -50,9 +49,9 @@ function rowsOf(measured: Measurement): string[][] {
       const extraMs = Math.round(median(turns, ({ devnet, api }) => devnet - api));
       const extra = `API ${extraMs < 0 ? "−" : "+"} ${Math.abs(extraMs)} ms`;
       return [
-        [`latency at ${rate} tx/s: anvil, automine`, p50("anvil"), "", ""],
-        [`latency at ${rate} tx/s: the devnet's HTTP API`, p50("api"), "", ""],
-        [`latency at ${rate} tx/s: the devnet's JSON-RPC`, p50("devnet"), extra, "≤ API + 30 ms"],
+        [`latency at ${rate} tx/s: anvil, automine`, p50("anvil"), ""],
+        [`latency at ${rate} tx/s: the devnet's HTTP API`, p50("api"), ""],
+        [`latency at ${rate} tx/s: the devnet's JSON-RPC`, p50("devnet"), extra],
       ];
     }
     case "restart": {
@@ -63,8 +62,8 @@ function rowsOf(measured: Measurement): string[][] {
       ];
       const ratio = median(turns, ({ short, long }) => long / short);
       return [
-        [...cells("short"), "", ""],
-        [...cells("long"), `${ratio.toFixed(2)} × the row above`, "≤ 2"],
+        [...cells("short"), ""],
+        [...cells("long"), `${ratio.toFixed(2)} × the row above`],
       ];
     }
     default:

@@ -14,7 +14,8 @@ const cellsOf = (results: Pick<LeastResults, "runs" | "product">): string[] =>
     machine: "any",
     node: "20",
     commit: "none",
-    rulesVersion: null,
+    release: "1.0.0",
+    rulesVersion: 1,
     command: "npm run bench:least",
     ...results,
   })

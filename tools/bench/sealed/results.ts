@@ -30,27 +30,21 @@ export interface SealedResults extends Origin {
   readonly flood: FloodFigures;
 }
 
-const tps = (value: number): string => `${figure(Math.round(value))} tx/s`;
+const rounded = (value: number): string => figure(Math.round(value));
 
-export function sealedTable({ command, tables, flood }: Omit<SealedResults, keyof Origin>): string {
-  const row = (name: string, required: string, of: (figures: SealedFigures) => string) => [
-    name,
-    ...tables.map(of),
-    required,
-  ];
+export function sealedTable({ command, tables }: Pick<SealedResults, "command" | "tables">): string {
+  const row = (name: string, of: (figures: SealedFigures) => string) => [name, ...tables.map(of)];
   return `\`${command}\`:\n\n${markdownTable([
-    row("measurement", "required at 4 seats", ({ seats }) => `${seats} seats`),
-    row("time until final, p50", "", ({ finalMs }) => `${Math.round(finalMs)} ms`),
-    row("time until readable, p50", "", ({ readableMs }) => `${Math.round(readableMs)} ms`),
-    row("readable / final", "≤ 2.5", ({ readableMs, finalMs }) => (readableMs / finalMs).toFixed(2)),
-    row("sealed and opened", "≥ 200 tx/s", ({ openedTps }) => tps(openedTps)),
-    row("unsealed, table without sealing", "", ({ unsealedTps }) => tps(unsealedTps.plain)),
-    row("unsealed, table with sealing", "", ({ unsealedTps }) => tps(unsealedTps.sealing)),
-    row("with / without", "≥ 0.95", ({ unsealedTps }) => (unsealedTps.sealing / unsealedTps.plain).toFixed(2)),
-  ])}\n\n${floodTable(flood)}`;
+    row("measurement", ({ seats }) => `${seats} seats`),
+    row("until final, p50, ms", ({ finalMs }) => rounded(finalMs)),
+    row("until readable, p50, ms", ({ readableMs }) => rounded(readableMs)),
+    row("sealed and opened, tx/s", ({ openedTps }) => rounded(openedTps)),
+    row("unsealed, tx/s", ({ unsealedTps }) => rounded(unsealedTps.sealing)),
+    row("unsealed with `--no-sealing`, tx/s", ({ unsealedTps }) => rounded(unsealedTps.plain)),
+  ])}`;
 }
 
-function floodTable({ quiet, paced, malformed, ordinary }: FloodFigures): string {
+export function floodTable({ quiet, paced, malformed, ordinary }: FloodFigures): string {
   const row = (name: string, of: (phase: FloodPhase) => string) => [
     name,
     ...[quiet, paced, malformed, ordinary].map(of),
@@ -63,7 +57,7 @@ function floodTable({ quiet, paced, malformed, ordinary }: FloodFigures): string
       "malformed envelopes, full speed",
       "ordinary data, full speed",
     ],
-    row("flood accepted", ({ floodTps }) => tps(floodTps)),
+    row("flood accepted, tx/s", ({ floodTps }) => rounded(floodTps)),
     row("unsealed, until readable, p50", ({ unsealedMs }) => `${unsealedMs} ms`),
     row("sealed, until readable, p50", ({ sealedMs }) => `${sealedMs} ms`),
     row("failed rounds / blocks", ({ failedRounds, blocks }) => `${failedRounds} / ${blocks}`),

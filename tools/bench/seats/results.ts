@@ -1,5 +1,5 @@
 /** The results of `npm run bench:seats`, and their tables. */
-import { type Machine, rulesLabel, type Source } from "@/tools/bench/origin";
+import type { Machine, Source } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
 import type { RealRun } from "./real";
 import type { SeatsRun } from "./simulate";
@@ -10,7 +10,7 @@ export interface SeatsResults extends Source {
   readonly runs: readonly SeatsRun[];
 }
 
-/** The results with `--real`: the latest run for each number of validators and each transport. */
+/** The results with `--real`. */
 export interface RealSeatsResults extends Machine {
   readonly runs: readonly (RealRun & Source)[];
 }
@@ -45,7 +45,6 @@ export function realSeatsTable({ runs }: Pick<RealSeatsResults, "runs">): string
     run.processorMsPerBlock.toFixed(0),
     `${run.lost} / ${run.doubled}`,
     `${run.processors.validators.toFixed(1)} / ${run.processors.others.toFixed(1)}`,
-    rulesLabel(run),
   ]);
   const head = [
     "validators",
@@ -56,7 +55,6 @@ export function realSeatsTable({ runs }: Pick<RealSeatsResults, "runs">): string
     "CPU time per validator and block, ms",
     "lost / duplicated",
     "CPUs used: validators / other programs",
-    "rules version",
   ];
   return `${markdownTable([head, ...rows])}\n\n${idleLinks(runs)}`;
 }

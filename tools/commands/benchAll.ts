@@ -1,0 +1,43 @@
+/**
+ * `npm run bench:all`: runs the benchmarks of the manual one after another, each with `--save`. A command that fails
+ * does not stop the others, because the whole run is long.
+ */
+import type { OptionSpec, Options } from "@/lib/cli/arguments";
+import { EXIT_USAGE } from "@/lib/cli/command";
+import { run } from "@/lib/cli/tools";
+import { parseNames } from "@/tools/bench/api/options";
+import { BENCHMARKS, SUITE, typedCommand } from "@/tools/bench/suite";
+import { markdownTable } from "@/tools/bench/table";
+import { runWith } from "@/tools/help";
+
+const OPTIONS = {
+  only: { type: "text", what: "comma-separated list of the benchmarks to run", default: BENCHMARKS.join(",") },
+  list: { type: "flag", what: "print the commands, without measuring" },
+} as const satisfies Record<string, OptionSpec>;
+
+process.exitCode = await runWith("bench:all", OPTIONS, benchAll);
+
+async function benchAll({ only, list }: Options<typeof OPTIONS>): Promise<number> {
+  const names = parseNames("only", only, BENCHMARKS);
+  if (!names.ok) {
+    console.error(names.error);
+    return EXIT_USAGE;
+  }
+  const commands = names.value.flatMap((name) => SUITE[name].commands);
+  if (list) {
+    console.log(commands.map(typedCommand).join("\n"));
+    return 0;
+  }
+  console.error(`Estimated duration: ${names.value.reduce((sum, name) => sum + SUITE[name].minutes, 0)} min.`);
+  const outcomes = [];
+  for (const command of commands) {
+    console.error(`\n${typedCommand(command)}`);
+    const [script = "", ...args] = command.split(" ");
+    const startMs = performance.now();
+    const code = await run("npm", ["run", "--silent", script, "--", ...args, "--save"]);
+    outcomes.push({ command, code, minutes: (performance.now() - startMs) / 60_000 });
+  }
+  const rows = outcomes.map(({ command, code, minutes }) => [typedCommand(command), minutes.toFixed(1), String(code)]);
+  console.log(`\n${markdownTable([["command", "minutes", "exit code"], ...rows])}`);
+  return outcomes.every(({ code }) => code === 0) ? 0 : 1;
+}
