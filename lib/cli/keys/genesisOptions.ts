@@ -1,10 +1,10 @@
 /** The options of `roundtable genesis`, and the genesis that they describe. */
-import { randomBytes } from "node:crypto";
 import { parseArgs } from "node:util";
 import { hashIn, numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
+import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
 import { defaultEvm, EVM_MAX_TX_BYTES, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -33,7 +33,7 @@ export const USAGE = helpText("genesis", "FILE [options]", [
 
 export interface Wanted {
   readonly path: string;
-  /** Null with --show. */
+  /** Null with --show. The room code is not derived yet. */
   readonly pinned: PinnedGenesis | null;
   readonly json: boolean;
 }
@@ -52,9 +52,6 @@ const OPTIONS = {
   json: { type: "boolean" },
 } as const;
 
-/** Crockford's base32: no I, L, O, U. */
-const CODE_DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true }));
   if (!parsed.ok) return parsed;
@@ -69,11 +66,10 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (validators.value.length === 0) return err("missing required option --validator");
   const params = paramsOf(values);
   if (!params.ok) return params;
-  const roomCode = Array.from(randomBytes(8), (byte) => CODE_DIGITS[byte % 32]).join("");
   const genesis: Genesis = {
     version: UNBOUNDED_LOG_VERSION,
-    roomCode,
-    name: tidyName(values.name ?? "") || `Table ${roomCode}`,
+    roomCode: NO_CODE,
+    name: tidyName(values.name ?? "") || defaultName(NO_CODE),
     params: params.value,
     genesisTimeMs: Date.now(),
     validators: validators.value,

@@ -6,11 +6,13 @@
 import { unreachable } from "@/lib/base/assert";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
+import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { admit } from "./admission";
 import type { ProvenRecord } from "./checks";
 import type { SessionId } from "./fields";
 import { depart, enter, expire, link, ROOM_IDLE_MS, see, silentIn } from "./members";
 import type { SignedAcknowledgement } from "./messages";
+import { claim } from "./pinning";
 import type { Presence } from "./presence";
 import { acknowledge, listRecord, settle, start } from "./sealing";
 import type { Room, RoomStep } from "./state";
@@ -27,6 +29,8 @@ export type RoomInput =
   | { readonly type: "admit"; readonly seatKey: PublicKey }
   | { readonly type: "acknowledge"; readonly acknowledgement: Verified<SignedAcknowledgement> }
   | { readonly type: "record"; readonly proven: Verified<ProvenRecord> }
+  /** The caller has checked that the genesis owns the room code, and that the sender is one of its founders. */
+  | { readonly type: "claim"; readonly pinned: PinnedGenesis }
   /** Time passes. Whoever was not heard for PRESENCE_MS is removed. */
   | { readonly type: "tick" }
   /** The same, where the caller knows who was heard: several servers hear the members of one room (server/shared). */
@@ -66,6 +70,8 @@ function handle(step: RoomStep, input: RoomInput, nowMs: number): RoomStep {
       return acknowledge(step, input.acknowledgement);
     case "record":
       return listRecord(step, input.proven);
+    case "claim":
+      return claim(step, input.pinned, nowMs);
     case "tick":
       return expire(step, silentIn(step.room, nowMs), nowMs);
     case "expire":

@@ -58,8 +58,8 @@ export function acknowledge(step: RoomStep, acknowledgement: Verified<SignedAckn
  * has started with it and refuses later drafts. After sealing, another network under the same code is listed, never
  * merged.
  *
- * A pinned room gives way to any record (P36). Every peer can pin a code that the server has lost, and must not be able
- * to keep that code's running table out.
+ * Unless its genesis owns the code, a pinned room gives way to any record (P36). Every peer can pin a code that the server
+ * has lost, and must not be able to keep that code's running table out.
  */
 export function listRecord(step: RoomStep, proven: Verified<ProvenRecord>): RoomStep {
   const { room } = step;
@@ -70,7 +70,7 @@ export function listRecord(step: RoomStep, proven: Verified<ProvenRecord>): Room
   if (listed.some((known) => known.networkId === networkId)) return step;
   const forgotten = room.phase.type === "closed";
   const isForeign = listed.length === 0 && !forgotten && !room.drafted.includes(networkId);
-  if (isForeign && room.pinned === undefined)
+  if (isForeign && (room.pinned === undefined || room.isOwned))
     return refusing(step, "wrong-network", `got a record of network ${networkId}, which was never drafted here`);
   const { name, params, validators } = record.genesis;
   const restored = isForeign && { name, params, seatsMax: validators.length, pinned: undefined, drafted: [] };

@@ -41,6 +41,8 @@ export interface Room {
   readonly drafted: readonly NetworkId[];
   /** P36: the only genesis that is drafted here. Absent if the server composes the genesis from the seats taken. */
   readonly pinned?: PinnedGenesis | undefined;
+  /** P36: the room code is derived from the pinned genesis, so the room gives way to no other table. */
+  readonly isOwned?: boolean | undefined;
   readonly phase: Phase;
 }
 

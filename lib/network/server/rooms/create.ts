@@ -1,7 +1,6 @@
 /** `POST /api/rooms` creates a room, and `GET /api/rooms/:code` returns its snapshot. */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Hub } from "@/lib/network/server/hub";
-import type { RoomCode } from "@/lib/network/signaling/fields";
 import type { Created, CreateRoom, RoomSnapshot } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { newRoom, snapshotOf } from "@/lib/network/signaling/state";
@@ -15,6 +14,7 @@ import {
 } from "@/lib/protocol/chain/params";
 import { newEntry } from "./entry";
 import { OPEN_ATTEMPT_FIRST } from "./listing";
+import { codeFrom, defaultName } from "./ownCode";
 import { unknownRoom } from "./rooms";
 
 /**
@@ -27,8 +27,8 @@ export async function createRoom(hub: Hub, asked: CreateRoom, origin: string): P
   if (!params.ok) return err(refuse("bad-parameter", params.error));
   const starter = Buffer.from(hub.random(16)).toString("hex");
   for (;;) {
-    const code = randomCode(hub);
-    const about = { code, name: asked.name ?? `Table ${code}`, params: params.value, seatsMax: asked.seats };
+    const code = codeFrom(hub.random(8));
+    const about = { code, name: asked.name ?? defaultName(code), params: params.value, seatsMax: asked.seats };
     const room = { ...newRoom(about, hub.rooms.now()), attempt: asked.api ? OPEN_ATTEMPT_FIRST : 0 };
     const added = await hub.rooms.add(
       newEntry(asked.byInvitation ? { ...room, admitted: [] } : room, starter, asked.api),
@@ -83,8 +83,3 @@ export async function lookAt(hub: Hub, code: string): Promise<Result<RoomSnapsho
     ? err(refuse("room-closed", `room ${code} was closed after being empty for a day`))
     : ok(snapshot);
 }
-
-/** Crockford's base32: no I, L, O, U. */
-const DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
-
-const randomCode = (hub: Hub): RoomCode => Array.from(hub.random(8), (byte) => DIGITS[byte % 32]).join("");

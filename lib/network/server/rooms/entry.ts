@@ -61,6 +61,7 @@ export function entryStep(entry: RoomEntry, input: EntryInput, nowMs: number, da
   const { room, events, refused } = roomStep(entry.room, input, nowMs, dateMs);
   if (refused !== null) return { entry, events: [], refused };
   if (room === entry.room) return { entry, events, refused };
+  if (input.type === "claim") return { entry: newEntry(room, null, input.pinned.api), events, refused };
   return { entry: { ...entry, room, streams: streamsAfter(entry, room, input) }, events, refused };
 }
 

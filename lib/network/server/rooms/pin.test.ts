@@ -1,8 +1,12 @@
 /** P36: the room of a genesis file. */
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
+import type { StreamId } from "@/lib/network/signaling/fields";
 import { ROOM_IDLE_MS } from "@/lib/network/signaling/members";
 import { roomStep } from "@/lib/network/signaling/room";
 import {
@@ -20,9 +24,12 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { type PinnedGenesis, timeOfAttempt } from "@/lib/protocol/chain/pinned";
 import { publicKeyOf } from "@/lib/protocol/crypto/signer";
+import { keyOf as keyOfStream } from "./entry";
 import { listTables } from "./listing";
+import { ownsCode, withOwnCode } from "./ownCode";
 import { pinRoom } from "./pin";
-import { entryFromJson, entryToJson } from "./storedRoom";
+import { createRoomFiles } from "./roomFiles";
+import { entryFromJson, entryToJson, inputFromJson, inputToJson } from "./storedRoom";
 
 const keyOf = (seed: number) => toHex(publicKeyOf(new Uint8Array(32).fill(seed))) as PublicKey;
 const keysOf = (who: number) => ({ seatKey: keyOf(2 * who), vrfKey: keyOf(2 * who + 1) });
@@ -81,4 +88,51 @@ test("P36: a genesis that is pinned under the code of a running table does not k
   expect(entry().room).toMatchObject({ name: running.name, pinned: undefined, phase: { type: "sealed" } });
   // The pinned genesis was open to programs, and the running table does not inherit that.
   expect(listTables(entry())).toMatchObject([{ access: "unknown" }]);
+});
+
+test("P36: a room code is derived from the whole genesis", async () => {
+  const [named, unnamed] = [await withOwnCode(genesis), await withOwnCode({ ...genesis, name: `Table ${CODE}` })];
+  expect(unnamed.name).toBe(`Table ${unnamed.roomCode}`);
+  const others = [genesis, { ...named, genesisTimeMs: 1 }, { ...unnamed, name: "Table 00000000" }];
+  expect(await Promise.all([named, unnamed, ...others].map(ownsCode))).toEqual([true, true, false, false, false]);
+  // Genesis files outlive releases, so the derivation must never change.
+  expect(named.roomCode).toMatchInlineSnapshot(`"2SMSY4XK"`);
+});
+
+test.each(["pinned", "sealed"])("P36: founders take their room from a %s table, and keep it", async (phase) => {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-pin-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) }).hub;
+  const own = { genesis: await withOwnCode(genesis), api: true };
+  const { roomCode: room } = own.genesis;
+  const other = { genesis: { ...own.genesis, name: "another" }, api: false };
+  const otherRecord = recordOf({ genesis: other.genesis, attempt: 0 });
+  let hub = restarted();
+  const pin = (who: number, file: PinnedGenesis) => pinRoom(hub, presenceOf(who, { ...keysOf(who), room }), file);
+  await pin(2, other);
+  const stream = keyOfStream("00".repeat(16) as StreamId);
+  await hub.rooms.apply(room, { type: "presence", presence: presenceOf(2, { ...keysOf(2), room }), stream });
+  if (phase === "sealed") await hub.rooms.apply(room, otherRecord);
+  expect(hub.rooms.get(room)?.room.members.size).toBe(1);
+
+  expect(await pin(3, own)).toMatchObject({ code: "wrong-network" });
+  expect(await Promise.all([pin(1, own), pin(2, own)])).toEqual([undefined, undefined]);
+  hub = restarted();
+  expect(await pin(2, other)).toMatchObject({ code: "wrong-network" });
+  expect(await hub.rooms.apply(room, otherRecord)).toMatchObject({ error: { code: "wrong-network" } });
+  const entry = present(hub.rooms.get(room), "the room");
+  expect([entry.room.members.size, entry.streams.size, listTables(entry)[0]?.access]).toEqual([0, 0, "open"]);
+  const founders = [1, 2].map((who) => come(who, { ...keysOf(who), room }));
+  expect(draftOf(played(entry.room, founders).room).genesis).toEqual(own.genesis);
+  // Servers that share a database replay this input.
+  const input = { type: "claim", pinned: own } as const;
+  expect(inputFromJson(JSON.parse(JSON.stringify(inputToJson(input))))).toEqual(input);
+});
+
+test("P36: a new room whose genesis owns the code gives way to no record", async () => {
+  const { hub } = startServer();
+  const own = await withOwnCode(genesis);
+  await pinRoom(hub, presenceOf(1, { ...keysOf(1), room: own.roomCode }), { genesis: own, api: false });
+  const listed = await hub.rooms.apply(own.roomCode, recordOf({ genesis: { ...own, name: "another" }, attempt: 0 }));
+  expect(listed).toMatchObject({ error: { code: "wrong-network" } });
 });

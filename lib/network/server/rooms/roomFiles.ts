@@ -95,6 +95,8 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
       written.set(room.code, summary);
       attempt(() => {
         const state = { nowMs, entry: entryToJson(entry) };
+        // The table that had the room before may have been sealed (P36).
+        if (room.isOwned && room.phase.type !== "sealed") rmSync(pathOf(room.code, SEALED), { force: true });
         if (room.phase.type !== "sealed") return write(pathOf(room.code), { ...lobbyOf(entry), state });
         write(pathOf(room.code, SEALED), { version: 1, state });
         // Older releases ignore the sealed file, so keep the lobby file until a member can supply the sealed record.

@@ -66,6 +66,7 @@ const stored = z.object({
   attempt: attemptField,
   drafted: z.array(networkField),
   pinned: z.optional(pinnedSchema),
+  isOwned: z.optional(z.boolean()),
   phase,
 });
 type Stored = z.output<typeof stored>;
@@ -119,6 +120,7 @@ const inputSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("admit"), seatKey: keyField }),
   z.object({ type: z.literal("acknowledge"), acknowledgement: acknowledgementSchema }),
   z.object({ type: z.literal("record"), proven: record }),
+  z.object({ type: z.literal("claim"), pinned: pinnedSchema }),
   z.object({ type: z.literal("tick") }),
   z.object({ type: z.literal("expire"), sessions: z.array(sessionField) }),
   z.object({ type: z.literal("envelopes"), envelopes: z.array(envelopeSchema) }),

@@ -48,7 +48,8 @@ export function createWriter({ log, clock, onChange, follow }: WriterDeps): Writ
             advance(held, step.entry, row);
             onChange(entry, step.entry, step.events);
           }
-          if (row.seq % STATE_EVERY === 0) save({ entry: step.entry, seq: row.seq, atMs });
+          // Older releases cannot replay a claim, and load the state instead.
+          if (row.seq % STATE_EVERY === 0 || input.type === "claim") save({ entry: step.entry, seq: row.seq, atMs });
           return ok(step.entry);
         }
       }
