@@ -54,7 +54,7 @@ const FORMATS = [
   [
     "Storage of an Ethereum chain",
     "evm/chain/records.ts EVM_STORAGE_VERSION",
-    "The chain does not open, and its records stay unchanged.",
+    "Version 1 is upgraded. Otherwise the node derives the chain again.",
   ],
   ["Trace file of a tab", "trace/traceFile.ts FILE_VERSION", "The file is rejected, with the line and the reason."],
   [

@@ -1,8 +1,9 @@
 /**
- * Loads SQLite. Its module builds URLs at run time, which the bundler cannot follow, so the module and its WebAssembly are
- * served unchanged as static files.
+ * SQLite in WebAssembly. Its module builds URLs at run time, which the bundler cannot follow, so the module and its
+ * WebAssembly are served unchanged as static files.
  */
-import type { Sqlite3Static } from "@sqlite.org/sqlite-wasm";
+import type { Database, Sqlite3Static } from "@sqlite.org/sqlite-wasm";
+import type { SqlDatabase } from "@/lib/evm/host/sqlStorage";
 
 const MODULE = new URL("../../../node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.mjs", import.meta.url);
 const WASM = new URL("../../../node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.wasm", import.meta.url);
@@ -18,4 +19,27 @@ export async function loadSqlite(): Promise<Sqlite3Static> {
   // SQLite also throws each error that it logs.
   Reflect.set(globalThis, "sqlite3ApiConfig", { warn() {}, error() {} });
   return module.default();
+}
+
+/** Without shared memory, a write-ahead log needs the exclusive lock. */
+const SETTINGS = ["locking_mode = EXCLUSIVE", "journal_mode = WAL", "cache_size = -8192", "temp_store = MEMORY"];
+
+export function sqlDatabaseOf(database: Database): SqlDatabase {
+  for (const setting of SETTINGS) database.exec(`pragma ${setting}`);
+  return {
+    exec: (sql) => database.exec(sql),
+    prepare(sql) {
+      const statement = database.prepare(sql);
+      return (values) => {
+        const rows: unknown[][] = [];
+        try {
+          if (values.length > 0) statement.bind(values);
+          while (statement.step()) rows.push(statement.get([]));
+        } finally {
+          statement.reset();
+        }
+        return rows;
+      };
+    },
+  };
 }

@@ -4,9 +4,10 @@
  */
 import type { Sqlite3Static } from "@sqlite.org/sqlite-wasm";
 import type { Storage } from "@/lib/evm/chain/types";
+import { type OnFault, openSqlStorage } from "@/lib/evm/host/sqlStorage";
 import { type StoreMode, storeName } from "@/lib/port/ethereum";
 import { holdLock } from "@/lib/validator/worker/browserSeats";
-import { sqliteStorage } from "./sqliteStorage";
+import { sqlDatabaseOf } from "./sqlite";
 
 export interface Slot {
   readonly number: number;
@@ -76,12 +77,8 @@ const isFile = (entry: object): entry is { createSyncAccessHandle(): Promise<{ c
   "createSyncAccessHandle" in entry;
 
 /** @throws if the store is damaged or the disk is full */
-export async function openStore(
-  sqlite: Sqlite3Static,
-  { name }: Slot,
-  onFault: (fault: unknown) => void,
-): Promise<Storage> {
+export async function openStore(sqlite: Sqlite3Static, { name }: Slot, onFault: OnFault): Promise<Storage> {
   // The database, its write-ahead log, and the rollback journal of its first transaction.
   const pool = await sqlite.installOpfsSAHPoolVfs({ directory: name, initialCapacity: 3 });
-  return sqliteStorage(new pool.OpfsSAHPoolDb("/chain.db"), onFault);
+  return openSqlStorage(sqlDatabaseOf(new pool.OpfsSAHPoolDb("/chain.db")), onFault);
 }

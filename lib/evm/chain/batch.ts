@@ -1,9 +1,8 @@
 /** Collects changes for one atomic write, and reads as if they had been written. */
 import { type Bytes, toHex } from "@/lib/base/bytes";
-import type { Storage, StorageTable } from "./types";
+import type { Change, Storage, StorageTable } from "./types";
 
 export type Source = Pick<Storage, "get">;
-type Change = readonly [StorageTable, Bytes, Bytes | null];
 
 export interface Batch extends Source {
   /** Null deletes. */

@@ -2,12 +2,9 @@ import { fromNumber, type Hex } from "ox/Hex";
 import { getContractAddress } from "viem";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { fromHex } from "@/lib/base/bytes";
 import { openChain } from "./chain";
-import { faucetRequest } from "./faucet";
 import { createMemoryStorage } from "./memoryStorage";
 import { MARK, NUMBER } from "./records";
-import STORED from "./testing/storedVersion1.json";
 import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, sign, tableBlock, testGenesis } from "./testing/testChain";
 import type { Storage, StorageTable } from "./types";
 
@@ -94,8 +91,8 @@ test("refuses the storage of another network or format version", async () => {
   const { chain, storage, reopen } = await createTestChain();
   const other = { ...testGenesis(), networkId: "ab".repeat(32) };
   expect(() => openChain(chain.engine, storage, other)).toThrow(`belongs to network ${chain.genesis.networkId}`);
-  storage.write([["marks", MARK.version, NUMBER.encode(2)]]);
-  expect(reopen).toThrow("has format version 2, and this release reads version 1");
+  storage.write([["marks", MARK.version, NUMBER.encode(3)]]);
+  expect(reopen).toThrow("has format version 3, and this release reads version 2");
 });
 
 test("keeps states for ten minutes and 128 blocks, and prunes the rest", async () => {
@@ -131,22 +128,4 @@ test("keeps states for ten minutes and 128 blocks, and prunes the rest", async (
     expect(chain.engine.account(state, alice.address).nonce).toBe(number);
     expect(chain.engine.account(state, bob.address).balance).toBe(10n ** 22n);
   }
-});
-
-test("opens the stored bytes of format version 1, and derives the same blocks as when they were written", async () => {
-  const storage = createMemoryStorage();
-  for (const table of ["marks", "state", "obsolete", "headers", "bodies", "hashes"] as const)
-    storage.write(Object.entries(STORED.tables[table]).map(([key, value]) => [table, fromHex(key), fromHex(value)]));
-  const stored = await createTestChain({ blockSeconds: 1 }, storage);
-  expect(stored.chain.head().hash).toBe(STORED.headHash);
-  expect(stored.chain.block(1)?.transactions).toMatchObject([{ raw: await pay(0), from: alice.address }]);
-  // The second payment and the second grant wait in the storage. The first grant makes the faucet refuse the request.
-  stored.order([faucetRequest(alice.address)]);
-  expect(stored.chain.head().hash).toBe(STORED.nextHash);
-
-  const fresh = await createTestChain({ blockSeconds: 1 });
-  fresh.order([await pay(0), faucetRequest(alice.address)]);
-  fresh.order([await pay(1), faucetRequest(bob.address)], GENESIS_TIME_MS + 1_500);
-  fresh.order([]);
-  expect(fresh.chain.head().hash).toBe(STORED.nextHash);
 });

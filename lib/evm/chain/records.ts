@@ -18,7 +18,7 @@ import {
 import type { Faucet, Grant } from "./faucet";
 import type { EvmBody, EvmHeader, EvmTransaction } from "./types";
 
-export const EVM_STORAGE_VERSION = 1;
+export const EVM_STORAGE_VERSION = 2;
 
 /** A transaction of the table that has not been executed yet (E4). */
 export interface Queued extends SignedTransaction {

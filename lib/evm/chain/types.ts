@@ -79,10 +79,13 @@ export interface Storage {
    * Makes all changes or none; null deletes. A crash may lose the newest writes, unless `durable` is set.
    * @throws if the disk fails
    */
-  write(changes: readonly (readonly [StorageTable, Bytes, Bytes | null])[], durable?: boolean): void;
+  write(changes: readonly Change[], durable?: boolean): void;
 }
 
-export type StorageTable = "marks" | "state" | "obsolete" | "headers" | "bodies" | "hashes" | "pending";
+export type Change = readonly [StorageTable, Bytes, Bytes | null];
+
+export const STORAGE_TABLES = ["marks", "state", "obsolete", "headers", "bodies", "hashes", "pending"] as const;
+export type StorageTable = (typeof STORAGE_TABLES)[number];
 
 export interface EvmChain {
   readonly genesis: EvmGenesis;

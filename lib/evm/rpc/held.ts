@@ -145,7 +145,7 @@ export function rowOf(entry: Entry): readonly ["pending", Bytes, Bytes] {
 }
 
 /** Oldest first. This node recovered the senders before it stored them. */
-export function storedEntries(storage: Storage): Entry[] {
+export function storedEntries(storage: Pick<Storage, "entries">): Entry[] {
   const rows = storage.entries("pending", new Uint8Array(32), new Uint8Array(33).fill(255), 2 * POOL_TRANSACTIONS_MAX);
   const entries = rows.map(([key, value]) => {
     const signed = { hash: hexOf(key), from: hexOf(value.subarray(0, 20)), raw: value.slice(28) };

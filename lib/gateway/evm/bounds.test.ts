@@ -166,6 +166,15 @@ describe("a host", { tags: "long", timeout: 60_000 }, () => {
       (file) => change(file, "update headers set value = unhex(replace(hex(value), '01C9C380', '00000000'))"),
       true,
     ],
+    [
+      "a changed log in a body that is still well-formed",
+      (file) =>
+        change(
+          file,
+          "update bodies set value = cast(substr(value, 1, 999) || x'01' || substr(value, 1001) as blob) where length(value) > 2000",
+        ),
+      true,
+    ],
     ["a damaged pending transaction", (file) => change(file, "insert into pending values (zeroblob(32), x'01')"), true],
     ["lost its last bytes", (file) => writeFileSync(file, readFileSync(file).subarray(0, -100)), null],
     ["no database", (file) => writeFileSync(file, "text ".repeat(1000)), false],

@@ -1,12 +1,10 @@
 /** Replaces a chain's damaged or outdated file. The archive yields all of its content again, except the pool's rows. */
 import { existsSync, renameSync, rmSync } from "node:fs";
-import type { Storage } from "@/lib/evm/chain/types";
+import type { Change } from "@/lib/evm/chain/types";
 import type { Engine } from "@/lib/evm/engine/types";
+import { salvage } from "@/lib/evm/host/sqlStorage";
 import { storedEntries } from "@/lib/evm/rpc/held";
-import { POOL_TRANSACTIONS_MAX } from "@/lib/evm/rpc/limits";
-import { openSqliteStorage } from "./sqliteStorage";
-
-type Change = Parameters<Storage["write"]>[0][number];
+import { openChainFile } from "./chainFile";
 
 /**
  * Renames the file to `<file>.damaged`, in place of an earlier such file.
@@ -22,28 +20,18 @@ export function setAside(file: string, engine: Engine): readonly Change[] {
   }
   const changes: Change[] = [];
   attempt(() => {
-    const storage = openSqliteStorage(aside);
-    attempt(() => readPending(storage, engine, changes));
-    storage.close();
+    const database = openChainFile(aside);
+    attempt(() => {
+      for (const row of salvage(database, "pending"))
+        attempt(() => {
+          const [entry] = storedEntries({ entries: () => [row] });
+          const signed = entry && engine.recover(entry.raw);
+          if (signed && signed.hash === entry.hash && signed.from === entry.from) changes.push(["pending", ...row]);
+        });
+    });
+    database.close();
   });
   return changes;
-}
-
-/** Reads one row at a time, to keep the rows before a damaged page. */
-function readPending(storage: Storage, engine: Engine, changes: Change[]): void {
-  const end = new Uint8Array(33).fill(255);
-  let from = new Uint8Array(0);
-  for (let count = 0; count < 2 * POOL_TRANSACTIONS_MAX; count++) {
-    const [row] = storage.entries("pending", from, end, 1);
-    if (row === undefined) return;
-    const [key, value] = row;
-    attempt(() => {
-      const [entry] = storedEntries({ ...storage, entries: () => [row] });
-      const signed = entry && engine.recover(entry.raw);
-      if (signed && signed.hash === entry.hash && signed.from === entry.from) changes.push(["pending", key, value]);
-    });
-    from = Uint8Array.of(...key, 0);
-  }
 }
 
 function attempt(read: () => void): void {

@@ -8,16 +8,18 @@ import { createCalls } from "@/lib/base/calls";
 import { openChain } from "@/lib/evm/chain/chain";
 import { loadOpening } from "@/lib/evm/chain/opening";
 import type { FedBlock } from "@/lib/evm/chain/tableBlock";
+import type { Storage } from "@/lib/evm/chain/types";
 import { loadEngine } from "@/lib/evm/engine/engine";
+import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
 import { createRpc } from "@/lib/evm/rpc/rpc";
 import { createBacklog } from "./backlog";
+import { openChainFile } from "./chainFile";
 import { setAside } from "./damage";
 import { uninterrupted } from "./interlock";
 import { EXIT_FULL, type FromWorker, type ToWorker, type WorkerData } from "./messages";
 import { createNotifier } from "./notifier";
 import { createRecovery, serveRecovery } from "./recovery";
 import { spawnWorker } from "./spawn";
-import { openSqliteStorage, type SqliteStorage } from "./sqliteStorage";
 
 const port = present(parentPort, "the port of a worker thread");
 const say = (message: FromWorker): void => port.postMessage(message);
@@ -27,8 +29,16 @@ const { genesis, file, fileBytesMax, isDamaged, interlock }: WorkerData = worker
 
 const { engine, prepare } = createRecovery(await loadEngine(), () => spawnWorker({ workerData: null }));
 const openBlocks = await loadOpening(genesis);
-const rescued = isDamaged ? uninterrupted(interlock, () => setAside(file, engine)) : [];
-const storage = guarded(uninterrupted(interlock, () => openSqliteStorage(file, endWith)));
+const inLibsql = <T>(call: () => T): T => uninterrupted(interlock, call);
+const rescued = isDamaged ? inLibsql(() => setAside(file, engine)) : [];
+const database = inLibsql(() => openChainFile(file));
+// If the pool cannot write, it refuses the transaction, and the chain still answers other requests.
+const plain = inLibsql(() => openSqlStorage(database, (fault, access) => access === "read" && endWith(fault)));
+const storage: Storage = {
+  get: (...key) => inLibsql(() => plain.get(...key)),
+  entries: (...range) => inLibsql(() => plain.entries(...range)),
+  write: (...changes) => inLibsql(() => plain.write(...changes)),
+};
 if (rescued.length > 0) storage.write(rescued, true);
 exitIfFull();
 const chain = openChain(engine, storage, genesis);
@@ -57,19 +67,9 @@ function endWith(fault: unknown): void {
   });
 }
 
-function guarded(plain: SqliteStorage): SqliteStorage {
-  return {
-    get: (...key) => uninterrupted(interlock, () => plain.get(...key)),
-    entries: (...range) => uninterrupted(interlock, () => plain.entries(...range)),
-    write: (...changes) => uninterrupted(interlock, () => plain.write(...changes)),
-    bytes: () => uninterrupted(interlock, plain.bytes),
-    close: () => uninterrupted(interlock, plain.close),
-  };
-}
-
 function exitIfFull(): void {
-  if (storage.bytes() <= fileBytesMax) return;
-  storage.close();
+  if (inLibsql(database.bytes) <= fileBytesMax) return;
+  inLibsql(database.close);
   process.exit(EXIT_FULL);
 }
 
@@ -112,7 +112,7 @@ function take(message: ToWorker): void {
       return receipts.settle(message.id, message.receipt);
     case "close":
       rpc.close();
-      storage.close();
+      inLibsql(database.close);
       // In a worker this ends only the thread.
       process.exit(0);
   }

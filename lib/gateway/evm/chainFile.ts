@@ -1,0 +1,49 @@
+/** The SQLite file of a chain, through libsql. */
+import { dirname } from "node:path";
+import Sqlite from "libsql";
+import type { SqlDatabase } from "@/lib/evm/host/sqlStorage";
+import { closeWhole } from "@/lib/gateway/closeWhole";
+import { makeFile, makeFolder } from "@/lib/validator/headless/privateFiles";
+
+/** The limit shrinks the write-ahead log after an unusually large transaction, such as an upgrade. */
+const SETTINGS = [
+  "busy_timeout = 2000",
+  "journal_mode = WAL",
+  `journal_size_limit = ${64 * 2 ** 20}`,
+  "cache_size = -32768",
+  "fullfsync = ON",
+];
+
+export interface ChainFile extends SqlDatabase {
+  /** The size of the database, without its write-ahead log. */
+  bytes(): number;
+  close(): void;
+}
+
+/** @throws if the file cannot be opened */
+export function openChainFile(path: string): ChainFile {
+  makeFolder(dirname(path));
+  makeFile(path);
+  const database = new Sqlite(path);
+  for (const setting of SETTINGS) database.exec(`pragma ${setting}`);
+  const size = database.prepare("select page_count * page_size from pragma_page_count(), pragma_page_size()").raw();
+  return {
+    exec: (sql) => database.exec(sql),
+    prepare(sql, rows) {
+      const statement = rows === "none" ? database.prepare(sql) : database.prepare(sql).raw();
+      return (values) => {
+        const bound = values.map((it) =>
+          typeof it === "number" ? it : Buffer.from(it.buffer, it.byteOffset, it.length),
+        );
+        const found = rows === "many" ? statement.all(bound) : [statement[rows === "one" ? "get" : "run"](bound)];
+        return found.filter(Array.isArray).map((row) => row.map(plain));
+      };
+    },
+    bytes: () => Number(size.all([]).flat()[0]),
+    close: () => closeWhole(database),
+  };
+}
+
+/** libsql returns a Buffer from `get` and an ArrayBuffer from `all`. */
+const plain = (value: unknown): unknown =>
+  value instanceof ArrayBuffer ? new Uint8Array(value) : value instanceof Buffer ? new Uint8Array(value) : value;

@@ -1,0 +1,142 @@
+/** The storage of lib/evm/host on both of its databases. The test is here because lib/evm cannot import the gateway's. */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { sqlDatabaseOf } from "@/lib/evm/browser/sqlite";
+import { faucetRequest } from "@/lib/evm/chain/faucet";
+import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, sign } from "@/lib/evm/chain/testing/testChain";
+import { STORAGE_TABLES, type Storage } from "@/lib/evm/chain/types";
+import { openSqlStorage, type SqlDatabase } from "@/lib/evm/host/sqlStorage";
+import { storedEntries } from "@/lib/evm/rpc/held";
+import { openChainFile } from "./chainFile";
+import { setAside } from "./damage";
+
+// The package's entry for Node.js names a file that the package lacks. Its build for browsers needs only `fetch`.
+const MODULE = new URL("../../../node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.mjs", import.meta.url);
+const headers = { "content-type": "application/wasm" };
+vi.stubGlobal("fetch", async (url: string) => new Response(readFileSync(new URL(url)), { headers }));
+const sqlite = await (await import(MODULE.href)).default();
+vi.unstubAllGlobals();
+Reflect.deleteProperty(globalThis, "sqlite3InitModule");
+
+const [alice, bob] = ACCOUNTS;
+const pay = (nonce: number) => sign(alice, { nonce, to: bob.address, value: 1n });
+const bytes = (...values: number[]) => new Uint8Array(values);
+const ignore = (): void => {};
+const rowsOf = (storage: Storage) => STORAGE_TABLES.map((table) => storage.entries(table, bytes(), bytes(255), 999));
+const version1 = (host: string) =>
+  readFileSync(new URL(`../../evm/host/testing/${host}Version1.sql`, import.meta.url), "utf8");
+
+function gatewayFile() {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-evm-"));
+  const path = join(folder, "evm.db");
+  const file = openChainFile(path);
+  onTestFinished(() => {
+    file.close();
+    rmSync(folder, { recursive: true, maxRetries: 3 });
+  });
+  return { ...file, path };
+}
+
+function tabStore(): SqlDatabase {
+  const database = new sqlite.oo1.DB();
+  onTestFinished(() => database.close());
+  return sqlDatabaseOf(database);
+}
+
+describe.each([
+  ["gateway", gatewayFile],
+  ["tab", tabStore],
+])("the storage of a %s", (host, openDatabase) => {
+  function open(sql = "select 1") {
+    const database = openDatabase();
+    database.exec(sql);
+    const faults: string[] = [];
+    return { database, faults, storage: openSqlStorage(database, (_, access) => faults.push(access)) };
+  }
+
+  test("opens format version 1 whole, and derives the same blocks as release 1.1.0", async () => {
+    const { database, storage } = open(version1(host));
+    const fresh = await createTestChain({ blockSeconds: 1 });
+    fresh.order([await pay(0), faucetRequest(alice.address)]);
+    fresh.order([await pay(1), faucetRequest(bob.address)], GENESIS_TIME_MS + 1_500);
+    expect(rowsOf(storage).slice(0, -1)).toEqual(rowsOf(fresh.storage).slice(0, -1));
+    expect(storedEntries(storage)).toMatchObject([{ raw: await sign(bob, { nonce: 1, to: alice.address }) }]);
+
+    const stored = await createTestChain({ blockSeconds: 1 }, openSqlStorage(database, ignore));
+    expect(stored.chain.head().hash).toBe("0xddb5f4ec24f53a4a1a0b7961a6dfb55389424141465a816491802c9ad204bd68");
+    expect(stored.chain.block(1)?.transactions).toMatchObject([{ raw: await pay(0), from: alice.address }]);
+    // The second payment and the second grant wait in the storage. The first grant makes the faucet refuse the request.
+    stored.order([faucetRequest(alice.address)]);
+    fresh.order([]);
+    expect(stored.chain.head().hash).toBe("0x1083c7b641cb2c7ca67642df3e8b37b25de0cb8201a97f8439291cb4df0f336f");
+    expect(stored.reopen().block(2)).toEqual(fresh.chain.block(2));
+  });
+
+  test("lists a range in order, deletes, and stores empty values", () => {
+    const { database, storage: first } = open();
+    first.write(
+      [2, 200, 1, 3, 255].map((key) => ["state", bytes(9, key).subarray(1), key === 1 ? bytes() : bytes(key)]),
+    );
+    first.write([["state", bytes(3), null]], true);
+    const storage = openSqlStorage(database, ignore);
+    expect([1, 2, 3].map((key) => storage.get("state", bytes(key)))).toEqual([bytes(), bytes(2), undefined]);
+    expect(storage.get("marks", bytes(2))).toBeUndefined();
+    const keys = storage.entries("state", bytes(), bytes(255), Number.POSITIVE_INFINITY).map(([key]) => key[0]);
+    expect(keys).toEqual([1, 2, 200]);
+    expect(storage.entries("state", bytes(2), bytes(255), 1)).toEqual([[bytes(2), bytes(2)]]);
+  });
+
+  test.each(["cast(x'08' || substr(value, 2) as blob)", "7"])(
+    "refuses a value changed to %s, and reports it",
+    (value) => {
+      const { database, storage, faults } = open();
+      storage.write([["state", bytes(1), bytes(7)]]);
+      database.exec(`update state set value = ${value}`);
+      expect(() => storage.get("state", bytes(1))).toThrow("damaged in the table state");
+      expect(() => rowsOf(storage)).toThrow("damaged in the table state");
+      expect(faults).toEqual(["read", "read"]);
+    },
+  );
+
+  test.each(["x'81'", "7"])(
+    "does not open if a key of the table marks has changed to %s, which no read finds",
+    (key) => {
+      const { database, storage } = open();
+      storage.write([["marks", bytes(1), bytes(7)]]);
+      database.exec(`update marks set key = ${key}`);
+      expect(() => openSqlStorage(database, ignore)).toThrow("damaged in the table marks");
+    },
+  );
+
+  test("writes nothing if the disk is full, and reports it", () => {
+    const { storage, faults } = open("pragma max_page_count = 20");
+    const large = new Uint8Array(1_000_000);
+    expect(() =>
+      storage.write([
+        ["marks", bytes(1), bytes(7)],
+        ["bodies", bytes(1), large],
+      ]),
+    ).toThrow("full");
+    expect([faults, storage.get("marks", bytes(1))]).toEqual([["write"], undefined]);
+  });
+});
+
+test("a gateway's file of version 1 stays as it is if the upgrade fails, and its pending transaction is rescued", async () => {
+  const file = gatewayFile();
+  file.exec(`${version1("gateway")}; update hashes set value = 7`);
+  expect(() => openSqlStorage(file, ignore)).toThrow("damaged in the table hashes");
+  expect(file.prepare("select hex(value) from marks where key = x'00'", "one")([])).toEqual([["0000000000000001"]]);
+  const { storage, chain } = await createTestChain();
+  storage.write(setAside(file.path, chain.engine));
+  expect(storedEntries(storage)).toMatchObject([{ from: bob.address }]);
+});
+
+test("a header that had changed before the upgrade added its checksum is still refused", async () => {
+  const file = gatewayFile();
+  file.exec(`${version1("gateway")}; update headers set value = unhex(replace(hex(value), '01C9C380', '00000000'))`);
+  await expect(createTestChain({ blockSeconds: 1 }, openSqlStorage(file, ignore))).rejects.toThrow(
+    "does not match its hash",
+  );
+});
