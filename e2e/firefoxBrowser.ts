@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import WebSocket from "ws";
+import { createCalls } from "@/lib/base/calls";
 import { endWithUs } from "@/lib/cli/children";
 
 export interface FirefoxBrowser {
@@ -107,31 +108,18 @@ async function connect(url: string): Promise<Connection> {
   const socket = new WebSocket(url);
   await once(socket, "open");
   const mishaps: string[] = [];
-  const waiting = new Map<number, { resolve(result: unknown): void; reject(failure: Error): void }>();
+  const waiting = createCalls<unknown>();
   socket.on("message", (data) => {
     const message = JSON.parse(String(data)) as Message;
     if (message.type === "event") {
       if (message.params.level === "error") mishaps.push(message.params.text ?? "an error without words");
       return;
     }
-    const asked = waiting.get(message.id);
-    waiting.delete(message.id);
-    if (message.type === "success") asked?.resolve(message.result);
-    else asked?.reject(new Error(`${message.error}: ${message.message}`));
+    if (message.type === "success") waiting.settle(message.id, message.result);
+    else waiting.fail(message.id, new Error(`${message.error}: ${message.message}`));
   });
-  socket.on("close", () => {
-    for (const { reject } of waiting.values()) reject(new Error("Firefox has ended"));
-  });
-  let asked = 0;
-  return {
-    mishaps,
-    ask: (method, params) =>
-      new Promise((resolve, reject) => {
-        const id = ++asked;
-        waiting.set(id, { resolve, reject });
-        socket.send(JSON.stringify({ id, method, params }));
-      }),
-  };
+  socket.on("close", () => waiting.failAll(new Error("Firefox has ended")));
+  return { mishaps, ask: (method, params) => waiting.ask((id) => socket.send(JSON.stringify({ id, method, params }))) };
 }
 
 /** Where it listens, which it tells on its error output. */

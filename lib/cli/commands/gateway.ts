@@ -12,7 +12,7 @@ import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
-import { createRequests, type FromGateway, type ToGateway } from "@/lib/cli/gateway/messages";
+import type { FromGateway, ToGateway } from "@/lib/cli/gateway/messages";
 import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGateway";
 import { helpText } from "@/lib/cli/help";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
@@ -20,6 +20,7 @@ import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
 import { PEER_OPTIONS, readPeerAddresses, WEBRTC_VARIABLE } from "@/lib/cli/peerOptions";
 import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
 import { passwordIn, readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
+import { createTimedCalls } from "@/lib/cli/timedCalls";
 import { typed } from "@/lib/cli/tools";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
@@ -215,7 +216,7 @@ function say(message: FromGateway): void {
 
 /** Looks up tables by asking the web server that started this process. */
 function parentDirectory(): Directory {
-  const requests = createRequests<Awaited<ReturnType<Directory>>>(LISTED_MS, null);
+  const requests = createTimedCalls<Awaited<ReturnType<Directory>>>(LISTED_MS, null);
   process.on("message", (message: ToGateway) => {
     if (message.type === "listed") requests.settle(message.id, message.tables);
   });

@@ -4,8 +4,8 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { stopChild } from "@/lib/cli/children";
-import { createRequests } from "@/lib/cli/gateway/messages";
 import { commandArgs, createRestarts } from "@/lib/cli/restarts";
+import { createTimedCalls } from "@/lib/cli/timedCalls";
 import type { Order, Outcome } from "@/lib/network/signaling/devnet";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type FromValidators, PLAN_VARIABLE, type Plan, type ToValidators } from "./messages";
@@ -23,7 +23,7 @@ const ANSWER_MS = 5_000;
 
 /** @param output receives the log of the validators */
 export function keepValidators(plan: Plan, output: NodeJS.WriteStream): Validators {
-  const requests = createRequests<Outcome | null>(ANSWER_MS, null);
+  const requests = createTimedCalls<Outcome | null>(ANSWER_MS, null);
   const restarts = createRestarts();
   let child: ChildProcess | null = null;
   let sealed: NetworkId | null = null;

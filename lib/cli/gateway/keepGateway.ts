@@ -7,11 +7,12 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { stopChild } from "@/lib/cli/children";
 import { commandArgs, createRestarts } from "@/lib/cli/restarts";
+import { createTimedCalls } from "@/lib/cli/timedCalls";
 import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import type { GatewayDoor, GatewayPlace } from "@/lib/network/http/gatewayDoor";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import { createRequests, type FromGateway, type ToGateway } from "./messages";
+import type { FromGateway, ToGateway } from "./messages";
 
 export interface GatewayKeeper extends GatewayDoor {
   /** The gateway's process ID; null while it is not running. */
@@ -44,9 +45,9 @@ export function keepGateway(
   launch: Launch = { env: process.env, output: process.stdout },
 ): GatewayKeeper {
   const pass = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("hex");
-  const serving = createRequests<Refusal | null>(ANSWER_MS, NO_ANSWER);
+  const serving = createTimedCalls<Refusal | null>(ANSWER_MS, NO_ANSWER);
   /** Callers that are waiting for the gateway to listen. They get a refusal if it does not. */
-  const waiting = createRequests<Refusal | null>(ANSWER_MS, NO_ANSWER);
+  const waiting = createTimedCalls<Refusal | null>(ANSWER_MS, NO_ANSWER);
   let child: ChildProcess | null = null;
   let place: GatewayPlace | null = null;
   const restarts = createRestarts();

@@ -4,6 +4,7 @@
  * also keeps the keys of a key file, and sends them to each child, so that a restart needs no passphrase.
  */
 
+import { createCalls } from "@/lib/base/calls";
 import { EARLIER_RUNS, joinSupervisor, supervise } from "@/lib/cli/supervise";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
@@ -28,9 +29,8 @@ type FromSeat =
 /** The supervisor's side. */
 export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
   const continuity = createContinuity(tell);
-  const requests = new Map<number, { resolve(accepted: Accepted): void; reject(fault: NodeError): void }>();
+  const requests = createCalls<Accepted>();
   let unsent: Submissions = [];
-  let nextRequest = 0;
   /** A crashed run does not report that it has stopped. */
   let hasStopped = false;
 
@@ -40,15 +40,12 @@ export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
       hasStopped ||= message.event.event === "stopped";
       return continuity.take(message.event);
     }
-    const request = requests.get(message.request);
-    requests.delete(message.request);
-    if (message.type === "accepted") request?.resolve(message.accepted);
-    else request?.reject(new NodeError(message.code, message.detail));
+    if (message.type === "accepted") requests.settle(message.request, message.accepted);
+    else requests.fail(message.request, new NodeError(message.code, message.detail));
   }
 
   function refuseAll(): void {
-    for (const { reject } of requests.values()) reject(notStarted());
-    requests.clear();
+    requests.failAll(notStarted());
     unsent = [];
   }
 
@@ -76,9 +73,8 @@ export function superviseSeat(tell: Tell, identity?: KeyPair): Seat {
       return code;
     }),
     submit: (payload, retryFrom) =>
-      new Promise((resolve, reject) => {
-        requests.set(nextRequest, { resolve, reject });
-        if (unsent.push([nextRequest++, payload, retryFrom]) === 1) queueMicrotask(send);
+      requests.ask((request) => {
+        if (unsent.push([request, payload, retryFrom]) === 1) queueMicrotask(send);
       }),
     stop: supervisor.stop,
   };

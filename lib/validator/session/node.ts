@@ -1,5 +1,6 @@
 /** The page's client of the worker: posts commands, awaits answers, passes on reports. */
 import type { Bytes } from "@/lib/base/bytes";
+import { createCalls } from "@/lib/base/calls";
 import type { Answer, Asked, FromNode, Question, ToNode } from "@/lib/port/port";
 
 export interface NodeClient {
@@ -56,27 +57,22 @@ function createSender(worker: WorkerLike): Pick<NodeClient, "post"> & { ask(aske
 }
 
 export function createNodeClient(worker: WorkerLike): NodeClient {
-  const asked = new Map<number, { resolve: (answer: Answer) => void; reject: (error: NodeError) => void }>();
-  const signing = new Map<number, (signature: Bytes) => void>();
+  const asked = createCalls<Answer>();
+  const signing = createCalls<Bytes>();
   const { post, ask } = createSender(worker);
-  let nextId = 0;
   let handler: NodeClient["onReport"] = null;
   let early: Report[] = [];
   const onReport = (report: Report) => (handler === null ? void early.push(report) : handler(report));
 
   function settle(id: number, answer: Answer): void {
-    const waiting = asked.get(id);
-    asked.delete(id);
-    if (answer.type === "error") waiting?.reject(new NodeError(answer.code, answer.detail, answer.first));
-    else waiting?.resolve(answer);
+    if (answer.type === "error") asked.fail(id, new NodeError(answer.code, answer.detail, answer.first));
+    else asked.settle(id, answer);
   }
 
   worker.onmessage = ({ data }) => {
     if (data.type === "answers") for (const { id, answer } of data.answers) settle(id, answer);
-    else if (data.type === "presenceSigned") {
-      signing.get(data.id)?.(data.signature);
-      signing.delete(data.id);
-    } else onReport(data);
+    else if (data.type === "presenceSigned") signing.settle(data.id, data.signature);
+    else onReport(data);
   };
   // The event has a message if the script threw, and none if it did not load.
   worker.onerror = ({ message }) =>
@@ -97,28 +93,17 @@ export function createNodeClient(worker: WorkerLike): NodeClient {
       for (const report of kept) onReport(report);
     },
     post,
-    ask(question) {
+    ask<T extends Question["type"]>(question: Extract<Question, { type: T }>) {
       if (asked.size >= QUESTIONS_MAX)
         return Promise.reject(new NodeError("busy", `got more than ${QUESTIONS_MAX} requests at once`));
-      const id = nextId++;
-      return new Promise((resolve, reject) => {
-        asked.set(id, { resolve: resolve as (answer: Answer) => void, reject });
-        ask({ id, question });
-      });
+      return asked.ask((id) => ask({ id, question })) as Promise<Extract<Answer, { type: T }>>;
     },
-    signPresence(bytes) {
-      const id = nextId++;
-      return new Promise((resolve) => {
-        signing.set(id, resolve);
-        post({ type: "signPresence", id, bytes });
-      });
-    },
+    signPresence: (bytes) => signing.ask((id) => post({ type: "signPresence", id, bytes })),
     close() {
       post({ type: "close" });
       // Leaves the worker time to release its lock and its database.
       setTimeout(() => worker.terminate(), 500);
-      for (const { reject } of asked.values()) reject(new NodeError("left", "the validator was closed"));
-      asked.clear();
+      asked.failAll(new NodeError("left", "the validator was closed"));
     },
   };
 }
