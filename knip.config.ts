@@ -12,6 +12,7 @@ const config: KnipConfig = {
     "lib/gateway/{evm/worker,testing/busyReaders}.ts",
     "lib/sdk/{index,viem}.ts",
     "tools/{bench/surfaceFlood,bench/least/least.page,bench/least/least.worker,bench/long/store.page,bench/seats/residents,bench/seats/server,servers/program,servers/visitors,sim/worker}.ts",
+    "tools/testing/{inProcess,ownGlobals,seed,vitestRemarks}.ts",
     "public/stream.js",
   ],
   playwright: { config: ["playwright.config.ts", "playwright.chaos.config.ts"] },

@@ -18,7 +18,8 @@ export default defineConfig({
   // after the other, and take longest.
   projects: [
     { name: "package", testMatch: "**/e2e/package/*.spec.ts" },
-    { name: "tabs", testIgnore: ["**/e2e/package/*.spec.ts", "**/e2e/chaos/**"] },
+    { name: "story", testMatch: "**/*.story.spec.ts" },
+    { name: "tabs", testIgnore: ["**/e2e/package/*.spec.ts", "**/*.story.spec.ts", "**/e2e/chaos/**"] },
   ],
   outputDir: "test-results",
   // A test opens several tabs, each a validator with a worker. A third of the time they wait, so two processors carry three
@@ -31,7 +32,7 @@ export default defineConfig({
   // Ends a test that hangs. Most take half a minute, on a busy machine several times as long.
   timeout: 240_000,
   expect: { timeout: 15_000 },
-  reporter: [["list"]],
+  reporter: [["list"], ["./tools/testing/playwrightRemarks.ts"]],
   // Reduced motion, because all tabs are drawn without a GPU. No recorded traces: they would cost each tab more than its
   // validator does.
   use: { baseURL, launchOptions: await launchOptions(), contextOptions: { reducedMotion: "reduce" } },

@@ -1,27 +1,42 @@
-/** Unit tests live beside what they test and run in Node; what needs a browser is in e2e. */
-import { readdirSync, readFileSync } from "node:fs";
+/** Tests that run in Node.js are next to what they test. A file's name says its tier: see docs/internals/testing.md. */
+import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
+import { TIERS, type Tier, testFiles } from "./tools/testing/tiers.ts";
 
 const ROOT = import.meta.dirname;
 /**
- * Tests end what they begin, and share processes, which load the code once; but not those that change modules, timers, the
- * time zone or the database below the code.
+ * Test files share processes, which load the code once. The exceptions are files that change modules, timers, the time zone or
+ * the database below the code.
  */
 const CHANGES = /\bvi\.(mock|doMock|resetModules|hoisted|useFakeTimers|stubEnv|spyOn\(IDB)/;
 /** An SDK client polls until it has seen its envelopes final, and would call the next test file's stub of `fetch`. */
 const SEALS = /\b(submitSealed|submitAllSealed|sealedTransport)\(/;
+/** These tiers use no processes and no sockets, so their tests are never retried. */
+const IN_PROCESS: readonly Tier[] = ["fast", "slow"];
 
-const tests = ["lib", "components", "tools"].flatMap((folder) =>
-  readdirSync(resolve(ROOT, folder), { recursive: true, encoding: "utf8" })
-    .filter((path) => /\.test\.tsx?$/.test(path))
-    .map((path) => `${folder}/${path.replaceAll("\\", "/")}`),
-);
 function shares(path: string): boolean {
   const source = readFileSync(resolve(ROOT, path), "utf8");
   return !CHANGES.test(source) && !SEALS.test(source);
 }
+
+/** `--project "fast*"` selects both projects of that tier. */
+const projectsOf = (tier: Tier) =>
+  [true, false].map((isShared) => ({
+    extends: true as const,
+    test: {
+      name: `${tier}:${isShared ? "shared" : "own"}`,
+      include: testFiles(ROOT, tier).filter((path) => shares(path) === isShared),
+      isolate: !isShared,
+      retry: IN_PROCESS.includes(tier) ? 0 : 1,
+      setupFiles: [
+        "seed",
+        ...(isShared ? ["ownGlobals"] : []),
+        ...(IN_PROCESS.includes(tier) ? ["inProcess"] : []),
+      ].map((name) => `tools/testing/${name}.ts`),
+    },
+  }));
 
 export default defineConfig({
   resolve: { alias: { "@": ROOT } },
@@ -37,21 +52,8 @@ export default defineConfig({
     hookTimeout: 60_000,
     // The default of one second is too short for a first import or real cryptography on a busy machine.
     expect: { poll: { timeout: 20_000 } },
-    tags: [{ name: "long", description: "Runs in `npm test -- long`, and not in `npm test`." }],
-    projects: [
-      {
-        extends: true,
-        test: {
-          name: "shared",
-          include: tests.filter(shares),
-          isolate: false,
-          setupFiles: ["tools/testing/ownGlobals.ts"],
-        },
-      },
-      {
-        extends: true,
-        test: { name: "own", include: tests.filter((path) => !shares(path)) },
-      },
-    ],
+    tags: [{ name: "long", description: "The slowest tests, which `npm test -- long` selects." }],
+    reporters: ["default", "./tools/testing/vitestRemarks.ts"],
+    projects: TIERS.flatMap(projectsOf),
   },
 });

@@ -1,4 +1,4 @@
-/** A table of processes whose web server is gone for good. lib/cli/withoutServer.test.ts has the short version. */
+/** A table of processes whose web server is gone for good. lib/cli/withoutServer.system.test.ts has the short version. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";

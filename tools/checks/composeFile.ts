@@ -1,4 +1,4 @@
-/** Reads the services of the Compose file without a YAML parser. compose.test.ts compares the result with Compose's own. */
+/** Reads the services of the Compose file without a YAML parser. compose.system.test.ts compares the result with Compose's own. */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";

@@ -5,10 +5,10 @@ import { blocksIn } from "./markdown";
 
 /** Each of these tests runs all `js` blocks of the pages whose paths it quotes, and fails on a block that it does not know. */
 const RUNNERS = [
-  "tools/checks/apiPage.test.ts",
-  "tools/build/sdk.test.ts",
+  "tools/checks/apiPage.system.test.ts",
+  "tools/build/sdk.system.test.ts",
   "e2e/usingPrograms.spec.ts",
-  "lib/cli/devnet/evm.test.ts",
+  "lib/cli/devnet/evm.story.test.ts",
 ];
 /** The runners would miss a program that is marked with one of these languages. */
 const OTHER_NAMES = ["javascript", "mjs", "cjs", "jsx", "ts", "typescript", "mts", "tsx"];

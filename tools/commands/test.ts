@@ -1,7 +1,6 @@
 /**
- * `npm test`: runs the checks and tests, cheapest first, and stops at the first failure. `npm test -- unit types` runs
- * only the named steps. Each tool's configuration defines what its step checks. Tests with the tag `long` are left to
- * `npm test -- long`, so that `npm test` ends within 20 minutes on two CPUs.
+ * `npm test`: runs the checks and tests, cheapest first, and stops at the first step that fails. `npm test -- unit types` runs
+ * only the named steps. docs/internals/testing.md describes the steps and their time budgets.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
@@ -9,12 +8,30 @@ import { runCommand } from "@/lib/cli/command";
 import { runScript, runTool } from "@/lib/cli/tools";
 import { findBrowser } from "@/tools/browser/browser";
 import { helpText } from "@/tools/help";
+import { affectedTests } from "@/tools/testing/affected";
+import { type Remark, takeRemarks } from "@/tools/testing/remarks";
+import type { Tier } from "@/tools/testing/tiers";
+
+/** Resolves to an exit code. */
+type Run = () => Promise<number>;
 
 interface Step {
   readonly name: string;
-  /** Resolves to an exit code. */
-  readonly run: () => Promise<number>;
+  readonly run: Run;
 }
+
+interface Plan {
+  readonly steps: readonly Step[];
+  readonly maySkip: boolean;
+}
+
+const vitest = (tiers: readonly Tier[], ...args: readonly string[]): Promise<number> =>
+  runTool("vitest", ["run", ...tiers.map((tier) => `--project=${tier}:*`), ...args]);
+const playwright = (...args: readonly string[]): Promise<number> => runTool("@playwright/test", ["test", ...args]);
+/** Runs the second also if the first fails, so that one run shows all failures. */
+const both = async (first: Run, second: Run): Promise<number> => Math.max(await first(), await second());
+
+const SAMPLE = "--seeds 20 --changes 20 --windows 5 --envelopes 10 --forgeries 3 --twins 50 --effects 100".split(" ");
 
 const STEPS: readonly Step[] = [
   { name: "browser", run: announceBrowser },
@@ -22,46 +39,82 @@ const STEPS: readonly Step[] = [
   { name: "layers", run: () => runScript("tools/commands/layers.ts", ["--check"]) },
   { name: "types", run: checkTypes },
   { name: "dead", run: () => runTool("knip", ["--no-config-hints"]) },
-  { name: "unit", run: () => runTool("vitest", ["run", "--tagsFilter", "!long"]) },
-  { name: "sim", run: () => runScript("tools/commands/sim.ts") },
+  { name: "unit", run: () => vitest(["fast"]) },
+  { name: "seeds", run: () => runScript("tools/commands/sim.ts", SAMPLE) },
   // An up-to-date build is not rebuilt, because a running server may be using it.
   { name: "build", run: async () => (isBundleFresh() ? 0 : buildBundle()) },
-  { name: "e2e", run: () => runTool("@playwright/test", ["test", "--grep-invert", "@long"]) },
+  {
+    name: "stories",
+    run: () =>
+      both(
+        () => vitest(["story"]),
+        () => playwright("--project=story"),
+      ),
+  },
 ];
 
-/** Steps that run only when they are named. */
+/** Steps that run only when they are named. `sim` and `system` are everything that the steps above leave out. */
 const OPTIONAL: readonly Step[] = [
-  { name: "package", run: () => runTool("@playwright/test", ["test", "--project", "package"]) },
-  { name: "long", run: runLongTests },
+  { name: "affected", run: () => vitest(["fast"], ...affectedTests()) },
+  { name: "sim", run: () => runScript("tools/commands/sim.ts") },
+  {
+    name: "system",
+    run: () =>
+      both(
+        () => vitest(["slow", "system"]),
+        () => playwright("--project=package", "--project=tabs"),
+      ),
+  },
+  { name: "e2e", run: () => playwright("--grep-invert", "@long") },
+  { name: "package", run: () => playwright("--project=package") },
+  {
+    name: "long",
+    run: () =>
+      both(
+        () => vitest(["slow", "system"], "--tagsFilter", "long"),
+        () => playwright("--grep", "@long"),
+      ),
+  },
 ];
 const NAMED = [...STEPS, ...OPTIONAL];
+const NO_SKIPS = "--no-skips";
+/** The published test vectors are not part of the project, so their tests may always be skipped. */
+const NEEDS_VECTORS = /\bvectors\./;
 
 const namesOf = (steps: readonly Step[]): string => steps.map(({ name }) => name).join(", ");
-const USAGE = helpText("test", "[STEP ...]", [
+const USAGE = helpText("test", "[STEP ...] [options]", [
   ["STEP", `${namesOf(STEPS)} (default: all of these), ${namesOf(OPTIONAL)}`],
+  [NO_SKIPS, "fail if a test is skipped, for example because it needs a program that is not installed"],
 ]);
 
-process.exitCode = await runCommand({ usage: USAGE, read: readSteps, run: test });
+process.exitCode = await runCommand({ usage: USAGE, read: readPlan, run: test });
 
-function readSteps(names: readonly string[]): Result<readonly Step[], string> {
+function readPlan(args: readonly string[]): Result<Plan, string> {
+  const names = args.filter((arg) => arg !== NO_SKIPS);
   const unknown = names.filter((name) => !NAMED.some((step) => step.name === name));
   if (unknown.length > 0) return err(`Unknown step: ${unknown.join(", ")}.`);
-  return ok(names.length === 0 ? STEPS : NAMED.filter((step) => names.includes(step.name)));
+  const steps = names.length === 0 ? STEPS : NAMED.filter((step) => names.includes(step.name));
+  return ok({ steps, maySkip: !args.includes(NO_SKIPS) });
 }
 
-async function test(chosen: readonly Step[]): Promise<number> {
+async function test({ steps, maySkip }: Plan): Promise<number> {
+  const isListed = ({ type, file }: Remark): boolean => type === "retried" || !(maySkip || NEEDS_VECTORS.test(file));
   const rows: string[] = [];
+  const remarks: Remark[] = [];
   let code = 0;
-  for (const step of chosen) {
+  takeRemarks(); // A runner that was started directly has left its own.
+  for (const step of steps) {
     console.log(`\n── ${step.name} ${"─".repeat(Math.max(0, 60 - step.name.length))}`);
     const startedMs = performance.now();
-    if (code === 0) code = await step.run();
+    code = await step.run();
+    remarks.push(...takeRemarks().filter(isListed));
+    if (remarks.some(({ type }) => type === "skipped")) code ||= 1;
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
     rows.push(`${code === 0 ? "ok  " : "FAIL"}  ${step.name.padEnd(8)} ${seconds.padStart(7)} s`);
     if (code !== 0) break;
   }
-  const left = chosen.slice(rows.length).map((step) => `–     ${step.name.padEnd(8)} not run`);
-  console.log(["", ...rows, ...left].join("\n"));
+  const left = steps.slice(rows.length).map((step) => `–     ${step.name.padEnd(8)} not run`);
+  console.log(["", ...rows, ...left, ...remarks.map(({ type, file, test }) => `${type}: ${file}: ${test}`)].join("\n"));
   return code;
 }
 
@@ -82,10 +135,4 @@ async function checkTypes(): Promise<number> {
   const configs = ["tsconfig.core.json", "tsconfig.worker.json", "tsconfig.json"];
   const codes = await Promise.all(configs.map((config) => runTool("typescript", ["-p", config])));
   return Math.max(...codes);
-}
-
-/** Runs the tests that the steps `unit` and `e2e` omit. */
-async function runLongTests(): Promise<number> {
-  const code = await runTool("vitest", ["run", "--tagsFilter", "long"]);
-  return code === 0 ? runTool("@playwright/test", ["test", "--grep", "@long"]) : code;
 }

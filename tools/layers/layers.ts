@@ -259,6 +259,7 @@ export const LAYERS = {
       "typescript",
       "ws",
       "vitest",
+      "fast-check",
       "viem",
       "@noble/curves",
     ],

@@ -1,6 +1,6 @@
 /**
  * public/stream.js as it is served, run in a realm of its own with a browser's parts replaced by ours. Its types:
- * signalingWorkerTypes.test.ts; its keep-alives: signalingWorkerAlive.test.ts.
+ * signalingWorkerTypes.system.test.ts; its keep-alives: signalingWorkerAlive.test.ts.
  */
 import { readFileSync } from "node:fs";
 import { createContext, runInContext } from "node:vm";

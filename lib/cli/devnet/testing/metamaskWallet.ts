@@ -1,5 +1,5 @@
 /**
- * A wallet made of MetaMask's own controllers, as a child process of metamask.test.ts. Only the extension's keyring and
+ * A wallet made of MetaMask's own controllers, as a child process of metamask.system.test.ts. Only the extension's keyring and
  * its list of accounts are replaced. Every MetaMask service is switched off, and `fetch` reaches only the chain's RPC URL.
  */
 import Module from "node:module";

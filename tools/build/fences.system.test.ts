@@ -3,7 +3,7 @@
  * reports it.
  */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -83,6 +83,9 @@ const PLANTS: readonly (readonly [string, string, string | undefined])[] = [
   ["lib/port/e6.ts", "async function f() {}\nf();", "noFloatingPromises"],
   ["lib/port/e7.test.ts", 'import { test } from "vitest";\ntest.only("x", () => {});', "noFocusedTests"],
   ["lib/port/e8.test.ts", 'import { test } from "vitest";\ntest.skip("x", () => {});', "noSkippedTests"],
+  ["lib/cli/f1.test.ts", importing("node:child_process"), "plugin"],
+  ["lib/cli/f2.slow.test.ts", importing("node:net"), "plugin"],
+  ["lib/cli/f3.system.test.ts", importing("node:net"), undefined],
 ];
 
 let tree: string;
@@ -90,9 +93,8 @@ let refused: ReadonlyMap<string, readonly string[]>;
 
 beforeAll(() => {
   tree = mkdtempSync(join(tmpdir(), "roundtable-fences-"));
-  mkdirSync(dirname(join(tree, FENCES_FILE)), { recursive: true });
-  for (const name of ["biome.json", FENCES_FILE, "package.json", "tsconfig.json"])
-    copyFileSync(resolve(ROOT, name), join(tree, name));
+  for (const name of ["biome.json", FENCES_FILE, "tools/testing/inProcess.grit", "package.json", "tsconfig.json"])
+    cpSync(resolve(ROOT, name), join(tree, name));
   for (const [path, text] of PLANTS) {
     mkdirSync(dirname(join(tree, path)), { recursive: true });
     writeFileSync(join(tree, path), text);

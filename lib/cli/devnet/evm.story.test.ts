@@ -156,7 +156,7 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
   test("runs the programs of the guide", async () => {
     const guide = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
     const programs = Array.from(guide.matchAll(/^```js\n(.*?)^```/gms), ([, program = ""]) => program);
-    // sealedEvm.test.ts runs the program that needs the SDK.
+    // sealedEvm.system.test.ts runs the program that needs the SDK.
     const outputs = programs
       .filter((program) => !program.includes("roundtable-sdk"))
       .map(async (program, at) => {

@@ -1,0 +1,45 @@
+/**
+ * Finds the fast tests that a change can affect. Vitest's own `--changed` first transforms every module, which takes longer than
+ * most of these tests, so this file reads the imports from the text.
+ */
+import { execFileSync } from "node:child_process";
+import { posix } from "node:path";
+import { ROOT } from "@/lib/cli/tools";
+import { readSources } from "./sources";
+import { testFiles } from "./tiers";
+
+/** These tests read sources and docs as files, so any change can affect them. */
+const READERS = /^tools\/(checks|docs)\//;
+const EVERYTHING = /^(package(-lock)?\.json|vitest\.config\.ts|tools\/testing\/)/;
+
+/** The change is what is not yet committed, or else the last commit. */
+export function affectedTests(): readonly string[] {
+  const uncommitted = [...git("diff", "--name-only", "HEAD"), ...git("ls-files", "--others", "--exclude-standard")];
+  const changed = uncommitted.length > 0 ? uncommitted : git("show", "--name-only", "--format=", "HEAD");
+  const tests = testFiles(ROOT, "fast");
+  if (changed.some((path) => EVERYTHING.test(path))) return tests;
+  const reached = reachedBy(changed, readSources());
+  return tests.filter((path) => reached.has(path) || READERS.test(path));
+}
+
+/** Returns the changed files, and all sources that name one of them in an import or a URL, directly or through other sources. */
+export function reachedBy(
+  changed: readonly string[],
+  sources: readonly { readonly path: string; readonly text: string }[],
+): ReadonlySet<string> {
+  const users = new Map<string, string[]>();
+  for (const { path, text } of sources)
+    for (const [, name = ""] of text.matchAll(/"((?:@|\.\.?)\/[^"\s]+)"/g)) {
+      const used = stemOf(name.startsWith("@/") ? name.slice(2) : posix.join(posix.dirname(path), name));
+      users.set(used, [...(users.get(used) ?? []), path]);
+    }
+  const reached = new Set(changed);
+  // A Set's iterator also visits what is added meanwhile.
+  for (const path of reached) for (const user of users.get(stemOf(path)) ?? []) reached.add(user);
+  return reached;
+}
+
+const stemOf = (path: string): string => path.replace(/(\/index)?\.tsx?$/, "");
+
+const git = (...args: readonly string[]): string[] =>
+  execFileSync("git", args, { cwd: ROOT, encoding: "utf8" }).split("\n").slice(0, -1);

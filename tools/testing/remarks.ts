@@ -1,0 +1,25 @@
+/** The tests that were skipped or retried. The test runners append them to a file, and `npm test` lists them at its end. */
+import { appendFileSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { ROOT } from "@/lib/cli/tools";
+
+export interface Remark {
+  readonly type: "skipped" | "retried";
+  readonly file: string;
+  readonly test: string;
+}
+
+const FILE = resolve(ROOT, ".cache/test-remarks.ndjson");
+
+export function addRemarks(remarks: readonly Remark[]): void {
+  mkdirSync(dirname(FILE), { recursive: true });
+  appendFileSync(FILE, remarks.map((remark) => `${JSON.stringify(remark)}\n`).join(""));
+}
+
+/** Returns the remarks that were added since the last call. */
+export function takeRemarks(): readonly Remark[] {
+  addRemarks([]);
+  const lines = readFileSync(FILE, "utf8").split("\n").slice(0, -1);
+  rmSync(FILE);
+  return lines.map((line) => JSON.parse(line) as Remark);
+}
