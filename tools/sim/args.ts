@@ -31,7 +31,7 @@ export interface SimPlan {
 
 /** From this many seeds on, a campaign also includes forks, sealings and crashes at effects by default. */
 const CAMPAIGN_SEEDS = 100;
-/** The default, which `npm test` uses: a few runs of every kind. */
+/** The default, which CI uses: a few runs of every kind. */
 const BARE = { seeds: 120, changes: 120, windows: 20, envelopes: 20, forgeries: 20, twins: 480, everyEffect: 12 };
 /** A run of a larger table takes minutes. */
 const SEATS_MAX = 16;

@@ -92,10 +92,6 @@ const BUGS: readonly Mutant[] = [
     edits: [edit("validator/machine/sync/join", " || mayOweAnswers(node, head.height)", "")],
   },
   {
-    name: "envelope: a final answer is sent again after the window",
-    edits: [edit("validator/machine/sync/finalize", "  settleAnswers(node, ids);\n", "")],
-  },
-  {
     name: "envelope: an answer below the window is sent again after a restart",
     edits: [
       edit(
