@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type BesideRun, besideTable, headlineTable, withRuns } from "./beside";
+import { type BesideRun, besideTable, headlineTable } from "./beside";
 import { parseSettings, settingNamesIn } from "./cometbft";
 import { keysIn } from "./cometbftLoad";
 
@@ -28,10 +28,20 @@ test("each way has its own row, with the median of the runs' ratios and not the 
   ]);
 });
 
-test("new runs replace those of the same way and load, and a stored run without a way is a run of the tabs", () => {
-  const [old, shown, busy, api] = [run(50, 1, 1), run(50, 1, 1, true), run(500, 1, 1), apiRun(50, 1)];
-  const fresh: BesideRun = { ...old, way: "tabs", ours: { ...old.theirs, roundsNullified: 0, longestTaskMs: 0 } };
-  expect(withRuns([api, old, busy, shown], [fresh])).toEqual([fresh, busy, shown, api]);
+test("a stored run without a way is a run of the tabs, and a row shows its lost transactions", () => {
+  const old = run(50, 1, 1);
+  const lossy: BesideRun = {
+    ...old,
+    way: "tabs",
+    ours: { ...old.theirs, lost: 3, roundsNullified: 0, longestTaskMs: 0 },
+  };
+  const rows = besideTable({ runs: [apiRun(50, 1), run(50, 1, 1, true), run(500, 1, 1), old, lossy] }).split("\n");
+  expect(rows.slice(2).map((row) => row.split(/ *\| */, 3).slice(1))).toEqual([
+    ["tabs, 3 / 0 lost", "50"],
+    ["tabs", "500"],
+    ["tabs, all visible", "50"],
+    ["HTTP", "50"],
+  ]);
 });
 
 test("the README's headline takes the lowest and the highest load of each way, even if another load looks better", () => {

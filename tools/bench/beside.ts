@@ -31,29 +31,27 @@ export interface BesideResults extends Machine {
   readonly runs: readonly BesideRun[];
 }
 
-export const wayOf = ({ way = "tabs" }: BesideRun): Way => way;
-
-/** Merges new runs into the stored runs. New runs replace all stored runs with the same way and load. */
-export const withRuns = (kept: readonly BesideRun[], runs: readonly BesideRun[]): readonly BesideRun[] =>
-  [...kept.filter((old) => !runs.some((run) => isAlike(old, run))), ...runs].sort(
-    (a, b) =>
-      WAYS.indexOf(wayOf(a)) - WAYS.indexOf(wayOf(b)) || Number(a.visible) - Number(b.visible) || a.rate - b.rate,
-  );
+const wayOf = ({ way = "tabs" }: BesideRun): Way => way;
 
 const isAlike = (a: BesideRun, b: BesideRun): boolean =>
   wayOf(a) === wayOf(b) && a.rate === b.rate && a.visible === b.visible;
 
-/** The first run of each way and load. All runs of a load are saved together, so they have the same source. */
-export const loadsOf = (runs: readonly BesideRun[]): readonly BesideRun[] =>
-  runs.filter((run, i) => runs.findIndex((first) => isAlike(first, run)) === i);
+/** The first run of each way and load, in the order of the table's rows. */
+const loadsOf = (runs: readonly BesideRun[]): readonly BesideRun[] =>
+  runs
+    .filter((run, i) => runs.findIndex((first) => isAlike(first, run)) === i)
+    .sort(
+      (a, b) =>
+        WAYS.indexOf(wayOf(a)) - WAYS.indexOf(wayOf(b)) || Number(a.visible) - Number(b.visible) || a.rate - b.rate,
+    );
 
 /**
  * One row for each way and load. A ratio is the median of the runs' ratios, and not the ratio of the two medians beside
  * it: a machine's speed drifts, but the halves of a run follow each other directly and so see about the same speed.
  */
 export function besideTable({ runs }: Pick<BesideResults, "runs">): string {
-  const rows = loadsOf(withRuns([], runs)).map((load) => [
-    nameOf(load),
+  const rows = loadsOf(runs).map((load) => [
+    nameOf(load) + lossesOf(runs, load),
     figure(load.rate),
     ...[p50, p99, tps].map((of) => comparison(runs, load, of)),
   ]);
@@ -62,7 +60,7 @@ export function besideTable({ runs }: Pick<BesideResults, "runs">): string {
 
 /** The README's figures: for each way, the ratios of the latency at the lowest load and the throughput at the highest. */
 export function headlineTable({ runs }: Pick<BesideResults, "runs">): string {
-  const loads = loadsOf(withRuns([], runs)).filter(({ visible }) => !visible);
+  const loads = loadsOf(runs).filter(({ visible }) => !visible);
   const rows = WAYS.flatMap((way) => {
     const own = loads.filter((load) => wayOf(load) === way);
     const [low, high] = [own[0], own.at(-1)];
@@ -77,6 +75,13 @@ export function headlineTable({ runs }: Pick<BesideResults, "runs">): string {
 function nameOf(run: BesideRun): string {
   if (run.way === "api") return run.path === "gateway" ? "HTTP, gateway's port" : "HTTP";
   return run.visible ? "tabs, all visible" : "tabs";
+}
+
+/** A lost transaction has no latency, so a row that hid the losses would look better than its runs were. */
+function lossesOf(runs: readonly BesideRun[], load: BesideRun): string {
+  const alike = runs.filter((run) => isAlike(run, load));
+  const lost = (["ours", "theirs"] as const).map((side) => alike.reduce((sum, run) => sum + run[side].lost, 0));
+  return lost.some((count) => count > 0) ? `, ${lost.map(figure).join(" / ")} lost` : "";
 }
 
 function comparison(runs: readonly BesideRun[], load: BesideRun, of: Of): string {

@@ -151,6 +151,9 @@ const SETTINGS = {
   log_level: "error",
 };
 
+/** Under a heavy load, the nodes flush their links less often, so that each write carries more messages. */
+export const settingsAt = (rate: number): Settings => (rate >= 2_000 ? { "p2p.flush_throttle_timeout": "5ms" } : {});
+
 /** CometBFT also accepts every setting of its configuration file as an environment variable. */
 const settingsOf = (settings: Settings): Record<string, string> =>
   Object.fromEntries(

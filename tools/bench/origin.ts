@@ -28,6 +28,14 @@ export const machineNow = (): Machine => ({
 
 export const originNow = (): Origin => ({ ...machineNow(), ...sourceNow() });
 
+/** The stored runs that may share a table with a new run: those of this release, on this kind of machine. */
+export function comparableRuns<R extends Source>(stored: Machine & { readonly runs: readonly R[] }): readonly R[] {
+  const { machine, node } = machineNow();
+  return stored.machine === machine && stored.node === node
+    ? stored.runs.filter(({ release }) => release === VERSION)
+    : [];
+}
+
 /** The current command line, without the options that do not affect the result. `--keep` takes a value. */
 export function commandNow(name: string): string {
   const typed = process.argv.slice(2);

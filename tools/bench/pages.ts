@@ -9,7 +9,6 @@ import { assert } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
 import { apiTable } from "@/tools/bench/api/results";
 import { evmTable } from "@/tools/bench/evm/results";
-import { joiningTable } from "@/tools/bench/joining/results";
 import { sealedTable } from "@/tools/bench/sealed/results";
 import { seatsTable } from "@/tools/bench/seats/results";
 import { besideTable, headlineTable } from "./beside";
@@ -34,7 +33,6 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
       evm: captioned(evmTable, readFigures("evm")),
       sealed: captioned(sealedTable, readFigures("sealed")),
       seats: captioned(seatsTable, readFigures("seats")),
-      joining: captioned(joiningTable, readFigures("joining")),
     },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },
   };

@@ -6,10 +6,10 @@ import { programArgs, ROOT } from "@/lib/cli/tools";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import type { CommandName } from "@/tools/help";
 import { flagsIn, readHelp } from "@/tools/testing/help";
-import { originNow } from "./origin";
+import { comparableRuns, machineNow, originNow } from "./origin";
 import { type CampaignRun, hasOlderRules, rulesLabel } from "./results";
 import { readFigures, sourcesOf, staleResults, staleText } from "./stored";
-import { BENCHMARKS, SUITE, typedCommand } from "./suite";
+import { BENCHMARKS, commandsOf, SUITE } from "./suite";
 
 test.each(BENCHMARKS)("every stored result of %s has a commit and a release", (name) => {
   expect(sourcesOf(name).length).toBeGreaterThan(0);
@@ -25,16 +25,25 @@ test("every test run has a commit and a rules version that exists", () => {
   }
 });
 
-test("the suite replaces every stored run of the demo, and is planned for less than 45 minutes", () => {
-  expect(SUITE.demo.commands.map(typedCommand)).toEqual(readFigures("demo").runs.map(({ command }) => command));
+test("a new run shares its table only with runs of the same release and machine", () => {
+  const [current, old] = [originNow(), { ...originNow(), release: "1.0.0" }];
+  const stored = { ...machineNow(), runs: [old, current] };
+  expect(comparableRuns(stored)).toEqual([current]);
+  expect(comparableRuns({ ...stored, machine: "another" })).toEqual([]);
+  expect(comparableRuns({ ...stored, node: "1.0.0" })).toEqual([]);
+});
+
+test("a full run saves every result and is planned for less than 45 minutes, and a smoke test saves nothing", () => {
+  for (const smoke of [false, true])
+    for (const command of commandsOf(BENCHMARKS, { smoke })) expect(command.includes("--save"), command).toBe(!smoke);
   expect(BENCHMARKS.reduce((sum, name) => sum + SUITE[name].minutes, 0)).toBeLessThan(45);
 });
 
 test("the suite's commands exist and take their flags", async () => {
   const help = await readHelp();
-  for (const command of BENCHMARKS.flatMap((name) => SUITE[name].commands)) {
+  for (const command of [false, true].flatMap((smoke) => commandsOf(BENCHMARKS, { smoke }))) {
     const taken = flagsIn(help.get(command.split(" ")[0] as CommandName) ?? "");
-    expect(taken, command).toEqual(expect.arrayContaining([...flagsIn(command), "save"]));
+    expect(taken, command).toEqual(expect.arrayContaining([...flagsIn(command)]));
   }
 }, 120_000);
 

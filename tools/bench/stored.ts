@@ -7,7 +7,6 @@ import { ROOT } from "@/lib/cli/tools";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import type { ApiResults } from "@/tools/bench/api/results";
 import type { EvmResults } from "@/tools/bench/evm/results";
-import type { JoiningResults } from "@/tools/bench/joining/results";
 import type { SealedResults } from "@/tools/bench/sealed/results";
 import type { SeatsResults } from "@/tools/bench/seats/results";
 import type { BesideResults } from "./beside";
@@ -25,11 +24,10 @@ export interface Stored {
   readonly evm: EvmResults;
   readonly sealed: SealedResults;
   readonly seats: SeatsResults;
-  readonly joining: JoiningResults;
 }
 
 /** The files of the benchmarks that only developers need. The manual does not show them, and git ignores them. */
-type Local = "results" | "page" | "least" | "long" | "longBrowser" | "pruning" | "seatsReal" | "servers";
+type Local = "results" | "page" | "joining" | "least" | "long" | "longBrowser" | "pruning" | "seatsReal" | "servers";
 
 const pathOf = (name: keyof Stored | Local): string => resolve(ROOT, "bench", `${name}.json`);
 

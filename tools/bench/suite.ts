@@ -1,35 +1,58 @@
 /** The benchmarks that the manual shows, and the commands with which `npm run bench:all` measures them. */
 
-/** Each name is also the name of a file in bench/, and of a table in docs/internals/benchmarks.md. */
-export const BENCHMARKS = ["beside", "demo", "api", "evm", "sealed", "seats", "joining"] as const;
+/**
+ * In the order of their importance. Each name is also the name of a file in bench/, and of a table in
+ * docs/internals/benchmarks.md.
+ */
+export const BENCHMARKS = ["beside", "demo", "api", "evm", "sealed", "seats"] as const;
 
 export type Benchmark = (typeof BENCHMARKS)[number];
 
 interface Plan {
-  /** An estimate for two idle CPUs: the duration of the loads, and about twelve seconds for each start of a table. */
+  /** An estimate for two idle CPUs: the duration of the loads, and about ten seconds for each start of a table. */
   readonly minutes: number;
   /** Each is the name of a script in package.json, followed by its arguments. */
   readonly commands: readonly string[];
+  /** The shortest command that reaches the same code. Its figures mean nothing. */
+  readonly smoke: string;
 }
 
+const API_PARTS = "--parts paths,large,readers,overload";
+const EVM_PARTS = "--parts transfers,latency";
+
 export const SUITE: Readonly<Record<Benchmark, Plan>> = {
-  beside: { minutes: 13, commands: ["bench:beside --rates 50,500,2000,4000 --seconds 8 --times 3"] },
+  beside: {
+    minutes: 8,
+    commands: ["bench:beside --rates 50,500,4000 --seconds 8 --times 3"],
+    smoke: "bench:beside --rates 50 --seconds 1 --times 1",
+  },
   demo: {
-    minutes: 5,
+    minutes: 2,
     commands: [
-      "demo --seconds 30 --rate 50",
-      "demo --seconds 20 --rate 50 --hidden",
-      "demo --seconds 60 --rate 500",
-      "demo --validators 7 --seconds 20 --rate 50 --hidden",
+      "demo --seconds 10 --rate 50",
+      "demo --seconds 10 --rate 50 --hidden",
+      "demo --validators 7 --seconds 10 --rate 50 --hidden",
       "demo --validators 16 --seconds 20 --rate 50 --hidden",
     ],
+    smoke: "demo --seconds 1 --rate 50",
   },
-  api: { minutes: 11, commands: ["bench:api --parts paths,large,readers,overload --rates 500,2000 --seconds 8"] },
-  evm: { minutes: 5, commands: ["bench:evm"] },
-  sealed: { minutes: 4, commands: ["bench:sealed"] },
-  seats: { minutes: 1, commands: ["bench:seats --seconds 20"] },
-  joining: { minutes: 2, commands: ["bench:joining"] },
+  api: {
+    minutes: 4,
+    commands: [`bench:api ${API_PARTS} --rates 2000 --seconds 5 --overload-seconds 30`],
+    smoke: `bench:api ${API_PARTS} --rates 50 --seconds 1 --times 1 --readers 20 --overload-seconds 3`,
+  },
+  evm: {
+    minutes: 3,
+    commands: [`bench:evm ${EVM_PARTS}`],
+    smoke: `bench:evm ${EVM_PARTS} --times 1 --transfers 100 --seconds 1`,
+  },
+  sealed: { minutes: 2, commands: ["bench:sealed --seconds 3"], smoke: "bench:sealed --seats 4 --seconds 1" },
+  seats: { minutes: 1, commands: ["bench:seats --seconds 20"], smoke: "bench:seats --seats 4 --seconds 1" },
 };
+
+/** The commands of these benchmarks. A full run stores its results, and a smoke test stores nothing. */
+export const commandsOf = (names: readonly Benchmark[], { smoke }: { readonly smoke: boolean }): readonly string[] =>
+  names.flatMap((name) => (smoke ? [SUITE[name].smoke] : SUITE[name].commands.map((command) => `${command} --save`)));
 
 /** The command as a developer would type it. */
 export const typedCommand = (command: string): string => `npm run ${command.replace(" ", " -- ")}`;

@@ -16,7 +16,7 @@ import {
   type Part,
   withParts,
 } from "@/tools/bench/api/results";
-import { commandNow, machineNow, sourceNow } from "@/tools/bench/origin";
+import { commandNow, comparableRuns, machineNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
 import { repeat } from "@/tools/bench/repeat";
 import { readFigures } from "@/tools/bench/stored";
@@ -55,7 +55,7 @@ async function benchApi(options: Wanted): Promise<number> {
     for await (const measurement of measure(part, folder, rates.value, options))
       runs.push({ ...origin, ...measurement });
   console.log(options.json ? JSON.stringify(runs, null, 1) : apiTable({ runs }));
-  if (options.save) keepFigures("api", { ...machineNow(), runs: withParts(readFigures("api").runs, runs) });
+  if (options.save) keepFigures("api", { ...machineNow(), runs: withParts(comparableRuns(readFigures("api")), runs) });
   return runs.every(isExact) ? 0 : 1;
 }
 

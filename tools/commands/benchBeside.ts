@@ -7,12 +7,11 @@ import { EXIT_USAGE } from "@/lib/cli/command";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
 import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";
 import { measurePath, TX_BYTES } from "@/tools/bench/api/paths";
-import { type BesideRun, besideTable, type Ours, PATHS, WAYS, withRuns } from "@/tools/bench/beside";
-import { buildCometBft, parseSettings, type Settings, startCometBft } from "@/tools/bench/cometbft";
+import { type BesideRun, besideTable, type Ours, PATHS, WAYS } from "@/tools/bench/beside";
+import { buildCometBft, parseSettings, type Settings, settingsAt, startCometBft } from "@/tools/bench/cometbft";
 import { type LoadFigures, loadCometBft } from "@/tools/bench/cometbftLoad";
 import { machineNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
-import { readFigures } from "@/tools/bench/stored";
 import { EXIT_UNAVAILABLE } from "@/tools/browser/stage";
 import { runDemo } from "@/tools/demo/run";
 import { runWith } from "@/tools/help";
@@ -34,7 +33,7 @@ const OPTIONS = {
   peer: { type: "list", what: "CometBFT settings to override, such as consensus.create_empty_blocks=false" },
   package: { ...PACKAGE_OPTION, what: `for the way api: ${PACKAGE_OPTION.what}` },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/beside.json and update the docs" },
+  save: { type: "flag", what: "replace the results in bench/beside.json, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 process.exitCode = await runWith("bench:beside", OPTIONS, benchBeside);
@@ -67,12 +66,13 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
       }
     }
   console.log(options.json ? JSON.stringify(runs, null, 1) : besideTable({ runs }));
-  if (options.save) keepFigures("beside", { ...machineNow(), runs: withRuns(readFigures("beside").runs, runs) });
+  // The README's ratios must all come from one run of this command, so no stored run is kept.
+  if (options.save) keepFigures("beside", { ...machineNow(), runs });
   return runs.every((run) => run.ours.lost === 0 && (run.way !== "api" || run.ours.duplicated === 0)) ? 0 : 1;
 }
 
 async function runNodes(program: string, overrides: Settings, rate: number, seconds: number): Promise<LoadFigures> {
-  const network = await startCometBft(program, overrides);
+  const network = await startCometBft(program, { ...settingsAt(rate), ...overrides });
   try {
     return await loadCometBft(network.urls, { rate, seconds, bytes: TX_BYTES });
   } finally {

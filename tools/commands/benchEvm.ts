@@ -25,7 +25,7 @@ const OPTIONS = {
     default: 10_000,
   },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/evm.json and update the docs" },
+  save: { type: "flag", what: "replace the results in bench/evm.json, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
 
 type Wanted = Options<typeof OPTIONS>;
@@ -35,8 +35,6 @@ process.exitCode = await runWith("bench:evm", OPTIONS, benchEvm);
 async function benchEvm(options: Wanted): Promise<number> {
   const parts = parseNames("parts", options.parts, PARTS);
   if (!parts.ok) return refuse(parts.error);
-  if (options.save && parts.value.length < PARTS.length)
-    return refuse("--save replaces all stored results, so it needs all parts.");
   const origin = { ...originNow(), command: commandNow("bench:evm"), anvil: ANVIL_VERSION };
   await installAnvil();
   const measurements: Measurement[] = [];

@@ -7,15 +7,15 @@ import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { ageTable, measureJoin } from "@/tools/bench/joining/measure";
 import { type JoiningRun, joiningTable } from "@/tools/bench/joining/results";
 import { commandNow, originNow } from "@/tools/bench/origin";
-import { keepFigures } from "@/tools/bench/pages";
 import { percentile } from "@/tools/bench/statistics";
+import { writeFigures } from "@/tools/bench/stored";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
   window: { type: "integer", what: "the table's dedupWindow", min: 1_024, max: 2 ** 22, default: 2 ** 16 },
   times: { type: "integer", what: "joins at each age; the median is reported", min: 1, max: 99, default: 9 },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "store the results in bench/joining.json and update the docs" },
+  save: { type: "flag", what: "store the results in bench/joining.json, which git ignores" },
 } as const satisfies Record<string, OptionSpec>;
 
 const AGES = [2, 10];
@@ -30,7 +30,7 @@ async function benchJoining({ window, times, json, save }: Options<typeof OPTION
     const runs = await measureAges(folder, window, times);
     const results = { ...originNow(), command: commandNow("bench:joining"), window, runs };
     console.log(json ? JSON.stringify(results, null, 1) : joiningTable(results));
-    if (save) keepFigures("joining", results);
+    if (save) writeFigures("joining", results);
     const growth = present(runs[1], "the old table").voteMs / present(runs[0], "the young table").voteMs - 1;
     console.error(`The time changes by ${(100 * growth).toFixed(0)} %. The limit is +${100 * GROWTH_MAX} %.`);
     return growth <= GROWTH_MAX ? 0 : 1;

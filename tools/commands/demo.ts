@@ -6,7 +6,7 @@
 import { type BrowserContext, chromium } from "playwright";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { commandNow, machineNow, sourceNow } from "@/tools/bench/origin";
+import { commandNow, comparableRuns, machineNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
 import { countProcessorTime } from "@/tools/bench/processorTime";
 import { readFigures } from "@/tools/bench/stored";
@@ -85,7 +85,7 @@ async function run(
 
 /** Stores the results, replacing those of an earlier run with the same command line. */
 function keep({ tps, lost, duplicated, finalityMs, joinMs }: Figures, version: string): void {
-  const [kept, command] = [readFigures("demo"), commandNow("demo")];
+  const [kept, command] = [comparableRuns(readFigures("demo")), commandNow("demo")];
   const whole = (ms: number | null): number | null => (ms === null ? null : Math.round(ms));
   const run = {
     command,
@@ -96,7 +96,7 @@ function keep({ tps, lost, duplicated, finalityMs, joinMs }: Figures, version: s
     finalityMs: { p50: whole(finalityMs.p50), p99: whole(finalityMs.p99) },
     joinMs: { p50: whole(joinMs.p50), max: Math.round(joinMs.max) },
   };
-  const at = kept.runs.findIndex((known) => known.command === command);
-  const runs = at < 0 ? [...kept.runs, run] : kept.runs.with(at, run);
+  const at = kept.findIndex((known) => known.command === command);
+  const runs = at < 0 ? [...kept, run] : kept.with(at, run);
   keepFigures("demo", { ...machineNow(), browser: `Chromium ${version.split(".")[0]}`, runs });
 }

@@ -12,7 +12,7 @@ export interface JoiningRun {
   readonly receivedMb: number;
 }
 
-export interface JoiningResults extends Origin {
+interface JoiningResults extends Origin {
   readonly command: string;
   readonly window: number;
   readonly runs: readonly JoiningRun[];
