@@ -55,7 +55,7 @@ export interface Network {
 const CALM = { roundMs: 3_000, idleMs: 2_000 };
 
 const NAMES = "ada ben cai dee eve fay gus hal ida joe kim leo mia ned oda pia".split(" ");
-/** Joining, sealing and linking on a machine that does other things as well. */
+/** Joining, founding and linking on a machine that does other things as well. */
 export const JOIN_MS = 60_000;
 /** The pauses between a tab's attempts to come back double up to 15 s. */
 export const BACK_ONLINE_MS = 60_000;

@@ -1,4 +1,4 @@
-/** The table before it is sealed, for those who are not sure of a seat. */
+/** The table before it starts, for those who are not sure of a seat. */
 import { expect } from "@playwright/test";
 import { type Actor, expectBlocks, expectRole, expectSameTip, JOIN_MS, test } from "./actors";
 

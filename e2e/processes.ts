@@ -26,7 +26,7 @@ export interface HeadlessActor {
   end(signal: "SIGTERM" | "SIGINT" | "SIGKILL"): Promise<number | null>;
 }
 
-/** Starting takes a second on a busy machine, joining and sealing a few more. */
+/** Starting takes a second on a busy machine, joining and founding a few more. */
 export const READY_MS = 60_000;
 
 export function startHeadless(origin: string, room: string, folder: string, name: string): HeadlessActor {

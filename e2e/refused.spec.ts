@@ -5,7 +5,7 @@
 import { expect } from "@playwright/test";
 import { recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
-import { createPerson, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Actor, expectBlocks, expectFinal, expectGuest, expectRole, expectTrouble, test } from "./actors";
@@ -21,7 +21,7 @@ test("signaling bodies that are not what they should be get a 4xx with a code an
   const now = { issuedAtMs: Date.now() };
   const presence = await eve.presence(room, now);
   const join = `/api/rooms/${room}/join`;
-  const { record } = await sealTable(room, { params: PRESETS.fast, genesisTimeMs: Date.now() }, [eve, other]);
+  const { record } = await foundTable(room, { params: PRESETS.fast, genesisTimeMs: Date.now() }, [eve, other]);
   const unsigned = { ...record, acknowledgements: record.acknowledgements.toReversed() };
   const refused: readonly (readonly [path: string, body: unknown, status: number, code: string])[] = [
     ["/api/rooms", { seats: 65 }, 400, "malformed"],

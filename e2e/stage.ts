@@ -99,7 +99,7 @@ const glance = async (page: Page): Promise<Glance | null> => {
   return JSON.parse(await seen.catch(() => "null")) as Glance | null;
 };
 
-/** What a practice seat may be told is known to its page a moment after the table is sealed. */
+/** What a practice seat may be told is known to its page a moment after the table has started. */
 async function ready(actors: readonly Actor[], scenario: Scenario): Promise<Sight> {
   let sight = await look(actors);
   await expect(async () => {

@@ -1,4 +1,4 @@
-/** The main job on real tabs: join, seal, order what is typed, prove it, for as many tabs as a room has seats. */
+/** The main job on real tabs: join, start, order what is typed, prove it, for as many tabs as a room has seats. */
 import { expect } from "@playwright/test";
 import { type Actor, expectBlocks, expectFinal, expectRole, expectSameOrder, expectSameTip, test } from "./actors";
 import { openOneTable } from "./oneTable";
@@ -6,7 +6,7 @@ import { runInPage } from "./pageProgram";
 
 const CHECKER = "e2e/checker.page.ts";
 
-test("four tabs join, seal, finalise typed transactions in one order, and prove it", async ({ network }) => {
+test("four tabs join, start, finalise typed transactions in one order, and prove it", async ({ network }) => {
   const actors = await network.open(4);
   const [ada, ben, cai, dee] = actors as [Actor, Actor, Actor, Actor];
   const sent = await Promise.all([ada.submit("one"), ben.submit("two"), cai.submit("three"), dee.submit("four")]);

@@ -48,7 +48,7 @@ test("from the landing page to a running table: links, one click each, and pract
   await expect(page).toHaveURL(/#[0-9a-f]{64}$/);
   await expect(seats(page)).toHaveCount(4);
   await expect(page.getByRole("button", { name: /^Seat \d, .*, practice/ })).toHaveCount(1);
-  // It is sealed: there are no free seats to offer.
+  // It has started: there are no free seats to offer.
   await expect(start.getByRole("link", { name: "Tea" })).toBeVisible();
   await expect(start.getByRole("link", { name: "Open another validator at Tea" })).toBeHidden();
 });

@@ -25,7 +25,7 @@ const RETRY_MIN_MS = 500;
 const RETRY_MAX_MS = 15_000;
 /** Rooms in one keep-alive. A server takes no more sessions of one browser either. */
 const ROOMS_MAX = 64;
-/** Rooms whose sealed record is kept for tabs that are opened later. */
+/** Rooms whose signed genesis is kept for tabs that are opened later. */
 const RECORDS_MAX = 16;
 
 const stream = hex(crypto.getRandomValues(new Uint8Array(16)));
@@ -33,7 +33,7 @@ const stream = hex(crypto.getRandomValues(new Uint8Array(16)));
 const LOCK = `roundtable/stream/${stream}`;
 /** By session. @type {Map<string, Tab>} */
 const tabs = new Map();
-/** Sealed records by room, in hexadecimal. @type {Map<string, string>} */
+/** Signed geneses by room, in hexadecimal. @type {Map<string, string>} */
 const records = new Map();
 
 /** @type {EventSource | null} */

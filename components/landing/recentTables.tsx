@@ -17,7 +17,7 @@ export function RecentTables() {
   useEffect(() => {
     const read = () => setTables(recentTables(localMemory()));
     read();
-    // Other tabs change the list, for instance when a table is sealed.
+    // Other tabs change the list, for instance when a table has started.
     window.addEventListener("storage", read);
     return () => window.removeEventListener("storage", read);
   }, []);

@@ -30,7 +30,7 @@ export function Admission({ lobby }: { readonly lobby: Lobby }) {
 function Applicants({ lobby, starter }: { readonly lobby: Lobby; readonly starter: string }) {
   const { session } = useTab();
   const isOnline = useTabState(({ online }) => online === true);
-  const maySeat = isOnline && !lobby.isSealing && lobby.takenCount < lobby.seats.length;
+  const maySeat = isOnline && !lobby.isFounding && lobby.takenCount < lobby.seats.length;
 
   async function admit({ seatKey, name }: Lobby["applicants"][number]): Promise<void> {
     const admitted = await session.admit?.(starter, seatKey);

@@ -1,5 +1,5 @@
 "use client";
-/** The lobby: the table before it is sealed, who has which seat, and the ways to invite others and to start. */
+/** The lobby: the table before it starts, who has which seat, and the ways to invite others and to start. */
 import { Armchair, Gem } from "lucide-react";
 import { type RefObject, useEffect, useState } from "react";
 import { RingFrame } from "@/components/live/ringFrame";
@@ -73,7 +73,7 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
             <Admission lobby={lobby} />
             <LobbyActions lobby={lobby} isWatching={isWatching} />
             <Invitation />
-            {lobby.takenCount === 1 && !lobby.isSealing && !lobby.isByInvitation && <Alone />}
+            {lobby.takenCount === 1 && !lobby.isFounding && !lobby.isByInvitation && <Alone />}
           </>
         )}
       </aside>
@@ -82,8 +82,8 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
 }
 
 /** Whether an observer may still take a free seat. */
-const maySit = ({ self }: Pick<TabState, "self">, { seats, takenCount, isSealing }: LobbyState): boolean =>
-  (self?.why === "asked" || self?.why === "no-seat") && !isSealing && takenCount < seats.length;
+const maySit = ({ self }: Pick<TabState, "self">, { seats, takenCount, isFounding }: LobbyState): boolean =>
+  (self?.why === "asked" || self?.why === "no-seat") && !isFounding && takenCount < seats.length;
 
 function Watching({
   maySit: isOffered,
@@ -107,7 +107,7 @@ function Watching({
   );
 }
 
-function LobbyRing({ lobby: { seats, takenCount, isSealing, watching } }: { readonly lobby: LobbyState }) {
+function LobbyRing({ lobby: { seats, takenCount, isFounding, watching } }: { readonly lobby: LobbyState }) {
   const n = seats.length;
   return (
     <RingFrame className="aspect-square max-h-96 w-full shrink-0 lg:aspect-auto lg:max-h-none lg:min-h-72 lg:flex-1">
@@ -119,7 +119,7 @@ function LobbyRing({ lobby: { seats, takenCount, isSealing, watching } }: { read
           fill="none"
           stroke="var(--line)"
           strokeWidth="18"
-          strokeDasharray={isSealing ? undefined : "4 10"}
+          strokeDasharray={isFounding ? undefined : "4 10"}
         />
       </svg>
       <ol aria-label="Seats">
@@ -133,7 +133,7 @@ function LobbyRing({ lobby: { seats, takenCount, isSealing, watching } }: { read
             {takenCount}
             <span className="text-faint">/{n}</span>
           </span>
-          <span className="mt-1 text-muted text-sm">{isSealing ? "starting" : "seats taken"}</span>
+          <span className="mt-1 text-muted text-sm">{isFounding ? "starting" : "seats taken"}</span>
           {watching > 0 && <span className="text-faint text-xs">{`${watching} watching`}</span>}
         </div>
       )}

@@ -28,7 +28,7 @@ export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
   const losesSealing = useTabState(({ room }) => isTooFewToSeal(room?.params, lobby.takenCount));
   const more = Math.min(free, PRACTICE_MAX - practising);
   // At a table by invitation, the creator decides which validators have a seat.
-  if (free <= 0 || lobby.isSealing || (lobby.isByInvitation && starter === null)) return null;
+  if (free <= 0 || lobby.isFounding || (lobby.isByInvitation && starter === null)) return null;
 
   async function fill(): Promise<void> {
     setFilling(true);

@@ -1,5 +1,5 @@
 "use client";
-/** The name of this validator, which can be changed until the table is sealed. */
+/** The name of this validator, which can be changed until the table has started. */
 import { Pencil } from "lucide-react";
 import { type FormEvent, type KeyboardEvent, useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";

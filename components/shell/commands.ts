@@ -120,7 +120,7 @@ export function useCommands(): readonly Command[] {
 /** Leaves out what makes no sense here. */
 function offeredBy({ isSandbox, replay }: Tab, all: readonly Command[], hasTable: boolean): readonly Command[] {
   // In the lobby there is nothing to show yet.
-  const here = hasTable ? all : all.filter(({ id }) => !SEALED_ONLY.has(id));
+  const here = hasTable ? all : all.filter(({ id }) => !STARTED_ONLY.has(id));
   // Nobody else can join a sandbox, and there is no network to leave.
   if (isSandbox) return here.filter(({ id }) => !TABLE_ONLY.has(id));
   // A recording has no validator.
@@ -128,7 +128,7 @@ function offeredBy({ isSandbox, replay }: Tab, all: readonly Command[], hasTable
 }
 
 const LIVE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "submit", "rouse", "present"]);
-const SEALED_ONLY: ReadonlySet<string> = new Set(["moment", "present"]);
+const STARTED_ONLY: ReadonlySet<string> = new Set(["moment", "present"]);
 const TABLE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "leave"]);
 
 interface Standing {

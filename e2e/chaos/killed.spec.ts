@@ -37,7 +37,7 @@ test("the browser is killed in the middle of a round, and three of four tabs are
   expect([...network.mishaps, ...again.mishaps]).toEqual([]);
 });
 
-test("a tab that sleeps while the table is sealed loses its seat, and sits down again when it wakes", async ({
+test("a tab that sleeps while the table is starting loses its seat, and sits down again when it wakes", async ({
   network,
   startBrowser,
   baseURL,

@@ -16,7 +16,7 @@ import {
 import { ROOT } from "@/lib/cli/tools";
 import { recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
-import { createPerson, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { type Served, serveBundle } from "@/tools/browser/served";
 
@@ -116,7 +116,7 @@ test("everybody has gone and the server has forgotten the table: who comes back 
   expect(network.mishaps).toEqual([]);
 });
 
-test("another table sealed under the same code is listed, and the link still leads to its own", async ({
+test("another table started under the same code is listed, and the link still leads to its own", async ({
   server,
   context,
   browser,
@@ -147,7 +147,7 @@ test("another table sealed under the same code is listed, and the link still lea
 /** A stranger who claims the room with a table of its own, properly signed, its only validator. */
 async function intrude(origin: string, room: string): Promise<string> {
   const eve = await createPerson("Eve");
-  const { record, networkId } = await sealTable(room, { params: PRESETS.fast, genesisTimeMs: Date.now() }, [eve]);
+  const { record, networkId } = await foundTable(room, { params: PRESETS.fast, genesisTimeMs: Date.now() }, [eve]);
   const presence = await eve.presence(room, { networkId, issuedAtMs: Date.now() });
   const answer = await fetch(`${origin}/api/rooms/${room}/join`, {
     method: "POST",

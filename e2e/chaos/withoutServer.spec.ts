@@ -26,7 +26,7 @@ const APART_MS = 65_000;
 /** Shorter than any timeout of a dial. */
 const LINKED_MS = 4_000;
 
-/** Seals a table of these validators, and stops its server. The link names the network. */
+/** Starts a table of these validators, and stops its server. The link names the network. */
 async function found(processes: Processes, names: readonly string[]) {
   const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
   try {

@@ -9,7 +9,7 @@ import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
-import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import { toJson } from "@/lib/protocol/lightClient/json";
@@ -216,13 +216,13 @@ export const stepsJson = (steps: readonly SeatStep[]) =>
 const UPGRADE_NOTICE = "genesis version 3: upgrade your SDK";
 
 /** What a table is, and how far it has come. */
-export async function table({ config, sealed, first, tip, ...archive }: TableArchive) {
+export async function table({ config, signedGenesis, first, tip, ...archive }: TableArchive) {
   const [last] = tip.height === 0 ? [] : await archive.heads(tip.height, 1);
-  const signedGenesis = toHex(sealedRecordCodec.encode(sealed));
+  const encoded = toHex(signedGenesisCodec.encode(signedGenesis));
   return ok({
     ...tableViewOf(config),
-    signedGenesis,
-    sealed: config.params.dedupWindow === undefined ? signedGenesis : UPGRADE_NOTICE,
+    signedGenesis: encoded,
+    sealed: config.params.dedupWindow === undefined ? encoded : UPGRADE_NOTICE,
     first,
     tip: { height: tip.height, id: last?.blockId ?? genesisBlockId(config.networkId) },
     final: tip.logSize,

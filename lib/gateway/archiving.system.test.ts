@@ -23,7 +23,7 @@ test("P24: the table halts if the observer finalizes another block than the arch
     wasHalted: false,
     warn: (code) => void warnings.push(code),
   });
-  await startArchiving(restarted, gateway.network.sealed);
+  await startArchiving(restarted, gateway.network.signedGenesis);
   restarted.certifier?.close();
   const archive = present(restarted.archive, "an archive");
   const { height } = archive.tip;
@@ -46,15 +46,15 @@ async function serveAgain({ archive, folder, network, table }: TestGateway) {
       isShared: false,
       evmCapacity: createCapacity({}, true),
       attendance: createAttendance(() => 0),
-      async openSession(_options, { onSealed }) {
-        startSession = () => onSealed(network.sealed);
+      async openSession(_options, { onGenesis }) {
+        startSession = () => onGenesis(network.signedGenesis);
         return ok({ ...table.observer, start: startSession, hasSeat: () => true });
       },
       tell: () => undefined,
     },
     { name: table.room, roomCode: table.room, link: null },
   );
-  await served.adopt(network.sealed);
+  await served.adopt(network.signedGenesis);
   await served.observe();
   return { served, startSession };
 }
@@ -94,5 +94,5 @@ test("closing a table writes its backlog", async () => {
   // Unlike a receipt, the results of a batch do not write the backlog.
   await gateway.tell("/transactions/batch?wait=final", { transactions: [{ text: "second" }] });
   await gateway.table.close();
-  expect((await gateway.archive.open(gateway.network.sealed)).tip.logSize).toBe(2);
+  expect((await gateway.archive.open(gateway.network.signedGenesis)).tip.logSize).toBe(2);
 });

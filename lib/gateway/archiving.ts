@@ -5,7 +5,7 @@
 import { createListeners, type Listeners } from "@/lib/base/listeners";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
@@ -67,15 +67,15 @@ export const createArchiving = (deps: ArchivingDeps): Archiving => ({
 });
 
 /** Resolves after the first try. If that fails, further tries follow until one succeeds. */
-export async function startArchiving(archiving: Archiving, sealed: SignedGenesis): Promise<void> {
+export async function startArchiving(archiving: Archiving, signedGenesis: SignedGenesis): Promise<void> {
   const { archive, warn, wasHalted } = archiving.deps;
   try {
-    archiving.archive = await archive.open(sealed);
+    archiving.archive = await archive.open(signedGenesis);
   } catch (fault) {
     const detail = fault instanceof Error ? fault.message : String(fault);
     if (detail !== archiving.fault) warn("archive", detail);
     archiving.fault = detail;
-    setTimeout(() => void (archiving.isClosed || startArchiving(archiving, sealed)), REOPEN_MS).unref();
+    setTimeout(() => void (archiving.isClosed || startArchiving(archiving, signedGenesis)), REOPEN_MS).unref();
     return;
   }
   archiving.fault = null;

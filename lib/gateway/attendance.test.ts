@@ -5,11 +5,11 @@ import { ALONE_MAX_MS, createAttendance, STALLED_MS, STAY_MIN_MS } from "./atten
 function setUp() {
   const said: string[] = [];
   const clock = { nowMs: 0 };
-  const table = (name: string, isSealed: boolean, hasSeat: boolean) => {
+  const table = (name: string, hasStarted: boolean, hasSeat: boolean) => {
     const made = {
       isSeatHere: hasSeat,
       hasSeat: (): boolean => made.isSeatHere,
-      isSealed: () => isSealed,
+      hasStarted: () => hasStarted,
       enter: () => void said.push(`+${name}`),
       leave: () => void said.push(`-${name}`),
     };

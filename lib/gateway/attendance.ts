@@ -15,7 +15,7 @@ export const STAY_MIN_MS = 10_000;
 export interface Attendee {
   /** Whether a validator is present, at a table that is not halted. */
   hasSeat(): boolean;
-  isSealed(): boolean;
+  hasStarted(): boolean;
   enter(): void;
   leave(): void;
 }
@@ -47,11 +47,11 @@ const NEED = { deserted: 0, waiting: 1, running: 2 } as const;
 export function createAttendance(nowMs: () => number, observersMax = OBSERVERS_MAX): Attendance {
   const stays = new Map<Attendee, Stay>();
 
-  /** A sealed table without an observer counts as running, since only an observer can tell that it is not. */
+  /** A started table without an observer counts as running, since only an observer can tell that it is not. */
   function needOf(table: Attendee): number {
     if (!table.hasSeat()) return NEED.deserted;
     const isStalled = nowMs() - (stays.get(table)?.blockMs ?? nowMs()) >= STALLED_MS;
-    return table.isSealed() && !isStalled ? NEED.running : NEED.waiting;
+    return table.hasStarted() && !isStalled ? NEED.running : NEED.waiting;
   }
 
   /** The table with the least need, and among those the one requested longest ago. */

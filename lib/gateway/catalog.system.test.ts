@@ -7,7 +7,7 @@ import { OPEN_ATTEMPT_FIRST } from "@/lib/network/server/rooms/listing";
 import { streamId } from "@/lib/network/server/testing/serverFixtures";
 import { bytesOf } from "@/lib/network/signaling/fields";
 import { newRoom } from "@/lib/network/signaling/state";
-import { createPerson, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { POSTGRES_FOLDER, startPostgres } from "@/lib/network/testing/postgres";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { loadWebRtc } from "@/lib/validator/headless/webrtc";
@@ -44,10 +44,10 @@ async function submit(gateway: SiteGateway, table: string, text: string): Promis
 const orders = async (gateway: SiteGateway, table: string, text: string) =>
   answers(gateway, await submit(gateway, table, text), { type: "final" });
 
-/** A stranger seals a network of their own under a room's code, and joins with it. Resolves to its id. */
+/** A stranger starts a network of their own under a room's code, and joins with it. Resolves to its id. */
 async function squat(code: string, attempt: number): Promise<string> {
   const stranger = await createPerson("Mallory");
-  const { record, networkId } = await sealTable(code, { params: PRESETS.live, genesisTimeMs: Date.now() }, [stranger]);
+  const { record, networkId } = await foundTable(code, { params: PRESETS.live, genesisTimeMs: Date.now() }, [stranger]);
   const { signature } = await stranger.acknowledge({ attempt, genesis: record.genesis });
   const signed = { ...record, attempt, acknowledgements: [bytesOf(signature)] };
   const presence = await stranger.presence(code, { networkId, issuedAtMs: Date.now() });

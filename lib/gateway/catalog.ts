@@ -11,7 +11,7 @@ import type { ListedTable } from "@/lib/network/signaling/listedTable";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { OBSERVERS_MAX } from "./attendance";
 import type { Directory } from "./directory";
@@ -47,7 +47,7 @@ export interface CatalogDeps extends ServedTableDeps {
 const LOBBIES_MAX = 256;
 const LOOKED_AT_ONCE = 16;
 /** A client may know the id of a network a moment before any gateway has archived its record. */
-const SEALING_GRACE = { tries: 8, pauseMs: 250 };
+const FOUNDING_GRACE = { tries: 8, pauseMs: 250 };
 /** Refusals of a room that the server does not have. */
 const GONE: readonly string[] = ["unknown-room", "room-closed"];
 const UNLISTED = refuse(
@@ -140,18 +140,18 @@ async function catchUp({ table, observe }: ServedTable): Promise<void> {
 
 /** Resolves to false if the directory gave no answer. @throws where the archive can't be read */
 async function findNetwork(state: State, networkId: NetworkId): Promise<boolean> {
-  const mayBeSealing = state.isShared || allOf(state).some(({ table }) => table.networkId === null);
-  for (let tries = mayBeSealing ? SEALING_GRACE.tries : 0; named(state, networkId) === undefined; tries--) {
-    const [sealed] = await state.archive.records({ networkId });
-    if (sealed !== undefined) {
-      const listed = await update(state, sealed.genesis.roomCode);
+  const mayBeFounding = state.isShared || allOf(state).some(({ table }) => table.networkId === null);
+  for (let tries = mayBeFounding ? FOUNDING_GRACE.tries : 0; named(state, networkId) === undefined; tries--) {
+    const [signedGenesis] = await state.archive.records({ networkId });
+    if (signedGenesis !== undefined) {
+      const listed = await update(state, signedGenesis.genesis.roomCode);
       // A standalone gateway on the same database may have archived a table that is closed here.
       const isClosed = listed?.some((table) => table.networkId === networkId && table.access === "closed");
-      if (isClosed === false) await admit(state, sealed, false);
+      if (isClosed === false) await admit(state, signedGenesis, false);
       return listed !== null;
     }
     if (tries === 0) break;
-    await setTimeout(SEALING_GRACE.pauseMs);
+    await setTimeout(FOUNDING_GRACE.pauseMs);
   }
   return true;
 }
@@ -173,7 +173,7 @@ async function update(state: State, room: string): Promise<readonly ListedTable[
     each.hear(own?.hasSeat ?? false);
     if (networkId !== null || own !== undefined) continue;
     if (each.wasLobby) forgetLobby(state, each);
-    // Only the observer can tell whether its store has a sealed table, which it then brings back to the server.
+    // Only the observer can tell whether its store has a started table, which it then brings back to the server.
     else void each.observe();
   }
   return isAdmitted ? listed : null;
@@ -187,9 +187,9 @@ async function admitListed(state: State, room: string, listed: readonly ListedTa
   const isOpen = ({ access, networkId }: ListedTable): boolean =>
     access === "open" || (access === "unknown" && archived.some(({ genesis }) => networkIdOf(genesis) === networkId));
   for (const [at, { record, hasSeat }] of listed.filter(isOpen).entries()) {
-    const sealed = recordIn(record);
-    if (sealed === null) admitLobby(state, room);
-    else if (at === 0 || hasSeat) await admit(state, sealed, at === 0);
+    const signedGenesis = recordIn(record);
+    if (signedGenesis === null) admitLobby(state, room);
+    else if (at === 0 || hasSeat) await admit(state, signedGenesis, at === 0);
   }
 }
 
@@ -201,16 +201,16 @@ function admitLobby(state: State, room: string): void {
 }
 
 /** @param ownsCode whether the room's code names this network. A network that is served already keeps the code. */
-async function admit(state: State, sealed: SignedGenesis, ownsCode: boolean): Promise<void> {
-  const [roomCode, networkId] = [sealed.genesis.roomCode, networkIdOf(sealed.genesis)];
+async function admit(state: State, signedGenesis: SignedGenesis, ownsCode: boolean): Promise<void> {
+  const [roomCode, networkId] = [signedGenesis.genesis.roomCode, networkIdOf(signedGenesis.genesis)];
   const known = named(state, networkId);
   if (known !== undefined) return known.table.opened();
   const holder = state.served.get(roomCode);
   if (!ownsCode || holder?.table.networkId)
-    return create(state, { name: networkId, roomCode, link: null }).adopt(sealed);
+    return create(state, { name: networkId, roomCode, link: null }).adopt(signedGenesis);
   // An observer with a store from an earlier run tells its network itself.
   if (holder === undefined || holder.wasLobby || !holder.table.observer.isInRoom())
-    return (holder ?? create(state, { name: roomCode, roomCode, link: null })).adopt(sealed);
+    return (holder ?? create(state, { name: roomCode, roomCode, link: null })).adopt(signedGenesis);
 }
 
 function create(state: State, about: TableName): ServedTable {
@@ -225,25 +225,26 @@ function create(state: State, about: TableName): ServedTable {
   return created;
 }
 
-/** A sealed table is never forgotten: its folder may hold accepted transactions. */
+/** A started table is never forgotten: its folder may hold accepted transactions. */
 function forgetLobby({ served }: State, lobby: ServedTable | undefined): void {
   if (lobby?.table.networkId === null && served.delete(lobby.table.room)) void lobby.remove();
 }
 
 /** Serves a table from an earlier run, or one that the operator has named. Undefined for a network without a record. */
 async function reopen(state: State, name: string, link: LinkIdentity | null): Promise<ServedTable | undefined> {
-  const sealed = await recall(state, name, link?.networkId ?? null);
-  if (sealed === undefined && isNetworkId(name)) return undefined;
-  const table = state.served.get(name) ?? create(state, { name, roomCode: sealed?.genesis.roomCode ?? name, link });
+  const signedGenesis = await recall(state, name, link?.networkId ?? null);
+  if (signedGenesis === undefined && isNetworkId(name)) return undefined;
+  const table =
+    state.served.get(name) ?? create(state, { name, roomCode: signedGenesis?.genesis.roomCode ?? name, link });
   // Opening a long archive takes time, and only the requests for that table should wait for it.
-  if (sealed !== undefined) void table.adopt(sealed);
+  if (signedGenesis !== undefined) void table.adopt(signedGenesis);
   return table;
 }
 
 /** The record in the table's folder; for a folder of version 1.0, the one in the archive. */
 async function recall(state: State, name: string, networkId: NetworkId | null): Promise<SignedGenesis | undefined> {
   const isWanted = ({ genesis }: SignedGenesis) => networkId === null || networkIdOf(genesis) === networkId;
-  const noted = tableFolder(state.folder, name, () => undefined).sealed();
+  const noted = tableFolder(state.folder, name, () => undefined).signedGenesis();
   if (noted !== null && isWanted(noted) && (await createSignalChecks(crypto.subtle).record(noted)).ok) return noted;
   // Without the archive, the table's observer finds the record in its store.
   const archived = await state.archive

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { err } from "@/lib/base/result";
-import { createPerson, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { openArchive } from "./archive/archive";
 import { createAttendance } from "./attendance";
@@ -19,8 +19,8 @@ test("a table whose archive opens slowly holds up no request for another table",
   const folder = mkdtempSync(join(tmpdir(), "roundtable-catalog-"));
   const founder = await createPerson("Ada");
   for (const code of [SLOW, QUICK]) {
-    const { record } = await sealTable(code, { params: PRESETS.live, genesisTimeMs: Date.now() }, [founder]);
-    tableFolder(folder, code, expect.unreachable).keepSealed(record);
+    const { record } = await foundTable(code, { params: PRESETS.live, genesisTimeMs: Date.now() }, [founder]);
+    tableFolder(folder, code, expect.unreachable).keepGenesis(record);
   }
   const archive = await openArchive(folder, undefined);
   let release = (): void => {};
@@ -33,9 +33,9 @@ test("a table whose archive opens slowly holds up no request for another table",
     folder,
     archive: {
       ...archive,
-      async open(sealed) {
-        if (sealed.genesis.roomCode === SLOW) await released;
-        return archive.open(sealed);
+      async open(signedGenesis) {
+        if (signedGenesis.genesis.roomCode === SLOW) await released;
+        return archive.open(signedGenesis);
       },
     },
     attendance: createAttendance(() => 0),

@@ -28,7 +28,7 @@ test.for(["SQLite", "Postgres"])(
     const archives = await openArchive(folder, postgres && urlAt(postgres.port, await newDatabase(postgres)));
     onTestFinished(() => archives.close());
     const chain = await growingChain();
-    const archive = await archives.open(chain.sealed);
+    const archive = await archives.open(chain.signedGenesis);
     // 15 blocks without a certificate can be proven, 16 and more cannot.
     const certified = [1, 17, 34, 70];
     for (let height = 1; height <= 70; height++) {

@@ -42,7 +42,7 @@ test("a folder with an observer, or with blocks, stays", async () => {
   expect(await staysAfterUse(observed, true)).toBe(true);
   mkdirSync(archived);
   const archive = await openArchive(archived, undefined);
-  await archive.open((await growingChain()).sealed);
+  await archive.open((await growingChain()).signedGenesis);
   await archive.close();
   expect(await staysAfterUse(archived, true)).toBe(true);
 });

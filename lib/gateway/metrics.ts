@@ -228,7 +228,7 @@ function createWatch(registry: Registry): Metrics["watch"] {
   });
   return ({ room: table, observer, grown, submissions }) => {
     const acceptedMs = new Map<string, number>();
-    observer.onSealed(() => evidence.inc({ table }, 0));
+    observer.onGenesis(() => evidence.inc({ table }, 0));
     submissions.add((outcomes) => {
       const nowMs = performance.now();
       const counts = new Map<string, number>();

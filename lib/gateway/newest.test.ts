@@ -27,7 +27,7 @@ function track(hasSeat: boolean | null = true) {
   const observer = {
     view: () => view,
     isRunning: () => true,
-    onSealed(run: () => void) {
+    onGenesis(run: () => void) {
       startSession = run;
     },
     on(type: string, handler: (event: object) => void) {

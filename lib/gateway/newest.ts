@@ -52,7 +52,7 @@ export function trackNewest({ observer, hasSeat, isShared }: NewestDeps): Newest
     return true;
   }
 
-  observer.onSealed(() => {
+  observer.onGenesis(() => {
     stopListening();
     reports.clear();
     levelHeight = Number.POSITIVE_INFINITY;

@@ -5,7 +5,7 @@
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { RoundtableApi } from "@/lib/validator/session/api";
@@ -23,8 +23,8 @@ export interface Observer extends Pick<RoundtableApi, "status" | "view" | "on"> 
   isDurable(): boolean;
   /** Why its last session failed, until a new one works; else null. */
   fault(): string | null;
-  /** Called whenever a session has started to follow the sealed table. */
-  onSealed(run: (sealed: SignedGenesis) => void): void;
+  /** Called whenever a session has started to follow the started table. */
+  onGenesis(run: (signedGenesis: SignedGenesis) => void): void;
   close(): Promise<void>;
 }
 
@@ -60,7 +60,7 @@ interface State extends ObserverDeps {
   /** Sessions open and close one at a time, because they use one folder. */
   readonly inTurn: SerialQueue;
   readonly subscriptions: Set<Subscription>;
-  readonly sealedHandlers: ((sealed: SignedGenesis) => void)[];
+  readonly genesisHandlers: ((signedGenesis: SignedGenesis) => void)[];
   session: ObserverSession | null;
   isInRoom: boolean;
   isRunning: boolean;
@@ -75,7 +75,7 @@ export function keepObserver(deps: ObserverDeps): KeptObserver {
     ...deps,
     inTurn: createSerialQueue(),
     subscriptions: new Set(),
-    sealedHandlers: [],
+    genesisHandlers: [],
     session: null,
     isInRoom: false,
     isRunning: false,
@@ -94,7 +94,7 @@ export function keepObserver(deps: ObserverDeps): KeptObserver {
     isDurable: () => state.session?.isDurable() ?? true,
     fault: () => state.fault,
     hasSeat: () => state.session?.hasSeat() ?? null,
-    onSealed: (run) => void state.sealedHandlers.push(run),
+    onGenesis: (run) => void state.genesisHandlers.push(run),
     enter() {
       state.isInRoom = true;
       return state.inTurn(() => openSession(state));
@@ -124,7 +124,7 @@ async function openSession(state: State): Promise<Result<void, string>> {
   if (!state.isInRoom || state.session !== null) return ok(undefined);
   state.openedMs = performance.now();
   const opened = await state
-    .open({ onEvent: (event) => onEvent(state, event), onSealed: (sealed) => onSealed(state, sealed) })
+    .open({ onEvent: (event) => onEvent(state, event), onGenesis: (signedGenesis) => onGenesis(state, signedGenesis) })
     .catch((thrown: unknown) => err(String(thrown)));
   if (!opened.ok) {
     onFailure(state, "not-served", opened.error);
@@ -145,10 +145,10 @@ function onEvent(state: State, event: HeadlessEvent): void {
   state.tell(event);
 }
 
-function onSealed(state: State, sealed: SignedGenesis): void {
+function onGenesis(state: State, signedGenesis: SignedGenesis): void {
   state.isRunning = true;
   recover(state);
-  for (const run of state.sealedHandlers) run(sealed);
+  for (const run of state.genesisHandlers) run(signedGenesis);
 }
 
 function recover(state: State): void {

@@ -1,7 +1,7 @@
 /** One session of a table's observer: a headless session without a seat, as much of it as a gateway uses. */
 import { ok, type Result } from "@/lib/base/result";
 import { hasSeatOf } from "@/lib/network/signaling/listedTable";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
 import type { RoundtableApi } from "@/lib/validator/session/api";
@@ -20,7 +20,7 @@ export interface ObserverSession extends Pick<RoundtableApi, "status" | "view" |
 export interface SessionHandlers {
   readonly onEvent: (event: HeadlessEvent) => void;
   /** Its validator has started. */
-  readonly onSealed: (sealed: SignedGenesis) => void;
+  readonly onGenesis: (signedGenesis: SignedGenesis) => void;
 }
 
 export type SessionOptions = Pick<
@@ -31,7 +31,7 @@ export type SessionOptions = Pick<
 /** Resolves to a sentence where the session can't be opened. */
 export async function openObserverSession(
   options: SessionOptions,
-  { onEvent, onSealed }: SessionHandlers,
+  { onEvent, onGenesis }: SessionHandlers,
 ): Promise<Result<ObserverSession, string>> {
   const warn = (code: string, detail: string): void => onEvent({ event: "warning", code, detail });
   const opened = await openHeadless({
@@ -49,7 +49,7 @@ export async function openObserverSession(
   const tell = (event: HeadlessEvent): void => (isOpen ? onEvent(event) : undefined);
   report(session, tell);
   session.store.subscribe(({ record }, before) => {
-    if (isOpen && record !== null && before.record === null) onSealed(record);
+    if (isOpen && record !== null && before.record === null) onGenesis(record);
   });
   return ok({
     status: api.status,

@@ -5,7 +5,7 @@
 import { toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { type Json, toJson } from "@/lib/protocol/lightClient/json";
 import { receiptFormatOf } from "@/lib/protocol/lightClient/receipt";
 import { planInclusion } from "@/lib/protocol/merkle/proof";
@@ -27,13 +27,13 @@ export async function receiptOf(archive: TableArchive, id: TxId): Promise<Result
   const path = await prove(archive, planInclusion(place.index, header.logSize));
   if (tx === undefined || !path.ok) throw new Error(`the archive is damaged at height ${place.height}`);
   return ok({
-    format: receiptFormatOf(archive.sealed),
+    format: receiptFormatOf(archive.signedGenesis),
     networkId: archive.config.networkId,
     txId: id,
     height: place.height,
     index: place.index,
     position,
-    sealed: toHex(sealedRecordCodec.encode(archive.sealed)),
+    sealed: toHex(signedGenesisCodec.encode(archive.signedGenesis)),
     steps: stepsJson(archive.sets.steps.filter((step) => step.header.height <= certificate.height)),
     tx: toJson(tx),
     path: path.value.map(toHex),

@@ -2,7 +2,7 @@
 import { ok, type Result } from "@/lib/base/result";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Archive } from "./archive/archive";
 import type { Attendance, Attendee } from "./attendance";
@@ -15,7 +15,7 @@ import { tableFolder } from "./tableFolder";
 export interface ServedTable {
   readonly table: GatewayTable;
   readonly roomCode: string;
-  /** The server has listed it as a lobby. While it is unsealed, its folder holds no transaction. */
+  /** The server has listed it as a lobby. Until it starts, its folder holds no transaction. */
   wasLobby: boolean;
   /** Takes the server's word on whether a validator is present, and requests an observer if one is. */
   hear(hasSeat: boolean): void;
@@ -23,10 +23,10 @@ export interface ServedTable {
   isDeserted(): boolean;
   /** Requests an observer. Resolves when its session is open or none is free, else to the reason why it failed. */
   observe(): Promise<Result<void, string>>;
-  /** Resolves when an observer that has just entered a sealed table can be asked, or has failed. */
+  /** Resolves when an observer that has just entered a started table can be asked, or has failed. */
   started(): Promise<void>;
-  /** @param sealed a verified record */
-  adopt(sealed: SignedGenesis): Promise<void>;
+  /** @param signedGenesis a verified record */
+  adopt(signedGenesis: SignedGenesis): Promise<void>;
   close(): Promise<void>;
   /** Closes it and deletes its folder. */
   remove(): Promise<void>;
@@ -90,9 +90,9 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   table.halts.add(folder.keepHalted);
   const turn: Turn = createTurn(table, observer);
   observer.on("final", () => attendance.progressed(turn));
-  observer.onSealed((sealed) => {
+  observer.onGenesis((signedGenesis) => {
     attendance.progressed(turn);
-    folder.keepSealed(sealed);
+    folder.keepGenesis(signedGenesis);
     turn.endStart();
   });
 
@@ -115,11 +115,11 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
     isDeserted: () => (observer.hasSeat() ?? turn.isSeatKnown) === false,
     observe: async () => (attendance.request(turn) ? turn.entered : ok(undefined)),
     started: async () => (table.networkId === null || observer.fault() !== null ? undefined : turn.started),
-    adopt(sealed) {
-      // The observer of a lobby learns of the sealing a moment later.
+    adopt(signedGenesis) {
+      // The observer of a lobby learns of the founding a moment later.
       if (observer.isInRoom() && !observer.isRunning()) turn.expectStart();
-      folder.keepSealed(sealed);
-      return table.follow(sealed);
+      folder.keepGenesis(signedGenesis);
+      return table.follow(signedGenesis);
     },
     close,
     remove: () => close().then(folder.remove),
@@ -156,7 +156,7 @@ function createTurn(table: GatewayTable, observer: KeptObserver): Turn {
       turn.isSeatKnown = observer.hasSeat() ?? turn.isSeatKnown;
       return turn.isSeatKnown === true && !table.faults().halted;
     },
-    isSealed: () => table.networkId !== null,
+    hasStarted: () => table.networkId !== null,
     enter() {
       turn.expectStart();
       turn.entered = observer.enter();

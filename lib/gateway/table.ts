@@ -9,7 +9,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { ENVELOPE_TAG, hasTag } from "@/lib/protocol/chain/envelopeTags";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { trackAccepted } from "./accepted";
 import type { ArchivableBlock, TableArchive } from "./archive/archive";
 import {
@@ -33,9 +33,9 @@ import type { GivenTransaction } from "./submissions";
 export interface GatewayTable {
   /** Its room code; its network id if another network is served under that code. */
   readonly room: string;
-  /** Null until the table is sealed. */
+  /** Null until the table has started. */
   readonly networkId: NetworkId | null;
-  /** Null until the table is sealed and its part of the archive is open. */
+  /** Null until the table has started and its part of the archive is open. */
   readonly archive: TableArchive | null;
   readonly observer: Observer;
   /** Does nothing unless the genesis has the parameter `evm`. */
@@ -69,7 +69,7 @@ export interface GatewayTable {
   /** What is wrong with this table at present. */
   faults(): Readonly<Record<TableFault, boolean>>;
   /** Opens the archive of a verified record, if none is open. Resolves after the first try; later ones follow. */
-  follow(sealed: SignedGenesis): Promise<void>;
+  follow(signedGenesis: SignedGenesis): Promise<void>;
   /** Resolves when that first try, if one is under way, has ended. */
   opened(): Promise<void>;
   /** Resolves when `archive.tip` has reached a height, or after a few seconds. */
@@ -127,10 +127,10 @@ export function createTable(deps: TableDeps): GatewayTable {
     get archive() {
       return archiving.archive;
     },
-    follow(sealed) {
-      networkId ??= networkIdOf(sealed.genesis);
-      isUnbounded = sealed.genesis.params.dedupWindow !== undefined;
-      opening ??= startArchiving(archiving, sealed);
+    follow(signedGenesis) {
+      networkId ??= networkIdOf(signedGenesis.genesis);
+      isUnbounded = signedGenesis.genesis.params.dedupWindow !== undefined;
+      opening ??= startArchiving(archiving, signedGenesis);
       return opening;
     },
     opened: async () => opening,
@@ -176,10 +176,10 @@ export function createTable(deps: TableDeps): GatewayTable {
   });
   observer.on("halted", ({ height }) => halt(archiving, `two final blocks at height ${height}`));
   archiving.halts.add(() => accepted?.close());
-  observer.onSealed(
-    (sealed) =>
+  observer.onGenesis(
+    (signedGenesis) =>
       void table
-        .follow(sealed)
+        .follow(signedGenesis)
         .then(() => onSession(archiving))
         .then(evm.start),
   );

@@ -1,5 +1,5 @@
 /**
- * The folder of one table in a gateway's folder. Beside the observer's store it has two notes: the sealed record, so
+ * The folder of one table in a gateway's folder. Beside the observer's store it has two notes: the signed genesis, so
  * that the gateway knows the table without server or archive, and the reason why the table is halted.
  */
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -8,16 +8,16 @@ import { fileFault } from "@/lib/base/fileFault";
 import { parse, recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
 import { ROOM_CODE } from "@/lib/protocol/chain/names";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { isNetworkId } from "./tables";
 
 export interface TableFolder {
   readonly path: string;
   /** Null if the note is missing or damaged. Its signatures are not checked here. */
-  sealed(): SignedGenesis | null;
+  signedGenesis(): SignedGenesis | null;
   halted(): string | null;
-  keepSealed(sealed: SignedGenesis): void;
+  keepGenesis(signedGenesis: SignedGenesis): void;
   keepHalted(detail: string): void;
   remove(): void;
 }
@@ -56,15 +56,15 @@ export function tableFolder(root: string, name: string, complain: (detail: strin
 
   return {
     path,
-    sealed: () => recordIn(read("sealed")),
+    signedGenesis: () => recordIn(read("sealed")),
     halted: () => read("halted"),
-    keepSealed: (sealed) => write("sealed", toJson(recordField, sealed)),
+    keepGenesis: (signedGenesis) => write("sealed", toJson(recordField, signedGenesis)),
     keepHalted: (detail) => write("halted", detail),
     remove: () => change(() => rmSync(path, { recursive: true, force: true })),
   };
 }
 
-/** Decodes a sealed record in hexadecimal; null for anything else. */
+/** Decodes a signed genesis in hexadecimal; null for anything else. */
 export function recordIn(text: string | null): SignedGenesis | null {
   const record = parse(recordField, text);
   return record.ok ? record.value : null;

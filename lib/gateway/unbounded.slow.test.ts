@@ -135,7 +135,7 @@ test("an anchor is checked, survives a restart with the earlier changes of the s
   const folder = mkdtempSync(join(tmpdir(), "roundtable-anchor-"));
   const archive = await openArchive(folder, process.env.ROUNDTABLE_POSTGRES);
   onTestFinished(() => archive.close().then(() => rmSync(folder, { recursive: true })));
-  const [one, other] = [await archive.open(chain.sealed), await archive.open(chain.sealed)];
+  const [one, other] = [await archive.open(chain.signedGenesis), await archive.open(chain.signedGenesis)];
   const start = startOf(chain, 11);
   const changed = start.tiles.map((tile) => ({ ...tile, bytes: tile.bytes.map((byte) => byte ^ 1) }));
   for (const wrong of [{ tiles: changed }, { tiles: [] }, { block: { ...last, body: [] }, steps: [] }])
@@ -144,7 +144,7 @@ test("an anchor is checked, survives a restart with the earlier changes of the s
   await one.startAt(start);
   await one.append(last);
   await other.check();
-  for (const table of [one, other, await archive.open(chain.sealed)]) {
+  for (const table of [one, other, await archive.open(chain.signedGenesis)]) {
     await table.startAt(startOf(chain, 12));
     expect(table).toMatchObject({ first: 11, tip: { height: 12, logSize: 2 ** 40 + 3 }, isRefilling: false });
     expect(table.sets.steps).toEqual(chain.steps);

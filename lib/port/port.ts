@@ -18,8 +18,8 @@ import type {
   StoredBlock,
 } from "@/lib/protocol/chain/proof";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
 import type { ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
@@ -58,7 +58,7 @@ export type ToNode =
   /** Signs a presence with the seat's key. Nothing else is signed for the page. */
   | { readonly type: "signPresence"; readonly id: number; readonly bytes: Bytes }
   | { readonly type: "draft"; readonly genesis: Genesis; readonly attempt: number }
-  | { readonly type: "sealed"; readonly record: SignedGenesis }
+  | { readonly type: "genesis"; readonly record: SignedGenesis }
   | { readonly type: "pause" | "resume" }
   /** Leaves idle mode for a while, because somebody wants to see rounds (P14). */
   | { readonly type: "rouse" }
@@ -109,8 +109,8 @@ export type FromNode =
       readonly purpose: "seat" | "practice" | "observer";
       /** Why it is an observer; null for a validator. */
       readonly why: ObserverReason | null;
-      /** The sealed table in the seat's store, if there is one. */
-      readonly sealed: SignedGenesis | null;
+      /** The started table in the seat's store, if there is one. */
+      readonly signedGenesis: SignedGenesis | null;
       /** False if nothing is stored beyond the life of this tab. */
       readonly durable: boolean;
       /** True if the browser cannot store non-extractable keys: its storage then holds the seat's key in the clear. */
@@ -129,7 +129,7 @@ export type FromNode =
       readonly signature: Bytes;
     }
   /** Why a draft or a record is not accepted (P25). */
-  | { readonly type: "refused"; readonly what: "draft" | "sealed"; readonly code: string; readonly detail: string }
+  | { readonly type: "refused"; readonly what: "draft" | "genesis"; readonly code: string; readonly detail: string }
   /** The table that this validator belongs to. The page announces the record and puts the network id into its link. */
   | {
       readonly type: "started";

@@ -6,7 +6,7 @@ import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { NamespaceProof, ProvenEntry } from "@/lib/protocol/chain/namespaceProof";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { certificateForm, headerForm, height, pathForm, transactionForm } from "@/lib/protocol/lightClient/chainForms";
 import {
@@ -22,7 +22,7 @@ import {
   text,
   word,
 } from "@/lib/protocol/lightClient/forms";
-import { sealedForm, stepsForm } from "@/lib/protocol/lightClient/receipt";
+import { signedGenesisForm, stepsForm } from "@/lib/protocol/lightClient/receipt";
 import { notProven } from "./refusals";
 
 /** @throws RoundtableError `not-proven` if the answer has another form */
@@ -40,15 +40,15 @@ const TXS_MAX = 40_000;
 export const LIST_MAX = 256;
 
 const givenTable = fields<{ readonly signedGenesis: SignedGenesis | null; readonly first: number | null }>({
-  signedGenesis: orNull(sealedForm),
+  signedGenesis: orNull(signedGenesisForm),
   first: orNull(height),
 });
 /** Gateways of release 1.0.0 send only `sealed`. */
-const olderTable = fields<{ readonly sealed: SignedGenesis }>({ sealed: sealedForm });
+const olderTable = fields<{ readonly sealed: SignedGenesis }>({ sealed: signedGenesisForm });
 
-export const tableForm: Form<{ readonly sealed: SignedGenesis; readonly first: number }> = (...given) => {
+export const tableForm: Form<{ readonly signedGenesis: SignedGenesis; readonly first: number }> = (...given) => {
   const { signedGenesis, first } = givenTable(...given);
-  return { sealed: signedGenesis ?? olderTable(...given).sealed, first: first ?? 1 };
+  return { signedGenesis: signedGenesis ?? olderTable(...given).sealed, first: first ?? 1 };
 };
 
 /** Headers that each follow the one before, and the certificate of the last. */

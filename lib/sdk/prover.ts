@@ -1,5 +1,5 @@
 /**
- * Says which headers a quorum has signed. The validators may change: the prover starts from those who sealed the table and
+ * Says which headers a quorum has signed. The validators may change: the prover starts from the founders of the table and
  * asks the server for each change, which the set before it has signed. A quorum of former validators can sign too;
  * lineage.ts refuses what only they have signed.
  */

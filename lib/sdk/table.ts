@@ -1,4 +1,4 @@
-/** Opens a table: its sealed record is verified before anything else is believed. */
+/** Opens a table: its signed genesis is verified before anything else is believed. */
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
@@ -33,8 +33,8 @@ export interface OpenDeps {
  */
 export async function openTable({ transport, verifier, store, wanted }: OpenDeps): Promise<OpenTable> {
   const known = checkpointOf(await store?.load());
-  const { sealed, first } = read(tableForm, await transport.get(""));
-  const opened = await openRecord(sealed, verifier);
+  const { signedGenesis, first } = read(tableForm, await transport.get(""));
+  const opened = await openRecord(signedGenesis, verifier);
   if (!opened.ok) throw notProven(opened.error);
   const table = opened.value;
   for (const want of [wanted.networkId, known?.networkId])

@@ -204,7 +204,7 @@ export const block: Shape<BlockSummary> = record<BlockSummary>({
 
 /** What this validator is doing. */
 export type Mode =
-  /** In the lobby: the table is not sealed. */
+  /** In the lobby: the table has not started. */
   | { readonly type: "waiting" }
   /** Restarted; hears the others' positions before it votes (P17). */
   | { readonly type: "listening"; readonly heard: number; readonly needed: number }

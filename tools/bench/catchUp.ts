@@ -6,7 +6,7 @@ import { assert } from "@/lib/base/assert";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
 import { emptyTables } from "@/lib/validator/storage/tables";
 import { catchUp, OBSERVER } from "@/tools/bench/chain/followers";
-import { createChainWriter, sealWorld } from "@/tools/bench/chain/signedChain";
+import { createChainWriter, foundWorld } from "@/tools/bench/chain/signedChain";
 import { type Bench, secondsOf } from "./measure";
 
 const BLOCKS = 10_000;
@@ -18,7 +18,7 @@ export const CATCH_UP_BENCHES: readonly Bench[] = [
     target: 5,
     aim: 1,
     async prepare() {
-      const world = await sealWorld();
+      const world = await foundWorld();
       const full = emptyTables(OBSERVER);
       const chain = createChainWriter(world, { txBytes: 100, certifiedEvery: 1, atOnce: 1 });
       await chain.growTo(createMemoryStore(full), BLOCKS);

@@ -12,14 +12,14 @@ async function load(isNative: boolean) {
   expect([nodeCrypto !== undefined, nodeZlib?.crc32 !== undefined]).toEqual([isNative, isNative]);
   return {
     ...(await import("@/lib/protocol/crypto/hash")),
-    ...(await import("@/lib/protocol/crypto/sealedChannel")),
+    ...(await import("@/lib/protocol/crypto/encryptedChannel")),
     ...(await import("@/lib/validator/storage/checksum")),
   };
 }
 
 const random = (length: number) => new Uint8Array(randomBytes(length));
 
-test("hashes, checksums and sealed messages are the same with and without Node's modules", async () => {
+test("hashes, checksums and encrypted messages are the same with and without Node's modules", async () => {
   const [native, plain] = [await load(true), await load(false)];
   const [first, second] = [native.createChannelHalf(random(32)), plain.createChannelHalf(random(32))];
   const ada = present(first.join(second.publicKey, true), "a channel");
@@ -28,8 +28,8 @@ test("hashes, checksums and sealed messages are the same with and without Node's
     const bytes = length === 0 ? new Uint8Array(new ArrayBuffer(0)) : random(length + 3).subarray(3);
     expect(native.sha256(bytes)).toEqual(plain.sha256(bytes));
     expect(native.guard("slots/1", bytes)).toEqual(plain.guard("slots/1", bytes));
-    expect(ben.open(length, ada.seal(length, bytes))).toEqual(bytes);
-    expect(ada.open(length, ben.seal(length, bytes))).toEqual(bytes);
+    expect(ben.open(length, ada.encrypt(length, bytes))).toEqual(bytes);
+    expect(ada.open(length, ben.encrypt(length, bytes))).toEqual(bytes);
     for (const end of [ada, ben]) expect(end.open(length, bytes)).toBeNull();
   }
 });

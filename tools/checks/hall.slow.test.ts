@@ -23,7 +23,7 @@ import { createSignalingClient } from "@/lib/network/signaling/signaling";
 import type { FromStream } from "@/lib/network/signaling/signalingPort";
 import { PULSE_MS } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import { createChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
+import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 
 const EPOCH_MS = 1_700_000_000_000;
 const SEED = 7;

@@ -9,7 +9,7 @@ import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { createSqliteSeat, openSqliteSeat } from "@/lib/validator/headless/seats/sqliteSeat";
 import { OBSERVER } from "@/tools/bench/chain/followers";
-import { createChainWriter, sealWorld } from "@/tools/bench/chain/signedChain";
+import { createChainWriter, foundWorld } from "@/tools/bench/chain/signedChain";
 import { measureBrowser, portOf } from "@/tools/bench/long/browser";
 import { type BrowserRun, browserTable } from "@/tools/bench/long/browserResults";
 import { measureStore } from "@/tools/bench/long/measure";
@@ -100,7 +100,7 @@ async function benchHeadless({ blocks, json, save }: Options<typeof OPTIONS>): P
 
 async function measureAll(lengths: readonly number[], folder: string): Promise<readonly LongRun[]> {
   const [full, behind] = [join(folder, "full.db"), join(folder, "behind.db")];
-  const world = await sealWorld();
+  const world = await foundWorld();
   const chain = createChainWriter(world, { txBytes: 32, certifiedEvery: 16, atOnce: 256 });
   const grow = async (open: () => ReturnType<typeof openSqliteSeat>, height: number): Promise<void> => {
     const store = await open();

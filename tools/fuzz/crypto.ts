@@ -7,7 +7,7 @@ import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { LogRoot, PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { InclusionBundle } from "@/lib/protocol/chain/proof";
-import { acknowledgementBytes } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes } from "@/lib/protocol/chain/signedGenesis";
 import { type Draw, sampleBytes, sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { type FinalityVote, signedBytes } from "@/lib/protocol/chain/votes";

@@ -3,7 +3,7 @@
 import { type Server, START_MS, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import { type RoomCode, recordField } from "@/lib/network/signaling/fields";
 import { type Created, type SignalMessage, signalMessageSchema, toJson } from "@/lib/network/signaling/messages";
-import { createPerson, type Person, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 
 export interface OpenRoom {
@@ -51,10 +51,10 @@ export const REQUESTS: readonly Prepare[] = [
     endpoint: "join",
     body: { stream: streamId(2), presence: await cai.presence(code) },
   }),
-  // A join request to a server that has lost the room, and restores it from the sealed record (P25).
+  // A join request to a server that has lost the room, and restores it from the signed genesis (P25).
   async ({ server, code, people }) => {
     const table = { params: PRESETS.live, genesisTimeMs: START_MS };
-    const { record, networkId } = await sealTable(code, table, people);
+    const { record, networkId } = await foundTable(code, table, people);
     const presence = await people[2].presence(code, { networkId });
     await server.hub.rooms.remove(code);
     return { endpoint: "join", body: { stream: streamId(2), presence, record: toJson(recordField, record) } };

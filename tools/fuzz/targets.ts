@@ -4,7 +4,7 @@ import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { certificateCodec } from "@/lib/protocol/chain/certificate";
 import type { Codec } from "@/lib/protocol/chain/codec";
 import { genesisCodec } from "@/lib/protocol/chain/genesis";
-import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import {
   type Draw,
   sampleBundle,
@@ -14,7 +14,7 @@ import {
   sampleFinalized,
   sampleHash,
   sampleHeader,
-  sampleSealed,
+  sampleSignedGenesis,
   sampleStatus,
   sampleTx,
   sampleTxIds,
@@ -53,7 +53,7 @@ function sampleMessage(draw: Draw): WireMessage {
     () => ({ type: "vote", vote: sampleVote(draw, SEATS) }),
     () => ({ type: "certificate", certificate: sampleCertificate(draw, SEATS) }),
     () => ({ type: "status", status: sampleStatus(draw, SEATS) }),
-    () => ({ type: "hello", sealed: draw(1) === 0 ? null : sampleSealed(draw, SEATS) }),
+    () => ({ type: "hello", sealed: draw(1) === 0 ? null : sampleSignedGenesis(draw, SEATS) }),
     () => ({ type: "announce", ids: sampleTxIds(draw, 6) }),
     () => ({ type: "transactions", txs: Array.from({ length: draw(4) }, () => sampleTx(draw)) }),
     () => ({ type: "block", header: sampleHeader(draw), txIds: sampleTxIds(draw, 6) }),
@@ -180,8 +180,8 @@ export const DECODERS: readonly Target[] = [
   decoding("message", wire, sampleMessage),
   decoding("transaction", transactionCodec, (draw) => sampleTx(draw)),
   decoding("certificate", certificateCodec(SEATS), (draw) => sampleCertificate(draw, SEATS)),
-  decoding("genesis", genesisCodec, (draw) => sampleSealed(draw, SEATS).genesis),
-  decoding("sealed record", sealedRecordCodec, (draw) => sampleSealed(draw, SEATS)),
+  decoding("genesis", genesisCodec, (draw) => sampleSignedGenesis(draw, SEATS).genesis),
+  decoding("signed genesis", signedGenesisCodec, (draw) => sampleSignedGenesis(draw, SEATS)),
 ];
 
 export const PROOFS: readonly Target[] = [

@@ -9,7 +9,7 @@ import {
   sampleFinalized,
   sampleHash,
   sampleHeader,
-  sampleSealed,
+  sampleSignedGenesis,
   sampleTable,
   sampleTx,
 } from "@/lib/protocol/chain/testing/samples";
@@ -45,7 +45,7 @@ function message(draw: Draw): WireMessage {
   const step = () => ({ ...certified(), seats: sampleTable(1 + draw(SEATS)).validators });
   const edge = () => Array.from({ length: draw(2) }, () => sampleBytes(draw, 32 * (1 + draw(2))));
   const kinds: readonly (() => WireMessage)[] = [
-    () => ({ type: "hello", sealed: { ...sampleSealed(draw, SEATS), genesis: genesis(draw) } }),
+    () => ({ type: "hello", sealed: { ...sampleSignedGenesis(draw, SEATS), genesis: genesis(draw) } }),
     () => ({
       type: "transactions",
       txs: [sampleTx(draw), sampleTx(draw)],

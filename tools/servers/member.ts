@@ -17,7 +17,7 @@ export interface Member extends Pick<Person, "session" | "seatKey"> {
   readonly received: ReadonlyMap<SessionId, ReadonlySet<number>>;
   /** True once a server has acknowledged that the member left. */
   readonly hasLeft: boolean;
-  /** The network ID of the member's table. Null until the table is sealed. */
+  /** The network ID of the member's table. Null until the table has started. */
   readonly networkId: string | null;
   /** Resolves when a server has admitted the member. */
   join(): Promise<void>;

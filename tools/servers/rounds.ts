@@ -10,7 +10,7 @@ import { createMember, type Member } from "./member";
 
 interface Table extends Created {
   readonly members: readonly Member[];
-  readonly isSealed: boolean;
+  readonly hasStarted: boolean;
 }
 
 export interface Tally {
@@ -41,7 +41,7 @@ const SETTLE_MS = 90_000;
 export async function playRounds(fleet: Fleet, options: RoundsOptions, tally: Tally): Promise<readonly string[]> {
   let tables: readonly Table[] = [];
   for (let round = 0; round < options.rounds; round++) {
-    // Every second table is sealed before the kill. The other tables stay in the lobby.
+    // Every second table starts before the kill. The other tables stay in the lobby.
     tables = [...tables, await openTable(fleet, round % 2 === 1)];
     const talk = speak(tables);
     await pause(200);
@@ -78,9 +78,9 @@ function count(tally: Tally, { accepted }: Member): void {
   for (const seqs of accepted.values()) tally.envelopes += seqs.size;
 }
 
-async function openTable({ fetch }: Fleet, isSealed: boolean): Promise<Table> {
+async function openTable({ fetch }: Fleet, hasStarted: boolean): Promise<Table> {
   const created = await untilDone(async () => {
-    const body = JSON.stringify({ seats: isSealed ? PEOPLE : 16, preset: "fast" });
+    const body = JSON.stringify({ seats: hasStarted ? PEOPLE : 16, preset: "fast" });
     const answer = await fetch("http://table.invalid/api/rooms", { method: "POST", body });
     return answer.status === 201 ? parse(createdSchema, await answer.json()) : undefined;
   });
@@ -88,8 +88,8 @@ async function openTable({ fetch }: Fleet, isSealed: boolean): Promise<Table> {
   const names = Array.from({ length: PEOPLE }, (_, at) => `Person ${at + 1}`);
   const members = await Promise.all(names.map((name) => createMember(created.value.code, name, fetch)));
   await Promise.all(members.map((member) => member.join()));
-  if (isSealed) await untilDone(async () => members.every(({ networkId }) => networkId !== null) || undefined);
-  return { ...created.value, members, isSealed };
+  if (hasStarted) await untilDone(async () => members.every(({ networkId }) => networkId !== null) || undefined);
+  return { ...created.value, members, hasStarted };
 }
 
 /** The members of each table take turns sending envelopes to each other, until `end` is called. */
@@ -149,7 +149,7 @@ async function settle(fleet: Fleet, tables: readonly Table[]): Promise<readonly 
   return missing;
 }
 
-async function missingOf({ servers }: Fleet, { code, members, isSealed }: Table): Promise<readonly string[]> {
+async function missingOf({ servers }: Fleet, { code, members, hasStarted }: Table): Promise<readonly string[]> {
   const missing: string[] = [];
   for (const { accepted, session } of members)
     for (const [to, seqs] of accepted) {
@@ -165,7 +165,7 @@ async function missingOf({ servers }: Fleet, { code, members, isSealed }: Table)
         if (!room.members.some((member) => member.session === session)) missing.push(`${code}: a member, at ${origin}`);
         if (!room.seats.includes(seatKey)) missing.push(`${code}: a seat, at ${origin}`);
       }
-    if (isSealed && room?.phase !== "sealed") missing.push(`${code}: its sealed state, at ${origin}`);
+    if (hasStarted && room?.phase !== "sealed") missing.push(`${code}: its signed genesis, at ${origin}`);
   }
   return missing;
 }

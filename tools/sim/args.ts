@@ -29,7 +29,7 @@ export interface SimPlan {
   readonly replay: string | null;
 }
 
-/** From this many seeds on, a campaign also includes forks, sealings and crashes at effects by default. */
+/** From this many seeds on, a campaign also includes forks, foundings and crashes at effects by default. */
 const CAMPAIGN_SEEDS = 100;
 /** The default, which CI uses: a few runs of every kind. */
 const BARE = { seeds: 120, changes: 120, windows: 20, envelopes: 20, forgeries: 20, twins: 480, everyEffect: 12 };

@@ -14,7 +14,7 @@ function planOf(...args: string[]): SimPlan {
   return plan.value;
 }
 
-test("a campaign of seeds brings forks, sealings and crashes along; a few seeds come alone", () => {
+test("a campaign of seeds brings forks, foundings and crashes along; a few seeds come alone", () => {
   const campaign = { from: 7, seeds: 300, twins: 0, forks: 40, sealings: 30, everyEffect: 1, effect: null };
   expect(planOf("--seeds", "300", "--from", "7")).toMatchObject(campaign);
   expect(planOf("--seeds", "3")).toMatchObject({ seeds: 3, forks: 0, sealings: 0, everyEffect: 0 });
@@ -95,7 +95,7 @@ test.each([
   failure("twins"),
   failure("fork"),
   failure("fork", 10),
-  failure("sealing"),
+  failure("founding"),
   failure("effect"),
 ])("one command repeats a $kind of $seats seats, and nothing else", (it) => {
   const [program, ...args] = commandOf(it).split(" -- ").join(" ").split(" ").slice(1);

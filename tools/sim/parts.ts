@@ -14,7 +14,7 @@ const PART = {
   twins: 100,
   fork: 4,
   effect: 20,
-  sealing: 40,
+  founding: 40,
 } as const;
 
 export function partsOf({
@@ -41,7 +41,7 @@ export function partsOf({
     ...cut("forgery", from, forgeries, seats),
     ...cut("twins", from, twins, null),
     ...cut("fork", from, forks, seats),
-    ...cut("sealing", from, sealings, null),
+    ...cut("founding", from, sealings, null),
     ...effectParts(everyEffect),
     ...(effect === null ? [] : cut("effect", effect, 1, null)),
   ];

@@ -78,7 +78,7 @@ export function commandOf({ kind, seed, seats }: Failure): string {
       return `npm run sim -- --seeds 0 --twins 1 --from ${seed}`;
     case "fork":
       return `npm run sim -- --seeds 0 --forks 1 --from ${seed}${nodes}`;
-    case "sealing":
+    case "founding":
       return `npm run sim -- --seeds 0 --sealings 1 --from ${seed}`;
     case "effect":
       return `npm run sim -- --seeds 0 --effect ${seed}`;

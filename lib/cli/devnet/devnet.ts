@@ -72,7 +72,7 @@ async function run(devnet: Devnet): Promise<number> {
   const { wanted, listening, folder, stunPort, stopped } = devnet;
   const { origin, hostname } = listening;
   if (folder.kept?.evm && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
-  // No room files are needed: the validators restore their room from its sealed record (P25).
+  // No room files are needed: the validators restore their room from its signed genesis (P25).
   const hub = theHub(null, { lobbies: null, moments: join(folder.path, "moments") });
   const table = folder.kept === null ? await createTable(hub, wanted, origin) : ok(folder.kept);
   if (!table.ok) return giveUp(table.error);

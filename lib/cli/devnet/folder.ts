@@ -1,6 +1,6 @@
 /**
  * The folder of a devnet: a lock, `devnet.json`, and subfolders for the validators, the gateway and shared moments.
- * `devnet.json` is written once the table is sealed. A folder without that file gets a new table.
+ * `devnet.json` is written once the table has started. A folder without that file gets a new table.
  */
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

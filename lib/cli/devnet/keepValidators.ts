@@ -26,7 +26,7 @@ export function keepValidators(plan: Plan, output: NodeJS.WriteStream): Validato
   const requests = createTimedCalls<Outcome | null>(ANSWER_MS, null);
   const restarts = createRestarts();
   let child: ChildProcess | null = null;
-  let sealed: NetworkId | null = null;
+  let started: NetworkId | null = null;
   let hasEnded = false;
   let settle = (_networkId: NetworkId | null): void => undefined;
   const final = new Promise<NetworkId | null>((resolve) => {
@@ -37,13 +37,13 @@ export function keepValidators(plan: Plan, output: NodeJS.WriteStream): Validato
     if (hasEnded) return;
     restarts.started();
     child = spawn(process.execPath, commandArgs("devnet"), {
-      env: { ...process.env, [PLAN_VARIABLE]: JSON.stringify({ ...plan, networkId: sealed ?? plan.networkId }) },
+      env: { ...process.env, [PLAN_VARIABLE]: JSON.stringify({ ...plan, networkId: started ?? plan.networkId }) },
       stdio: ["ignore", output, "inherit", "ipc"],
     });
     child.on("message", (message: FromValidators) => {
       if (message.type === "outcome") return requests.settle(message.id, message.outcome);
-      sealed = message.networkId;
-      settle(sealed);
+      started = message.networkId;
+      settle(started);
     });
     child.once("error", () => undefined);
     child.once("close", (code, signal) => onEnded(signal ?? `code ${code}`));
@@ -52,7 +52,7 @@ export function keepValidators(plan: Plan, output: NodeJS.WriteStream): Validato
   function onEnded(how: string): void {
     child = null;
     requests.settleAll(null);
-    if (hasEnded || sealed === null) return settle(null);
+    if (hasEnded || started === null) return settle(null);
     const pauseMs = restarts.ended();
     console.error(`The validators have ended (${how}). Restarting them in ${pauseMs / 1_000} s.`);
     setTimeout(start, pauseMs).unref();

@@ -8,7 +8,7 @@ export const PLAN_VARIABLE = "ROUNDTABLE_DEVNET_PLAN";
 export interface Plan {
   readonly origin: string;
   readonly code: string;
-  /** Null until the table is sealed. */
+  /** Null until the table has started. */
   readonly networkId: NetworkId | null;
   readonly seats: number;
   readonly folder: string;

@@ -36,10 +36,10 @@ const PRUNABLE = unboundedParams(PRESETS.live);
 const ETHEREUM = { ...PRUNABLE, evm: defaultEvm() };
 
 test("--keep gets a warning on a table that needs every block", () => {
-  const sealed = { event: "sealed", networkId: hashOf<NetworkId>("a table") } as const;
+  const started = { event: "sealed", networkId: hashOf<NetworkId>("a table") } as const;
   for (const params of [PRESETS.live, ETHEREUM])
-    expect(keepWarning(sealed, KEEP, params)).toMatchObject({ event: "warning", code: "keep-ignored" });
-  expect([keepWarning(sealed, KEEP, PRUNABLE), keepWarning(sealed, undefined, PRESETS.live)]).toEqual([null, null]);
+    expect(keepWarning(started, KEEP, params)).toMatchObject({ event: "warning", code: "keep-ignored" });
+  expect([keepWarning(started, KEEP, PRUNABLE), keepWarning(started, undefined, PRESETS.live)]).toEqual([null, null]);
 });
 
 test("a validator that should keep everything warns when it lacks the first blocks", () => {

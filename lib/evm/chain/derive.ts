@@ -17,7 +17,7 @@ import {
   withdrawalsOf,
   withGrant,
 } from "./faucet";
-import { baseFeeAfter, EMPTY_ROOT, GENESIS_BASE_FEE, sealHeader, sizeInBlock } from "./header";
+import { baseFeeAfter, completeHeader, EMPTY_ROOT, GENESIS_BASE_FEE, sizeInBlock } from "./header";
 import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, type Queued, transactionHashKey } from "./records";
 import { addState, pruneStates, stateIn } from "./states";
 import type { Derived, EvmBlock, EvmBody, EvmGenesis, EvmHeader, EvmTransaction, TableBlock } from "./types";
@@ -65,7 +65,7 @@ export function deriveGenesis(engine: Engine, genesis: EvmGenesis, batch: Batch)
     accounts.map(({ address, balance }) => ({ address, balance: BigInt(balance) })),
   );
   const body = { transactions: [], withdrawals: [] };
-  const head = sealHeader(
+  const head = completeHeader(
     {
       chainId: chainIdOf(genesis.networkId),
       number: 0,
@@ -159,7 +159,7 @@ function executeNext(derivation: Derivation, draft: Draft, source: TableBlock, e
   if (transactions.length === 0 && body.withdrawals.length === 0) return execution;
 
   const { stateRoot, transactionsRoot, receiptsRoot, withdrawalsRoot, logsBloom, gasUsed } = execution;
-  draft.head = sealHeader(
+  draft.head = completeHeader(
     {
       ...context,
       stateRoot,

@@ -19,10 +19,10 @@ export const FIXED_HEADER = {
   requestsHash: "0xe3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
 } as const;
 
-type UnsealedHeader = Omit<EvmHeader, "hash" | "size">;
+type UnhashedHeader = Omit<EvmHeader, "hash" | "size">;
 
 /** Completes a header with its hash and the size of its block. */
-export function sealHeader(header: UnsealedHeader, { transactions, withdrawals }: EvmBody): EvmHeader {
+export function completeHeader(header: UnhashedHeader, { transactions, withdrawals }: EvmBody): EvmHeader {
   const encoded = encodeHeader(header, FIXED_HEADER);
   const transactionBytes = transactions.reduce((sum, { raw }) => sum + sizeInBlock(raw), 0);
   const paid = encodeRlp(
@@ -37,7 +37,7 @@ const bytesIn = (hex: Hex): number => (hex.length - 2) / 2;
 
 /** The RLP encoding, whose Keccak-256 hash is the block's hash. */
 export function encodeHeader(
-  header: Omit<UnsealedHeader, "chainId" | "tableHeight">,
+  header: Omit<UnhashedHeader, "chainId" | "tableHeight">,
   fixed: Readonly<Record<keyof typeof FIXED_HEADER, Hex>>,
 ): Hex {
   return encodeRlp([

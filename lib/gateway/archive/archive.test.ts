@@ -33,7 +33,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 let archive: Archive;
 /** With all blocks of the chain so far. */
 const filled = async (): Promise<TableArchive> => {
-  const table = await archive.open(chain.sealed);
+  const table = await archive.open(chain.signedGenesis);
   for (const block of blocks.slice(table.tip.height)) await table.append(block);
   return table;
 };
@@ -43,14 +43,14 @@ beforeEach(async () => {
 afterEach(() => archive.close());
 
 test("blocks come back as they were, a part at a time, over a restart", async () => {
-  const before = await archive.open(chain.sealed);
+  const before = await archive.open(chain.signedGenesis);
   for (const block of blocks.slice(0, 3)) await before.append(block);
   await archive.close();
   archive = await openArchive(folder, POSTGRES);
   const { roomCode } = chain.table.genesis;
   expect(await archive.records({ networkId: "00".repeat(32) as NetworkId })).toEqual([]);
-  expect(await archive.records({ room: roomCode })).toEqual([chain.sealed]);
-  const table = await archive.open(chain.sealed);
+  expect(await archive.records({ room: roomCode })).toEqual([chain.signedGenesis]);
+  const table = await archive.open(chain.signedGenesis);
   expect(table.tip).toEqual({ height: 3, logSize: 303 });
   for (const block of blocks.slice(3)) await table.append(block);
   const want = blocks.map(({ header, blockId, certificate, txIds, body }) => ({
@@ -81,7 +81,7 @@ test("every transaction is found, and its path leads to the root of the last blo
 
 test("a second gateway on the same file writes the same blocks, and no others", async () => {
   const second = await openArchive(folder, POSTGRES);
-  const [here, there] = [await filled(), await second.open(chain.sealed)];
+  const [here, there] = [await filled(), await second.open(chain.signedGenesis)];
   const next = await chain.add([txOf("next")]);
   await here.append(next);
   await there.append(next);

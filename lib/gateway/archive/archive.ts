@@ -8,7 +8,7 @@ import { fromHex } from "@/lib/base/bytes";
 import type { DatabaseStatus } from "@/lib/network/postgres/health";
 import { TIMING } from "@/lib/network/postgres/postgres";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import { type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { bytesOf, type Database, openShared, openSqlite, type StorageOptions } from "./database";
 import { createPendingList, type PendingList } from "./pending";
 import { Gap, openTable, type TableArchive } from "./tableArchive";
@@ -18,10 +18,10 @@ export { type ArchivableBlock, Contradiction, Gap, type TableArchive };
 
 /** While the database fails, every call except `close` rejects with a DatabaseFault. */
 export interface Archive {
-  /** The sealed records of a room code or a network id, the newest first. No table is opened. */
+  /** The signed geneses of a room code or a network id, the newest first. No table is opened. */
   records(of: { readonly room: string } | { readonly networkId: NetworkId }): Promise<readonly SignedGenesis[]>;
   /** The table of this record, made if it is new. The caller has checked the signatures. */
-  open(sealed: SignedGenesis): Promise<TableArchive>;
+  open(signedGenesis: SignedGenesis): Promise<TableArchive>;
   /** Whether it has no table at all. */
   isEmpty(): Promise<boolean>;
   /** Null for a SQLite file, which belongs to one gateway. */
@@ -47,7 +47,7 @@ export async function openArchive(
   const { database } = storage;
   return {
     records: (of) => readRecords(database, of),
-    open: (sealed) => openTable(storage, sealed),
+    open: (signedGenesis) => openTable(storage, signedGenesis),
     isEmpty: async () => (await database.selectFrom("tables").select("room").limit(1).executeTakeFirst()) === undefined,
     pending: url === undefined ? null : createPendingList(database),
     status: storage.health,
@@ -59,8 +59,8 @@ async function readRecords(database: Database, of: Parameters<Archive["records"]
   const all = database.selectFrom("tables").select("sealed");
   const wanted = "room" in of ? all.where("room", "=", of.room) : all.where("network_id", "=", fromHex(of.networkId));
   return (await wanted.execute())
-    .flatMap(({ sealed }) => {
-      const record = sealedRecordCodec.decode(bytesOf(sealed));
+    .flatMap(({ sealed: signedGenesis }) => {
+      const record = signedGenesisCodec.decode(bytesOf(signedGenesis));
       return record.ok ? [record.value] : [];
     })
     .toSorted((a, b) => b.genesis.genesisTimeMs - a.genesis.genesisTimeMs);

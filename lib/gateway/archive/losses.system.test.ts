@@ -60,7 +60,7 @@ async function open(kind: "SQLite" | "Postgres", path = join(folder, `${++files}
 }
 
 async function filled(storage: Storage, until = LAST): Promise<TableArchive> {
-  const archive = await openTable(storage, chain.sealed);
+  const archive = await openTable(storage, chain.signedGenesis);
   for (const block of chain.blocks.slice(0, until)) await archive.append(block);
   return archive;
 }
@@ -124,7 +124,7 @@ describe.each(POSTGRES_FOLDER === undefined ? (["SQLite"] as const) : (["SQLite"
         (archive) => archive.namespaceBlocks(1, 6, 3),
         (archive) => archive.find(present(blockAt(LAST).txIds[0], "a transaction")),
       ];
-      const opened = await Promise.all(reads.map(() => openTable(storage, chain.sealed)));
+      const opened = await Promise.all(reads.map(() => openTable(storage, chain.signedGenesis)));
       await lose(storage, 6, 6);
       await lose(storage, LAST, LAST);
       for (const [at, archive] of opened.entries()) {
@@ -142,7 +142,7 @@ describe.each(POSTGRES_FOLDER === undefined ? (["SQLite"] as const) : (["SQLite"
       // The tile that block 3 completed is as it was after block 2.
       await sql`update tiles set bytes = substr(bytes, 1, 192) where level = 0 and idx = 0`.execute(storage.database);
       await storage.database.deleteFrom("tiles").where("level", "=", 1).execute();
-      const archive = await openTable(storage, chain.sealed);
+      const archive = await openTable(storage, chain.signedGenesis);
       expect([archive.tip.height, archive.isRefilling]).toEqual([2, true]);
       const copied = follow(archive);
       await expect.poll(() => copied, SOON).toEqual([3, 4, 5, 7, 8]);
@@ -187,7 +187,7 @@ describe("a backlog", () => {
     for (const block of chain.blocks.slice(2)) await archive.stage(block);
     return archive;
   }
-  const writtenIn = async (storage: Storage) => (await openTable(storage, chain.sealed)).tip.height;
+  const writtenIn = async (storage: Storage) => (await openTable(storage, chain.signedGenesis)).tip.height;
   const lastId = () => present(blockAt(LAST).txIds[0], "a transaction");
 
   test("is written after a moment, with the same rows as block by block", async () => {
@@ -219,13 +219,13 @@ describe("a backlog", () => {
   test("is written before it grows beyond its limit", async () => {
     const long = await growingChain();
     const storage = await open("SQLite");
-    const archive = await openTable(storage, long.sealed);
+    const archive = await openTable(storage, long.signedGenesis);
     await archive.stage(await long.add([]));
     const full = await long.add(Array.from({ length: BACKLOG_MAX.transactions }, (_, at) => txOf(`${at}`)));
     const next = await long.add([]);
     await archive.stage(full);
     await archive.stage(next);
-    expect([archive.tip.height, (await openTable(storage, long.sealed)).tip.height]).toEqual([3, 2]);
+    expect([archive.tip.height, (await openTable(storage, long.signedGenesis)).tip.height]).toEqual([3, 2]);
     await archive.flush();
   });
 
@@ -233,7 +233,7 @@ describe("a backlog", () => {
     const storage = await open("SQLite");
     await staged(storage);
     vi.useRealTimers();
-    const restarted = await openTable(storage, chain.sealed);
+    const restarted = await openTable(storage, chain.signedGenesis);
     const copied = follow(restarted);
     await expect.poll(() => copied, SOON).toEqual([3, 4, 5, 6, 7, 8]);
     expect(await restarted.blocks(1, LAST, true)).toHaveLength(LAST);

@@ -20,7 +20,7 @@ beforeAll(async () => {
   for (const text of ["one", "two", "three"]) await chain.add([...OTHERS, txOf(text, 1), txOf(text, 9)]);
   await chain.add([txOf("none of it", 2)]);
   await chain.add([]);
-  table = await archive.open(chain.sealed);
+  table = await archive.open(chain.signedGenesis);
   for (const block of chain.blocks) await table.append({ ...block, body: block.body });
 });
 afterAll(async () => {

@@ -22,13 +22,13 @@ test("an archive knows every set of validators, after a restart too, and its rec
 
   const folder = mkdtempSync(join(tmpdir(), "roundtable-sets-"));
   const first = await openArchive(folder, undefined);
-  const written = await first.open(chain.sealed);
+  const written = await first.open(chain.signedGenesis);
   for (const block of chain.blocks) await written.append(block);
   expect(written.sets.steps.map(({ header }) => header.height)).toEqual([2, 3, 4]);
   await first.close();
 
   const second = await openArchive(folder, undefined);
-  const archive = await second.open(chain.sealed);
+  const archive = await second.open(chain.signedGenesis);
   expect(archive.sets).toEqual(written.sets);
   expect(archive.sets.config.setHash).toBe(last.header.seatsAfter);
 
@@ -52,7 +52,7 @@ test("a start reads only the blocks that changed the set, whatever clients wrote
 
   const storage = await openSqlite(":memory:", { log: () => undefined, timing: PATIENT });
   onTestFinished(storage.close);
-  const written = await openTable(storage, chain.sealed);
+  const written = await openTable(storage, chain.signedGenesis);
   for (const block of chain.blocks) await written.append(block);
 
   let bodies = 0;
@@ -63,7 +63,7 @@ test("a start reads only the blocks that changed the set, whatever clients wrote
       return result;
     },
   });
-  const { sets } = await openTable({ ...storage, database }, chain.sealed);
+  const { sets } = await openTable({ ...storage, database }, chain.signedGenesis);
   expect(sets.steps).toEqual(chain.steps);
   expect(bodies).toBe(changes.length);
 });

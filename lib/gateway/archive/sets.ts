@@ -14,7 +14,7 @@ export interface Sets {
   readonly steps: readonly SeatStep[];
 }
 
-/** The sets after verified changes. @param config as it is sealed */
+/** The sets after verified changes. @param config that of the genesis */
 export function setsFrom(config: ChainConfig, steps: readonly SeatStep[]): Sets {
   const last = steps.at(-1);
   return { config: last ? withSet(config, { from: last.header.height + 1, seats: last.seats }) : config, steps };

@@ -11,7 +11,7 @@ import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";
 import type { KeptStart } from "@/lib/protocol/chain/proof";
-import { openSignedGenesis, type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { openSignedGenesis, type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { tileKey } from "@/lib/protocol/merkle/tiles";
 import { growLog, openLog } from "@/lib/validator/machine/state/log";
 import { addTo, BACKLOG_MS, type Backlog, createBacklog, isFull } from "./backlog";
@@ -23,7 +23,7 @@ import { type Sets, setsAfter, setsFrom } from "./sets";
 import { type ArchivableBlock, Contradiction, hasBlock, writeBlocks } from "./writes";
 
 export interface TableArchive extends Reads, Certificates {
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   readonly config: ChainConfig;
   /** The first height that the archive has: 1, unless it started at an anchor. */
   readonly first: Height;
@@ -73,7 +73,7 @@ export class Gap extends Error {
 
 interface State {
   readonly storage: Storage;
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   readonly config: ChainConfig;
   readonly inTurn: SerialQueue;
   /** Includes the backlog. */
@@ -92,15 +92,15 @@ interface State {
   reloading: Promise<Found> | undefined;
 }
 
-export async function openTable(storage: Storage, sealed: SignedGenesis): Promise<TableArchive> {
-  const opened = openSignedGenesis(sealed);
+export async function openTable(storage: Storage, signedGenesis: SignedGenesis): Promise<TableArchive> {
+  const opened = openSignedGenesis(signedGenesis);
   if (!opened.ok) throw new Error(opened.error.detail);
   const config = opened.value.table;
-  const { chain, last } = await load(storage, sealed, config);
+  const { chain, last } = await load(storage, signedGenesis, config);
   const inTurn = createSerialQueue();
   const state: State = {
     storage,
-    sealed,
+    signedGenesis,
     config,
     inTurn,
     chain,
@@ -115,7 +115,7 @@ export async function openTable(storage: Storage, sealed: SignedGenesis): Promis
   moveTo(state, chain);
   return {
     ...readsOf(state),
-    sealed,
+    signedGenesis,
     config,
     get first() {
       return state.chain.first;
@@ -124,7 +124,7 @@ export async function openTable(storage: Storage, sealed: SignedGenesis): Promis
       return { height: heightOf(state), logSize: state.chain.log.range.size };
     },
     get tipTimeMs() {
-      return state.chain.head?.header.timestampMs ?? sealed.genesis.genesisTimeMs;
+      return state.chain.head?.header.timestampMs ?? signedGenesis.genesis.genesisTimeMs;
     },
     get isRefilling() {
       return isRefilling(state) || state.dropped !== null;
@@ -197,8 +197,11 @@ const heightOf = ({ chain }: State): Height => chain.head?.header.height ?? 0;
 const writtenHeight = ({ written }: State): Height => written.head?.header.height ?? 0;
 const isRefilling = (state: State): boolean => heightOf(state) < state.highest;
 
-const lacks = ({ sealed }: State, height: Height): DatabaseFault =>
-  new DatabaseFault("behind", `the archive of ${sealed.genesis.roomCode} lacks block ${height}; copying it again`);
+const lacks = ({ signedGenesis }: State, height: Height): DatabaseFault =>
+  new DatabaseFault(
+    "behind",
+    `the archive of ${signedGenesis.genesis.roomCode} lacks block ${height}; copying it again`,
+  );
 
 /** @param chain as the database has it */
 function moveTo(state: State, chain: Chain): void {
@@ -217,7 +220,7 @@ async function append(state: State, block: ArchivableBlock, mayWait: boolean): P
   const { header, blockId } = block;
   const isStaged = mayWait && header.height > Math.max(1, state.highest, heightOf(state)) && state.dropped === null;
   if (!isStaged || isFull(state.backlog)) await flush(state);
-  const { storage, sealed, config, chain } = state;
+  const { storage, signedGenesis, config, chain } = state;
   // In these two cases a reload or a failed write has moved the tip since the caller read it.
   if (header.height > heightOf(state) + 1) throw lacks(state, heightOf(state) + 1);
   if (header.height <= heightOf(state))
@@ -237,7 +240,7 @@ async function append(state: State, block: ArchivableBlock, mayWait: boolean): P
     return;
   }
   // No other check shows whether the database has lost a table that had no block.
-  if (header.height === 1) await register(storage.database, sealed, config);
+  if (header.height === 1) await register(storage.database, signedGenesis, config);
   const outcome = await writeBlocks(storage.database, fromHex(config.networkId), [block], tiles);
   if (outcome === "no-parent") {
     await reload(state);
@@ -304,28 +307,28 @@ async function lost(state: State, height: Height): Promise<DatabaseFault> {
 }
 
 async function reload(state: State): Promise<Found> {
-  const found = await load(state.storage, state.sealed, state.config);
+  const found = await load(state.storage, state.signedGenesis, state.config);
   state.stored = found.last;
   moveTo(state, found.chain);
   return found;
 }
 
-async function load(storage: Storage, sealed: SignedGenesis, config: ChainConfig): Promise<Found> {
-  await register(storage.database, sealed, config);
+async function load(storage: Storage, signedGenesis: SignedGenesis, config: ChainConfig): Promise<Found> {
+  await register(storage.database, signedGenesis, config);
   return readChain(storage, config).catch((fault) => {
     if (fault instanceof DatabaseFault && fault.trouble === "behind") storage.health.note(fault);
     throw fault;
   });
 }
 
-/** Stores the sealed record if it is missing. It reads first, so that a known table opens in a read-only database too. */
-async function register(database: Database, sealed: SignedGenesis, { networkId }: ChainConfig): Promise<void> {
+/** Stores the signed genesis if it is missing. It reads first, so that a known table opens in a read-only database too. */
+async function register(database: Database, signedGenesis: SignedGenesis, { networkId }: ChainConfig): Promise<void> {
   const network_id = fromHex(networkId);
   const known = database.selectFrom("tables").select("room").where("network_id", "=", network_id);
   if ((await known.executeTakeFirst()) !== undefined) return;
   await database
     .insertInto("tables")
-    .values({ network_id, room: sealed.genesis.roomCode, sealed: sealedRecordCodec.encode(sealed) })
+    .values({ network_id, room: signedGenesis.genesis.roomCode, sealed: signedGenesisCodec.encode(signedGenesis) })
     .onConflict((conflict) => conflict.column("network_id").doNothing())
     .execute();
 }

@@ -203,8 +203,8 @@ function start(state: State, isRequested = false): void {
   });
 }
 
-function planOf({ sealed, config: { networkId } }: TableArchive, state: State): WorkerPlan | null {
-  const { genesisTimeMs, params } = sealed.genesis;
+function planOf({ signedGenesis, config: { networkId } }: TableArchive, state: State): WorkerPlan | null {
+  const { genesisTimeMs, params } = signedGenesis.genesis;
   if (params.evm === undefined) return null;
   return {
     genesis: { networkId, genesisTimeMs, params: params.evm, ...(params.sealedMax ? { sealing: params } : {}) },

@@ -4,7 +4,7 @@
  */
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import type { Height } from "@/lib/protocol/chain/ids";
-import type { SealedTable } from "./finalRoutes";
+import type { StartedTable } from "./finalRoutes";
 import type { SendNow } from "./sse";
 import { createTail, type Tail, type Variant } from "./tail";
 
@@ -27,24 +27,24 @@ interface FanOut {
 const STREAMS_AT_ONCE = 64;
 
 /** A table has a fan-out only while it has streams. */
-const fanOuts = new WeakMap<SealedTable["table"], FanOut>();
+const fanOuts = new WeakMap<StartedTable["table"], FanOut>();
 
 /** Serves a stream until `signal` aborts. Returns the tail of the table. */
-export function joinFanOut(sealed: SealedTable, cursor: Cursor, signal: AbortSignal): Tail {
-  const fanOut = fanOuts.get(sealed.table) ?? createFanOut(sealed);
-  fanOuts.set(sealed.table, fanOut);
+export function joinFanOut(started: StartedTable, cursor: Cursor, signal: AbortSignal): Tail {
+  const fanOut = fanOuts.get(started.table) ?? createFanOut(started);
+  fanOuts.set(started.table, fanOut);
   fanOut.cursors.add(cursor);
   signal.addEventListener("abort", () => {
     fanOut.cursors.delete(cursor);
     wake(cursor);
     if (fanOut.cursors.size > 0) return;
     fanOut.close();
-    fanOuts.delete(sealed.table);
+    fanOuts.delete(started.table);
   });
   return fanOut.tail;
 }
 
-function createFanOut({ table, archive }: SealedTable): FanOut {
+function createFanOut({ table, archive }: StartedTable): FanOut {
   const tail = createTail();
   const cursors = new Set<Cursor>();
   let isDue = false;

@@ -146,12 +146,12 @@ const NOT_STARTED = refuse("not-started", "not all validators have signed the ta
   retryAfterMs: 5_000,
 });
 
-export interface SealedTable {
+export interface StartedTable {
   readonly table: GatewayTable;
   readonly archive: TableArchive;
 }
 
-export function sealedTable(tables: Tables, name: string): Result<SealedTable, ApiRefusal> {
+export function startedTable(tables: Tables, name: string): Result<StartedTable, ApiRefusal> {
   const found = tableNamed(tables, name);
   if (!found.ok) return found;
   const { archive } = found.value;
@@ -171,7 +171,7 @@ function addOne<T extends z.ZodRawShape, A extends z.ZodType>(
     takes: { ...takes, table: tableParam },
     async run(asked, context) {
       const { table: name, ...rest } = asked as { readonly table: string };
-      const found = sealedTable(tables, name);
+      const found = startedTable(tables, name);
       if (!found.ok) return answered(found);
       const own = rest as z.output<z.ZodObject<T>>;
       const { table, archive } = found.value;

@@ -11,7 +11,7 @@ import { RPC_COST, rpcTableIn } from "@/lib/network/http/gatewayDoor";
 import { type AppDeps, admit } from "./admission";
 import { describeEndpoint } from "./describe";
 import { problemReply, type Reply, UNCACHED } from "./endpoint";
-import { sealedTable } from "./finalRoutes";
+import { startedTable } from "./finalRoutes";
 import { type Caller, clientOf } from "./limits";
 import { SMALL_BYTES } from "./memory";
 import { parametersIn, tableParam } from "./parameters";
@@ -49,7 +49,7 @@ export async function reachRpc(
   if (!asked.ok) return asked;
   const name = asked.value.table;
   const unreached = await deps.tables.reach(name, { archive: false, observer: true });
-  const found = unreached === undefined ? sealedTable(deps.tables, name) : err(unreached);
+  const found = unreached === undefined ? startedTable(deps.tables, name) : err(unreached);
   if (!found.ok) return found;
   const { table, archive } = found.value;
   if (archive.config.params.evm !== undefined) return ok({ caller: caller.value, evm: table.evm });

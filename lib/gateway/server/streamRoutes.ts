@@ -19,7 +19,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import { parseEventType } from "@/lib/validator/session/arguments";
 import { answered, mount } from "./endpoint";
 import { type Cursor, joinFanOut } from "./fanOut";
-import { type SealedTable, sealedTable } from "./finalRoutes";
+import { type StartedTable, startedTable } from "./finalRoutes";
 import type { Limits } from "./limits";
 import { buildHeld, type Held, SMALL_BYTES } from "./memory";
 import { bodiesParam, heightParam, namespaceParam, parse, tableParam } from "./parameters";
@@ -49,7 +49,7 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
     answer: streamedBlockSchema,
     answerType: "text/event-stream",
     async run({ table, from, bodies, namespace }, context) {
-      const found = sealedTable(tables, table);
+      const found = startedTable(tables, table);
       if (!found.ok) return answered(found);
       const last = parse(heightParam.optional(), context.req.header("last-event-id") || undefined, "last-event-id");
       if (!last.ok) return answered(last);
@@ -68,11 +68,11 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
 const RETRY_MS = 1_000;
 
 const blocksFrom =
-  (sealed: SealedTable, from: number, variant: Variant): Events =>
+  (started: StartedTable, from: number, variant: Variant): Events =>
   (reader, sendNow) => {
-    const { table, archive } = sealed;
+    const { table, archive } = started;
     const cursor: Cursor = { variant, sendNow, next: Math.max(1, from), wake: null };
-    const tail = joinFanOut(sealed, cursor, reader.signal);
+    const tail = joinFanOut(started, cursor, reader.signal);
     /** The archive's height when it had no proof of the next block. */
     let unprovenAt = 0;
 

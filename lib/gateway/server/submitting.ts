@@ -16,7 +16,7 @@ import { discardBody, isUnread } from "@/lib/network/http/body";
 import { FREE } from "@/lib/network/http/budget";
 import { type AppDeps, admit, faultRefusal } from "./admission";
 import { BASE_PATH, problemReply, type Reply } from "./endpoint";
-import { type SealedTable, sealedTable } from "./finalRoutes";
+import { type StartedTable, startedTable } from "./finalRoutes";
 import { clientOf, readerOn } from "./limits";
 import { heldBody, SMALL_BYTES } from "./memory";
 import { siteHeaders } from "./sites";
@@ -72,7 +72,7 @@ async function replyTo(deps: AppDeps, { route, asked }: Target, exchange: Exchan
   const { table: name, wait, waitMs = WAIT_MS_MAX } = asked.value;
   const unreached = await deps.tables.reach(name, NEED);
   if (unreached !== undefined) return problemReply(unreached);
-  const found = sealedTable(deps.tables, name);
+  const found = startedTable(deps.tables, name);
   if (!found.ok) return problemReply(found.error);
   exchange.client = clientOf(caller.value);
   const entries = await receive(exchange, route.bytesMax, (body) =>
@@ -122,7 +122,7 @@ function merged(entries: readonly Entry[], outcomes: readonly Outcome[]): readon
 }
 
 async function withPlaces(
-  { table, archive }: SealedTable,
+  { table, archive }: StartedTable,
   outcomes: readonly Outcome[],
   signal: AbortSignal,
 ): Promise<Results> {

@@ -7,7 +7,7 @@ import { stateOf } from "@/lib/gateway/state";
 import type { Tables } from "@/lib/gateway/tables";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { answered, json, mount, problem } from "./endpoint";
-import { type SealedTable, sealedTable } from "./finalRoutes";
+import { type StartedTable, startedTable } from "./finalRoutes";
 import type { Limits } from "./limits";
 import { tableParam, txIdParam } from "./parameters";
 import { boundedRead } from "./responses";
@@ -21,7 +21,7 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
     takes: { table: tableParam, id: txIdParam },
     answer: transactionStateSchema,
     async run(asked, context) {
-      const found = sealedTable(tables, asked.table);
+      const found = startedTable(tables, asked.table);
       if (!found.ok) return problem(found.error);
       const { table, archive } = found.value;
       const id = asked.id as TxId;
@@ -44,7 +44,7 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
     takes: { table: tableParam, id: txIdParam },
     answer: receiptSchema,
     async run({ table, id }, context) {
-      const found = sealedTable(tables, table);
+      const found = startedTable(tables, table);
       if (!found.ok) return problem(found.error);
       const behind = await unlessArchived(found.value, id as TxId);
       if (behind !== undefined) return problem(behind);
@@ -54,5 +54,5 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
 }
 
 /** An archive that is behind cannot tell that a transaction is not final. */
-const unlessArchived = async ({ table, archive }: SealedTable, id: TxId) =>
+const unlessArchived = async ({ table, archive }: StartedTable, id: TxId) =>
   table.pace.isCurrent() || (await archive.find(id)) !== null ? undefined : behindRefusal(table);

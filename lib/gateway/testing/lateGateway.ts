@@ -72,7 +72,7 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
     warn,
     hasSeat: () => false,
   });
-  await table.follow(chain.sealed);
+  await table.follow(chain.signedGenesis);
   const { height } = observer.view().tip;
   // `archived` gives up after a few seconds, which a busy machine may need for large blocks.
   while (present(table.archive, "an archive").tip.height < height && !table.faults().halted)
@@ -154,7 +154,7 @@ function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers)
     isRunning: () => true,
     fault: () => null,
     isDurable: () => true,
-    onSealed: () => undefined,
+    onGenesis: () => undefined,
     close: async () => undefined,
   };
 }

@@ -58,7 +58,7 @@ export async function startTestGateway(
   const log = (line: string) => void warnings.push(`database: ${line}`);
   const archive = await openArchive(folder, env.DATABASE_URL, { log, timing: QUICK });
   const observer = observerOf(network, network.hosts[0] as TestHost);
-  const room = network.sealed.genesis.roomCode;
+  const room = network.signedGenesis.genesis.roomCode;
   const warn = (code: string, detail: string) => void warnings.push(`${code}: ${detail}`);
   const settings = readSettings(env, 3001);
   if (!settings.ok) throw new Error(settings.error);
@@ -130,7 +130,7 @@ export async function startTestGateway(
 
 const NO_FAULTS = { inject: () => err({ code: "no-seat", detail: "" } as const), heal: () => 0 };
 
-function observerOf({ sealed }: TestNetwork, host: TestHost): Observer {
+function observerOf({ signedGenesis }: TestNetwork, host: TestHost): Observer {
   const { tracer } = host;
   const handlers: ((event: TraceEvent) => void)[] = [];
   tracer.onEvent = (event) => {
@@ -154,7 +154,7 @@ function observerOf({ sealed }: TestNetwork, host: TestHost): Observer {
     isRunning: () => true,
     fault: () => null,
     isDurable: () => true,
-    onSealed: (run) => queueMicrotask(() => run(sealed)),
+    onGenesis: (run) => queueMicrotask(() => run(signedGenesis)),
     close: async () => undefined,
   };
 }

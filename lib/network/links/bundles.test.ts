@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { BUNDLE_FRAMES_MAX, createBundler, framesIn } from "./bundles";
 import { FRAME_BYTES_MAX } from "./frames";
-import { saysBundles, saysSealed, saysTraffic, withFeatures } from "./sdp";
+import { saysBundles, saysEncrypted, saysTraffic, withFeatures } from "./sdp";
 
 async function sent(frames: readonly Bytes[]): Promise<Bytes[]> {
   const messages: Bytes[] = [];
@@ -53,5 +53,5 @@ test("a description says that bundles are read and traffic is heard, which that 
   const descriptions = [withFeatures("v=0\r\n"), "v=0\r\na=x-roundtable-sealed\r\n", "v=0\r\n"];
   expect(descriptions.map(saysBundles)).toEqual([true, false, false]);
   expect(descriptions.map(saysTraffic)).toEqual([true, false, false]);
-  expect(descriptions.map(saysSealed)).toEqual([true, true, false]);
+  expect(descriptions.map(saysEncrypted)).toEqual([true, true, false]);
 });

@@ -21,7 +21,7 @@ import {
 import { type MeshEnvelope, NO_CONNECTION } from "./ports";
 import { isFirst } from "./replay";
 import type { Member } from "./roster";
-import { isSealedBody, saysSealed } from "./sdp";
+import { isEncryptedBody, saysEncrypted } from "./sdp";
 import { isOwnSeat, offers, serves } from "./topology";
 
 /** The result of an envelope. Only "taken" and "unknown-peer" change state. */
@@ -119,7 +119,7 @@ function onOffer(set: PeerSet, member: Member, { connectionId, seq, body }: Mesh
   const connection = connect(set, member, purpose, {
     id: connectionId,
     generation: seq,
-    isSealed: isSealedBody(body),
+    isEncrypted: isEncryptedBody(body),
   });
   if (connection === undefined) return "no-room";
   // The offerer has given up these attempts. A live link stays until the new one is live.
@@ -151,10 +151,10 @@ function keepEarly({ early, deps }: PeerSet, from: SessionId, connectionId: stri
   return "taken";
 }
 
-/** Who understands sealed links says so in offers and answers; who has wires tells the addresses in a dial request. */
+/** Who understands encrypted links says so in offers and answers; who has wires tells the addresses in a dial request. */
 function noteAddresses({ addresses }: PeerSet, { from, kind, body }: MeshEnvelope): void {
   if (kind === "poke" && body !== "") remember(addresses, from, body, ADDRESSES_KNOWN_MAX);
-  else if (!addresses.has(from) && saysSealed(body)) remember(addresses, from, "", ADDRESSES_KNOWN_MAX);
+  else if (!addresses.has(from) && saysEncrypted(body)) remember(addresses, from, "", ADDRESSES_KNOWN_MAX);
 }
 
 function onDialRequest(set: PeerSet, member: Member): Verdict {

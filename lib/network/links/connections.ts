@@ -24,9 +24,9 @@ import {
 } from "./peerSet";
 import type { ConnectionId } from "./ports";
 import { type Member, supersedes } from "./roster";
-import { sealedBody, withFeatures } from "./sdp";
+import { encryptedBody, withFeatures } from "./sdp";
 import { offers } from "./topology";
-import { isRelayed, loseWay, onRelayed, sealedLinks } from "./ways";
+import { encryptedLinks, isRelayed, loseWay, onRelayed } from "./ways";
 
 /** A neighbour between two others is needed only as long as these cannot reach each other. Twice the time after each try. */
 const RETRY_FIRST_MS = 60_000;
@@ -41,7 +41,7 @@ export function connect(
   set: PeerSet,
   member: Member,
   purpose: Purpose,
-  offer?: { readonly id: ConnectionId; readonly generation: number; readonly isSealed: boolean },
+  offer?: { readonly id: ConnectionId; readonly generation: number; readonly isEncrypted: boolean },
 ): Connection | undefined {
   const { deps, dials, connections } = set;
   const { self, openData, keys, world, path } = deps;
@@ -49,11 +49,11 @@ export function connect(
   if (!spend(dials, keyOf(member), standingOf(set, member), world.nowMs())) return undefined;
   const id = offer?.id ?? toHex(world.randomBytes(16));
   const role = offer === undefined ? "offerer" : "answerer";
-  const isSealed = offer?.isSealed ?? needsSealed(set, member);
-  const links = isSealed ? sealedLinks(set, member.session, id, skipsWires(set, member)) : deps.links;
+  const isEncrypted = offer?.isEncrypted ?? needsEncrypted(set, member);
+  const links = isEncrypted ? encryptedLinks(set, member.session, id, skipsWires(set, member)) : deps.links;
   if (links === null) {
-    // An answer of the wrong type ends the peer's WebRTC attempt at once, and its next attempt is a sealed link.
-    path.send(member.session, "answer", id, withFeatures(sealedBody(toHex(world.randomBytes(32)))));
+    // An answer of the wrong type ends the peer's WebRTC attempt at once, and its next attempt is an encrypted link.
+    path.send(member.session, "answer", id, withFeatures(encryptedBody(toHex(world.randomBytes(32)))));
     return undefined;
   }
   const reporting = (): Connection => present(connections.get(id), "the connection that reports");
@@ -116,7 +116,7 @@ export function drop(set: PeerSet, connection: Connection, reason: LinkDownReaso
  * Whether a link that this tab begins does without WebRTC: with a peer that has been introduced or has announced
  * an address that this process dials, and with a seat that WebRTC did not reach. After an attempt that failed the other kind is tried.
  */
-function needsSealed(set: PeerSet, member: Member): boolean {
+function needsEncrypted(set: PeerSet, member: Member): boolean {
   if (set.deps.links === null || introductionOf(set, member.session) !== undefined) return true;
   const addresses = set.addresses.get(member.session);
   if (addresses === undefined || connectionsTo(set, member.session).some((each) => isRelayed(set, each))) return false;
@@ -171,12 +171,12 @@ function onMessage(set: PeerSet, connection: Connection, lane: Lane, bytes: Byte
 }
 
 function onEnded(set: PeerSet, connection: Connection, reason: LinkDownReason): void {
-  const { deps, dials, connections, sealed, direct } = set;
+  const { deps, dials, connections, encrypted, direct } = set;
   const { member, liveSinceMs } = connection;
   const { session, seatKey } = member;
   const nowMs = deps.world.nowMs();
   connections.delete(connection.id);
-  sealed.delete(connection.id);
+  encrypted.delete(connection.id);
   if (direct.get(session) === connection) direct.delete(session);
   if (liveSinceMs !== null && nowMs - liveSinceMs >= STABLE_MS) held(dials, keyOf(member));
   const isOurs = reason.code === "replaced" || reason.code === "shutdown";

@@ -40,7 +40,7 @@ export function callContacts(set: PeerSet): void {
 /** Stores the addresses of linked validators. Each link counts once, so a faulty validator cannot keep the disk busy. */
 export function rememberContacts(set: PeerSet): void {
   const { wires, seats, addresses, remembered } = set;
-  // Before sealing, any peer can claim a seat.
+  // Before the table starts, any peer can claim a seat.
   if (wires === null || seats === null) return;
   const announced = new Map<PublicKey, readonly string[]>();
   for (const connection of liveConnections(set)) {

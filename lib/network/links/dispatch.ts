@@ -1,7 +1,7 @@
 /**
  * Signaling for the mesh. Outgoing signals are signed and sent through the server's client and, if that does not get
  * through, also through neighbours. Incoming ones reach the mesh verified: by the client, or here if a neighbour
- * relayed them. Joining the room and sealing are the caller's task.
+ * relayed them. Joining the room and founding are the caller's task.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";

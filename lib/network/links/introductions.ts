@@ -1,7 +1,7 @@
 /**
  * Introductions: two headless peers meet over one TCP connection, without the server. They exchange greetings with their
  * presences, and prove their session keys with the handshake of links, so a replayed presence is refused. The connection
- * then carries their envelopes and their sealed link. Whether there will be a link is decided as for any other peer
+ * then carries their envelopes and their encrypted link. Whether there will be a link is decided as for any other peer
  * (calls.ts). contacts.ts decides which addresses to call.
  */
 import type { Bytes } from "@/lib/base/bytes";
@@ -138,8 +138,8 @@ function onSignal(set: PeerSet, introduction: Introduction, from: SessionId, mes
     set.deps.emit({ type: "relayedSignal", bytes: encodeSignal({ envelope: envelope.value }) });
 }
 
-function withoutLink({ introductions, sealed }: PeerSet): Introduction[] {
-  const used = new Set([...sealed.values()].map(({ way }) => way));
+function withoutLink({ introductions, encrypted }: PeerSet): Introduction[] {
+  const used = new Set([...encrypted.values()].map(({ way }) => way));
   return [...introductions.values()].filter(({ way }) => !used.has(way));
 }
 

@@ -76,7 +76,7 @@ export const LANES = {
     queueMessagesMax: 64,
     whenFull: "drop",
   },
-  /** A frame of a sealed link in each message. 63 neighbours have 80 KiB each under way, and wait for the other end then. */
+  /** A frame of an encrypted link in each message. 63 neighbours have 80 KiB each under way, and wait for the other end then. */
   relayed: {
     code: 5,
     messageBytesMax: 64 * KIB,

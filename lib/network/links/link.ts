@@ -65,7 +65,7 @@ export const createLinkFactory =
       },
       // simple-peer throws on a destroyed peer, and browsers on a candidate they cannot read.
       signal(signal) {
-        if (signal.type !== "candidate" && signal.isSealed) fail(end, "got a response for a different link type");
+        if (signal.type !== "candidate" && signal.isEncrypted) fail(end, "got a response for a different link type");
         else attempt(end, () => peer.signal(signalData(signal)));
       },
       send(frame) {

@@ -19,7 +19,7 @@ export interface MeshDeps extends Omit<PeersDeps, "emit" | "onMeshMessage"> {
 }
 
 export interface Mesh
-  extends Pick<Peers, "onPresence" | "onLeft" | "onEnvelope" | "seal" | "favour" | "neighbours" | "callContacts"> {
+  extends Pick<Peers, "onPresence" | "onLeft" | "onEnvelope" | "setSeats" | "favour" | "neighbours" | "callContacts"> {
   on(handler: (event: MeshEvent) => void): () => void;
   obey(command: NodeToMesh): void;
   /**
@@ -47,7 +47,7 @@ export function createMesh(deps: MeshDeps): Mesh {
       peers.onLeft(session);
     },
     onEnvelope: peers.onEnvelope,
-    seal: peers.seal,
+    setSeats: peers.setSeats,
     favour: peers.favour,
     neighbours: peers.neighbours,
     callContacts: peers.callContacts,

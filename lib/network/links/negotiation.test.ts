@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { ANSWER_MS } from "@/lib/network/signaling/signalingOutbox";
 import { PULSE_MS } from "@/lib/port/mesh";
 import { CONNECT_MS, createNegotiation } from "./negotiation";
-import { sealedBody } from "./sdp";
+import { encryptedBody } from "./sdp";
 
-const OFFER = sealedBody("ab".repeat(32));
-const ANSWER = sealedBody("cd".repeat(32));
+const OFFER = encryptedBody("ab".repeat(32));
+const ANSWER = encryptedBody("cd".repeat(32));
 
 function offerer(isMutual = true) {
   const state = { nowMs: 0, said: [] as string[], failures: [] as string[] };

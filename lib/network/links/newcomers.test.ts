@@ -6,16 +6,16 @@ import { SERVED_MAX } from "./topology";
 
 const KEYS = ["ada", "ben", "cai", "dee"].map(seatKeyOf);
 
-async function sealedTable(seed: number) {
+async function startedTable(seed: number) {
   const { table, tabs } = await seated(seed, KEYS.length);
-  for (const tab of tabs) tab.mesh.seal(KEYS);
+  for (const tab of tabs) tab.mesh.setSeats(KEYS);
   return { table, seats: tabs };
 }
 
 /** @param key null for an observer */
 function come(table: MemoryTable, name: string, key: string | null): Tab {
   const tab = table.open(name, key);
-  tab.mesh.seal(KEYS);
+  tab.mesh.setSeats(KEYS);
   return tab;
 }
 
@@ -23,7 +23,7 @@ const reaches = (tab: Tab, seats: readonly Tab[]): boolean =>
   seats.every(({ session }) => [...tab.links.values()].includes(session));
 
 test("a full room of observers leaves links for a newcomer, a validator that returns, and the last observer", async () => {
-  const { table, seats } = await sealedTable(31);
+  const { table, seats } = await startedTable(31);
   const [leaver, ...staying] = seats as [Tab, ...Tab[]];
   leaver.hide();
   for (let at = 1; at < ROOM_OBSERVERS_MAX; at++) come(table, `observer ${at}`, null);
@@ -35,7 +35,7 @@ test("a full room of observers leaves links for a newcomer, a validator that ret
 });
 
 test("observers that come and go do not use up the dials of a newcomer", async () => {
-  const { table, seats } = await sealedTable(32);
+  const { table, seats } = await startedTable(32);
   for (let at = 0; at < 80; at++) {
     const observer = come(table, `observer ${at}`, null);
     await elapse(table, 500);
@@ -47,7 +47,7 @@ test("observers that come and go do not use up the dials of a newcomer", async (
 });
 
 test("other newcomers do not keep out a newcomer that a validator has vouched for", async () => {
-  const { table, seats } = await sealedTable(33);
+  const { table, seats } = await startedTable(33);
   for (let at = 0; at < SERVED_MAX; at++) come(table, `stranger ${at}`, `stranger ${at}`);
   await elapse(table, 10_000);
   const eve = come(table, "eve", "eve");

@@ -8,9 +8,10 @@ import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { ChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
+import type { ChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import type { OpenData } from "./dataPath";
 import { createDials, type Dials } from "./dials";
+import type { EncryptedLink } from "./encryptedLink";
 import type { Handshake } from "./handshake";
 import type { PeerLink } from "./peerLink";
 import type {
@@ -26,7 +27,6 @@ import type {
   World,
 } from "./ports";
 import { createRoster, type Member, type Roster } from "./roster";
-import type { SealedLink } from "./sealedLink";
 import type { Self, Standing } from "./topology";
 
 export interface PeersDeps {
@@ -42,7 +42,7 @@ export interface PeersDeps {
   readonly openWires?: OpenWires;
   /** Needed for introductions, which use wires. */
   readonly greeter?: Greeter;
-  /** A new key for one sealed link. */
+  /** A new key for one encrypted link. */
   readonly channelHalf: () => Promise<ChannelHalf>;
   /** A message of the `mesh` lane. */
   readonly onMeshMessage: (from: SessionId, bytes: Bytes) => void;
@@ -54,10 +54,10 @@ export interface PeerSet {
   readonly dials: Dials;
   readonly connections: Map<ConnectionId, Connection>;
   /** The links of those connections that do without WebRTC. */
-  readonly sealed: Map<ConnectionId, SealedLink>;
+  readonly encrypted: Map<ConnectionId, EncryptedLink>;
   /** The newest live connection with each session that does not go through a neighbour. */
   readonly direct: Map<SessionId, Connection>;
-  /** The sessions that understand sealed links, with their addresses for {@link Wires.dial}; empty if they have none. */
+  /** The sessions that understand encrypted links, with their addresses for {@link Wires.dial}; empty if they have none. */
   readonly addresses: Map<SessionId, string>;
   /** Null where there is WebRTC only. */
   readonly wires: Wires | null;
@@ -81,7 +81,7 @@ export interface PeerSet {
   readonly early: Map<ConnectionId, EarlyCandidates>;
   /** Envelopes that arrived before the presence of their sender. */
   readonly unknownPeers: Map<SessionId, UnknownPeer>;
-  /** The keys that count as seats, once the table is sealed; null before. */
+  /** The keys that count as seats, once the table has started; null before. */
   seats: ReadonlySet<PublicKey> | null;
   /** The keys of newcomers that a validator has vouched for (P31). */
   vouched: ReadonlySet<PublicKey>;
@@ -148,7 +148,7 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   roster: createRoster(),
   dials: createDials(),
   connections: new Map(),
-  sealed: new Map(),
+  encrypted: new Map(),
   direct: new Map(),
   addresses: new Map(),
   told: new WeakSet(),

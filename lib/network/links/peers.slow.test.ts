@@ -162,10 +162,10 @@ describe("a seat", () => {
     for (const tab of tabs) expect(story(tab)).toEqual(["up", "up"]);
   });
 
-  test("without a seat at the sealed table is an observer", async () => {
+  test("without a seat at the started table is an observer", async () => {
     const { table, tabs } = await seated(10, 2);
     const seats = ["ada", "ben"].map(seatKeyOf);
-    for (const tab of tabs) tab.mesh.seal(seats);
+    for (const tab of tabs) tab.mesh.setSeats(seats);
     const crowd = Array.from({ length: 12 }, (_, at) => table.open(`fake${at}`, `fake${at}`));
     await elapse(table, 20_000);
     const [ada] = tabs as [Tab];
@@ -188,12 +188,12 @@ describe("where the seats have changed hands (P28)", () => {
   ])("%s that knows only validators who are gone finds those who are there", async (_who, name) => {
     const table = createMemoryTable(21);
     const seats = after.slice(0, 3).map((each) => table.open(each, each));
-    for (const tab of seats) tab.mesh.seal(after.map(seatKeyOf));
+    for (const tab of seats) tab.mesh.setSeats(after.map(seatKeyOf));
     const comer = table.open(name, name);
-    comer.mesh.seal(before.map(seatKeyOf));
+    comer.mesh.setSeats(before.map(seatKeyOf));
     const all = [...seats, comer];
     expect(await table.whenReady(() => isFullMesh(all), 10_000)).toBe(true);
-    comer.mesh.seal(after.map(seatKeyOf));
+    comer.mesh.setSeats(after.map(seatKeyOf));
     await elapse(table, 20_000);
     expect(isFullMesh(all)).toBe(true);
     expect(story(comer)).toEqual(["up", "up", "up"]);

@@ -47,10 +47,10 @@ export interface Peers {
   /** @param envelope addressed to this session and verified by the caller */
   onEnvelope(envelope: MeshEnvelope): Verdict;
   /**
-   * The table is sealed, or other validators have taken over: peers that claim a seat with any other key are treated as
+   * The table has started, or other validators have taken over: peers that claim a seat with any other key are treated as
    * observers. Links stay as they are.
    */
-  seal(seatKeys: readonly PublicKey[]): void;
+  setSeats(seatKeys: readonly PublicKey[]): void;
   /** The newcomers that a validator has vouched for. They get links even if other newcomers have taken all places. */
   favour(keys: readonly PublicKey[]): void;
   /** Peers whose link is gone are skipped. */
@@ -106,7 +106,7 @@ export function createPeers(deps: PeersDeps): Peers {
       if (set.wires !== null && envelope.kind === "poke" && set.missing.has(envelope.from)) settle(set);
       return verdict;
     },
-    seal(seatKeys) {
+    setSeats(seatKeys) {
       set.seats = new Set(seatKeys);
       // Seats may change hands while links stay: only what a member counts as is another (P28).
       for (const member of set.roster.members.values()) member.seatKey = seatKeyOf(set, member.claimedKey);
@@ -158,7 +158,7 @@ export function createPeers(deps: PeersDeps): Peers {
 function openPeerSet(deps: PeersDeps): PeerSet {
   const wires = deps.openWires?.({
     message: (id, way, message) =>
-      id === NO_CONNECTION ? onIntroduction(set, way, message) : set.sealed.get(id)?.receive(way, message),
+      id === NO_CONNECTION ? onIntroduction(set, way, message) : set.encrypted.get(id)?.receive(way, message),
     lost(way) {
       forgetIntroduction(set, way);
       loseWay(set, way);
@@ -184,7 +184,7 @@ function retryAtOnce(set: PeerSet, session: SessionId): void {
   set.asked.delete(session);
   if (!offers(set.deps.self.session, session)) return;
   for (const attempt of connectionsTo(set, session).filter(({ peerLink }) => !peerLink.isLive)) {
-    if (set.sealed.has(attempt.id)) attempt.peerLink.repeat();
+    if (set.encrypted.has(attempt.id)) attempt.peerLink.repeat();
     else drop(set, attempt, REPLACED);
   }
 }
@@ -219,7 +219,7 @@ function welcomeBack(set: PeerSet, session: SessionId): void {
 function tick(set: PeerSet, traffic?: PeersTraffic): void {
   const { deps } = set;
   for (const connection of [...set.connections.values()]) connection.peerLink.tick(traffic?.get(peerOf(connection)));
-  for (const link of [...set.sealed.values()]) link.tick();
+  for (const link of [...set.encrypted.values()]) link.tick();
   tellNear(set);
   forgetEarly(set);
   settle(set);

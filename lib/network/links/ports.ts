@@ -76,7 +76,7 @@ export interface LinkEvents {
 }
 
 /**
- * Connections besides WebRTC, where the platform has them: each carries the messages of one sealed link, in order. A way is
+ * Connections besides WebRTC, where the platform has them: each carries the messages of one encrypted link, in order. A way is
  * named by this side.
  */
 export interface Wires {

@@ -28,7 +28,7 @@ const without = (start: string): string[] => LINES.filter((line) => !line.starts
 describe("a description", () => {
   test("of one data channel with one fingerprint is taken", () => {
     const parsed = parseSignal("offer", sdp());
-    const value = { type: "offer", sdp: sdp(), fingerprint: `${"ee".repeat(31)}0f`, isSealed: false };
+    const value = { type: "offer", sdp: sdp(), fingerprint: `${"ee".repeat(31)}0f`, isEncrypted: false };
     expect(parsed).toEqual({ ok: true, value });
   });
 

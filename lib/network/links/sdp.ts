@@ -1,7 +1,7 @@
 /**
  * Validates SDP and ICE candidates before they reach the browser's WebRTC stack, to keep its attack surface small. An
  * offer or answer must describe exactly one data channel with exactly one certificate fingerprint, because the
- * handshake binds that fingerprint to the session key. For a sealed link it has a public key in place of SDP, which is bound
+ * handshake binds that fingerprint to the session key. For an encrypted link it has a public key in place of SDP, which is bound
  * in the same way. The sender's signature has been verified before.
  */
 import type { Brand } from "@/lib/base/brand";
@@ -12,10 +12,10 @@ export type LinkSignalKind = "offer" | "answer" | "candidate";
 export interface Description {
   readonly type: "offer" | "answer";
   readonly sdp: string;
-  /** SHA-256 of the DTLS certificate, or the key of a sealed link: 64 lower-case hexadecimal digits. */
+  /** SHA-256 of the DTLS certificate, or the key of an encrypted link: 64 lower-case hexadecimal digits. */
   readonly fingerprint: string;
-  /** For a link without WebRTC (sealedLink.ts). */
-  readonly isSealed: boolean;
+  /** For a link without WebRTC (encryptedLink.ts). */
+  readonly isEncrypted: boolean;
 }
 
 /** RTCIceCandidateInit as simple-peer spells it. */
@@ -44,27 +44,27 @@ export function parseSignal(kind: LinkSignalKind, body: string): Result<CheckedS
 export const candidateBody = ({ candidate, sdpMid, sdpMLineIndex }: Omit<Candidate, "type">): string =>
   JSON.stringify({ candidate, sdpMid, sdpMLineIndex });
 
-/** The body of an offer or answer for a sealed link. @param publicKey 64 hexadecimal digits */
-export const sealedBody = (publicKey: string): string => `sealed ${publicKey}`;
+/** The body of an offer or answer for an encrypted link. @param publicKey 64 hexadecimal digits */
+export const encryptedBody = (publicKey: string): string => `sealed ${publicKey}`;
 
 /**
- * Says in an offer or answer that this side understands bundles and sealed links, and takes traffic for a sign of life.
- * Whoever does not know a line passes over it. That of sealed links is looked for at the end.
+ * Says in an offer or answer that this side understands bundles and encrypted links, and takes traffic for a sign of life.
+ * Whoever does not know a line passes over it. That of encrypted links is looked for at the end.
  */
 export const withFeatures = (body: string): string =>
-  isSealedBody(body) ? body : body + BUNDLES_LINE + TRAFFIC_LINE + SEALED_LINE;
+  isEncryptedBody(body) ? body : body + BUNDLES_LINE + TRAFFIC_LINE + ENCRYPTED_LINE;
 
 export const saysBundles = (body: string): boolean => body.includes(BUNDLES_LINE);
 
 export const saysTraffic = (body: string): boolean => body.includes(TRAFFIC_LINE);
 
-export const saysSealed = (body: string): boolean => isSealedBody(body) || body.endsWith(SEALED_LINE);
+export const saysEncrypted = (body: string): boolean => isEncryptedBody(body) || body.endsWith(ENCRYPTED_LINE);
 
-export const isSealedBody = (body: string): boolean => SEALED.test(body);
+export const isEncryptedBody = (body: string): boolean => ENCRYPTED.test(body);
 
 function parseDescription(type: "offer" | "answer", sdp: string): Result<Description, string> {
-  const key = SEALED.exec(sdp)?.[1];
-  if (key !== undefined) return ok({ type, sdp, fingerprint: key, isSealed: true });
+  const key = ENCRYPTED.exec(sdp)?.[1];
+  if (key !== undefined) return ok({ type, sdp, fingerprint: key, isEncrypted: true });
   if (sdp.length > SDP_CHARS_MAX) return err(`got ${sdp.length} characters of SDP, want at most ${SDP_CHARS_MAX}`);
   if (!sdp.startsWith("v=0\r\n")) return err("got a body that does not begin like SDP");
   if (!PRINTABLE_LINES.test(sdp)) return err("got SDP with characters outside printable ASCII");
@@ -76,7 +76,7 @@ function parseDescription(type: "offer" | "answer", sdp: string): Result<Descrip
   const match = FINGERPRINT.exec(fingerprints[0] ?? "");
   if (fingerprints.length !== 1 || match?.[1] === undefined)
     return err(`got ${fingerprints.length} fingerprints, want exactly one SHA-256 fingerprint`);
-  return ok({ type, sdp, fingerprint: match[1].replaceAll(":", "").toLowerCase(), isSealed: false });
+  return ok({ type, sdp, fingerprint: match[1].replaceAll(":", "").toLowerCase(), isEncrypted: false });
 }
 
 function parseCandidate(body: string): Result<Candidate, string> {
@@ -108,8 +108,8 @@ function jsonObject(body: string): Record<string, unknown> | undefined {
 
 const BUNDLES_LINE = "a=x-roundtable-bundles\r\n";
 const TRAFFIC_LINE = "a=x-roundtable-traffic\r\n";
-const SEALED_LINE = "a=x-roundtable-sealed\r\n";
-const SEALED = /^sealed ([0-9a-f]{64})$/;
+const ENCRYPTED_LINE = "a=x-roundtable-sealed\r\n";
+const ENCRYPTED = /^sealed ([0-9a-f]{64})$/;
 const PRINTABLE_LINES = /^(?:[\x20-\x7e]*\r\n)*$/;
 // RFC 8841 §5.1.
 const DATA_CHANNEL = /^m=application \d{1,5} (?:UDP|TCP)\/DTLS\/SCTP webrtc-datachannel$/;

@@ -1,13 +1,13 @@
 /**
- * The ways of sealed links: TCP, between validators without a browser, and neighbours that have links with both ends. A
+ * The ways of encrypted links: TCP, between validators without a browser, and neighbours that have links with both ends. A
  * neighbour passes on what it cannot read, and does so for seats only, because all of them depend on each other.
  */
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
+import { createEncryptedLink } from "./encryptedLink";
 import { introductionOf } from "./introductions";
 import { type Connection, isSeat, type PeerSet } from "./peerSet";
 import type { ConnectionId, LinkFactory } from "./ports";
-import { createSealedLink } from "./sealedLink";
 
 /** The first byte of a message of the `relayed` lane. */
 const ROUTE = {
@@ -22,8 +22,8 @@ const SESSION_BYTES = 32;
 /** The route, a session, and the id of the connection between both ends. */
 const HEADER_BYTES = 1 + SESSION_BYTES + 16;
 
-/** Makes this end of a sealed link with `to`. */
-export const sealedLinks =
+/** Makes this end of an encrypted link with `to`. */
+export const encryptedLinks =
   (set: PeerSet, to: SessionId, id: ConnectionId, prefersNeighbour: boolean): LinkFactory =>
   (initiator, events) => {
     const { wires, direct, addresses, deps } = set;
@@ -43,8 +43,8 @@ export const sealedLinks =
           : (wires?.send(way, id, message) ?? false),
       close: () => wires?.close(id),
     };
-    const link = createSealedLink(initiator, events, ways, deps.channelHalf());
-    set.sealed.set(id, link);
+    const link = createEncryptedLink(initiator, events, ways, deps.channelHalf());
+    set.encrypted.set(id, link);
     return link;
   };
 
@@ -64,17 +64,17 @@ export function onRelayed(set: PeerSet, { member }: Connection, message: Bytes):
   }
   // An id belongs to one pair of sessions, so nobody else can end or feed the link.
   if (set.connections.get(id)?.member.session !== session) return;
-  if (message[0] === ROUTE.arrived) set.sealed.get(id)?.receive(from, rest);
-  else if (message[0] === ROUTE.none) set.sealed.get(id)?.lost(from);
+  if (message[0] === ROUTE.arrived) set.encrypted.get(id)?.receive(from, rest);
+  else if (message[0] === ROUTE.none) set.encrypted.get(id)?.lost(from);
 }
 
 /** Whether a link goes through a neighbour. */
-export const isRelayed = ({ sealed, direct }: PeerSet, { id }: Connection): boolean =>
-  direct.has((sealed.get(id)?.way ?? "") as SessionId);
+export const isRelayed = ({ encrypted, direct }: PeerSet, { id }: Connection): boolean =>
+  direct.has((encrypted.get(id)?.way ?? "") as SessionId);
 
 /** Ends the links that go by a way. */
 export function loseWay(set: PeerSet, way: string): void {
-  for (const link of [...set.sealed.values()]) link.lost(way);
+  for (const link of [...set.encrypted.values()]) link.lost(way);
 }
 
 const NOTHING = new Uint8Array(0);

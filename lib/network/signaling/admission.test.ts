@@ -38,7 +38,7 @@ describe("a table by invitation", () => {
   test.each<[string, Room, string]>([
     ["an ordinary table", room(), "malformed"],
     ["a full table", played({ ...invited, seatsMax: 1 }, [come(1), admit(1)]).room, "room-full"],
-    ["a table that is being sealed", played(invited, [come(1), admit(1), begin]).room, "room-sealing"],
+    ["a table that is starting", played(invited, [come(1), admit(1), begin]).room, "room-sealing"],
   ])("refuses an admission to %s", (_what, before, code) => expect(refusalOf(before, admit(2))).toBe(code));
 
   test("adds nothing to the snapshot of an ordinary table", () => {

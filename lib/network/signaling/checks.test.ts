@@ -1,10 +1,10 @@
-/** P25: acknowledgements and sealed records prove themselves; one wrong signature and they do not. */
+/** P25: acknowledgements and signed geneses prove themselves; one wrong signature and they do not. */
 import { beforeAll, describe, expect, test } from "vitest";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { createSignalChecks } from "./checks";
-import { createPerson, type Person, sealTable } from "./testing/fixtures";
+import { createPerson, foundTable, type Person } from "./testing/fixtures";
 
 const checks = createSignalChecks(crypto.subtle);
 
@@ -14,11 +14,11 @@ let networkId: string;
 
 beforeAll(async () => {
   people = await Promise.all(["Ada", "Ben", "Cai"].map(createPerson));
-  ({ record, networkId } = await sealTable("ABCD2345", { params: PRESETS.live, genesisTimeMs: 7 }, people));
+  ({ record, networkId } = await foundTable("ABCD2345", { params: PRESETS.live, genesisTimeMs: 7 }, people));
 });
 
-describe("P25: a sealed record", () => {
-  test("proves the network it seals", async () => {
+describe("P25: a signed genesis", () => {
+  test("proves the network of its genesis", async () => {
     expect(await checks.record(record)).toEqual({ ok: true, value: { record, networkId } });
   });
 

@@ -6,7 +6,7 @@ import { fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
-import { acknowledgementBytes, openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes, openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { type Envelope, verifyEnvelope } from "./envelope";
 import { bytesOf } from "./fields";
@@ -14,7 +14,7 @@ import type { SignedAcknowledgement } from "./messages";
 import { type Presence, verifyPresence } from "./presence";
 import { type Refusal, refuse } from "./problem";
 
-/** A sealed record whose n signatures hold, with the id it proves. */
+/** A signed genesis whose n signatures hold, with the id it proves. */
 export interface ProvenRecord {
   readonly record: SignedGenesis;
   readonly networkId: NetworkId;

@@ -1,6 +1,6 @@
 /**
  * Zod schemas of the fields in signaling messages; every size is bounded. Bytes travel as lower-case hexadecimal.
- * Genesis and sealed record travel in their canonical encoding, so that the bytes that are read are the bytes that were
+ * Genesis and signed genesis travel in their canonical encoding, so that the bytes that are read are the bytes that were
  * signed. `parse` validates untrusted input and never throws.
  */
 import * as z from "zod/mini";
@@ -11,7 +11,7 @@ import { type Codec, mapped, type Part, u8 } from "@/lib/protocol/chain/codec";
 import { type Genesis, genesisCodec } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { ROOM_CODE, recordedNameFault, tidyName } from "@/lib/protocol/chain/names";
-import { type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { type Refusal, refuse } from "./problem";
 
@@ -86,7 +86,7 @@ export const textField = (max: number) =>
   );
 
 export const genesisField = canonical<Genesis>(genesisCodec);
-export const recordField = canonical<SignedGenesis>(sealedRecordCodec);
+export const recordField = canonical<SignedGenesis>(signedGenesisCodec);
 
 /** Converts between a value and the hexadecimal of its canonical encoding. */
 function canonical<T>(codec: Codec<T>) {

@@ -59,7 +59,7 @@ const linked = (who: number, ...others: readonly number[]) =>
 describe("P25: a table of three", () => {
   const full = played(room(), [reporting(1), reporting(2), reporting(3)]).room;
 
-  test("is not sealed while its seats have no links, however long", () => {
+  test("does not start while its seats have no links, however long", () => {
     expect(full.phase.type).toBe("open");
     expect(linkageOf(full)?.unlinked).toEqual([
       [0, 1],
@@ -68,16 +68,16 @@ describe("P25: a table of three", () => {
     ]);
   });
 
-  test("is sealed when the last link is reported by both of its ends", () => {
+  test("starts when the last link is reported by both of its ends", () => {
     const almost = played(full, [linked(1, 2, 3), linked(2, 1, 3), linked(3, 1)]).room;
     expect(almost.phase.type).toBe("open");
     const drafted = played(almost, [linked(3, 1, 2)]).room;
     expect(drafted.phase.type).toBe("sealing");
-    const sealed = played(
+    const started = played(
       drafted,
       [1, 2, 3].map((who) => agree(who, draftOf(drafted))),
     ).room;
-    expect([sealed.phase.type, linkageOf(sealed)]).toEqual(["sealed", undefined]);
+    expect([started.phase.type, linkageOf(started)]).toEqual(["sealed", undefined]);
   });
 
   test("that is started early waits for its links too, and says so", () => {
@@ -86,7 +86,7 @@ describe("P25: a table of three", () => {
     expect(played(started, [linked(1, 2), linked(2, 1)]).room.phase.type).toBe("sealing");
   });
 
-  test("is sealed at once by tabs that never report links", () =>
+  test("starts at once with tabs that never report links", () =>
     expect(played(room(), [come(1), come(2), come(3)]).room.phase.type).toBe("sealing"));
 
   test("passes over the links of who has left", () => {

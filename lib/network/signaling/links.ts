@@ -1,6 +1,6 @@
 /**
- * Link reports before sealing. A table whose tabs cannot reach each other would never make a block, so each seat
- * reports its links, and the table is sealed only when a quorum of seats is linked (P25). Sessions that send no
+ * Link reports before the table starts. A table whose tabs cannot reach each other would never make a block, so each seat
+ * reports its links, and the table starts only when a quorum of seats is linked (P25). Sessions that send no
  * reports, as in the first releases, are not waited for.
  */
 import * as z from "zod/mini";

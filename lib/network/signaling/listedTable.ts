@@ -2,11 +2,11 @@
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { Presence } from "./presence";
 
-/** A lobby, or one of the networks that a sealed room lists. */
+/** A lobby, or one of the networks that a started room lists. */
 export interface ListedTable {
   /** Null for a lobby. */
   readonly networkId: NetworkId | null;
-  /** The verified sealed record in hexadecimal; null for a lobby. */
+  /** The verified signed genesis in hexadecimal; null for a lobby. */
   readonly record: string | null;
   /**
    * `unknown`: a restored table without the mark. Version 1.0 may have created it open; the gateway checks its archive.

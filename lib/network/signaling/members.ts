@@ -1,6 +1,6 @@
 /**
- * How sessions enter and leave a room. A presence adds a session or renews it. Before sealing, the first presence with
- * a new seat key takes the next seat, and a seat is freed when no member has its key any more; after sealing, the seats
+ * How sessions enter and leave a room. A presence adds a session or renews it. Before the table starts, the first presence with
+ * a new seat key takes the next seat, and a seat is freed when no member has its key any more; after the table has started, the seats
  * are the keys in the genesis. At most one session represents a seat: the newest. At a table by invitation, only an
  * admitted key takes a seat (admission.ts).
  */
@@ -153,7 +153,7 @@ function networkFault({ phase }: Room, { networkId }: Presence): Fault | undefin
 function roleFault(room: Room, presence: Presence): Fault | undefined {
   if (presence.role === "observer") return undefined;
   if (presence.role === "seat") return seatFault(room, presence);
-  // The newcomer of a pinned table may arrive before the founders have sealed it.
+  // The newcomer of a pinned table may arrive before the founders have started it.
   if (room.pinned !== undefined) return undefined;
   const canChange =
     room.phase.type === "sealed" &&

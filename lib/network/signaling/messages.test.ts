@@ -3,30 +3,30 @@ import fc from "fast-check";
 import { beforeAll, describe, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { serverEventSchema } from "./events";
 import { parse } from "./fields";
 import { readIceServers } from "./ice";
 import { BODY_BYTES_MAX, createRoomSchema, joinSchema, signalSchema, snapshotSchema, toJson } from "./messages";
 import { snapshotOf } from "./state";
-import { createPerson, sealTable } from "./testing/fixtures";
+import { createPerson, foundTable } from "./testing/fixtures";
 import { agree, come, draftOf, played, presenceOf, room, START_MS } from "./testing/roomFixtures";
 
 let record: SignedGenesis;
 beforeAll(async () => {
   const people = await Promise.all(Array.from({ length: 17 }, (_, seat) => createPerson(`Seat ${seat}`)));
-  ({ record } = await sealTable("ABCD2345", { params: PRESETS.live, genesisTimeMs: 7 }, people));
+  ({ record } = await foundTable("ABCD2345", { params: PRESETS.live, genesisTimeMs: 7 }, people));
 });
 
 const detail = (result: { ok: boolean; error?: { detail: string } }) => result.error?.detail;
 
 describe("what goes out comes in again", () => {
   const lobby = played(room({ seatsMax: 2 }), [come(1), come(3, { role: "observer" })]);
-  const sealing = played(lobby.room, [come(2)]);
-  const sealed = played(sealing.room, [agree(1, draftOf(sealing.room)), agree(2, draftOf(sealing.room))]);
+  const founding = played(lobby.room, [come(2)]);
+  const started = played(founding.room, [agree(1, draftOf(founding.room)), agree(2, draftOf(founding.room))]);
 
-  test.each([lobby, sealing, sealed].map((step) => [step.room.phase.type, step] as const))(
+  test.each([lobby, founding, started].map((step) => [step.room.phase.type, step] as const))(
     "a snapshot of an %s room, and the events that led there",
     (_phase, { room: current, events }) => {
       const snapshot = snapshotOf(current, START_MS) ?? expect.fail("the room is open");
@@ -70,7 +70,7 @@ describe("what is asked of POST /api/rooms", () => {
   });
 });
 
-describe("a sealed record in hexadecimal", () => {
+describe("a signed genesis in hexadecimal", () => {
   const join = (text: string) => detail(parse(joinSchema.shape.record, text));
 
   test.each([
@@ -92,7 +92,7 @@ describe("a sealed record in hexadecimal", () => {
       genesis: { ...genesis, name, validators },
       acknowledgements: filled(acknowledgements),
     };
-    const sent = toHex(sealedRecordCodec.encode(full));
+    const sent = toHex(signedGenesisCodec.encode(full));
     expect(parse(joinSchema.shape.record, sent)).toEqual({ ok: true, value: full });
     const presence = presenceOf(1, { name });
     expect(JSON.stringify({ stream: "0".repeat(32), presence, record: sent }).length).toBeLessThan(BODY_BYTES_MAX);

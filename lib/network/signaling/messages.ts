@@ -113,7 +113,7 @@ export const snapshotSchema = z.strictObject({
   /** Absent unless true, because clients of version 1.0 refuse unknown fields. */
   byInvitation: z.optional(z.literal(true)),
   phase: z.enum(["open", "sealing", "sealed"]),
-  /** Signing keys in seat order; of the first record once sealed. */
+  /** Signing keys in seat order; of the first record once the table has started. */
   seats: z.array(keyField).check(z.maxLength(ROOM_SEATS_MAX)),
   members: z.array(presenceSchema).check(z.maxLength(ROOM_SESSIONS_MAX)),
   draft: z.nullable(draftSchema),
@@ -129,7 +129,7 @@ export type RoomSnapshot = z.output<typeof snapshotSchema>;
 export const pinnedSchema = z.strictObject({ genesis: genesisField, api: z.boolean() });
 
 /**
- * `POST /api/rooms/:code/join`. A sealed record, if the client has one, restores a room that the server has forgotten.
+ * `POST /api/rooms/:code/join`. A signed genesis, if the client has one, restores a room that the server has forgotten.
  * A client with a genesis file and no record sends `pinned`, which creates the room if the client is a founder.
  */
 export const joinSchema = z.strictObject({
@@ -176,7 +176,7 @@ export type Signal = z.output<typeof signalSchema>;
 export const signalAnswerSchema = z.strictObject({
   refused: z.array(z.strictObject({ index: countField, problem: problemSchema })).check(z.maxLength(BATCH_MAX)),
   unknown: z.array(sessionField).check(z.maxLength(BATCH_MAX * STREAM_SESSIONS_MAX)),
-  /** Only if the request reported links and the table is not sealed. */
+  /** Only if the request reported links and the table has not started. */
   linkage: z.optional(linkageSchema),
 });
 export type SignalAnswer = z.output<typeof signalAnswerSchema>;

@@ -8,7 +8,7 @@ import { newRoom, type Room, type RoomStep } from "./state";
 export function pinnedRoom(pinned: PinnedGenesis, nowMs: number): Room {
   const { roomCode: code, name, params, validators } = pinned.genesis;
   const room = newRoom({ code, name, params, seatsMax: validators.length }, nowMs);
-  // The network counts as drafted, so that a member that already has the sealed record can supply it.
+  // The network counts as drafted, so that a member that already has the signed genesis can supply it.
   return { ...room, pinned, drafted: [networkIdOf(pinned.genesis)] };
 }
 

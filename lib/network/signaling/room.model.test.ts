@@ -49,11 +49,11 @@ interface Model {
   readonly drafts: Draft[];
   /** By attempt, who acknowledged it. */
   readonly agreed: Map<number, Set<number>>;
-  readonly sealed: Set<string>;
+  readonly started: Set<string>;
 }
 
-test("P25: whatever happens, at most one record is sealed, and every seat has one key and one speaker", () => {
-  const seen = { sealed: 0, freed: 0, second: 0 };
+test("P25: whatever happens, at most one genesis is signed, and every seat has one key and one speaker", () => {
+  const seen = { started: 0, freed: 0, second: 0 };
   fc.assert(
     fc.property(
       fc.array(move, { minLength: 20, maxLength: 120 }),
@@ -66,7 +66,7 @@ test("P25: whatever happens, at most one record is sealed, and every seat has on
           heardMs: new Map(),
           drafts: [],
           agreed: new Map(),
-          sealed: new Set(),
+          started: new Set(),
         };
         for (const next of moves) {
           const input = inputOf(next, model);
@@ -79,14 +79,14 @@ test("P25: whatever happens, at most one record is sealed, and every seat has on
           checkEvents(before, step.events);
           checkRoom(current, model);
         }
-        seen.sealed += model.sealed.size;
+        seen.started += model.started.size;
         seen.freed += model.drafts.length > 1 ? 1 : 0;
-        seen.second += model.drafts.length > 2 && model.sealed.size > 0 ? 1 : 0;
+        seen.second += model.drafts.length > 2 && model.started.size > 0 ? 1 : 0;
       },
     ),
     { numRuns: 400 },
   );
-  // The histories are not vacuous: tables were sealed, at first and at later attempts.
+  // The histories are not vacuous: tables started, at first and at later attempts.
   for (const count of Object.values(seen)) expect(count).toBeGreaterThan(0);
 });
 
@@ -143,10 +143,10 @@ function observe(model: Model, next: Move, taken: boolean, events: readonly Room
       const draft = model.drafts[event.record.attempt] as Draft;
       expect(event.record.genesis).toEqual(draft.genesis);
       expect(isWhole(draft, model)).toBe(true);
-      model.sealed.add(networkIdOf(draft.genesis));
+      model.started.add(networkIdOf(draft.genesis));
     }
   }
-  expect(model.sealed.size).toBeLessThanOrEqual(1);
+  expect(model.started.size).toBeLessThanOrEqual(1);
 }
 
 function checkEvents(before: Room, events: readonly RoomEvent[]): void {
@@ -159,9 +159,9 @@ function checkRoom(current: Room, model: Model): void {
   expect(snapshot?.members.map(({ session }) => session).toSorted()).toEqual(present.toSorted());
   expect(new Set(snapshot?.seats).size).toBe(snapshot?.seats.length);
   expect(snapshot?.seats.length).toBeLessThanOrEqual(current.seatsMax);
-  expect(snapshot?.phase === "sealed").toBe(model.sealed.size > 0);
+  expect(snapshot?.phase === "sealed").toBe(model.started.size > 0);
   if (snapshot?.phase === "sealed") return;
-  // Before sealing every seat has exactly one speaker.
+  // Before the table starts every seat has exactly one speaker.
   for (const key of snapshot?.seats ?? [])
     expect(snapshot?.members.filter(({ seatKey }) => seatKey === key)).toHaveLength(1);
   const draft = snapshot?.draft ?? undefined;

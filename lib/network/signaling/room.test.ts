@@ -3,10 +3,10 @@ import { describe, expect, test } from "vitest";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { ROOM_OBSERVERS_MAX, ROOM_SEATS_MAX, ROOM_SESSIONS_MAX } from "./fields";
+import { FOUNDING_MS } from "./founding";
 import { PRESENCE_MS, ROOM_IDLE_MS } from "./members";
 import { RECORDS_MAX } from "./messages";
 import { roomStep } from "./room";
-import { SEALING_MS } from "./sealing";
 import { type Room, roomOfRecord, seatOfPresence, snapshotOf } from "./state";
 import {
   agree,
@@ -32,13 +32,13 @@ const refusal = (from: Room, input: Parameters<typeof roomStep>[1], nowMs = STAR
   roomStep(from, input, nowMs, nowMs).refused?.code ?? null;
 
 /** Three people, all seats taken, the first draft open. */
-const sealing = played(room(), [come(1), come(2), come(3)]).room;
-const sealed = played(
-  sealing,
-  [1, 2, 3].map((who) => agree(who, draftOf(sealing))),
+const founding = played(room(), [come(1), come(2), come(3)]).room;
+const started = played(
+  founding,
+  [1, 2, 3].map((who) => agree(who, draftOf(founding))),
 ).room;
 
-describe("before sealing", () => {
+describe("before the table starts", () => {
   test("joiners take seats in the order they come", () => {
     const { room: lobby, events } = played(room(), [come(2), come(1)]);
     expect(lobby.seats).toEqual(keys(2, 1));
@@ -99,7 +99,7 @@ describe("before sealing", () => {
   });
 
   test("a presence that names a network is refused", () => {
-    expect(refusal(room(), come(1, { networkId: draftOf(sealing).networkId }))).toBe("wrong-network");
+    expect(refusal(room(), come(1, { networkId: draftOf(founding).networkId }))).toBe("wrong-network");
   });
 
   test("observers leave places for all seats", () => {
@@ -113,10 +113,10 @@ describe("before sealing", () => {
   });
 });
 
-describe("P25: sealing", () => {
+describe("P25: founding", () => {
   test("the draft is made at once when all seats are taken, with the keys in seat order", () => {
-    const { draft } = snapshotOf(sealing, START_MS) ?? {};
-    expect(draft).toMatchObject({ attempt: 0, deadlineMs: START_MS + SEALING_MS });
+    const { draft } = snapshotOf(founding, START_MS) ?? {};
+    expect(draft).toMatchObject({ attempt: 0, deadlineMs: START_MS + FOUNDING_MS });
     expect(draft?.genesis).toMatchObject({ roomCode: CODE, genesisTimeMs: START_MS, params: PRESETS.live });
     expect(draft?.genesis.validators.map(({ signingKey }) => signingKey)).toEqual(keys(1, 2, 3));
   });
@@ -126,67 +126,67 @@ describe("P25: sealing", () => {
       (step, input) => roomStep(step.room, input, 1_000, START_MS),
       { room: room() },
     );
-    expect(draftOf(dated)).toMatchObject({ deadlineMs: START_MS + SEALING_MS, genesis: { genesisTimeMs: START_MS } });
+    expect(draftOf(dated)).toMatchObject({ deadlineMs: START_MS + FOUNDING_MS, genesis: { genesisTimeMs: START_MS } });
     const DAY_MS = 24 * 3_600_000;
     expect(roomStep(dated, tick, 1_000, START_MS + DAY_MS).events).toEqual([]);
-    const late = roomStep(dated, tick, 1_000 + SEALING_MS, START_MS - DAY_MS);
+    const late = roomStep(dated, tick, 1_000 + FOUNDING_MS, START_MS - DAY_MS);
     expect(types(late.events)).toContain("freed");
   });
 
-  test("n acknowledgements are the sealed record, told to everybody", () => {
+  test("n acknowledgements are the signed genesis, told to everybody", () => {
     const { room: next, events } = played(
-      sealing,
-      [1, 3, 2].map((who) => agree(who, draftOf(sealing))),
+      founding,
+      [1, 3, 2].map((who) => agree(who, draftOf(founding))),
     );
     expect(types(events)).toEqual(["acknowledged", "acknowledged", "acknowledged", "sealed"]);
     expect(snapshotOf(next, START_MS)).toMatchObject({ phase: "sealed", seats: keys(1, 2, 3), draft: null });
   });
 
   test("an acknowledgement counts once, for the current attempt, from a seat in the draft", () => {
-    const once = played(sealing, [agree(1, draftOf(sealing))]).room;
-    expect(played(once, [agree(1, draftOf(sealing))]).events).toEqual([]);
-    expect(refusal(sealing, agree(9, draftOf(sealing)))).toBe("wrong-attempt");
-    expect(refusal(sealing, agree(1, { ...draftOf(sealing), attempt: 1 }))).toBe("wrong-attempt");
-    const other = { ...draftOf(sealing).genesis, name: "Another table" };
-    expect(refusal(sealing, agree(1, { attempt: 0, genesis: other }))).toBe("wrong-attempt");
-    expect(refusal(room(), agree(1, draftOf(sealing)))).toBe("wrong-attempt");
+    const once = played(founding, [agree(1, draftOf(founding))]).room;
+    expect(played(once, [agree(1, draftOf(founding))]).events).toEqual([]);
+    expect(refusal(founding, agree(9, draftOf(founding)))).toBe("wrong-attempt");
+    expect(refusal(founding, agree(1, { ...draftOf(founding), attempt: 1 }))).toBe("wrong-attempt");
+    const other = { ...draftOf(founding).genesis, name: "Another table" };
+    expect(refusal(founding, agree(1, { attempt: 0, genesis: other }))).toBe("wrong-attempt");
+    expect(refusal(room(), agree(1, draftOf(founding)))).toBe("wrong-attempt");
   });
 
   test("a seat that stays silent for 15 s is freed; the next attempt has the next number", () => {
-    const waiting = played(sealing, [agree(1, draftOf(sealing)), agree(3, draftOf(sealing))]).room;
-    expect(played(waiting, [tick], START_MS + SEALING_MS - 1).events).toEqual([]);
-    const { room: next, events } = played(waiting, [tick], START_MS + SEALING_MS);
+    const waiting = played(founding, [agree(1, draftOf(founding)), agree(3, draftOf(founding))]).room;
+    expect(played(waiting, [tick], START_MS + FOUNDING_MS - 1).events).toEqual([]);
+    const { room: next, events } = played(waiting, [tick], START_MS + FOUNDING_MS);
     expect(events).toMatchObject([
       { type: "freed", attempt: 0, seatKeys: keys(2), reason: "silent", seats: keys(1, 3) },
     ]);
     expect(next.members.has(sessionOf(2))).toBe(true);
-    const again = played(next, [come(4)], START_MS + SEALING_MS).room;
+    const again = played(next, [come(4)], START_MS + FOUNDING_MS).room;
     expect(draftOf(again).attempt).toBe(1);
     expect(draftOf(again).genesis.validators.map(({ signingKey }) => signingKey)).toEqual(keys(1, 3, 4));
   });
 
   test("a freed seat may be claimed again by its own key, with a new presence", () => {
-    const freed = played(sealing, [tick], START_MS + SEALING_MS).room;
+    const freed = played(founding, [tick], START_MS + FOUNDING_MS).room;
     expect(freed.seats).toEqual([]);
     expect(played(freed, [come(2)]).room.seats).toEqual([]);
     expect(played(freed, [come(2, { seq: 1 })]).room.seats).toEqual(keys(2));
   });
 
-  test("a presence lost while sealing frees the seat at once", () => {
-    const { room: next, events } = played(sealing, [agree(1, draftOf(sealing)), leave(2)]);
+  test("a presence lost while founding frees the seat at once", () => {
+    const { room: next, events } = played(founding, [agree(1, draftOf(founding)), leave(2)]);
     expect(types(events)).toEqual(["acknowledged", "left", "freed"]);
     expect(next).toMatchObject({ phase: { type: "open" }, attempt: 1, seats: keys(1, 3) });
   });
 
-  test("a seat that reloads while sealing keeps its seat, and its acknowledgement", () => {
+  test("a seat that reloads while founding keeps its seat, and its acknowledgement", () => {
     const reloaded = come(2, { session: sessionOf(2, 1), issuedAtMs: START_MS + 1 });
-    const next = played(sealing, [agree(2, draftOf(sealing)), reloaded]).room;
+    const next = played(founding, [agree(2, draftOf(founding)), reloaded]).room;
     expect(next.phase).toMatchObject({ type: "sealing", draft: { attempt: 0 } });
-    expect(played(next, [agree(1, draftOf(sealing)), agree(3, draftOf(sealing))]).room.phase.type).toBe("sealed");
+    expect(played(next, [agree(1, draftOf(founding)), agree(3, draftOf(founding))]).room.phase.type).toBe("sealed");
   });
 
   test("nobody new takes a seat while a draft is open", () => {
-    expect(refusal(sealing, come(4))).toBe("room-full");
+    expect(refusal(founding, come(4))).toBe("room-full");
     const early = played(room(), [come(1), begin]).room;
     expect(refusal(early, come(2))).toBe("room-sealing");
     expect(refusal(early, come(2, { role: "observer" }))).toBeNull();
@@ -195,7 +195,7 @@ describe("P25: sealing", () => {
   test("the starter goes with those present, and without those who fall silent", () => {
     const early = played(room(), [come(1), come(2), begin]).room;
     expect(draftOf(early).genesis.validators).toHaveLength(2);
-    const second = played(early, [agree(1, draftOf(early)), tick], START_MS + SEALING_MS);
+    const second = played(early, [agree(1, draftOf(early)), tick], START_MS + FOUNDING_MS);
     expect(types(second.events)).toEqual(["acknowledged", "freed", "draft"]);
     expect(draftOf(second.room)).toMatchObject({ attempt: 1, genesis: { validators: [{ signingKey: seatKeyOf(1) }] } });
   });
@@ -217,8 +217,8 @@ describe("P25: sealing", () => {
   });
 
   test("a seat that has started answers with its record, and the room believes what it drafted itself", () => {
-    const first = draftOf(sealing);
-    const next = played(sealing, [leave(2), come(4)]).room;
+    const first = draftOf(founding);
+    const next = played(founding, [leave(2), come(4)]).room;
     expect(draftOf(next).attempt).toBe(1);
     const { room: started, events } = played(next, [recordOf(first)]);
     expect(types(events)).toEqual(["sealed"]);
@@ -226,20 +226,20 @@ describe("P25: sealing", () => {
   });
 
   test("a record of a network never drafted here is false", () => {
-    const forged = { attempt: 0, genesis: { ...draftOf(sealing).genesis, genesisTimeMs: 5 } };
-    expect(refusal(sealing, recordOf(forged))).toBe("wrong-network");
+    const forged = { attempt: 0, genesis: { ...draftOf(founding).genesis, genesisTimeMs: 5 } };
+    expect(refusal(founding, recordOf(forged))).toBe("wrong-network");
     expect(refusal(room(), recordOf(forged))).toBe("wrong-network");
-    const elsewhere = { attempt: 0, genesis: { ...draftOf(sealing).genesis, roomCode: "ZZZZ9999" } };
-    expect(refusal(sealing, recordOf(elsewhere))).toBe("bad-record");
+    const elsewhere = { attempt: 0, genesis: { ...draftOf(founding).genesis, roomCode: "ZZZZ9999" } };
+    expect(refusal(founding, recordOf(elsewhere))).toBe("bad-record");
   });
 });
 
-describe("after sealing", () => {
-  const { networkId, genesis } = draftOf(sealing);
+describe("after the table has started", () => {
+  const { networkId, genesis } = draftOf(founding);
   const another = (time: number) => ({ attempt: 0, genesis: { ...genesis, genesisTimeMs: time } });
 
   test("a seat is its key in the genesis: it comes and goes, nobody else takes it", () => {
-    const away = played(sealed, [leave(2)]).room;
+    const away = played(started, [leave(2)]).room;
     expect(snapshotOf(away, START_MS)?.seats).toEqual(keys(1, 2, 3));
     expect(refusal(away, come(4))).toBe("room-sealed");
     expect(refusal(away, come(4, { role: "observer" }))).toBeNull();
@@ -247,18 +247,18 @@ describe("after sealing", () => {
     expect(seatOfPresence(played(away, [{ type: "presence", presence: back }]).room, back)).toBe(1);
   });
 
-  test("the key must come with the VRF key it was sealed with", () => {
-    expect(refusal(played(sealed, [leave(2)]).room, come(2, { seq: 1, vrfKey: seatKeyOf(9) }))).toBe("room-sealed");
+  test("the key must come with the VRF key that it has in the genesis", () => {
+    expect(refusal(played(started, [leave(2)]).room, come(2, { seq: 1, vrfKey: seatKeyOf(9) }))).toBe("room-sealed");
   });
 
   test("a session that knows another network is refused", () => {
-    expect(refusal(sealed, come(7, { role: "observer", networkId: "00".repeat(32) as NetworkId }))).toBe(
+    expect(refusal(started, come(7, { role: "observer", networkId: "00".repeat(32) as NetworkId }))).toBe(
       "wrong-network",
     );
   });
 
   test("a second record is listed, never merged; the first stays the room's", () => {
-    const { room: two, events } = played(sealed, [recordOf(another(5))]);
+    const { room: two, events } = played(started, [recordOf(another(5))]);
     expect(types(events)).toEqual(["sealed"]);
     expect(snapshotOf(two, START_MS)).toMatchObject({ seats: keys(1, 2, 3), records: [{ genesis }, another(5)] });
     expect(played(two, [recordOf(another(5))]).events).toEqual([]);
@@ -266,7 +266,7 @@ describe("after sealing", () => {
 
   test("a full list drops a network that nobody present speaks for, and never the first", () => {
     const crowded = played(
-      sealed,
+      started,
       Array.from({ length: RECORDS_MAX - 1 }, (_, i) => recordOf(another(i))),
     ).room;
     const last = played(crowded, [recordOf(another(99))]).room;
@@ -275,11 +275,11 @@ describe("after sealing", () => {
   });
 
   test("a start is refused", () => {
-    expect(refusal(sealed, begin)).toBe("room-sealed");
+    expect(refusal(started, begin)).toBe("room-sealed");
   });
 
   test("24 h after the last presence the room closes; its record opens it again", () => {
-    const empty = played(sealed, [leave(1), leave(2), leave(3)]).room;
+    const empty = played(started, [leave(1), leave(2), leave(3)]).room;
     expect(played(empty, [tick], START_MS + ROOM_IDLE_MS - 1).room.phase.type).toBe("sealed");
     const closed = played(empty, [tick], START_MS + ROOM_IDLE_MS).room;
     expect(snapshotOf(closed, START_MS)).toBeUndefined();

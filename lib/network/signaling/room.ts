@@ -1,6 +1,6 @@
 /**
  * The state machine of a room. Pure: `roomStep` takes an input and the time and returns the next state and the events
- * for all members. Handlers apply the input (members.ts, sealing.ts); then `settle` drafts or seals if the new state
+ * for all members. Handlers apply the input (members.ts, founding.ts); then `settle` drafts or starts if the new state
  * allows it, whatever the input was. Streams, addresses, signatures and secrets are handled in lib/network/server.
  */
 import { unreachable } from "@/lib/base/assert";
@@ -10,11 +10,11 @@ import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { admit } from "./admission";
 import type { ProvenRecord } from "./checks";
 import type { SessionId } from "./fields";
+import { acknowledge, listRecord, settle, start } from "./founding";
 import { depart, enter, expire, link, ROOM_IDLE_MS, see, silentIn } from "./members";
 import type { SignedAcknowledgement } from "./messages";
 import { claim } from "./pinning";
 import type { Presence } from "./presence";
-import { acknowledge, listRecord, settle, start } from "./sealing";
 import type { Room, RoomStep } from "./state";
 
 export type RoomInput =

@@ -2,7 +2,7 @@
  * A session's way in, what it lets itself be told, and its way out. Losing and finding it again: signalingLoss.test.ts.
  */
 import { beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { createPerson, type Person, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { RoomSnapshot, SignalMessage } from "./messages";
 import type { Presence } from "./presence";
@@ -47,8 +47,8 @@ describe("joining", () => {
     expect(types()).toEqual(["problem", "joined"]);
   });
 
-  test("P25: tells of the open draft and the sealed networks as events, since they ask for an answer", async () => {
-    const { record, networkId } = await sealTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
+  test("P25: tells of the open draft and the started networks as events, since they ask for an answer", async () => {
+    const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     const draft = { attempt: 1, genesis: record.genesis, deadlineMs: 15_000 };
     room = { ...emptyRoom(), draft, records: [record, { ...record, attempt: 1 }] };
     await here.client.join(adas);
@@ -161,10 +161,10 @@ describe("events", () => {
     expect(here.told).toEqual([{ type: "envelope", envelope: mine, path: "server" }]);
   });
 
-  test("P25: of a sealed record are told only if it proves itself and is of this room", async () => {
+  test("P25: of a signed genesis are told only if it proves itself and is of this room", async () => {
     const params = { params: PRESETS.live, genesisTimeMs: 7 };
-    const { record, networkId } = await sealTable(ROOM, params, [ada, ben]);
-    const other = await sealTable("ZZZZ9999", params, [ada, ben]);
+    const { record, networkId } = await foundTable(ROOM, params, [ada, ben]);
+    const other = await foundTable("ZZZZ9999", params, [ada, ben]);
     await here.event({ type: "sealed", room: ROOM, revision: 4, record: other.record });
     await here.event({ type: "sealed", room: ROOM, revision: 5, record: { ...record, attempt: 1 } });
     expect(problems()).toEqual([
@@ -176,7 +176,7 @@ describe("events", () => {
   });
 
   test("P25: of a draft, its acknowledgements and its end pass as they are", async () => {
-    const { record } = await sealTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
+    const { record } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     const draft = { attempt: 0, genesis: record.genesis, deadlineMs: 15_000 };
     const { signature } = await ada.acknowledge(draft);
     await here.event({ type: "draft", room: ROOM, revision: 4, draft });

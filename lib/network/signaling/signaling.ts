@@ -19,7 +19,7 @@ import type { Joined, SignalingEvent } from "./signalingEvents";
 import type { VisitDeps } from "./signalingState";
 import { createVisit, type Visit } from "./signalingVisit";
 
-export type SealedRecord = NonNullable<Join["record"]>;
+export type SignedGenesis = NonNullable<Join["record"]>;
 
 export interface SignalingClient {
   /**
@@ -42,10 +42,10 @@ export interface SignalingClient {
    * Sets the network that this session belongs to. Its record is sent now and with every later join, so that a server
    * that has forgotten the room gets it back (P25).
    */
-  announceSealed(record: SealedRecord): void;
+  announceGenesis(record: SignedGenesis): void;
   /**
    * Reports the signing keys of the seats that this one has links with; to be called whenever they change, until the
-   * table is sealed. After a call before `join`, the server waits for this seat's links before it seals (links.ts).
+   * table has started. After a call before `join`, the server waits for this seat's links before it drafts (links.ts).
    */
   reportLinks(seats: readonly PublicKey[]): void;
   /**
@@ -64,7 +64,7 @@ export interface SignalingClient {
 export function createSignalingClient(deps: VisitDeps): SignalingClient {
   const listeners = createListeners<SignalingEvent>(sayMistake);
   let visit: Visit | null = null;
-  let sealed: SealedRecord | undefined;
+  let signedGenesis: SignedGenesis | undefined;
   let links: readonly PublicKey[] | null = null;
   const leave = (): void => {
     visit?.leave();
@@ -73,16 +73,16 @@ export function createSignalingClient(deps: VisitDeps): SignalingClient {
   return {
     join(presence) {
       if (visit !== null && !visit.isOf(presence)) leave();
-      visit ??= createVisit(deps, presence, { record: sealed, links }, listeners.tell);
+      visit ??= createVisit(deps, presence, { record: signedGenesis, links }, listeners.tell);
       return visit.join(presence);
     },
     refresh: (presence) => visit?.refresh(presence),
     leave,
     send: (envelope) => visit?.send(envelope),
     acknowledge: (acknowledgement) => visit?.acknowledge(acknowledgement),
-    announceSealed(record) {
-      sealed = record;
-      visit?.announceSealed(record);
+    announceGenesis(record) {
+      signedGenesis = record;
+      visit?.announceGenesis(record);
     },
     reportLinks(seats) {
       links = seats;

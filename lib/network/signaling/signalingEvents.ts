@@ -16,7 +16,7 @@ import type { Path } from "./signalingPort";
  */
 export interface RoomView extends Omit<RoomSnapshot, "records"> {
   /**
-   * Sealed networks under this code, the room's own first. If the page's link names none, the server decides the order.
+   * Started networks under this code, the room's own first. If the page's link names none, the server decides the order.
    */
   readonly networks: readonly ProvenRecord[];
 }
@@ -49,9 +49,9 @@ export type SignalingEvent =
       readonly reason: "left" | "expired" | "replaced";
       readonly path: Path;
     }
-  /** Signing keys in seat order, before sealing. */
+  /** Signing keys in seat order, before the table starts. */
   | { readonly type: "seats"; readonly seats: RoomSnapshot["seats"] }
-  /** Which seats lack a link, before sealing; only for a session that reports its own. */
+  /** Which seats lack a link, before the table starts; only for a session that reports its own. */
   | { readonly type: "linkage"; readonly linkage: Linkage }
   /** Addressed to this session. May come twice, late or out of order: see (from, connectionId, seq). */
   | { readonly type: "envelope"; readonly envelope: Envelope; readonly path: Path }

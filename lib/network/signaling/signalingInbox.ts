@@ -164,7 +164,7 @@ async function tellRoom(state: State, event: RoomEvent): Promise<void> {
       tellLeft(state, event.session, event.reason, "server");
       return state.emit({ type: "seats", seats: event.seats });
     case "sealed":
-      return tellSealed(state, event.record, "server");
+      return tellGenesis(state, event.record, "server");
     case "draft":
     case "acknowledged":
     case "freed": {
@@ -179,7 +179,7 @@ async function tellLocal(state: State, event: LocalEvent): Promise<void> {
   if (event.room !== state.room) return;
   switch (event.type) {
     case "sealed":
-      return tellSealed(state, event.record, "local");
+      return tellGenesis(state, event.record, "local");
     case "left":
       state.locals.delete(event.session);
       return tellLeft(state, event.session, "left", "local");
@@ -225,7 +225,7 @@ async function tellEnvelope(state: State, envelope: Envelope, path: Path): Promi
   else blame(state, checked.error);
 }
 
-async function tellSealed(state: State, record: Parameters<SignalChecks["record"]>[0], path: Path): Promise<void> {
+async function tellGenesis(state: State, record: Parameters<SignalChecks["record"]>[0], path: Path): Promise<void> {
   const network = await provenNetwork(record, state.room, state.checks);
   if (network.ok) tellNetwork(state, network.value, path);
   else blame(state, network.error);

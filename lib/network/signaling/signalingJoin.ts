@@ -1,6 +1,6 @@
 /**
  * Joins a room, and joins it again after every interruption: a restart of the server, a broken stream, a suspended
- * laptop. Each attempt sends the latest presence and, if there is one, the sealed record, so that a restarted server
+ * laptop. Each attempt sends the latest presence and, if there is one, the signed genesis, so that a restarted server
  * gets it back (P25).
  */
 import { err, ok, type Result } from "@/lib/base/result";

@@ -1,6 +1,6 @@
-/** What a seat says of its links before the table is sealed, and to which servers. */
+/** What a seat says of its links before the table has started, and to which servers. */
 import { beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { createPerson, type Person, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { REPORTS_LINKS_HEADER } from "./links";
 import type { RoomSnapshot } from "./messages";
@@ -94,9 +94,9 @@ describe("who reports its links", () => {
     expect(here.told.map(({ type }) => type)).not.toContain("problem");
   });
 
-  test("is silent once the table is sealed", async () => {
+  test("is silent once the table has started", async () => {
     await enter();
-    const { record } = await sealTable(ROOM, { params: room.params, genesisTimeMs: 7 }, [ada, ben]);
+    const { record } = await foundTable(ROOM, { params: room.params, genesisTimeMs: 7 }, [ada, ben]);
     await here.event({ type: "sealed", room: ROOM, revision: 1, record });
     const before = reports().length;
     here.client.reportLinks([ben.seatKey]);

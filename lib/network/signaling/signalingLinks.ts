@@ -1,5 +1,5 @@
 /**
- * Reports this seat's links to the server until the table is sealed, which requires a quorum of linked seats
+ * Reports this seat's links to the server until the table has started, which requires a quorum of linked seats
  * (links.ts). The answer lists the seats without a link, so the report is repeated while there are any. Servers of the
  * first releases refuse a request with such a message, so it is sent alone, and not again after a refusal.
  */
@@ -31,7 +31,7 @@ export interface ReporterDeps {
 export interface Reporter {
   /** Signing keys of the seats this one has links with now. */
   report(links: readonly PublicKey[]): void;
-  /** Takes the client's events: reports start when the session joins and end with sealing. */
+  /** Takes the client's events: reports start when the session joins and end when the table starts. */
   hear(event: SignalingEvent): void;
   /** The links last reported; null if `report` was never called. */
   readonly links: readonly PublicKey[] | null;

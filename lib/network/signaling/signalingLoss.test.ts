@@ -1,6 +1,6 @@
 /** What becomes of a session when the server forgets it, breaks off, or was never there. */
 import { beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { createPerson, type Person, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import type { RoomSnapshot } from "./messages";
 import type { Presence } from "./presence";
@@ -75,11 +75,11 @@ describe("a server that lost us", () => {
     expect(here.joins.at(-1)?.presence).toEqual(renamed);
   });
 
-  test("P25: is brought the sealed record, whether we announced it or followed it", async () => {
-    const { record, networkId } = await sealTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
-    here.client.announceSealed(record);
+  test("P25: is brought the signed genesis, whether we announced it or followed it", async () => {
+    const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
+    here.client.announceGenesis(record);
     await here.settled();
-    here.client.announceSealed(record);
+    here.client.announceGenesis(record);
     await here.settled();
     expect(messages()).toEqual([{ type: "sealed", record }]);
     await hello();
@@ -94,18 +94,18 @@ describe("a server that lost us", () => {
   });
 
   test("P25: is brought the record that a tab came back with, in its first join", async () => {
-    const { record, networkId } = await sealTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
+    const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     here = createSurroundings(() => emptyRoom());
-    here.client.announceSealed(record);
+    here.client.announceGenesis(record);
     await here.client.join(await ada.presence(ROOM, { networkId }));
     expect(here.joins.map((join) => join.record)).toEqual([record]);
   });
 
   test("P25: is asked once more when the record comes while it says that it knows no such room", async () => {
-    const { record } = await sealTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
+    const { record } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     here = createSurroundings(() => emptyRoom([adas]));
     here.answers.join = () => {
-      here.client.announceSealed(record);
+      here.client.announceGenesis(record);
       here.answers.join = () => joinedAnswer(emptyRoom([adas]));
       return problemAnswer("unknown-room");
     };
@@ -277,9 +277,9 @@ describe("tabs of one browser", () => {
     expect(types()).toContain("left");
   });
 
-  test("P25: hand on the sealed record", async () => {
-    const { record, networkId } = await sealTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
-    here.client.announceSealed(record);
+  test("P25: hand on the signed genesis", async () => {
+    const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
+    here.client.announceGenesis(record);
     const said = here.said.at(-1);
     if (said?.type !== "sealed") return expect.fail("the record is said");
     await local({ type: "sealed", room: ROOM, record: said.record });

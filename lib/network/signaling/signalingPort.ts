@@ -16,7 +16,7 @@ export type ToStream =
   | { readonly type: "presence"; readonly presence: Presence }
   /** To another tab of this browser. */
   | { readonly type: "envelope"; readonly envelope: Envelope }
-  /** The room's sealed record in hexadecimal, for tabs of this browser that come later. */
+  /** The room's signed genesis in hexadecimal, for tabs of this browser that come later. */
   | { readonly type: "sealed"; readonly record: string }
   | { readonly type: "alive" }
   | { readonly type: "leave" };

@@ -6,7 +6,7 @@ import type { RoomSnapshot } from "./messages";
 import { type Refusal, refuse } from "./problem";
 import type { RoomView } from "./signalingEvents";
 
-type SealedRecord = RoomSnapshot["records"][number];
+type SignedGenesis = RoomSnapshot["records"][number];
 
 /** @param blame called for each member and network that was left out */
 export async function provenView(
@@ -27,7 +27,7 @@ export async function provenView(
 
 /** Verifies a record and checks that it is of this room (P25). */
 export async function provenNetwork(
-  record: SealedRecord,
+  record: SignedGenesis,
   room: RoomCode,
   checks: SignalChecks,
 ): Promise<Result<ProvenRecord, Refusal>> {

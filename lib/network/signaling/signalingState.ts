@@ -14,7 +14,7 @@ import type { Outbox } from "./signalingOutbox";
 import type { OpenStream, StreamPort } from "./signalingStream";
 
 export interface VisitDeps extends BackoffDeps {
-  /** P36: the genesis file of this session, sent with every join until there is a sealed record. */
+  /** P36: the genesis file of this session, sent with every join until there is a signed genesis. */
   readonly pinned?: Join["pinned"];
   /** The server's origin, without a slash at the end; empty for the page's own. */
   readonly origin: string;

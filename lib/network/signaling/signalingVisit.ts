@@ -28,7 +28,7 @@ export interface Visit {
   leave(): void;
   send(envelope: Envelope): void;
   acknowledge(acknowledgement: SignedAcknowledgement): void;
-  announceSealed(record: NonNullable<Join["record"]>): void;
+  announceGenesis(record: NonNullable<Join["record"]>): void;
   reportLinks(seats: readonly PublicKey[]): void;
   start(starter: string | null): Promise<Result<void, Problem>>;
   admit(starter: string, seatKey: PublicKey): Promise<Result<void, Problem>>;
@@ -63,7 +63,7 @@ export function createVisit(deps: VisitDeps, presence: Presence, options: VisitO
       else state.outbox.push({ type: "envelope", envelope });
     },
     acknowledge: (acknowledgement) => state.outbox.push({ type: "acknowledge", acknowledgement }),
-    announceSealed: (record) => announceRecord(state, record),
+    announceGenesis: (record) => announceRecord(state, record),
     reportLinks: state.reporter.report,
     start: (starter) => request(state, { type: "start", ...(starter === null ? {} : { starter }) }),
     admit: (starter, seatKey) => request(state, { type: "admit", starter, seatKey }),

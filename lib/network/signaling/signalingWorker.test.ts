@@ -251,13 +251,13 @@ describe("tabs of one browser", () => {
     expect(realm.posts).toEqual([]);
   });
 
-  test("hand the sealed record to those who come later", () => {
+  test("hand the signed genesis to those who come later", () => {
     const ada = realm.enter("ada");
     const ben = realm.enter("ben");
     ada.say({ type: "sealed", record: "00ff" });
     const cai = realm.enter("cai");
-    const sealed = { type: "event", path: "local", event: { type: "sealed", room: "ROOM0001", record: "00ff" } };
-    expect([ben.heard.at(-1), cai.heard.at(-1)]).toEqual([sealed, sealed]);
+    const started = { type: "event", path: "local", event: { type: "sealed", room: "ROOM0001", record: "00ff" } };
+    expect([ben.heard.at(-1), cai.heard.at(-1)]).toEqual([started, started]);
     expect(realm.enter("dee", "ROOM0002").heard).toHaveLength(1);
     // Told once: tabs that answer a record with a record would never stop.
     const before = ben.heard.length;

@@ -1,5 +1,5 @@
 /**
- * The state of a room: its members, seats and sealing (P25), and the snapshot that clients get. All of it is immutable;
+ * The state of a room: its members, seats and founding (P25), and the snapshot that clients get. All of it is immutable;
  * room.ts computes the next state.
  */
 
@@ -29,7 +29,7 @@ export interface Room {
   readonly members: ReadonlyMap<SessionId, Member>;
   /** Last `seq` of sessions that left: a presence that arrives after its session's `leave` is refused. */
   readonly departed: ReadonlyMap<SessionId, number>;
-  /** Signing keys in the order of joining; each belongs to a member. Empty once sealed: the genesis has them. */
+  /** Signing keys in the order of joining; each belongs to a member. Empty after the start: the genesis has them. */
   readonly seats: readonly PublicKey[];
   /** At a table by invitation, the signing keys that may take a seat, oldest first (admission.ts); otherwise absent. */
   readonly admitted?: readonly PublicKey[] | undefined;
@@ -37,7 +37,7 @@ export interface Room {
   readonly starting: boolean;
   /** The number of the next draft. */
   readonly attempt: number;
-  /** Networks that this server has drafted here: before sealing, records of others are refused. */
+  /** Networks that this server has drafted here: before the table starts, records of others are refused. */
   readonly drafted: readonly NetworkId[];
   /** P36: the only genesis that is drafted here. Absent if the server composes the genesis from the seats taken. */
   readonly pinned?: PinnedGenesis | undefined;
@@ -137,17 +137,17 @@ export function snapshotOf(room: Room, dateMs: number): RoomSnapshot | undefined
   };
 }
 
-/** Signing keys in seat order: of those present before sealing, of the first record after it. */
+/** Signing keys in seat order: of those present before the table starts, of the first record after it. */
 export const seatKeys = ({ phase, seats }: Room): readonly PublicKey[] =>
   phase.type === "sealed" ? phase.records[0].record.genesis.validators.map(({ signingKey }) => signingKey) : seats;
 
-/** The links that seats report before sealing, in seat order. */
+/** The links that seats report before the table starts, in seat order. */
 export function seatLinks({ seats, members }: Room): readonly SeatLinks[] {
   const speakers = new Map(Array.from(members.values(), ({ presence, links }) => [presence.seatKey, links]));
   return seats.map((seatKey) => ({ seatKey, links: speakers.get(seatKey) ?? null }));
 }
 
-/** The answer to a link report; undefined once the table is sealed. */
+/** The answer to a link report; undefined once the table has started. */
 export const linkageOf = (room: Room): Linkage | undefined =>
   room.phase.type === "open" || room.phase.type === "sealing"
     ? { seats: [...room.seats], unlinked: unlinkedPairs(seatLinks(room)), starting: room.starting }

@@ -23,7 +23,7 @@ import { evidencePart } from "./evidence";
 import { genesisCodec } from "./genesis";
 import { headerCodec } from "./header";
 import { paramsCodec } from "./paramsCodec";
-import { sealedRecordCodec } from "./sealing";
+import { signedGenesisCodec } from "./signedGenesis";
 import { statusPart } from "./status";
 import {
   type Draw,
@@ -31,7 +31,7 @@ import {
   sampleCommitment,
   sampleHeader,
   sampleProposal,
-  sampleSealed,
+  sampleSignedGenesis,
   sampleStatus,
   sampleTable,
   sampleTx,
@@ -58,7 +58,7 @@ const NOUNS: readonly (readonly [string, Codec<unknown>, (draw: Draw) => unknown
   ],
   ["genesis", genesisCodec as Codec<unknown>, (draw) => sampleTable(1 + draw(9)).genesis],
   ["parameters", paramsCodec as Codec<unknown>, (draw) => sampleTable(1 + draw(9)).params],
-  ["sealed record", sealedRecordCodec as Codec<unknown>, (draw) => sampleSealed(draw, 1 + draw(4))],
+  ["signed genesis", signedGenesisCodec as Codec<unknown>, (draw) => sampleSignedGenesis(draw, 1 + draw(4))],
 ];
 
 describe.each(NOUNS)("P26: a %s has one encoding", (_, noun, sample) => {

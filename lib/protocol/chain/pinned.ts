@@ -1,5 +1,5 @@
 /**
- * P36: a pinned genesis is fixed in advance by a genesis file. All attempts to seal it have the same network ID, so the
+ * P36: a pinned genesis is fixed in advance by a genesis file. All attempts to sign it have the same network ID, so the
  * attempt number carries the freshness instead: it is a time, in seconds after the genesis time.
  */
 import type { Genesis } from "./genesis";

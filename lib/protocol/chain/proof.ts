@@ -3,7 +3,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { FinalityCertificate } from "./certificate";
 import type { Header } from "./header";
 import type { BlockId, Height, NetworkId, TxId } from "./ids";
-import type { SignedGenesis } from "./sealing";
+import type { SignedGenesis } from "./signedGenesis";
 import type { Transaction } from "./transaction";
 import type { Validator } from "./validatorSet";
 

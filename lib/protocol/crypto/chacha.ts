@@ -12,13 +12,13 @@ export interface AeadKey {
 }
 
 /** The ciphertext, followed by the tag. */
-export const aeadSeal = ({ key, nonce }: AeadKey, aad: Bytes, plain: Bytes): Bytes =>
+export const aeadEncrypt = ({ key, nonce }: AeadKey, aad: Bytes, plain: Bytes): Bytes =>
   chacha20poly1305(key, nonce, aad).encrypt(plain);
 
 /** Null unless the tag is right. */
-export function aeadOpen({ key, nonce }: AeadKey, aad: Bytes, sealed: Bytes): Bytes | null {
+export function aeadDecrypt({ key, nonce }: AeadKey, aad: Bytes, ciphertext: Bytes): Bytes | null {
   try {
-    return chacha20poly1305(key, nonce, aad).decrypt(sealed);
+    return chacha20poly1305(key, nonce, aad).decrypt(ciphertext);
   } catch {
     return null;
   }

@@ -5,7 +5,7 @@
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
-import { AEAD_KEY_BYTES, AEAD_NONCE_BYTES, AEAD_TAG_BYTES, type AeadKey, aeadOpen, aeadSeal } from "./chacha";
+import { AEAD_KEY_BYTES, AEAD_NONCE_BYTES, AEAD_TAG_BYTES, type AeadKey, aeadDecrypt, aeadEncrypt } from "./chacha";
 import { ascii, HASH_BYTES } from "./hash";
 import { expand, extract } from "./hkdf";
 import { type X25519, X25519_BYTES, type X25519Peer } from "./x25519";
@@ -28,7 +28,7 @@ interface Binding {
  * SealBase: enc ‖ ciphertext. `ikmE` must be secret, have at least 32 bytes of entropy, and never encrypt two messages.
  * @throws if the recipient's key has small order (§7.1.4)
  */
-export function hpkeSeal(
+export function hpkeEncrypt(
   dh: X25519,
   recipient: X25519Peer,
   { info, aad = EMPTY }: Binding,
@@ -39,17 +39,22 @@ export function hpkeSeal(
   const agreed = recipient.sharedSecret(secret);
   assert(agreed !== null, "the recipient's key has large order");
   const key = keySchedule(extractAndExpand(agreed, enc, recipient.publicKey), info);
-  return concatBytes(enc, aeadSeal(key, aad, plain));
+  return concatBytes(enc, aeadEncrypt(key, aad, plain));
 }
 
 /** OpenBase of enc ‖ ciphertext. Null for every failure, so that a sender cannot tell failures apart. */
-export function hpkeOpen(dh: X25519, recipient: KeyPair, { info, aad = EMPTY }: Binding, sealed: Bytes): Bytes | null {
-  if (sealed.length < HPKE_OVERHEAD_BYTES) return null;
-  const enc = sealed.subarray(0, X25519_BYTES);
+export function hpkeDecrypt(
+  dh: X25519,
+  recipient: KeyPair,
+  { info, aad = EMPTY }: Binding,
+  ciphertext: Bytes,
+): Bytes | null {
+  if (ciphertext.length < HPKE_OVERHEAD_BYTES) return null;
+  const enc = ciphertext.subarray(0, X25519_BYTES);
   const agreed = dh.sharedSecret(recipient.secret, enc);
   if (agreed === null) return null; // §7.1.4
   const key = keySchedule(extractAndExpand(agreed, enc, recipient.publicKey), info);
-  return aeadOpen(key, aad, sealed.subarray(X25519_BYTES));
+  return aeadDecrypt(key, aad, ciphertext.subarray(X25519_BYTES));
 }
 
 /** §7.1.3. */

@@ -4,7 +4,7 @@ import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import { ANSWERS_NAMESPACE, ENVELOPE_TAG, isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
-import { aeadSeal } from "@/lib/protocol/crypto/chacha";
+import { aeadEncrypt } from "@/lib/protocol/crypto/chacha";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { Point } from "@/lib/protocol/crypto/point";
 import { shareAt } from "@/lib/protocol/crypto/shamir";
@@ -163,7 +163,7 @@ describe("P39: an envelope that its sender has signed but not sealed by the rule
   const { envelope, keys, seed, signed, slotOf } = sender;
   const seats = [0, 1, 2, 3];
   const trueShare = (seat: number) => shareAt(seed, keys.coefficients(1), seat + 1);
-  const encrypted = (padded: Bytes) => signed({ ciphertext: aeadSeal(keys.content(), EMPTY, padded) });
+  const encrypted = (padded: Bytes) => signed({ ciphertext: aeadEncrypt(keys.content(), EMPTY, padded) });
   const other = named("other");
   const otherKey = p.publicKeyOf(other);
   const smallOrder = (oneTimeKey: Bytes): Transaction => {

@@ -11,7 +11,7 @@ import type { Params } from "@/lib/protocol/chain/params";
 import { faultsMax } from "@/lib/protocol/chain/quorum";
 import { encodedTxBytes, TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
-import { AEAD_NONCE_BYTES, type AeadKey, aeadOpen, aeadSeal } from "@/lib/protocol/crypto/chacha";
+import { AEAD_NONCE_BYTES, type AeadKey, aeadDecrypt, aeadEncrypt } from "@/lib/protocol/crypto/chacha";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { expand, extract } from "@/lib/protocol/crypto/hkdf";
 import { combineShares, shareAt } from "@/lib/protocol/crypto/shamir";
@@ -96,7 +96,7 @@ function envelopeOf(p: Primitives, table: SealTable, context: Bytes, seed: Bytes
       sealedShare: p.encryptTo(fromHex(vrfKey), slotInfo(context, oneTimeKey, seat), keys.ikmE(seat), share),
     };
   });
-  const unsigned = { setHash, oneTimeKey, slots, ciphertext: aeadSeal(keys.content(), EMPTY, pad(payload)) };
+  const unsigned = { setHash, oneTimeKey, slots, ciphertext: aeadEncrypt(keys.content(), EMPTY, pad(payload)) };
   return { ...unsigned, signature: p.sign(signingSecret, envelopeBytes(context, unsigned)) };
 }
 
@@ -163,7 +163,7 @@ export function fits({ context, envelope }: CheckedEnvelope, seat: Seat, share: 
 export function open(p: Primitives, checked: CheckedEnvelope, shares: ReadonlyMap<Seat, Bytes>): Bytes | null {
   const { table, context, envelope } = checked;
   const seed = combineShares(new Map([...shares].map(([seat, share]) => [seat + 1, share])));
-  const padded = aeadOpen(keysOf(context, seed).content(), EMPTY, envelope.ciphertext);
+  const padded = aeadDecrypt(keysOf(context, seed).content(), EMPTY, envelope.ciphertext);
   const payload = padded === null ? null : unpad(padded);
   if (payload === null) return null;
   const again = envelopeOf(p, table, context, seed, payload);

@@ -3,7 +3,7 @@ import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
-import { hpkeOpen, hpkeSeal, type KeyPair } from "@/lib/protocol/crypto/hpke";
+import { hpkeDecrypt, hpkeEncrypt, type KeyPair } from "@/lib/protocol/crypto/hpke";
 import { withNativeX25519 } from "@/lib/protocol/crypto/nativeX25519";
 import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
 import { montgomerySecretOf, NOBLE_X25519, type X25519, type X25519Peer } from "@/lib/protocol/crypto/x25519";
@@ -45,12 +45,12 @@ function primitivesOf({ x25519, publicKeyOf, sign, verify, verifyBatch }: Engine
       const id = toHex(vrfKey);
       const recipient = recipients.get(id) ?? x25519.peerOf(vrfKey);
       remember(recipients, id, recipient, RECIPIENTS_MAX);
-      return hpkeSeal(x25519, recipient, { info }, ikmE, plain);
+      return hpkeEncrypt(x25519, recipient, { info }, ikmE, plain);
     },
     decryptWith(vrfSecret, info, sealed) {
       const own = ownKeys.get(vrfSecret) ?? keyPairOf(x25519, montgomerySecretOf(vrfSecret));
       ownKeys.set(vrfSecret, own);
-      return hpkeOpen(x25519, own, { info }, sealed);
+      return hpkeDecrypt(x25519, own, { info }, sealed);
     },
     publicKeyOf,
     sign,

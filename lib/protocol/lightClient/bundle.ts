@@ -8,7 +8,7 @@ import { codec, fixedBytes, listUpTo, type Part, struct, u32, u64 } from "@/lib/
 import { blockIdOf, headerPart } from "@/lib/protocol/chain/header";
 import { txIdPart } from "@/lib/protocol/chain/ids";
 import type { InclusionBundle } from "@/lib/protocol/chain/proof";
-import { sealedRecordPart } from "@/lib/protocol/chain/sealing";
+import { signedGenesisPart } from "@/lib/protocol/chain/signedGenesis";
 import { transactionPart, txIdOf } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
@@ -30,8 +30,8 @@ export async function verifyBundle(
   nowMs: () => number,
   tell: (step: CheckStep) => void,
 ): Promise<boolean> {
-  const { sealed, tx, txId, index, path, header, certificate } = bundle;
-  const opened = await openRecord(sealed, verifier);
+  const { sealed: signedGenesis, tx, txId, index, path, header, certificate } = bundle;
+  const opened = await openRecord(signedGenesis, verifier);
   if (!opened.ok) return runChecks([["acknowledgements", () => fails(opened.error)]], nowMs, tell);
   const table = opened.value;
   const blockId = blockIdOf(header);
@@ -139,12 +139,12 @@ function bundlePart(seats: number): Part<InclusionBundle> {
   }
   return {
     write(writer, bundle) {
-      sealedRecordPart.write(writer, bundle.sealed);
+      signedGenesisPart.write(writer, bundle.sealed);
       entryPart(bundle.sealed).write(writer, bundle);
     },
     read(reader) {
-      const sealed = sealedRecordPart.read(reader);
-      return { sealed, ...entryPart(sealed).read(reader) };
+      const signedGenesis = signedGenesisPart.read(reader);
+      return { sealed: signedGenesis, ...entryPart(signedGenesis).read(reader) };
     },
   };
 }

@@ -6,7 +6,7 @@ import { type Certificate, certificateFault, votesIn } from "@/lib/protocol/chai
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height } from "@/lib/protocol/chain/ids";
-import { openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { type Finding, fails, holds } from "./steps";
 

@@ -48,9 +48,9 @@ export function inclusionPath(bundle: InclusionBundle, flip: Flip | null): Resul
   return ok({ leaf, isLeafWrong: leaf !== before.value.leaf, steps, root, signedRoot, holds: root === signedRoot });
 }
 
-function walk({ sealed, tx, index, path, header }: InclusionBundle) {
+function walk({ sealed: signedGenesis, tx, index, path, header }: InclusionBundle) {
   // The id is computed from the transaction, so a changed transaction gives another leaf.
-  const leaf = leafHash(fromHex(txIdOf(networkIdOf(sealed.genesis), tx)));
+  const leaf = leafHash(fromHex(txIdOf(networkIdOf(signedGenesis.genesis), tx)));
   const steps = inclusionSteps(leaf, index, header.logSize, path);
   if (!steps.ok) return { ok: false, error: steps.error.detail } as const;
   return ok({

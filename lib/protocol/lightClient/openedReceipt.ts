@@ -47,11 +47,15 @@ export async function verifyAnyReceipt(
   );
 }
 
-async function checkAnswers({ networkId, sealed, opening }: OpenedReceipt, verifier: Verifier): Promise<Finding> {
+async function checkAnswers(
+  { networkId, sealed: signedGenesis, opening }: OpenedReceipt,
+  verifier: Verifier,
+): Promise<Finding> {
   for (const [at, answer] of opening.answers.entries()) {
     if (answer.networkId !== networkId)
       return fails(`got answer ${at} of network ${answer.networkId}, want ${networkId}`);
-    if (!isAnswer(sealed.genesis.params, answer.tx)) return fails(`got transaction ${answer.txId}, want an answer`);
+    if (!isAnswer(signedGenesis.genesis.params, answer.tx))
+      return fails(`got transaction ${answer.txId}, want an answer`);
     let found = "";
     const tell = (step: CheckStep): void => {
       found = `in answer ${at}, ${step.name}: ${step.found}`;
@@ -63,8 +67,8 @@ async function checkAnswers({ networkId, sealed, opening }: OpenedReceipt, verif
 
 /** Runs the opening rule on the envelope and its answers. @param receipt one whose receipts have all been verified */
 export async function checkOpening(receipt: OpenedReceipt): Promise<Finding> {
-  const { sealed, steps, headers, height, txId, tx, opening } = receipt;
-  const first = configOf(sealed.genesis);
+  const { sealed: signedGenesis, steps, headers, height, txId, tx, opening } = receipt;
+  const first = configOf(signedGenesis.genesis);
   if (!isEnvelope(first.params, tx)) return fails("got a transaction that is not sealed, want an envelope");
   const step = steps.findLast(({ header }) => header.height < height);
   const table = step === undefined ? first : withSet(first, { from: step.header.height + 1, seats: step.seats });

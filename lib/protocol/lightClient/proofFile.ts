@@ -65,6 +65,14 @@ export const openedPayloadOf = (proof: ProofFile): Bytes | null => (isOpened(pro
 /** The entry of the log that the file proves, against the header whose root its path leads to. */
 export function entryOf(proof: ProofFile): InclusionBundle {
   if (!isReceipt(proof)) return proof;
-  const { sealed, tx, txId, index, path, headers, certificate } = proof;
-  return { sealed, tx, txId, index, path, header: headers.at(-1) as InclusionBundle["header"], certificate };
+  const { sealed: signedGenesis, tx, txId, index, path, headers, certificate } = proof;
+  return {
+    sealed: signedGenesis,
+    tx,
+    txId,
+    index,
+    path,
+    header: headers.at(-1) as InclusionBundle["header"],
+    certificate,
+  };
 }

@@ -9,7 +9,7 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { Receipt, SeatStep } from "@/lib/protocol/chain/proof";
-import { type SignedGenesis, sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { type ValidatorSet, validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
@@ -39,8 +39,8 @@ export async function verifyReceipt(
   nowMs: () => number,
   tell: (step: CheckStep) => void,
 ): Promise<boolean> {
-  const { sealed, tx, txId, index, path, headers, certificate, networkId, steps } = receipt;
-  const opened = await openRecord(sealed, verifier);
+  const { sealed: signedGenesis, tx, txId, index, path, headers, certificate, networkId, steps } = receipt;
+  const opened = await openRecord(signedGenesis, verifier);
   if (!opened.ok) return runChecks([["acknowledgements", () => fails(opened.error)]], nowMs, tell);
   const table = opened.value;
   const [certified] = headers as readonly [Header];
@@ -107,15 +107,27 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
 
 /** One line of JSON. */
 export const receiptToText = (receipt: Receipt): string => {
-  const { networkId, txId, height, index, position, sealed, steps, tx, path, headers, certificate } = receipt;
-  return JSON.stringify({
-    format: receiptFormatOf(sealed),
+  const {
     networkId,
     txId,
     height,
     index,
     position,
-    sealed: toHex(sealedRecordCodec.encode(sealed)),
+    sealed: signedGenesis,
+    steps,
+    tx,
+    path,
+    headers,
+    certificate,
+  } = receipt;
+  return JSON.stringify({
+    format: receiptFormatOf(signedGenesis),
+    networkId,
+    txId,
+    height,
+    index,
+    position,
+    sealed: toHex(signedGenesisCodec.encode(signedGenesis)),
     steps: stepsJson(steps),
     tx: toJson(tx),
     path: toJson(path),
@@ -149,15 +161,15 @@ export function receiptFromJson(json: unknown): Result<Receipt, string> {
   }
 }
 
-const SEALED_BYTES_MAX = 64 * 1024;
+const SIGNED_GENESIS_BYTES_MAX = 64 * 1024;
 
-export const sealedForm: Form<SignedGenesis> = (value, at, unknownFields) => {
-  const decoded = sealedRecordCodec.decode(bytesUpTo(SEALED_BYTES_MAX)(value, at, unknownFields));
+export const signedGenesisForm: Form<SignedGenesis> = (value, at, unknownFields) => {
+  const decoded = signedGenesisCodec.decode(bytesUpTo(SIGNED_GENESIS_BYTES_MAX)(value, at, unknownFields));
   return decoded.ok ? decoded.value : refuseForm(at, value, `a signed genesis: ${decoded.error.detail}`);
 };
 
 const setForm: Form<ValidatorSet> = (value, at, unknownFields) => {
-  const decoded = validatorSetCodec.decode(bytesUpTo(SEALED_BYTES_MAX)(value, at, unknownFields));
+  const decoded = validatorSetCodec.decode(bytesUpTo(SIGNED_GENESIS_BYTES_MAX)(value, at, unknownFields));
   return decoded.ok ? decoded.value : refuseForm(at, value, `a validator set: ${decoded.error.detail}`);
 };
 
@@ -184,7 +196,7 @@ const receiptForm: Form<Receipt & { readonly format: string }> = fields<Receipt 
   height,
   index: integer(0, Number.MAX_SAFE_INTEGER),
   position: integer(0, 2 ** 32 - 1),
-  sealed: sealedForm,
+  sealed: signedGenesisForm,
   steps: stepsForm,
   tx: transactionForm,
   path: pathForm,

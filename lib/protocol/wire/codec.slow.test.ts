@@ -21,7 +21,7 @@ import {
   sampleHeight,
   sampleNullified,
   sampleProposal,
-  sampleSealed,
+  sampleSignedGenesis,
   sampleStatus,
   sampleTx,
   sampleTxIds,
@@ -57,7 +57,7 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
     approval: { seat: draw(n - 1), vouched: draw(1) === 1, signature: sampleBytes(draw, 64) },
   }),
   invite: (draw, n) => ({ type: "invite", seat: draw(n - 1) }),
-  hello: (draw, n) => ({ type: "hello", sealed: draw(1) === 0 ? null : sampleSealed(draw, n) }),
+  hello: (draw, n) => ({ type: "hello", sealed: draw(1) === 0 ? null : sampleSignedGenesis(draw, n) }),
   announce: (draw) => ({ type: "announce", ids: sampleTxIds(draw, 6) }),
   want: (draw) => ({ type: "want", ids: sampleTxIds(draw, 6) }),
   transactions: (draw) => ({ type: "transactions", txs: Array.from({ length: draw(4) }, () => sampleTx(draw)) }),
@@ -99,7 +99,7 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
       from: sampleHeight(draw),
       steps: Array.from({ length: draw(2) }, () => ({
         ...certified(),
-        seats: sampleSealed(draw, n).genesis.validators,
+        seats: sampleSignedGenesis(draw, n).genesis.validators,
       })),
       start: draw(1) === 0 ? null : { head: certified(), block, edge: [sampleBytes(draw, 64)] },
     };
@@ -248,7 +248,7 @@ describe("P23: the largest message fits", () => {
         },
       },
     ],
-    ["hello", { type: "hello", sealed: sampleSealed(most, n) }],
+    ["hello", { type: "hello", sealed: sampleSignedGenesis(most, n) }],
     ["announce", { type: "announce", ids: ids(IDS_PER_MESSAGE_MAX) }],
     ["want", { type: "want", ids: ids(IDS_PER_MESSAGE_MAX) }],
     [

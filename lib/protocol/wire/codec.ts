@@ -25,8 +25,8 @@ import { consensusMembers, txIdsPart } from "@/lib/protocol/chain/messages";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import { sealedRecordPart } from "@/lib/protocol/chain/sealing";
 import { seatMembers } from "@/lib/protocol/chain/seatChange";
+import { signedGenesisPart } from "@/lib/protocol/chain/signedGenesis";
 import { submitterProofPart } from "@/lib/protocol/chain/submitter";
 import { transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX, validatorPart } from "@/lib/protocol/chain/validatorSet";
@@ -70,7 +70,7 @@ export function createWire(n: number): Wire {
   const parts = certificateParts(n);
   const message = union<Encoded>({
     ...consensusMembers(parts),
-    hello: [16, struct<LobbyMessage>({ type: literal("hello"), sealed: nullable(sealedRecordPart) })],
+    hello: [16, struct<LobbyMessage>({ type: literal("hello"), sealed: nullable(signedGenesisPart) })],
     ...transactionMembers,
     ...blockMembers(parts),
     ...seatMembers,

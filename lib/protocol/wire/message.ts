@@ -10,8 +10,8 @@ import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SeatMessage } from "@/lib/protocol/chain/seatChange";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 

@@ -3,7 +3,7 @@ import { toHex } from "@/lib/base/bytes";
 import { proveNamespace } from "@/lib/protocol/chain/namespaceProof";
 import { namespaceEntries } from "@/lib/protocol/chain/namespaces";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
-import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { receiptToText, stepsJson } from "@/lib/protocol/lightClient/receipt";
 import { type GrowingChain, leavesOf } from "@/lib/protocol/lightClient/testing/growingChain";
@@ -35,7 +35,7 @@ export function answerTo(known: Known, path: string, query: URLSearchParams): An
   const ending = { ...provenBy(known, listed.at(-1)?.header.height), next: from + listed.length };
   switch (what) {
     case "":
-      return { sealed: toHex(sealedRecordCodec.encode(known.chain.sealed)), newField: 1 };
+      return { sealed: toHex(signedGenesisCodec.encode(known.chain.signedGenesis)), newField: 1 };
     case "ready":
       return { ready: true };
     case "head":

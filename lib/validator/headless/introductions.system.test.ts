@@ -18,7 +18,7 @@ import type { SessionId } from "@/lib/network/signaling/fields";
 import { SIGNAL_VERSION, signPresence } from "@/lib/network/signaling/presence";
 import { PULSE_MS } from "@/lib/port/mesh";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
-import { createChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
+import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { openPeersFile } from "./peersFile";
@@ -122,7 +122,7 @@ async function start(seat: SigningKey | null, wish: Wish = {}) {
   mesh.on((event) => event.type === "introduced" && introduced.push(event.presence.session));
   dispatch.attach(mesh);
   dispatch.announce(greeting.presence);
-  mesh.seal([ADA, BEN, CLEO].map(hexOf));
+  mesh.setSeats([ADA, BEN, CLEO].map(hexOf));
   function stop(): void {
     mesh.close();
     close();
@@ -208,7 +208,7 @@ test("the address that a validator announces is called only while it has a seat,
   ben.stop();
   const again = await start(ADA, { folder: ada.folder });
   expect(again.called).toEqual([`127.0.0.1:${elsewhere.port}`]);
-  again.mesh.seal([ADA, CLEO].map(hexOf));
+  again.mesh.setSeats([ADA, CLEO].map(hexOf));
   for (let i = 0; i < 5; i++) again.pulse(INTRODUCTION_MS);
   expect([again.called.length, again.introduced, elsewhere.introduced]).toEqual([1, [], []]);
 });

@@ -13,7 +13,7 @@ import {
   sampleIdentity,
   samplePoolEntry,
   samplePublicKey,
-  sealedRecordOf,
+  signedGenesisOf,
 } from "@/lib/validator/storage/contract/samples";
 import { type Opened, openIdentity } from "@/lib/validator/worker/identity";
 import { openFolder, type SeatFolder } from "./folder";
@@ -22,7 +22,7 @@ import { createSqliteSeat, openSqliteSeat } from "./seats/sqliteSeat";
 const { roomCode } = sampleIdentity("any");
 const WATCH: Wish = { type: "watch", why: "asked" };
 const JOIN: Wish = { type: "join", lobbyOpen: true };
-const sealed = sealedRecordOf("a table", 0);
+const signedGenesis = signedGenesisOf("a table", 0);
 
 let path: string;
 let folder: SeatFolder;
@@ -65,7 +65,7 @@ const stores = (): number => readdirSync(path).filter((name) => name.endsWith(".
 
 test("a locked store is waited for, with a warning", async () => {
   const pool = [samplePoolEntry("accepted")];
-  const holder = await openSqliteSeat(await leaveStore("first", { sealed, pool }));
+  const holder = await openSqliteSeat(await leaveStore("first", { signedGenesis, pool }));
   const { image } = await open(WATCH, async () => {
     if (warnings.length === 2) holder.close();
     await holder.closed();
@@ -77,7 +77,7 @@ test.each([
   ["no database", "these are no pages of SQLite".repeat(200)],
   ["empty", ""],
 ])("no new store is started beside one that is %s", async (_, content) => {
-  const file = await leaveStore("first", { sealed });
+  const file = await leaveStore("first", { signedGenesis });
   writeFileSync(file, content);
   for (const wish of [WATCH, JOIN, { type: "standIn" } as const])
     await expect(open(wish)).rejects.toThrow(`${file.replace(/\.db$/, "")} cannot be opened`);
@@ -85,27 +85,30 @@ test.each([
 });
 
 test("a damaged store beside a good one is reported", async () => {
-  writeFileSync(await leaveStore("first", { sealed }), "");
-  await leaveStore("second", { sealed });
-  expect([(await open(WATCH)).image.sealed, warnings]).toEqual([sealed, ["store-unreadable"]]);
+  writeFileSync(await leaveStore("first", { signedGenesis }), "");
+  await leaveStore("second", { signedGenesis });
+  expect([(await open(WATCH)).image.signedGenesis, warnings]).toEqual([signedGenesis, ["store-unreadable"]]);
 });
 
 test("pending transactions of the same network are taken over from stores that were left behind", async () => {
   const [final, one, two] = [samplePoolEntry("final"), samplePoolEntry("one"), samplePoolEntry("two")];
   await leaveStore("own", {
-    sealed,
+    signedGenesis,
     pool: [one],
     final: { blocks: [finalOf(sampleBlock(null, ["final"]))], tiles: [] },
   });
-  await leaveStore("left", { sealed, pool: [final, one, two] });
-  await leaveStore("foreign", { sealed: sealedRecordOf("another table", 0), pool: [samplePoolEntry("foreign")] });
+  await leaveStore("left", { signedGenesis, pool: [final, one, two] });
+  await leaveStore("foreign", {
+    signedGenesis: signedGenesisOf("another table", 0),
+    pool: [samplePoolEntry("foreign")],
+  });
   const signingKey = toHex(samplePublicKey("own")) as PublicKey;
   expect((await open({ type: "return", signingKey })).image.pool).toEqual([one, two]);
 });
 
 test("an observer has the pending transactions of all observers' stores, whichever it opens", async () => {
   const pools = ["a", "b", "c"].map((name) => [samplePoolEntry(name)]);
-  for (const [i, pool] of pools.entries()) await leaveStore(`store ${i}`, { sealed, pool });
-  await leaveStore("never sealed", {});
+  for (const [i, pool] of pools.entries()) await leaveStore(`store ${i}`, { signedGenesis, pool });
+  await leaveStore("never started", {});
   expect(new Set((await open(WATCH)).image.pool)).toEqual(new Set(pools.flat()));
 });

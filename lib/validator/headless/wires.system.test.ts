@@ -1,4 +1,4 @@
-/** Sealed links over TCP pass the same scenarios as links over WebRTC; what strangers send is refused. */
+/** Encrypted links over TCP pass the same scenarios as links over WebRTC; what strangers send is refused. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
@@ -6,10 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { createEncryptedLink, type EncryptedLink } from "@/lib/network/links/encryptedLink";
 import type { WireEvents, Wires } from "@/lib/network/links/ports";
-import { createSealedLink, type SealedLink } from "@/lib/network/links/sealedLink";
 import { SESSION_STORIES, type Stage } from "@/lib/network/links/testing/sessionStories";
-import { createChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
+import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { listenForWires, type WirePort } from "./wires";
 
 const ID = "ab".repeat(16);
@@ -60,7 +60,7 @@ async function createStage(): Promise<Stage> {
         send: (way: string, message: Uint8Array<ArrayBuffer>) => wires.send(way, ID, message),
         close: () => wires.close(ID),
       };
-      const link: SealedLink = createSealedLink(
+      const link: EncryptedLink = createEncryptedLink(
         initiator,
         events,
         ways,

@@ -1,6 +1,6 @@
 /**
  * TCP connections between headless peers. They cost a fraction of what WebRTC costs in Node; a peer that they do not reach
- * is dialled by WebRTC. A connection serves one sealed link (lib/network/links/sealedLink.ts) or an introduction
+ * is dialled by WebRTC. A connection serves one encrypted link (lib/network/links/encryptedLink.ts) or an introduction
  * (lib/network/links/introductions.ts). Both authenticate the other end, so this file only bounds what strangers can use.
  */
 import { type AddressInfo, connect, type Socket } from "node:net";
@@ -46,7 +46,7 @@ export interface WirePort {
 
 /** Of a message: its length, then the id of its link. */
 const HEADER_BYTES = 20;
-/** A frame of a link with its seal, and room to spare. */
+/** A frame of a link with its authentication tag, and room to spare. */
 const MESSAGE_BYTES_MAX = 17 * 1024;
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 /** Incoming connections that this process has not answered. One more closes the oldest, so they cannot lock peers out. */

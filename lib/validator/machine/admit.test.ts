@@ -188,8 +188,8 @@ describe("P25: the first message on a link", () => {
     expect(verdict(node, { type: "hello", sealed: null })).toBe("deliver");
     expect(verdict(node, { type: "hello", sealed: foreign })).toBe("ignore wrong-network");
     expect(verdict(node, of(status()))).toBe("ignore wrong-network");
-    expect(verdict(node, { type: "hello", sealed: node.sealed })).toBe("deliver");
-    node.hear(2, { type: "hello", sealed: node.sealed });
+    expect(verdict(node, { type: "hello", sealed: node.signedGenesis })).toBe("deliver");
+    node.hear(2, { type: "hello", sealed: node.signedGenesis });
     expect(verdict(node, of(status()))).toBe("verify");
   });
 

@@ -12,8 +12,8 @@ import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
 import { ignore, type Rejection } from "@/lib/protocol/chain/rejection";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { changeIdOf, type SeatChange } from "@/lib/protocol/chain/seatChange";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { type SignedMessage, sameValue } from "@/lib/protocol/chain/votes";
 import { FUTURE_ROUNDS_MAX, heldCertificate } from "@/lib/protocol/consensus/state";
 import { countedVote } from "@/lib/protocol/consensus/tally";
@@ -93,14 +93,14 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
 }
 
 /** A peer on another network is not misbehaving, so the validator ignores its messages without blaming it. */
-function admitHello(node: NodeState, from: PeerId, sealed: SignedGenesis | null): Admission {
+function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis | null): Admission {
   const peer = node.peers.get(from);
   if (peer === undefined) return UNKNOWN_PEER;
-  if (sealed === null) return "deliver";
+  if (signedGenesis === null) return "deliver";
   // Skip hashing the genesis if both peers run in one process and share the genesis object, as in the sandbox. With 64
   // validators, hashing once per pair of peers would take seconds.
-  if (sealed.genesis === node.table.genesis) return "deliver";
-  if (networkIdOf(sealed.genesis) === node.table.networkId) return "deliver";
+  if (signedGenesis.genesis === node.table.genesis) return "deliver";
+  if (networkIdOf(signedGenesis.genesis) === node.table.networkId) return "deliver";
   peer.network = "other";
   return UNKNOWN_PEER;
 }

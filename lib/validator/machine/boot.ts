@@ -4,7 +4,7 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, seatOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { isReserved } from "@/lib/protocol/chain/reserved";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { genesisTip, tipOf } from "@/lib/protocol/chain/validity";
@@ -26,7 +26,7 @@ import { drive, translateAll } from "./drive";
 export interface Boot {
   /** The table's configuration, with the genesis validator set. */
   readonly table: ChainConfig;
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   readonly image: ChainImage;
   readonly log: Log;
   /** The signing key of this validator or newcomer; null for an observer. */
@@ -63,7 +63,7 @@ export const presentTable = (table: ChainConfig, { sets }: Pick<ChainImage, "set
 export function bootNode(
   {
     table: founded,
-    sealed,
+    signedGenesis,
     image,
     log,
     signingKey,
@@ -101,7 +101,7 @@ export function bootNode(
     table,
   );
   const node = createNodeState(
-    { table, sets, sealed, signingKey, newcomer, checkpoint, kept: image.kept, retention },
+    { table, sets, signedGenesis, signingKey, newcomer, checkpoint, kept: image.kept, retention },
     inOrder,
     restored.state,
     log,

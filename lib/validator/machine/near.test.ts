@@ -14,7 +14,7 @@ test("P35: the core learns that a peer has low latency once the peer has sent it
   node.dispatch({ type: "peerUp", peer: peerOf(3), seat: 3 });
   node.dispatch({ type: "near", peer: peerOf(3) });
   expect(near()).toEqual([[2, true]]);
-  node.hear(3, { type: "hello", sealed: node.sealed });
+  node.hear(3, { type: "hello", sealed: node.signedGenesis });
   expect(near()).toEqual([
     [2, true],
     [3, true],

@@ -17,7 +17,7 @@ import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 export function onPeerUp(context: Context, input: Extract<NodeInput, { type: "peerUp" }>): void {
   context.node.peers.set(input.peer, neighbourOf(context.node, input));
   introduce(context, input.peer);
-  sendTo(context, [input.peer], { type: "hello", sealed: context.node.sealed });
+  sendTo(context, [input.peer], { type: "hello", sealed: context.node.signedGenesis });
 }
 
 /**

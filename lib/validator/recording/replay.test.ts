@@ -79,7 +79,7 @@ describe("a recording", () => {
       recorder.before(node);
       recorder.after(now, input, handle(node, input, now));
     };
-    const hello = { type: "hello", sealed: node.sealed } as Verified<WireMessage>;
+    const hello = { type: "hello", sealed: node.signedGenesis } as Verified<WireMessage>;
     const early = carrying(attestation(3, "aa".repeat(32) as BlockId, { height: 2, round: 0 })) as WireMessage;
     dispatch({ type: "peerUp", peer: peerOf(3), seat: 3 });
     dispatch({ type: "message", from: peerOf(3), message: hello });

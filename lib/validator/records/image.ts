@@ -1,7 +1,7 @@
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { Candidate, FinalBlock, Kept } from "./blocks";
@@ -10,7 +10,7 @@ import type { PoolEntry } from "./writes";
 export interface ChainImage {
   /** False if own votes may be missing: the creation was incomplete, a record is damaged, or `forgot` is set. */
   readonly intact: boolean;
-  readonly sealed: SignedGenesis | null;
+  readonly signedGenesis: SignedGenesis | null;
   /** −1 if none was ever acknowledged. */
   readonly promisedAttempt: number;
   /** The network acknowledged with that attempt; null if unknown, as in a store written before this member existed. */

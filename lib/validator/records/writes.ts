@@ -6,7 +6,7 @@ import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
@@ -78,7 +78,7 @@ export interface WriteBatch {
   /** The network acknowledged with that attempt; the first one is kept. */
   readonly promisedNetwork?: NetworkId;
   /** Fixes the network of this store; another genesis, or one below the promised attempt, is refused. */
-  readonly sealed?: SignedGenesis;
+  readonly signedGenesis?: SignedGenesis;
 }
 
 export interface WriteResult {

@@ -43,7 +43,7 @@ async function rotated({ onTestFinished }: TestContext, forge: Forge) {
   writes.push(...(await times(4, () => real.add(8))));
   const fill = (at: number, batches: readonly WriteBatch[]): void => {
     host(at).tables = emptyTables(host(at).tables.identity);
-    for (const batch of [{ sealed: network.sealed }, ...batches]) writeTo(host(at).tables, batch);
+    for (const batch of [{ signedGenesis: network.signedGenesis }, ...batches]) writeTo(host(at).tables, batch);
   };
   fill(HONEST, writes);
   fill(FORGER, await forge(createAgedChain(network.table, keys), network.hosts));

@@ -42,9 +42,9 @@ test("P14: it leaves idle mode first, so that the others notice its silence", as
 });
 
 test("what it had not read when it ends is not told of as heard", async () => {
-  const [{ sealed }, { runner, tracer }] = await alone();
+  const [{ signedGenesis }, { runner, tracer }] = await alone();
   const name = "9/9" as PeerId;
-  const hello = createWire(1).encode({ type: "hello", sealed });
+  const hello = createWire(1).encode({ type: "hello", sealed: signedGenesis });
   runner.linkUp(name, null);
   runner.pause();
   runner.packet(name, "control", hello);

@@ -26,7 +26,7 @@ test("P23: one range is read for a neighbour at a time, and two requests wait, h
   const [ben, cai] = ["8/8", "9/9"] as [PeerId, PeerId];
   for (const neighbour of [ben, cai]) {
     ada.runner.linkUp(neighbour, null);
-    ada.runner.packet(neighbour, "control", wire.encode({ type: "hello", sealed: one.sealed }));
+    ada.runner.packet(neighbour, "control", wire.encode({ type: "hello", sealed: one.signedGenesis }));
   }
   for (let i = 0; i < 5; i++) ask(ben);
   await later();

@@ -7,7 +7,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import { err, type Result } from "@/lib/base/result";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail, InclusionBundle, SeatStep } from "@/lib/protocol/chain/proof";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { MerkleFault } from "@/lib/protocol/merkle/bounds";
 import { assembleProof, type ProofPlan, planConsistency, planInclusion } from "@/lib/protocol/merkle/proof";
@@ -22,7 +22,7 @@ export type TileSource = Pick<Store, "tile">;
 /** The proof of a transaction against the newest final block; null if it is not in the log. */
 export async function inclusionBundle(
   store: Store,
-  sealed: SignedGenesis,
+  signedGenesis: SignedGenesis,
   txId: TxId,
   tip: FinalBlock,
 ): Promise<InclusionBundle | null> {
@@ -32,7 +32,15 @@ export async function inclusionBundle(
   const tx = block.body[block.txIds.indexOf(txId)];
   const path = await prove(store, planInclusion(place.index, tip.header.logSize));
   if (tx === undefined || !path.ok) return null;
-  return { sealed, tx, txId, index: place.index, path: path.value, header: tip.header, certificate: tip.certificate };
+  return {
+    sealed: signedGenesis,
+    tx,
+    txId,
+    index: place.index,
+    path: path.value,
+    header: tip.header,
+    certificate: tip.certificate,
+  };
 }
 
 /** RFC 9162 §2.1.4 proof between the logs of two heights. */

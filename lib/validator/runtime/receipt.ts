@@ -41,7 +41,7 @@ export async function receiptOf(
   const headers = proven.map((block) => block.header).toReversed();
   const { networkId } = node.table;
   return {
-    sealed: node.sealed,
+    sealed: node.signedGenesis,
     networkId,
     txId,
     height,

@@ -40,7 +40,7 @@ function damaged(height: number, restored: () => void) {
 function ask({ runner }: TestHost, from: number, name = "9/1"): void {
   const wire = createWire(network.hosts.length);
   runner.linkUp(name as PeerId, null);
-  runner.packet(name as PeerId, "control", wire.encode({ type: "hello", sealed: network.sealed }));
+  runner.packet(name as PeerId, "control", wire.encode({ type: "hello", sealed: network.signedGenesis }));
   runner.packet(name as PeerId, "sync", wire.encode({ type: "wantRange", from, count: 9 }));
 }
 

@@ -120,7 +120,7 @@ const failingOn = (store: Store, isFailing: () => boolean): Store => ({
 
 /** P21: inclusion of every transaction at the newest head, and consistency of all heads with it. */
 async function proofsHold(
-  { sealed }: TestNetwork,
+  { signedGenesis }: TestNetwork,
   { runner, tables }: TestHost,
   ids: readonly Awaited<ReturnType<typeof submit>>[],
 ) {
@@ -128,7 +128,7 @@ async function proofsHold(
   const tip = tables.blocks.at(-1);
   if (tip === undefined) throw new Error("there is a tip");
   for (const id of ids) {
-    const bundle = await inclusionBundle(store, sealed, id, tip);
+    const bundle = await inclusionBundle(store, signedGenesis, id, tip);
     if (bundle === null) throw new Error("a final transaction has a proof");
     const { index, path, header, txId } = bundle;
     expect(await placeOf(store, id)).toMatchObject({ index });
@@ -136,7 +136,7 @@ async function proofsHold(
     expect(verifyInclusion(leaf, index, header.logSize, path, fromHex(header.logRoot))).toMatchObject({ ok: true });
     expect(verifyInclusion(leaf, index + 1, header.logSize + 1, path, fromHex(header.logRoot)).ok).toBe(false);
   }
-  expect(await inclusionBundle(store, sealed, hashOf("never submitted"), tip)).toBeNull();
+  expect(await inclusionBundle(store, signedGenesis, hashOf("never submitted"), tip)).toBeNull();
   for (let height = 1; height <= tip.header.height; height++) {
     const { header } = tables.blocks[height - 1] as typeof tip;
     const proof = await consistencyProof(store, height, tip.header.height);
@@ -222,7 +222,7 @@ describe("P24: a finality certificate of an earlier height for another block", (
     const wire = wireOf(one.table);
     const neighbour = "9/9" as PeerId;
     ada.runner.linkUp(neighbour, null);
-    ada.runner.packet(neighbour, "control", wire.encode({ type: "hello", sealed: one.sealed }));
+    ada.runner.packet(neighbour, "control", wire.encode({ type: "hello", sealed: one.signedGenesis }));
     ada.runner.packet(neighbour, "votes", wire.encode({ type: "certificate", certificate }));
     return { one, ada, certificate };
   }

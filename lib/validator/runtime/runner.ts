@@ -7,8 +7,8 @@ import type { PeerId } from "@/lib/base/peer";
 import type { Priority } from "@/lib/port/mesh";
 import type { Submission } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { NodeEffect, SubmitAnswer } from "@/lib/validator/machine/state/effect";
@@ -36,7 +36,7 @@ export interface Runner {
   readonly recorder: Recorder | null;
   begin(effects: readonly NodeEffect[]): void;
   /**
-   * @param sealed the peer's hello, if it arrived on this link before a restart, because a peer sends it only once
+   * @param signedGenesis the peer's hello, if it arrived on this link before a restart, because a peer sends it only once
    * @param key the signing key of a peer that has no seat but may get one
    * @param hasGreeted true if the peer's greeting (P19) arrived on this link before a restart
    * @param session the peer's session key
@@ -44,7 +44,7 @@ export interface Runner {
   linkUp(
     peer: PeerId,
     seat: number | null,
-    sealed?: SignedGenesis | null,
+    signedGenesis?: SignedGenesis | null,
     key?: PublicKey | null,
     hasGreeted?: boolean,
     session?: string,
@@ -88,10 +88,10 @@ export function createRunner(deps: RunnerDeps): Runner {
       for (const effect of effects) perform(runtime, effect);
       dispatch(runtime, { type: "history", input: { type: "start" } });
     },
-    linkUp(peer, seat, sealed = null, key = null, hasGreeted = false, session: string | null = null) {
+    linkUp(peer, seat, signedGenesis = null, key = null, hasGreeted = false, session: string | null = null) {
       dispatch(runtime, { type: "peerUp", peer, seat, key, session });
       if (hasGreeted) reconsider(runtime, peer, { type: "hello", sealed: null });
-      if (sealed !== null) reconsider(runtime, peer, { type: "hello", sealed });
+      if (signedGenesis !== null) reconsider(runtime, peer, { type: "hello", sealed: signedGenesis });
     },
     linkNear: (peer) => dispatch(runtime, { type: "near", peer }),
     linkDown(peer) {

@@ -61,7 +61,7 @@ export interface ActiveSession {
   presence(): Promise<Presence>;
   /** Sends a new presence to the room and to the peers. */
   refresh(): Promise<void>;
-  /** The network this tab follows; null before sealing. */
+  /** The network this tab follows; null before the table starts. */
   networkId: NetworkId | null;
   /** It refused a draft of the genesis, and would refuse the next one too (P25). */
   hasRefused: boolean;
@@ -161,8 +161,8 @@ function submitterProof(secretKey: Bytes, sessionKey: Bytes): SubmitterProof {
 }
 
 /** Its key is not in the genesis, so that the server cannot know whether it has a seat by now (P31). */
-function isStandIn(store: TabStore, wish: Wish, { signingKey, sealed }: Opened): boolean {
-  const record = store.getState().record ?? sealed;
+function isStandIn(store: TabStore, wish: Wish, { signingKey, signedGenesis }: Opened): boolean {
+  const record = store.getState().record ?? signedGenesis;
   const isFounder = record?.genesis.validators.some((validator) => validator.signingKey === signingKey);
   const isReturning = wish.type === "return" && isFounder === false;
   return signingKey !== null && (wish.type === "standIn" || isReturning);
@@ -172,7 +172,7 @@ function isStandIn(store: TabStore, wish: Wish, { signingKey, sealed }: Opened):
 const followSeats = (store: TabStore, { mesh }: TabLinks): (() => void) =>
   store.subscribe(({ view: { table, standIns } }, before) => {
     if (table !== null && table.validators !== before.view.table?.validators)
-      mesh.seal(table.validators.map(({ signingKey }) => signingKey));
+      mesh.setSeats(table.validators.map(({ signingKey }) => signingKey));
     if (standIns === before.view.standIns) return;
     const vouchedFor = standIns.filter(({ isVouched, approvals }) => isVouched || approvals.some((it) => it.vouched));
     mesh.favour(vouchedFor.map(({ signingKey }) => signingKey));

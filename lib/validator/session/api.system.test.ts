@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { RoomCode } from "@/lib/network/signaling/fields";
-import { createPerson, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { emptyRoom } from "@/lib/network/signaling/testing/signalingFakes";
 import type { Answer, FromNode, ToNode } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -85,12 +85,12 @@ test("a tab that watches is joining until its validator can be asked, and in the
   };
   const self: Self = { session: "", signingKey: null, purpose: "observer", why, durable: true, overPlainHttp: false };
   const table = { params: PRESETS.fast, genesisTimeMs: 0 };
-  const sealed = await sealTable("7QK4MZ2X" as RoomCode, table, [await createPerson("Ada")]);
+  const started = await foundTable("7QK4MZ2X" as RoomCode, table, [await createPerson("Ada")]);
   expect(roleOf({})).toBe("joining");
   expect(roleOf({ self })).toBe("joining");
   expect(roleOf({ room: { ...emptyRoom(), networks: [] } })).toBe("observing");
-  expect(roleOf({ room: { ...emptyRoom(), networks: [sealed] } })).toBe("joining");
-  expect(roleOf({ record: sealed.record })).toBe("observing");
+  expect(roleOf({ room: { ...emptyRoom(), networks: [started] } })).toBe("joining");
+  expect(roleOf({ record: started.record })).toBe("observing");
 });
 
 test.each(["exitIdle", "rouse"] as const)("%s leaves idle mode", (name) => {

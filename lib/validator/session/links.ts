@@ -76,7 +76,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
           events,
         )),
     async channelHalf() {
-      const { createChannelHalf } = await import("@/lib/protocol/crypto/sealedChannel");
+      const { createChannelHalf } = await import("@/lib/protocol/crypto/encryptedChannel");
       return createChannelHalf(platform.randomBytes(32));
     },
     openData: (id, channel, events) =>

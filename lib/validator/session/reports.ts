@@ -30,7 +30,7 @@ export async function onReport(
     case "refused": {
       // After a refused draft comes another one; a refused record belongs to another table.
       if (report.what === "draft" && !active.isPinned) active.hasRefused = true;
-      const code = report.what === "sealed" ? "wrong-network" : report.code;
+      const code = report.what === "genesis" ? "wrong-network" : report.code;
       return store.setState({ trouble: userErrorOf(code, report.detail) });
     }
     case "started":
@@ -51,6 +51,6 @@ async function onStarted(
   active.networkId = networkId as NetworkId;
   const trouble = storageWarningIn(store.getState().trouble);
   store.setState({ networkId: active.networkId, record, acknowledged: null, trouble });
-  signaling.announceSealed(record);
+  signaling.announceGenesis(record);
   await active.refresh();
 }

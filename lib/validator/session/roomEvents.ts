@@ -81,7 +81,7 @@ async function onFreed(active: RoomSide, freed: Extract<SignalingEvent, { type: 
   if (isOurs && !active.hasRefused) await active.refresh();
 }
 
-/** Updates the state only; an open draft and sealed networks come as events of their own. */
+/** Updates the state only; an open draft and started networks come as events of their own. */
 function onJoined(active: RoomSide, { room, tookMs }: Joined): void {
   const { trouble } = active.store.getState();
   // Joining clears earlier errors, except that the link names another network: `consider` clears that.
@@ -111,7 +111,7 @@ function consider({ store, node, networkId: known }: RoomSide, networks: readonl
       trouble: userErrorOf("wrong-network", `got network ${networks[0]?.networkId}, the link wants ${wanted}`),
     });
   if (store.getState().trouble?.code === "wrong-network") store.setState({ trouble: null });
-  node.post({ type: "sealed", record: network.record });
+  node.post({ type: "genesis", record: network.record });
 }
 
 /** Sends a new presence where the last one is outdated, ignores refusals without consequence, shows the others. */

@@ -49,14 +49,14 @@ export interface Session {
   /** Leaves idle mode for about a minute (P14). */
   rouse(): void;
   /**
-   * Seals the table with the seats taken so far.
+   * Starts the table with the seats taken so far.
    * @param starter the secret of whoever created the room, if this tab has it
    */
   begin(starter: string | null): Promise<void>;
   /** Admits a joiner to a table by invitation. Resolves to undefined before the tab has joined. Absent without a server. */
   readonly admit?: (starter: string, seatKey: PublicKey) => Promise<Result<void, Problem> | undefined>;
   readonly seats: SeatCommands;
-  /** Changes the name; a sealed genesis keeps the old one. @param name a valid one */
+  /** Changes the name; a signed genesis keeps the old one. @param name a valid one */
   rename(name: string): Promise<void>;
   /** Closes links, stream and timers; the seat stays. */
   leave(): void;
@@ -202,7 +202,7 @@ async function join(
   on: JoinHandlers,
 ): Promise<void> {
   const { store, opened, session, signaling, links, node, sink } = active;
-  const { signingKey, purpose, why, durable, isKeyReadable = false, sealed } = opened;
+  const { signingKey, purpose, why, durable, isKeyReadable = false, signedGenesis } = opened;
   // A seat in use is still this tab's: the worker from before a reload may not have released it yet.
   if (why !== "seat-in-use") rememberSeat(platform.memory, roomCode, why === null ? signingKey : null);
   const overPlainHttp = platform.subtle === undefined;
@@ -219,7 +219,7 @@ async function join(
     else void onReport(active, report);
   };
   watchers.renew();
-  if (sealed !== null) signaling.announceSealed(sealed);
+  if (signedGenesis !== null) signaling.announceGenesis(signedGenesis);
   await enterRoom(active, platform, on);
 }
 

@@ -7,7 +7,7 @@ import type { Presence } from "@/lib/network/signaling/presence";
 import type { RoomView } from "@/lib/network/signaling/signalingEvents";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { BlockId, NetworkId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { emptyView } from "@/lib/trace/reduce";
 import type { ObserverReason } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -21,11 +21,11 @@ export interface TabState {
   /** The room as the server last told it; null while it has not. */
   readonly room: RoomView | null;
   readonly members: readonly Presence[];
-  /** Signing keys in seat order, before sealing. */
+  /** Signing keys in seat order, before the table starts. */
   readonly lobbySeats: readonly PublicKey[];
   /** Seats that have acknowledged the draft under way; null when there is none. */
   readonly acknowledged: readonly Seat[] | null;
-  /** Which seats lack a link with each other, before sealing; null until the server reports it. */
+  /** Which seats lack a link with each other, before the table starts; null until the server reports it. */
   readonly linkage: Linkage | null;
   /** Whose silence or leaving ended the last draft; null if none was ended. */
   readonly freed: Freed | null;

@@ -29,11 +29,11 @@ const problem = (code: ProblemCode, about: ProblemSubject = "join"): SignalingEv
 describe("a tab that comes back and finds no seat watches instead", () => {
   test.each<[string, TabState, SignalingEvent, boolean]>([
     ["its seat was taken while the server was away", hopeful, problem("room-full"), true],
-    ["the table was sealed without it", hopeful, problem("room-sealed"), true],
+    ["the table started without it", hopeful, problem("room-sealed"), true],
     ["it has a seat at its table, whatever the server says", seated, problem("room-sealed"), false],
     ["it watches already", watching, problem("room-full"), false],
     ["it has not opened a seat yet", waiting, problem("room-full"), false],
-    ["the table is about to be sealed", hopeful, problem("room-sealing"), false],
+    ["the table is about to start", hopeful, problem("room-sealing"), false],
     ["it slept, its seat was freed, and another took it", hopeful, problem("room-full", "presence"), true],
     ["another message was refused", hopeful, problem("room-full", "server"), false],
     ["nothing was refused", hopeful, { type: "offline" }, false],

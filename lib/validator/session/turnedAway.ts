@@ -9,8 +9,8 @@ export const mustWatch = ({ trouble, self }: TabState): boolean =>
   self?.signingKey !== null && trouble?.action === "watch";
 
 /**
- * The room's seats were taken, or the table was sealed, while this tab was away or the server had lost its rooms. A
- * validator that has a seat in the sealed genesis keeps it, whatever the server says.
+ * The room's seats were taken, or the table started, while this tab was away or the server had lost its rooms. A
+ * validator that has a seat in the signed genesis keeps it, whatever the server says.
  */
 export const isTurnedAway = ({ self, view }: Pick<TabState, "self" | "view">, event: SignalingEvent): boolean =>
   event.type === "problem" &&

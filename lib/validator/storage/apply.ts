@@ -12,7 +12,7 @@ import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
 import type { Candidate, FinalBlock, Kept } from "@/lib/validator/records/blocks";
@@ -33,7 +33,7 @@ export interface TipMark {
 export interface Tables {
   readonly voteFloor: Height;
   readonly promisedAttempt: number;
-  readonly sealed: SignedGenesis | null;
+  readonly signedGenesis: SignedGenesis | null;
   readonly tip: TipMark | null;
   /** `damaged`: the slot is filled, but its record is not readable. */
   slot(slot: Slot): SlotMessage | "damaged" | undefined;
@@ -45,7 +45,7 @@ export interface Tables {
   raiseFloor(voteFloor: Height): void;
   markForgot(forgot: boolean): void;
   promise(attempt: number, network: NetworkId | null): void;
-  seal(record: SignedGenesis): void;
+  putGenesis(record: SignedGenesis): void;
   /** Keeps the first of two certificates with the same statement. */
   keepCertificate(certificate: Certificate): void;
   keepCandidate(candidate: Candidate): void;
@@ -74,12 +74,12 @@ export interface Tables {
 /** @throws StorageError `conflict` or `failed`, before anything has changed. */
 export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
   refuse(tables, batch);
-  const { voteFloor, forgot, promisedAttempt, promisedNetwork, sealed, final } = batch;
+  const { voteFloor, forgot, promisedAttempt, promisedNetwork, signedGenesis, final } = batch;
   if (voteFloor !== undefined && voteFloor > tables.voteFloor) tables.raiseFloor(voteFloor);
   if (forgot !== undefined) tables.markForgot(forgot);
   if (promisedAttempt !== undefined && promisedAttempt > tables.promisedAttempt)
     tables.promise(promisedAttempt, promisedNetwork ?? null);
-  if (sealed !== undefined && tables.sealed === null) tables.seal(sealed);
+  if (signedGenesis !== undefined && tables.signedGenesis === null) tables.putGenesis(signedGenesis);
   const slots = (batch.slots ?? []).map((message) => getOrPut(tables, message));
   for (const certificate of batch.certificates ?? [])
     if (certificate.height > tipHeight(tables)) tables.keepCertificate(certificate);
@@ -130,7 +130,7 @@ function keepEvidence(tables: Tables, evidence: Evidence): void {
 
 function refuse(tables: Tables, batch: WriteBatch): void {
   if (batch.final !== undefined) refuseBlocks(tables.tip, batch.final);
-  if (batch.sealed !== undefined) refuseSealed(tables, batch.sealed, batch.promisedAttempt);
+  if (batch.signedGenesis !== undefined) refuseGenesis(tables, batch.signedGenesis, batch.promisedAttempt);
   for (const message of batch.slots ?? []) {
     if (message.height < Math.max(tables.voteFloor, batch.voteFloor ?? 0)) continue;
     // It must not be overwritten, and its message is lost: the seat can vote again above a raised floor (P17).
@@ -176,20 +176,20 @@ function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNulla
 }
 
 /** P25: a store belongs to one network for ever, and a genesis below the promised attempt is refused. */
-function refuseSealed(tables: Tables, sealed: SignedGenesis, promisedWith: number | undefined): void {
-  const { sealed: held } = tables;
+function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, promisedWith: number | undefined): void {
+  const { signedGenesis: held } = tables;
   if (held !== null) {
-    if (compareBytes(genesisCodec.encode(held.genesis), genesisCodec.encode(sealed.genesis)) === 0) return;
+    if (compareBytes(genesisCodec.encode(held.genesis), genesisCodec.encode(signedGenesis.genesis)) === 0) return;
     throw new StorageError(
       "conflict",
       "got a second signed genesis, but this store already belongs to another network",
     );
   }
   const promised = Math.max(tables.promisedAttempt, promisedWith ?? tables.promisedAttempt);
-  if (sealed.attempt < promised)
+  if (signedGenesis.attempt < promised)
     throw new StorageError(
       "conflict",
-      `got the signed genesis of attempt ${sealed.attempt}, but this validator has acknowledged attempt ${promised}`,
+      `got the signed genesis of attempt ${signedGenesis.attempt}, but this validator has acknowledged attempt ${promised}`,
     );
 }
 

@@ -15,8 +15,8 @@ import {
   readForgot,
   readPromise,
   readPromisedNetwork,
-  readSealed,
   readSets,
+  readSignedGenesis,
   usablePromise,
 } from "./readSet";
 import { readTip } from "./reads";
@@ -52,13 +52,13 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     "evidence",
   ] as const;
   const image = await engine.read(tables, async (reader) => {
-    const [voteFloor, forgot, promise, promised, sealed, sets, tip, slots, certificates, evidence, submitted] =
+    const [voteFloor, forgot, promise, promised, signedGenesis, sets, tip, slots, certificates, evidence, submitted] =
       await Promise.all([
         readFloor(reader),
         readForgot(reader),
         readPromise(reader),
         readPromisedNetwork(reader),
-        readSealed(reader),
+        readSignedGenesis(reader),
         readSets(reader),
         readTip(reader),
         readAll(reader, "slots", slotRecord),
@@ -68,7 +68,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
       ]);
     const decided = tip?.header.height ?? 0;
     const candidates = await readCandidates(reader, decided);
-    const records = { voteFloor, forgot, promise, promised, sealed, sets, tip, kept: await readKept(reader) };
+    const records = { voteFloor, forgot, promise, promised, signedGenesis, sets, tip, kept: await readKept(reader) };
     const expired = open("marks", "expired", expiredRecord, await reader.get("marks", "expired"));
     return { ...records, expired, slots, certificates, candidates, evidence, submitted, decided };
   });
@@ -81,7 +81,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
       voteFloor !== "damaged" &&
       promise !== "damaged" &&
       [slots, certificates, candidates].every((part) => part.damaged === 0),
-    sealed: image.sealed,
+    signedGenesis: image.signedGenesis,
     promisedAttempt: usablePromise(promise),
     promisedNetwork: promised?.attempt === promise ? promised.network : null,
     voteFloor: voteFloor === "damaged" ? 0 : voteFloor,

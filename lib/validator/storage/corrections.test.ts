@@ -7,7 +7,7 @@ import { configOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { extensionOf } from "@/lib/protocol/chain/namespaces";
-import { acknowledgementBytes } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes } from "@/lib/protocol/chain/signedGenesis";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { signedBytes } from "@/lib/protocol/chain/votes";
@@ -26,7 +26,11 @@ const ada = {
 };
 const config = configOf({ ...sampleTable(1).genesis, validators: [ada] });
 const { genesis, networkId } = config;
-const sealed = { genesis, attempt: 0, acknowledgements: [await signer.sign(acknowledgementBytes(networkId, 0))] };
+const signedGenesis = {
+  genesis,
+  attempt: 0,
+  acknowledgements: [await signer.sign(acknowledgementBytes(networkId, 0))],
+};
 const set = { from: 2, seats: [{ ...ada, name: "ben" }] };
 const empty = sampleBlock(null, []);
 const header = { ...empty.header, ...extensionOf(config, [], []), seatsAfter: setHashOf(networkId, set) };
@@ -45,7 +49,7 @@ describe.each([
   async function bootWith(name: string, damage: (guarded: Bytes) => Bytes) {
     const [identity, publicKey] = [sampleIdentity(name), samplePublicKey(`${name} ${key}`)];
     const created = await createSeat(identity, publicKey);
-    await created.write({ sealed, promisedAttempt: 0, promisedNetwork: networkId });
+    await created.write({ signedGenesis, promisedAttempt: 0, promisedNetwork: networkId });
     await created.write({ final: { blocks: [block], tiles: [], set } });
     created.close();
     const seat = seatName(identity.roomCode, publicKey);
@@ -58,7 +62,7 @@ describe.each([
 
   test("is read as it was written after one bit has flipped", async () => {
     const image = await bootWith("one bit", (guarded) => flipped(guarded, 20));
-    expect(image).toMatchObject({ intact: true, sealed, sets: [set], tip: block });
+    expect(image).toMatchObject({ intact: true, signedGenesis, sets: [set], tip: block });
   });
 
   test.each([20, -40])("is an error where damage at byte %i only looks like one bit to the checksum", async (at) => {

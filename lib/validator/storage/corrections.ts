@@ -7,7 +7,7 @@ import { votesIn } from "@/lib/protocol/chain/certificate";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { openSignedGenesis } from "@/lib/protocol/chain/sealing";
+import { openSignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { signedBytes } from "@/lib/protocol/chain/votes";
@@ -19,8 +19,8 @@ import { unflip } from "./checksum";
 import type { Put, Reader, TableName } from "./engine";
 import { idsRecord, unpackIds } from "./idsRecord";
 import { EVERYTHING, numberKey, numberOf, SETS, tileRecordKey, within } from "./keys";
-import { readSealed, readSets } from "./readSet";
-import { blockRecord, open, openBody, plainRecord, poolRecord, put, sealedRecord, setRecord } from "./records";
+import { readSets, readSignedGenesis } from "./readSet";
+import { blockRecord, open, openBody, plainRecord, poolRecord, put, setRecord, signedGenesisRecord } from "./records";
 import { StorageError } from "./store";
 
 /** The record as it was written; undefined if that is not certain. */
@@ -84,7 +84,7 @@ async function isTileOfLog(reader: Reader, key: string, bytes: Bytes): Promise<b
 }
 
 function isSignedGenesis(bytes: Bytes): boolean {
-  const decoded = sealedRecord.decode(bytes);
+  const decoded = signedGenesisRecord.decode(bytes);
   if (!decoded.ok) return false;
   const opened = openSignedGenesis(decoded.value);
   return opened.ok && opened.value.toVerify.every((it) => verifyZip215(it.signature, it.bytes, it.key));
@@ -92,9 +92,9 @@ function isSignedGenesis(bytes: Bytes): boolean {
 
 /** Whether the block before the set, or the newest block, has its hash. */
 async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
-  const [set, sealed] = [setRecord.decode(bytes), await readSealed(reader)];
-  if (!set.ok || sealed === null) return false;
-  const hash = setHashOf(networkIdOf(sealed.genesis), set.value);
+  const [set, signedGenesis] = [setRecord.decode(bytes), await readSignedGenesis(reader)];
+  if (!set.ok || signedGenesis === null) return false;
+  const hash = setHashOf(networkIdOf(signedGenesis.genesis), set.value);
   for (const key of [numberKey(set.value.from - 1), (await reader.lastKey("blocks", EVERYTHING)) ?? ""]) {
     const block = open("blocks", key, blockRecord, await reader.get("blocks", key));
     if (typeof block === "object" && block.header.seatsAfter === hash) return true;
@@ -104,15 +104,15 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
 
 /** Whether the header has its ID, and every signature of its certificate verifies. */
 async function isSignedBlock(reader: Reader, bytes: Bytes): Promise<boolean> {
-  const [decoded, sealed] = [blockRecord.decode(bytes), await readSealed(reader)];
-  if (!decoded.ok || sealed === null) return false;
+  const [decoded, signedGenesis] = [blockRecord.decode(bytes), await readSignedGenesis(reader)];
+  if (!decoded.ok || signedGenesis === null) return false;
   const { blockId, header, certificate, certified } = decoded.value;
   if (blockIdOf(header) !== blockId) return false;
   if (certificate === null) return !certified;
-  const networkId = networkIdOf(sealed.genesis);
+  const networkId = networkIdOf(signedGenesis.genesis);
   const seats = (await readSets(reader)).findLast(({ from }) => from <= header.height)?.seats;
   return votesIn(certificate).every((vote) => {
-    const key = (seats ?? sealed.genesis.validators)[vote.seat]?.signingKey;
+    const key = (seats ?? signedGenesis.genesis.validators)[vote.seat]?.signingKey;
     return key !== undefined && verifyZip215(vote.signature, signedBytes(networkId, vote), fromHex(key));
   });
 }
@@ -135,8 +135,8 @@ async function isFinalBody(reader: Reader, piece: Put): Promise<boolean> {
 
 /** None in a store that has no genesis. */
 async function hashesOf(reader: Reader, txs: readonly Transaction[]): Promise<readonly TxId[]> {
-  const sealed = await readSealed(reader);
-  return sealed === null ? [] : txIdsOf(networkIdOf(sealed.genesis), txs);
+  const signedGenesis = await readSignedGenesis(reader);
+  return signedGenesis === null ? [] : txIdsOf(networkIdOf(signedGenesis.genesis), txs);
 }
 
 /** Whether the tiles have the hashes of these IDs from this log position on. */

@@ -3,7 +3,7 @@
  * beside it. apply.ts decides what a batch does; the engine makes bytes durable.
  */
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { PoolEntry, WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 import { applyBatch, type TipMark } from "./apply";
 import { type Birth, readBootImage } from "./boot";
@@ -18,7 +18,7 @@ import { type Placed, readLogPart } from "./logReads";
 import { createPoolIndex, type PoolIndex } from "./poolIndex";
 import { createPoolWrites, type PoolWrites, type Submitted } from "./poolWrites";
 import { createPruner, type Pruner } from "./pruning";
-import { loadReadSet, readFloor, readSealed, scopeOf } from "./readSet";
+import { loadReadSet, readFloor, readSignedGenesis, scopeOf } from "./readSet";
 import { readBlocks, readHeaders, readLastBlock, readMissing, readTile, readTip } from "./reads";
 import { rebuilding } from "./rebuild";
 import { DamagedRecord, open, openWhole, poolRecord } from "./records";
@@ -53,14 +53,14 @@ export async function openDurableStore(
   const index: IdIndex = { ...stored, find: (ids) => rebuilt(() => stored.find(ids)) };
   const pool = await openPoolIndex(engine);
   const floor = await engine.read(["marks"], readFloor);
-  let sealed: SignedGenesis | null = null;
+  let signedGenesis: SignedGenesis | null = null;
   const memory: Memory = {
     index,
     pool,
     pruner: createPruner(engine, ({ logIndex }) => index.dropBelow(logIndex)),
-    async sealed() {
-      sealed ??= await rebuilt(() => engine.read(["marks"], readSealed));
-      return sealed;
+    async signedGenesis() {
+      signedGenesis ??= await rebuilt(() => engine.read(["marks"], readSignedGenesis));
+      return signedGenesis;
     },
     tip: await rebuilt(() => engine.read(["blocks", "ids"], readTip)),
     voteFloor: floor === "damaged" ? Number.POSITIVE_INFINITY : floor,
@@ -133,7 +133,7 @@ interface Memory extends Known {
   readonly index: IdIndex;
   readonly pool: PoolIndex;
   readonly pruner: Pruner;
-  sealed(): Promise<SignedGenesis | null>;
+  signedGenesis(): Promise<SignedGenesis | null>;
   tip: TipMark | null;
   voteFloor: Height;
 }
@@ -202,7 +202,7 @@ async function lookUpSubmitted(memory: Memory, batches: readonly WriteBatch[]): 
   const found = isPrunable(memory.tip?.header) ? await memory.index.find(ids) : [];
   const places = new Map(ids.map((id, i) => [id, found[i] ?? null]));
   const isNeeded = ids.length > 0 && (found.some((place) => place !== null) || batches.some(({ final }) => final));
-  return { places, sealed: isNeeded ? await memory.sealed() : null };
+  return { places, signedGenesis: isNeeded ? await memory.signedGenesis() : null };
 }
 
 /** The end of the log is in memory, with the heights that these records had before. */
@@ -235,10 +235,13 @@ async function rebuiltPool(engine: Engine, key: string): Promise<readonly PoolEn
 }
 
 /** The entries that are final within the window. Below the window, an ID in the pool was submitted again. */
-async function finalAmong({ index, tip, sealed }: Memory, entries: readonly PoolEntry[]): Promise<readonly TxId[]> {
+async function finalAmong(
+  { index, tip, signedGenesis }: Memory,
+  entries: readonly PoolEntry[],
+): Promise<readonly TxId[]> {
   const ids = entries.map(({ id }) => id);
   const places = await index.find(ids);
   if (places.every((place) => place === null)) return [];
-  const genesis = await sealed();
+  const genesis = await signedGenesis();
   return ids.filter((_, i) => isInWindow(places[i] ?? null, genesis, tip?.header));
 }

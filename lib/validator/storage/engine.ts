@@ -8,7 +8,7 @@ import type { KeyRange } from "./keys";
 
 /** A new one goes to the end: journals name a table by its place here. */
 export const TABLES = [
-  /** The vote floor, the promised attempt, the sealed record. */
+  /** The vote floor, the promised attempt, the signed genesis. */
   "marks",
   "slots",
   "certificates",

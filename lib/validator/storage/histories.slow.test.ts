@@ -19,7 +19,7 @@ const part: fc.Arbitrary<Part> = fc.oneof(
   fc.record({ type: fc.constant("pool"), value: fc.integer({ min: 0, max: 20 }) }),
   fc.record({ type: fc.constant("evidence"), height, value }),
   fc.record({ type: fc.constant("promise"), attempt }),
-  fc.record({ type: fc.constant("seal"), attempt, value: fc.integer({ min: 0, max: 1 }) }),
+  fc.record({ type: fc.constant("genesis"), attempt, value: fc.integer({ min: 0, max: 1 }) }),
 );
 
 const steps: fc.Arbitrary<Step[]> = fc.array(

@@ -1,7 +1,7 @@
 /** P22: the rules of pruning that all stores share. */
 import type { Header } from "@/lib/protocol/chain/header";
 import { windowStart } from "@/lib/protocol/chain/params";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Kept, Span, TxPlace } from "@/lib/validator/records/blocks";
 
 /** The start of a history whose first block has this header. */
@@ -23,5 +23,8 @@ export function missingFrom(missing: Span | null, { height }: Kept): Span | null
 export const firstKeptColumn = (tier: number, { logIndex }: Kept): number => Math.floor(logIndex / 256 ** (tier + 1));
 
 /** P20: whether the next block must not repeat an ID with this place. Below the window, the ID may be submitted again. */
-export const isInWindow = (place: TxPlace | null, sealed: SignedGenesis | null, tip: Header | undefined): boolean =>
-  place !== null && place.index >= windowStart(sealed?.genesis.params ?? {}, tip?.logSize ?? 0);
+export const isInWindow = (
+  place: TxPlace | null,
+  signedGenesis: SignedGenesis | null,
+  tip: Header | undefined,
+): boolean => place !== null && place.index >= windowStart(signedGenesis?.genesis.params ?? {}, tip?.logSize ?? 0);

@@ -6,7 +6,7 @@
 import type { Header } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import type { PoolEntry } from "@/lib/validator/records/writes";
 import { corrected } from "./corrections";
@@ -21,7 +21,7 @@ export interface Submitted {
   /** Has the ID of every submission. Before version 3 the log is not searched, so every place is null. */
   readonly places: ReadonlyMap<TxId, TxPlace | null>;
   /** For the deduplication window; null if no submission can have a place. */
-  readonly sealed: SignedGenesis | null;
+  readonly signedGenesis: SignedGenesis | null;
 }
 
 export interface PoolWrites {
@@ -58,7 +58,7 @@ export function createPoolWrites(pool: PoolIndex, submitted: Submitted): PoolWri
     keep(entries, tip) {
       for (const entry of entries) {
         const { id } = entry;
-        if (!stays(id) && !fresh.has(id) && !isInWindow(places.get(id) ?? null, submitted.sealed, tip))
+        if (!stays(id) && !fresh.has(id) && !isInWindow(places.get(id) ?? null, submitted.signedGenesis, tip))
           fresh.set(id, entry);
       }
     },

@@ -11,7 +11,7 @@ import { leafHashOf } from "@/lib/protocol/merkle/hasher";
 import { EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
 import { appendToTiles } from "@/lib/protocol/merkle/tiles";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
-import { pruned, sealedWithWindow, setAfter, unboundedBlock } from "./contract/prunedSamples";
+import { genesisWithWindow, pruned, setAfter, unboundedBlock } from "./contract/prunedSamples";
 import { lastOf, sampleIdentity, samplePoolEntry, samplePublicKey } from "./contract/samples";
 import { flipBits } from "./contract/subjects";
 import type { DurableStore } from "./durable";
@@ -30,7 +30,7 @@ beforeEach(async ({ task }) => {
   database = seatName(identity.roomCode, samplePublicKey(task.id));
   store = await createSeat(identity, samplePublicKey(task.id), options);
   chain = [];
-  await store.write({ sealed: sealedWithWindow(8) });
+  await store.write({ signedGenesis: genesisWithWindow(8) });
 });
 
 /** Appends blocks of `txs` transactions each. */
@@ -107,7 +107,7 @@ test("one flipped bit in a tile above pruned IDs is corrected, and heavier damag
 });
 
 test("P19: a pool record with a flipped bit keeps its other entries when one entry becomes final", async () => {
-  const networkId = networkIdOf(sealedWithWindow(8).genesis);
+  const networkId = networkIdOf(genesisWithWindow(8).genesis);
   const pool = ["final", "pending"].map(samplePoolEntry).map(({ tx }) => ({ id: txIdOf(networkId, tx), tx }));
   await store.write({ pool });
   const connection = await openDB(database);

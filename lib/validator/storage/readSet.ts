@@ -4,7 +4,7 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
 import type { Span } from "@/lib/validator/records/blocks";
@@ -20,8 +20,8 @@ import {
   openWhole,
   type PromisedNetwork,
   promisedNetworkRecord,
-  sealedRecord,
   setRecord,
+  signedGenesisRecord,
   slotRecord,
 } from "./records";
 
@@ -29,7 +29,7 @@ import {
 export interface ReadSet {
   readonly voteFloor: Height | "damaged";
   readonly promisedAttempt: number;
-  readonly sealed: SignedGenesis | null;
+  readonly signedGenesis: SignedGenesis | null;
   readonly slots: ReadonlyMap<string, SlotMessage | "damaged">;
   readonly certificates: readonly string[];
   readonly candidates: readonly string[];
@@ -68,8 +68,8 @@ export async function readPromisedNetwork(reader: Reader): Promise<PromisedNetwo
 export const usablePromise = (promise: number | "damaged"): number =>
   promise === "damaged" ? DAMAGED_PROMISE : promise;
 
-export const readSealed = async (reader: Reader): Promise<SignedGenesis | null> =>
-  openWhole("marks", "sealed", sealedRecord, await reader.get("marks", "sealed")) ?? null;
+export const readSignedGenesis = async (reader: Reader): Promise<SignedGenesis | null> =>
+  openWhole("marks", "sealed", signedGenesisRecord, await reader.get("marks", "sealed")) ?? null;
 
 /** @throws StorageError `failed` if one is damaged: without it nothing after it can be verified */
 export const readSets = async (reader: Reader): Promise<readonly ValidatorSet[]> =>
@@ -110,23 +110,24 @@ export async function loadReadSet(
   const slotKeys = batches.flatMap(({ slots = [] }) => slots.map((message) => slotKey(slotOf(message))));
   const seats = new Set(batches.flatMap(({ evidence = [] }) => evidence.map(({ first }) => first.seat)));
   const isAnchored = batches.some(({ final }) => final?.anchor);
-  const [voteFloor, promise, sealed, slots, certificates, candidates, accused, lastBlock, missing] = await Promise.all([
-    asks("slots") || asks("voteFloor") ? readFloor(reader) : 0,
-    asks("promisedAttempt") || asks("sealed") ? readPromise(reader) : -1,
-    asks("sealed") ? readSealed(reader) : null,
-    Promise.all(
-      slotKeys.map(async (key) => [key, open("slots", key, slotRecord, await reader.get("slots", key))] as const),
-    ),
-    asks("certificates") || asks("final") ? reader.keys("certificates", onwards(decided)) : [],
-    asks("candidates") || asks("final") ? reader.keys("candidates", onwards(decided)) : [],
-    Promise.all([...seats].map(async (seat) => [seat, await accusedAt(reader, seat)] as const)),
-    asks("final") && !isAlone ? reader.lastKey("blocks", onwards(decided)) : undefined,
-    isAnchored || batches.some(({ final }) => final?.skipped !== undefined) ? readMissing(reader) : null,
-  ]);
+  const [voteFloor, promise, signedGenesis, slots, certificates, candidates, accused, lastBlock, missing] =
+    await Promise.all([
+      asks("slots") || asks("voteFloor") ? readFloor(reader) : 0,
+      asks("promisedAttempt") || asks("signedGenesis") ? readPromise(reader) : -1,
+      asks("signedGenesis") ? readSignedGenesis(reader) : null,
+      Promise.all(
+        slotKeys.map(async (key) => [key, open("slots", key, slotRecord, await reader.get("slots", key))] as const),
+      ),
+      asks("certificates") || asks("final") ? reader.keys("certificates", onwards(decided)) : [],
+      asks("candidates") || asks("final") ? reader.keys("candidates", onwards(decided)) : [],
+      Promise.all([...seats].map(async (seat) => [seat, await accusedAt(reader, seat)] as const)),
+      asks("final") && !isAlone ? reader.lastKey("blocks", onwards(decided)) : undefined,
+      isAnchored || batches.some(({ final }) => final?.skipped !== undefined) ? readMissing(reader) : null,
+    ]);
   return {
     voteFloor,
     promisedAttempt: usablePromise(promise),
-    sealed,
+    signedGenesis,
     slots: new Map(slots.flatMap(([key, message]) => (message === undefined ? [] : [[key, message] as const]))),
     certificates,
     candidates,

@@ -18,15 +18,15 @@ import {
   sampleIdentity,
   samplePublicKey,
   sampleTx,
-  sealedRecordOf,
+  signedGenesisOf,
 } from "./contract/samples";
 import { flipBits } from "./contract/subjects";
 import type { TableName } from "./engine";
 import { numberOf } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";
 
-const SEALED = sealedRecordOf("a table", 0);
-const { networkId, validators } = configOf(SEALED.genesis);
+const SIGNED_GENESIS = signedGenesisOf("a table", 0);
+const { networkId, validators } = configOf(SIGNED_GENESIS.genesis);
 /** The log has two tiers of tiles. */
 const COUNTS = [3, 0, 400, 0, 0, 2, 5];
 const CHAIN = sampleChain(COUNTS.length, (i) => Array.from({ length: COUNTS[i] ?? 0 }, (_, at) => `${i}/${at}`)).map(
@@ -53,7 +53,7 @@ async function fill(name: string, skipped: number, isBackfilled = true): Promise
   const filled = early.map(({ header }) => ({ height: header.height, count: header.txCount }));
   const part = { filled: filled.filter(({ count }) => count > 0), ids: early.flatMap(({ txIds }) => txIds) };
   const next = CHAIN.length + 1;
-  await store.write({ sealed: SEALED, promisedAttempt: 0, promisedNetwork: networkId, voteFloor: next });
+  await store.write({ signedGenesis: SIGNED_GENESIS, promisedAttempt: 0, promisedNetwork: networkId, voteFloor: next });
   const final = { blocks: CHAIN.slice(skipped), tiles, set: { from: next, seats: validators } };
   await store.write({ final: skipped === 0 ? final : { ...final, skipped: part } });
   if (isBackfilled) await store.fill(early, { from: 1, until: skipped + 1 });

@@ -18,7 +18,7 @@ import { keptFrom } from "./kept";
 import { readKept, readSetChanges } from "./keptMark";
 import { below, blockKey, EVERYTHING, type KeyRange, numberOf, onwards, tileRecordKey, within } from "./keys";
 import { idsIn, recordsAt } from "./logReads";
-import { readSealed } from "./readSet";
+import { readSignedGenesis } from "./readSet";
 import {
   type BlockRecord,
   blockRecord,
@@ -94,10 +94,10 @@ const BLOCKS_AT_ONCE = 256;
 /** The record reaches up to the next one. It may hold several blocks, and begin or end within a block (idsRecord.ts). */
 async function idsAnew(reader: Reader, key: string): Promise<Put | undefined> {
   const first = numberOf(key);
-  const sealed = await readSealed(reader);
+  const signedGenesis = await readSignedGenesis(reader);
   const tip = await lastBlockIn(reader, EVERYTHING);
-  if (sealed === null || tip === undefined) return undefined;
-  const networkId = networkIdOf(sealed.genesis);
+  if (signedGenesis === null || tip === undefined) return undefined;
+  const networkId = networkIdOf(signedGenesis.genesis);
   const [next] = await reader.entries("ids", onwards(first + 1), 1);
   let from = await heightOfPosition(reader, first, tip.header.height);
   // Pruning leaves a gap after a block that changes the set.

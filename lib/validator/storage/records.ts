@@ -17,7 +17,7 @@ import {
   txIdPart,
 } from "@/lib/protocol/chain/ids";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
-import { sealedRecordCodec } from "@/lib/protocol/chain/sealing";
+import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { type Transaction, transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX, validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import { slotMessagePart } from "@/lib/protocol/chain/votes";
@@ -65,7 +65,7 @@ export const promisedNetworkRecord = codec(
 export const missingRecord = codec("missing blocks", struct<Span>({ from: u64, until: u64 }));
 export const keptRecord = codec("kept history", struct<Kept>({ height: u64, logIndex: u64 }));
 export const flagRecord: Codec<boolean> = codec("flag", flag);
-export const sealedRecord = sealedRecordCodec;
+export const signedGenesisRecord = signedGenesisCodec;
 export const slotRecord = codec("slot", slotMessagePart);
 export const certificateRecord = certificateCodec(SEATS_MAX);
 export const setRecord = validatorSetCodec;

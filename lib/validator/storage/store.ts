@@ -36,7 +36,7 @@ export interface Store {
   boot(): Promise<BootImage>;
   /**
    * @throws StorageError `quota` (the disk is full; nothing was written), `lost` (the database is gone or was closed
-   * by the browser), `conflict` (blocks that do not follow the tip, or a sealed record that may not begin here; nothing
+   * by the browser), `conflict` (blocks that do not follow the tip, or a signed genesis that may not begin here; nothing
    * was written), `failed` (anything else; whether it was written is not known: reopen and read back).
    */
   write(batch: WriteBatch): Promise<WriteResult>;

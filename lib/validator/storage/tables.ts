@@ -10,7 +10,7 @@ import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
@@ -36,7 +36,7 @@ export interface MemoryTables {
   forgot: boolean;
   promisedAttempt: number;
   promisedNetwork: NetworkId | null;
-  sealed: SignedGenesis | null;
+  signedGenesis: SignedGenesis | null;
   readonly slots: Map<string, SlotMessage>;
   /** Keys of slots whose record is damaged. */
   readonly damaged: Set<string>;
@@ -65,7 +65,7 @@ export const emptyTables = (identity: Identity): MemoryTables => ({
   forgot: false,
   promisedAttempt: -1,
   promisedNetwork: null,
-  sealed: null,
+  signedGenesis: null,
   slots: new Map(),
   damaged: new Set(),
   certificates: new Map(),
@@ -114,7 +114,7 @@ export function damageSlot(tables: MemoryTables, slot: Slot): void {
 export const bootImageOf = (tables: MemoryTables): BootImage => ({
   identity: tables.identity,
   intact: tables.damaged.size === 0 && !tables.forgot,
-  sealed: tables.sealed,
+  signedGenesis: tables.signedGenesis,
   promisedAttempt: tables.promisedAttempt,
   promisedNetwork: tables.promisedNetwork,
   voteFloor: tables.voteFloor,
@@ -237,8 +237,8 @@ function actOn(tables: MemoryTables): Tables {
     get promisedAttempt() {
       return tables.promisedAttempt;
     },
-    get sealed() {
-      return tables.sealed;
+    get signedGenesis() {
+      return tables.signedGenesis;
     },
     get tip() {
       return blocks.at(-1) ?? null;
@@ -258,8 +258,8 @@ function actOn(tables: MemoryTables): Tables {
       tables.promisedAttempt = attempt;
       tables.promisedNetwork = network;
     },
-    seal(record) {
-      tables.sealed = record;
+    putGenesis(record) {
+      tables.signedGenesis = record;
     },
     keepCertificate: (certificate) => putFirst(certificates, certificateRecordKey(certificate), certificate),
     keepCandidate: (candidate) => putFirst(candidates, keyOf(candidate), candidate),
@@ -286,7 +286,7 @@ function actOn(tables: MemoryTables): Tables {
     keepSet: (set) => sets.push(set),
     keepInPool(entries) {
       for (const { id, tx } of entries)
-        if (!isInWindow(places.get(id) ?? null, tables.sealed, blocks.at(-1)?.header)) putFirst(pool, id, tx);
+        if (!isInWindow(places.get(id) ?? null, tables.signedGenesis, blocks.at(-1)?.header)) putFirst(pool, id, tx);
     },
     dropFromPool(ids) {
       for (const id of ids) pool.delete(id);

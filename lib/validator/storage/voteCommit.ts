@@ -57,7 +57,7 @@ const isQuick = (batch: WriteBatch): boolean => Object.keys(batch).every((part) 
 const NOTHING: ReadSet = {
   voteFloor: 0,
   promisedAttempt: -1,
-  sealed: null,
+  signedGenesis: null,
   slots: new Map(),
   certificates: [],
   candidates: [],

@@ -4,7 +4,7 @@
  */
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
 import { ALL_KEPT, type Candidate, type FinalBlock, type Kept, type Span } from "@/lib/validator/records/blocks";
 import type { Tables, TipMark } from "./apply";
@@ -44,8 +44,8 @@ import {
   promisedNetworkRecord,
   put,
   putBody,
-  sealedRecord,
   setRecord,
+  signedGenesisRecord,
   slotRecord,
 } from "./records";
 import { putStep } from "./steps";
@@ -74,7 +74,7 @@ export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolWr
     pool,
     voteFloor: reads.voteFloor,
     promisedAttempt: reads.promisedAttempt,
-    sealed: reads.sealed,
+    signedGenesis: reads.signedGenesis,
     tip,
     slots: new Map(reads.slots),
     certificates: new Set(reads.certificates),
@@ -95,7 +95,7 @@ interface OpenWriteSet {
   readonly pool: PoolWrites;
   voteFloor: Height | "damaged";
   promisedAttempt: number;
-  sealed: SignedGenesis | null;
+  signedGenesis: SignedGenesis | null;
   tip: TipMark | null;
   readonly slots: Map<string, SlotMessage | "damaged">;
   /** Keys of records. */
@@ -114,8 +114,8 @@ function tablesOf(writes: OpenWriteSet): Tables {
     get promisedAttempt() {
       return writes.promisedAttempt;
     },
-    get sealed() {
-      return writes.sealed;
+    get signedGenesis() {
+      return writes.signedGenesis;
     },
     get tip() {
       return writes.tip;
@@ -142,9 +142,9 @@ function tablesOf(writes: OpenWriteSet): Tables {
       changes.push(put("marks", "promised", attemptRecord, attempt + 1));
       if (network !== null) changes.push(put("marks", "promisedNetwork", promisedNetworkRecord, { attempt, network }));
     },
-    seal(record) {
-      writes.sealed = record;
-      changes.push(put("marks", "sealed", sealedRecord, record));
+    putGenesis(record) {
+      writes.signedGenesis = record;
+      changes.push(put("marks", "sealed", signedGenesisRecord, record));
     },
     keepCertificate(certificate) {
       const key = certificateRecordKey(certificate);

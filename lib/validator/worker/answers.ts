@@ -34,7 +34,7 @@ export interface Answering {
 
 const error = (code: string, detail: string): Answer => ({ type: "error", code, detail });
 
-/** @param answering null before the table is sealed */
+/** @param answering null before the table has started */
 export async function answerTo(question: Question, answering: Answering | null): Promise<Answer> {
   if (answering === null) return error("not-started", "this call is not available before the table has started");
   const { node } = answering.runner;
@@ -102,7 +102,7 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
       return { type: "keptStart", start: await keptStart(store, runner.node.sets) };
     case "proof": {
       const tip = await store.block(runner.node.core.tip.height);
-      const proof = tip === null ? null : await inclusionBundle(store, runner.node.sealed, question.txId, tip);
+      const proof = tip === null ? null : await inclusionBundle(store, runner.node.signedGenesis, question.txId, tip);
       return { type: "proof", proof };
     }
     case "receipt":

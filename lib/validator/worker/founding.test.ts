@@ -5,7 +5,7 @@ import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { attemptAfter, type PinnedGenesis } from "@/lib/protocol/chain/pinned";
-import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
@@ -52,7 +52,7 @@ async function startAt(createdAtMs: number, pinned: PinnedGenesis | null = FILE,
   return { ...lobby, isIntact: async () => (await store.boot()).intact };
 }
 
-test("P36: the store that acknowledged the sealed attempt has lost nothing, and signs no later attempt", async () => {
+test("P36: the store that acknowledged the attempt that succeeded has lost nothing, and signs no later attempt", async () => {
   const founder = await startAt(START_MS);
   expect(await founder.acknowledge(genesis, FIRST)).toMatchObject({ ok: true });
   expect(await founder.take(await recordOf(FIRST), "page")).toMatchObject({ ok: true });
@@ -60,7 +60,7 @@ test("P36: the store that acknowledged the sealed attempt has lost nothing, and 
   expect(await founder.acknowledge(genesis, FIRST + 1)).toMatchObject({ ok: false });
 });
 
-test("P36: a replayed sealing does not make a restored key a founder, even a second later", async () => {
+test("P36: a replayed founding does not make a restored key a founder, even a second later", async () => {
   const restored = await startAt(START_MS + 1_000);
   expect(await restored.acknowledge(genesis, FIRST)).toMatchObject({
     error: { detail: expect.stringContaining("older than this validator's store") },

@@ -1,6 +1,6 @@
 /**
  * P36: the keys of a key file may have voted before, with another store. An empty store therefore counts as lost memory
- * (P17), unless this very store took part in sealing the table. These checks keep a server from faking that by a replay.
+ * (P17), unless this very store took part in founding the table. These checks keep a server from faking that by a replay.
  */
 import { type ChainConfig, networkIdOf } from "@/lib/protocol/chain/genesis";
 import { type PinnedGenesis, timeOfAttempt } from "@/lib/protocol/chain/pinned";

@@ -1,5 +1,5 @@
 /**
- * Hosts one validator for a page: opens the seat, takes part in sealing, runs the validator, answers questions. The
+ * Hosts one validator for a page: opens the seat, takes part in founding, runs the validator, answers questions. The
  * platform's clock, ports and stores are parameters.
  */
 
@@ -11,7 +11,7 @@ import { type ChainConfig, openChainConfig } from "@/lib/protocol/chain/genesis"
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
@@ -49,7 +49,7 @@ interface Host {
   readonly pinned: PinnedGenesis | undefined;
   readonly supervisor: Supervisor;
   readonly answer: (answer: Answered) => void;
-  /** Resolves when every sealed record received so far has been checked. */
+  /** Resolves when every signed genesis received so far has been checked. */
   taken: Promise<void>;
   stopPulse: () => void;
   isForgotten: boolean;
@@ -105,7 +105,7 @@ export async function createHost(
     isForgotten: false,
   };
   keepAlive(host);
-  const { sealed, identity } = opened.image;
+  const { signedGenesis, identity } = opened.image;
   tracer.record({
     type: "mode",
     mode: opened.why === null ? { type: "waiting" } : { type: "observing", why: opened.why },
@@ -115,13 +115,13 @@ export async function createHost(
     ...publicKeysOf(opened),
     purpose: identity.purpose,
     why: opened.why,
-    sealed,
+    signedGenesis,
     durable: opened.durable,
     isKeyReadable: opened.isKeyReadable ?? false,
   });
   void opened.seatFree?.then(() => post({ type: "seatFree" }));
-  if (sealed !== null) {
-    host.taken = resume(host, sealed);
+  if (signedGenesis !== null) {
+    host.taken = resume(host, signedGenesis);
     await host.taken;
   }
   return (message) => onMessage(host, message);
@@ -141,7 +141,7 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
       return signPresence(host, message);
     case "draft":
       return onGenesisDraft(host, message);
-    case "sealed":
+    case "genesis":
       return take(host, message.record, "page");
     case "pause":
     case "resume":
@@ -189,7 +189,7 @@ async function onGenesisDraft(host: Host, { genesis, attempt }: Extract<ToNode, 
   const waitMs = pinned === undefined ? 0 : waitBeforeSigningMs(pinned, attempt, platform.clock.now().wallMs);
   if (waitMs > 0) await new Promise<void>((resolve) => platform.clock.schedule(waitMs, resolve));
   if (supervisor.isClosed) return;
-  // A seat that has started refuses later drafts and answers with its sealed record (P25).
+  // A seat that has started refuses later drafts and answers with its signed genesis (P25).
   if (supervisor.running !== null) return announce(host);
   const acknowledged = await lobby.acknowledge(genesis, attempt);
   if (acknowledged.ok) platform.post({ type: "acknowledged", attempt, ...acknowledged.value });
@@ -198,7 +198,7 @@ async function onGenesisDraft(host: Host, { genesis, attempt }: Extract<ToNode, 
 }
 
 /**
- * Starts with a sealed record, from the server or a peer, if its signatures hold. Records that arrive together are
+ * Starts with a signed genesis, from the server or a peer, if its signatures hold. Records that arrive together are
  * checked one after another, so that a false one does not displace a true one.
  */
 function take(host: Host, record: SignedGenesis, introducedBy: Introducer): Promise<void> {
@@ -211,10 +211,10 @@ function take(host: Host, record: SignedGenesis, introducedBy: Introducer): Prom
   return host.taken;
 }
 
-async function resume(host: Host, sealed: SignedGenesis): Promise<void> {
-  const table = openChainConfig(sealed.genesis);
+async function resume(host: Host, signedGenesis: SignedGenesis): Promise<void> {
+  const table = openChainConfig(signedGenesis.genesis);
   const fault = table.ok ? (host.lobby.tableFault(table.value, "store") ?? (await chainFault(host))) : table.error;
-  if (table.ok && fault === undefined) await start(host, table.value, sealed, true);
+  if (table.ok && fault === undefined) await start(host, table.value, signedGenesis, true);
   else if (fault !== undefined) refuse(host, fault);
 }
 
@@ -226,18 +226,18 @@ async function chainFault({ opened, supervisor }: Host): Promise<Rejection | und
 }
 
 function refuse({ platform }: Host, { action, code, detail }: Rejection): void {
-  if (action === "reject") platform.post({ type: "refused", what: "sealed", code, detail });
+  if (action === "reject") platform.post({ type: "refused", what: "genesis", code, detail });
 }
 
-async function start(host: Host, table: ChainConfig, sealed: SignedGenesis, restarted: boolean): Promise<void> {
-  await begin(host.supervisor, table, sealed, restarted);
+async function start(host: Host, table: ChainConfig, signedGenesis: SignedGenesis, restarted: boolean): Promise<void> {
+  await begin(host.supervisor, table, signedGenesis, restarted);
   announce(host);
 }
 
 function announce({ supervisor: { running }, platform }: Host): void {
   if (running === null) return;
-  const { table, sealed, runner } = running;
-  platform.post({ type: "started", record: sealed, networkId: table.networkId, seat: runner.node.core.seat });
+  const { table, signedGenesis, runner } = running;
+  platform.post({ type: "started", record: signedGenesis, networkId: table.networkId, seat: runner.node.core.seat });
 }
 
 const PRESENCE_TAG = ascii("rt/presence/v1");

@@ -97,7 +97,7 @@ async function openChosen(wish: Wish, opening: Opening): Promise<Opened> {
     case "join":
       return (
         (await openFree(isSeated, opening)) ??
-        (await openFree(isUnsealed, opening)) ??
+        (await openFree(lacksGenesis, opening)) ??
         (wish.lobbyOpen ? createNew("seat", opening) : watch("no-seat", opening))
       );
     case "new":
@@ -109,7 +109,7 @@ async function openChosen(wish: Wish, opening: Opening): Promise<Opened> {
   }
 }
 
-/** A seat of the sealed table. Preferred to all others, or its vote would be missing while its tab only watches. */
+/** A seat of the started table. Preferred to all others, or its vote would be missing while its tab only watches. */
 const isSeated = ({ image, ...opened }: Opened): boolean => {
   const { signingKey } = publicKeysOf(opened);
   return (
@@ -122,23 +122,23 @@ const isSeated = ({ image, ...opened }: Opened): boolean => {
 
 /** A store that has asked for a seat at this table before, and never had one. */
 const isWaiting = ({ image, ...opened }: Opened): boolean =>
-  image.identity.purpose === "seat" && image.sealed !== null && !hadSeat(image, publicKeysOf(opened).signingKey);
+  image.identity.purpose === "seat" && image.signedGenesis !== null && !hadSeat(image, publicKeysOf(opened).signingKey);
 
 /** The validators of every set that this store knows of, the present one last. */
-const setsOf = ({ sealed, sets }: BootImage): readonly (readonly Validator[])[] =>
-  sealed === null ? [] : [sealed.genesis.validators, ...sets.map(({ seats }) => seats)];
+const setsOf = ({ signedGenesis, sets }: BootImage): readonly (readonly Validator[])[] =>
+  signedGenesis === null ? [] : [signedGenesis.genesis.validators, ...sets.map(({ seats }) => seats)];
 
 /** Whether a key had a seat at this table at any time. */
 export const hadSeat = (image: BootImage, key: PublicKey | null): boolean =>
   setsOf(image).some((seats) => seats.some(({ signingKey }) => signingKey === key));
 
-/** A seat whose table was not sealed while it was open. */
-const isUnsealed = ({ image }: Opened): boolean => image.identity.purpose === "seat" && image.sealed === null;
+/** A seat whose table did not start while it was open. */
+const lacksGenesis = ({ image }: Opened): boolean => image.identity.purpose === "seat" && image.signedGenesis === null;
 
 const isObserver = ({ image }: Opened): boolean => image.identity.purpose === "observer";
 
 /** An observer that has followed the table, and may have accepted transactions. */
-const isFollowing = (opened: Opened): boolean => isObserver(opened) && opened.image.sealed !== null;
+const isFollowing = (opened: Opened): boolean => isObserver(opened) && opened.image.signedGenesis !== null;
 
 /** A store of this room that no tab has open. */
 async function openFree(fits: (opened: Opened) => boolean, opening: Opening): Promise<Opened | null> {

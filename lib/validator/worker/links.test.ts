@@ -112,8 +112,13 @@ test.each([
   const peer = "ada" as PeerId;
   links.attach(runner());
   tell({ type: "linkUp", peer, session: "s", seatKey: null, direct: false });
-  for (const sealed of greets ? [null, network.sealed] : [network.sealed])
-    tell({ type: "bytes", peer, priority: "votes", bytes: createWire(0).encode({ type: "hello", sealed }) });
+  for (const signedGenesis of greets ? [null, network.signedGenesis] : [network.signedGenesis])
+    tell({
+      type: "bytes",
+      peer,
+      priority: "votes",
+      bytes: createWire(0).encode({ type: "hello", sealed: signedGenesis }),
+    });
   links.detach();
   network.restart(0);
   links.attach(runner());

@@ -1,13 +1,13 @@
 /**
  * The validator's peers, as the mesh reports them. Links come up before the table is known: messages wait until then,
- * and a peer that has started already sends the sealed record in its hello (P25). Links also outlast a restart of the
+ * and a peer that has started already sends the signed genesis in its hello (P25). Links also outlast a restart of the
  * validator: the peer does not repeat its hello, so the new runtime gets the one that was kept here.
  */
 import type { PeerId } from "@/lib/base/peer";
 import type { MeshPort, MeshToNode } from "@/lib/port/mesh";
 import { type ChainConfig, seatOf as seatIn } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { createWire } from "@/lib/protocol/wire/codec";
 import type { LinkStats } from "@/lib/trace/linkFacts";
 import type { Tracer } from "@/lib/validator/recording/tracer";
@@ -35,7 +35,7 @@ interface LinkedPeer {
   /** Recorded in the trace. */
   isTold: boolean;
   /** The record in its hello, kept for the runtimes after the one that received it. */
-  sealed: SignedGenesis | null;
+  signedGenesis: SignedGenesis | null;
   /** True if the peer's greeting (P19) arrived before its hello. It is kept for later runtimes too. */
   hasGreeted: boolean;
   /** Messages before the table is known; bounded by the mesh, as none is consumed. */
@@ -51,7 +51,7 @@ const LOBBY_WIRE = createWire(0);
  */
 export const FIGURES_MS = 5_000;
 
-export function createLinks(openMesh: OpenMesh, tracer: Tracer, onSealed: (record: SignedGenesis) => void): Links {
+export function createLinks(openMesh: OpenMesh, tracer: Tracer, onGenesis: (record: SignedGenesis) => void): Links {
   const linkedPeers = new Map<PeerId, LinkedPeer>();
   /** Those that messages reach in little time (P35). */
   const near = new Set<PeerId>();
@@ -65,11 +65,11 @@ export function createLinks(openMesh: OpenMesh, tracer: Tracer, onSealed: (recor
 
   function greet(peer: PeerId, linked: LinkedPeer): void {
     if (attached === null) return;
-    const { session, seatKey, sealed, hasGreeted } = linked;
+    const { session, seatKey, signedGenesis, hasGreeted } = linked;
     const seat = seatOf(seatKey);
     tracer.record({ type: "peerUp", peer, seat, session });
     linked.isTold = true;
-    attached.linkUp(peer, seat, sealed, seatKey, hasGreeted, session);
+    attached.linkUp(peer, seat, signedGenesis, seatKey, hasGreeted, session);
     if (near.has(peer)) attached.linkNear(peer);
   }
 
@@ -77,8 +77,8 @@ export function createLinks(openMesh: OpenMesh, tracer: Tracer, onSealed: (recor
     const linked = linkedPeers.get(event.peer);
     if (attached !== null) return handOver(attached, linked, event);
     linked?.waiting.push(event);
-    const sealed = helloIn(event.bytes)?.sealed ?? null;
-    if (sealed !== null) onSealed(sealed);
+    const signedGenesis = helloIn(event.bytes)?.sealed ?? null;
+    if (signedGenesis !== null) onGenesis(signedGenesis);
   }
 
   const mesh = openMesh((event) => {
@@ -135,7 +135,7 @@ const newcomer = ({ session, seatKey }: Extract<MeshToNode, { type: "linkUp" }>)
   session,
   seatKey,
   isTold: false,
-  sealed: null,
+  signedGenesis: null,
   hasGreeted: false,
   waiting: [],
 });
@@ -154,9 +154,9 @@ function createTeller(tracer: Tracer): (links: readonly LinkStats[]) => void {
 
 function handOver(runner: Runner, linked: LinkedPeer | undefined, { peer, priority, bytes }: Arrived): void {
   // Everything else that a stopped runtime did not read, peers repeat after its Status (P13).
-  if (linked?.sealed === null) {
+  if (linked?.signedGenesis === null) {
     const hello = helloIn(bytes);
-    linked.sealed = hello?.sealed ?? null;
+    linked.signedGenesis = hello?.sealed ?? null;
     linked.hasGreeted ||= hello?.sealed === null;
   }
   runner.packet(peer, priority, bytes);

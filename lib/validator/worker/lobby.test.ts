@@ -1,10 +1,10 @@
-/** Which sealed table a tab follows, and which it refuses, whatever the source (P25). */
+/** Which started table a tab follows, and which it refuses, whatever the source (P25). */
 import { beforeAll, describe, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import { CHANGING_SET_VERSION, type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, PRESETS } from "@/lib/protocol/chain/params";
-import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
@@ -25,14 +25,14 @@ interface Sitter {
 let ada: Sitter;
 let ben: Sitter;
 let eve: Sitter;
-/** Ada's and Ben's table, and one that Eve has sealed by herself under the same code. */
+/** Ada's and Ben's table, and one that Eve has started by herself under the same code. */
 let ours: SignedGenesis;
 let eves: SignedGenesis;
 
 beforeAll(async () => {
   [ada, ben, eve] = [await sitter(), await sitter(), await sitter()];
-  ours = await sealed([ada, ben]);
-  eves = await sealed([eve]);
+  ours = await signedBy([ada, ben]);
+  eves = await signedBy([eve]);
 });
 
 const FOLLOWED: readonly (readonly [string, () => Sitter | null, () => SignedGenesis, Introducer])[] = [
@@ -77,7 +77,7 @@ test.each(["page", "peer", "store"] as const)(
 
 test("a table of another room is refused", async () => {
   const lobby = await lobbyOf(ada, null);
-  const elsewhere = await sealed([ada, ben], "0THERR0M");
+  const elsewhere = await signedBy([ada, ben], "0THERR0M");
   expect(await lobby.take(elsewhere, "page")).toMatchObject({ ok: false, error: { code: "wrong-network" } });
 });
 
@@ -162,7 +162,7 @@ const genesisOf = (sitters: readonly Sitter[], roomCode: string, genesisTimeMs: 
   })),
 });
 
-async function sealed(sitters: readonly Sitter[], roomCode = ROOM): Promise<SignedGenesis> {
+async function signedBy(sitters: readonly Sitter[], roomCode = ROOM): Promise<SignedGenesis> {
   const genesis = genesisOf(sitters, roomCode, 1_700_000_000_000);
   const bytes = acknowledgementBytes(networkIdOf(genesis), 0);
   return {

@@ -1,6 +1,6 @@
 /**
- * P25, a validator's part in sealing. It acknowledges a draft that has its keys and a time near its own clock's, never
- * an attempt below one it acknowledged before. It accepts a sealed record only with all n signatures, and only of the
+ * P25, a validator's part in founding. It acknowledges a draft that has its keys and a time near its own clock's, never
+ * an attempt below one it acknowledged before. It accepts a signed genesis only with all n signatures, and only of the
  * network that the link names. With a genesis file, founding.ts replaces the check of the time (P36).
  */
 
@@ -11,7 +11,7 @@ import type { ToNode } from "@/lib/port/port";
 import { type ChainConfig, type Genesis, openChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
-import { acknowledgementBytes, openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes, openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
@@ -26,14 +26,14 @@ export interface Acknowledged {
 export interface Lobby {
   /** Signs the draft, after its attempt is durable as acknowledged. */
   acknowledge(genesis: Genesis, attempt: number): Promise<Result<Acknowledged, Rejection>>;
-  /** The table of a sealed record that is valid and the one to follow, after the record is durable. */
+  /** The table of a signed genesis that is valid and the one to follow, after the record is durable. */
   take(record: SignedGenesis, introducedBy: Introducer): Promise<Result<ChainConfig, Rejection>>;
   /** Why a valid table is not the one to follow; undefined if it is. */
   tableFault(table: ChainConfig, introducedBy: Introducer): Rejection | undefined;
 }
 
 /**
- * Where a sealed record came from. Anyone can seal another table under this room's code, so without a link that names
+ * Where a signed genesis came from. Anyone can start another table under this room's code, so without a link that names
  * the network the page is trusted to name it, and a peer only if the genesis has this seat. A stored record was checked
  * before.
  */
@@ -48,8 +48,8 @@ export function createLobby(
   let promised = opened.image.promisedAttempt;
   /** The network acknowledged with it: repeating the same acknowledgement, as after a crash, is safe. */
   let promisedNetwork = opened.image.promisedNetwork;
-  /** A sealed record is stored or being stored: no draft is acknowledged any more. */
-  let begun = opened.image.sealed !== null;
+  /** A signed genesis is stored or being stored: no draft is acknowledged any more. */
+  let begun = opened.image.signedGenesis !== null;
   const { store, keys, isOfKeyFile = false } = opened;
   const { signingKey, vrfKey } = publicKeysOf(opened);
   // P36: a store that is dated in the future was created while the clock was ahead. It existed by now at the latest.
@@ -107,7 +107,7 @@ export function createLobby(
     begun = true;
     // P36: only the store that acknowledged this very attempt knows that its keys have not voted yet.
     const isFounding = attempt === promised && opened.value.table.networkId === promisedNetwork;
-    if (await isStored(store, { sealed: record, ...(isOfKeyFile && !isFounding && { forgot: true }) }))
+    if (await isStored(store, { signedGenesis: record, ...(isOfKeyFile && !isFounding && { forgot: true }) }))
       return ok(opened.value.table);
     begun = hadBegun;
     return stale();
@@ -166,7 +166,7 @@ async function areValid(
 }
 
 /** False on a conflict: another tab of this seat has acknowledged a later draft, or stored another record. */
-async function isStored(store: Store, batch: Pick<WriteBatch, "sealed" | "forgot">): Promise<boolean> {
+async function isStored(store: Store, batch: Pick<WriteBatch, "signedGenesis" | "forgot">): Promise<boolean> {
   try {
     await store.write(batch);
     return true;

@@ -110,7 +110,7 @@ async function openSeat(): Promise<Seated> {
   const genesis = genesisOf(signingKey as PublicKey, vrfKey as PublicKey);
   await host({ type: "draft", genesis, attempt: 1 });
   const { signature } = await find("acknowledged");
-  await host({ type: "sealed", record: { genesis, attempt: 1, acknowledgements: [signature] } });
+  await host({ type: "genesis", record: { genesis, attempt: 1, acknowledgements: [signature] } });
   await host({ type: "watch", types: ["final"] });
   let asked = 0;
   const events = () => heard.flatMap((message) => (message.type === "events" ? message.events : []));

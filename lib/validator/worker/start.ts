@@ -7,7 +7,7 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import { type ChainConfig, isChanging } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
@@ -27,7 +27,7 @@ import type { Opened } from "./identity";
 
 export interface StartDeps {
   readonly table: ChainConfig;
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   readonly store: Store;
   readonly image: BootImage;
   /** Null for an observer. */
@@ -59,7 +59,20 @@ export interface StartDeps {
 
 /** @throws StorageError `failed` if the log on disk is not that of the tip. */
 export async function startValidator(deps: StartDeps): Promise<Runner> {
-  const { table, sealed, store, image, keys, restarted, messageVerifier, clock, link, tracer, onStop, injector } = deps;
+  const {
+    table,
+    signedGenesis,
+    store,
+    image,
+    keys,
+    restarted,
+    messageVerifier,
+    clock,
+    link,
+    tracer,
+    onStop,
+    injector,
+  } = deps;
   const size = image.tip?.header.logSize ?? 0;
   const log = await readLog(store, size);
   if (log === undefined)
@@ -69,7 +82,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
   const { checkpoint, inOrder } = deps;
   const about = {
     table,
-    sealed,
+    signedGenesis,
     image,
     log,
     signingKey,

@@ -1,7 +1,7 @@
 /** P19: taking over another observer's pending transactions on a table with a deduplication window. */
 import { expect, test } from "vitest";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
-import { sealedWithWindow, unboundedBlock } from "@/lib/validator/storage/contract/prunedSamples";
+import { genesisWithWindow, unboundedBlock } from "@/lib/validator/storage/contract/prunedSamples";
 import { samplePoolEntry } from "@/lib/validator/storage/contract/samples";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
 import { bootImageOf, emptyTables, type MemoryTables, writeTo } from "@/lib/validator/storage/tables";
@@ -20,7 +20,7 @@ function observerWith(blocks: readonly FinalBlock[]): MemoryTables {
     purpose: "observer",
     createdAtMs: 0,
   });
-  writeTo(tables, { sealed: sealedWithWindow(4), final: { blocks, tiles: [] } });
+  writeTo(tables, { signedGenesis: genesisWithWindow(4), final: { blocks, tiles: [] } });
   return tables;
 }
 

@@ -16,14 +16,15 @@ import type { Booted, Search } from "./search";
 
 /** Resolves to the image of the store, with those transactions in its pool or in its list of expired transactions. */
 export async function takeStranded(name: string, { store, image }: Booted, search: Search): Promise<BootImage> {
-  if (image.sealed === null) return image;
-  const { genesis } = image.sealed;
+  if (image.signedGenesis === null) return image;
+  const { genesis } = image.signedGenesis;
   const networkId = networkIdOf(genesis);
   let taken = image;
   for await (const other of search.free(name)) {
     try {
-      const { identity, sealed, pool } = other.image;
-      if (identity.purpose !== "observer" || sealed === null || networkIdOf(sealed.genesis) !== networkId) continue;
+      const { identity, signedGenesis, pool } = other.image;
+      if (identity.purpose !== "observer" || signedGenesis === null || networkIdOf(signedGenesis.genesis) !== networkId)
+        continue;
       const batch = await takeover({ store, image: taken }, other.image);
       if (batch !== null) {
         await search.patiently(name, () => write(store, batch));
@@ -41,13 +42,15 @@ export async function takeStranded(name: string, { store, image }: Booted, searc
 
 /** Returns the write that adds the other store's pending transactions to this store, or null if there is nothing to add. */
 async function takeover({ store, image }: Booted, other: BootImage): Promise<WriteBatch | null> {
-  const { sealed, tip, kept, expired = [] } = image;
+  const { signedGenesis, tip, kept, expired = [] } = image;
   const known = new Set(image.pool.map(({ id }) => id));
   const places = await store.find(other.pool.map(({ id }) => id));
-  const pool = other.pool.filter(({ id }, i) => !isInWindow(places[i] ?? null, sealed, tip?.header) && !known.has(id));
+  const pool = other.pool.filter(
+    ({ id }, i) => !isInWindow(places[i] ?? null, signedGenesis, tip?.header) && !known.has(id),
+  );
   if (pool.length === 0) return null;
   // The transactions were pending at the other store's log size, so this store must know every ID from there on.
-  const knownFrom = Math.max(kept.logIndex, windowStart(sealed?.genesis.params ?? {}, tip?.header.logSize ?? 0));
+  const knownFrom = Math.max(kept.logIndex, windowStart(signedGenesis?.genesis.params ?? {}, tip?.header.logSize ?? 0));
   if ((other.tip?.header.logSize ?? 0) >= knownFrom) return { pool };
   return { expired: [...new Set([...expired, ...pool.map(({ id }) => id)])].slice(-EXPIRED_MAX) };
 }

@@ -8,7 +8,7 @@ import type { FromNode, Keep } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
 import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { createFaultInjector, type FaultInjector } from "@/lib/validator/faults/faultInjector";
@@ -46,7 +46,7 @@ export interface Supervisor {
   readonly deps: SupervisorDeps;
   readonly injector: FaultInjector;
   /** The table is known and the validator runs, or has run. */
-  running: { readonly table: ChainConfig; readonly sealed: SignedGenesis; readonly runner: Runner } | null;
+  running: { readonly table: ChainConfig; readonly signedGenesis: SignedGenesis; readonly runner: Runner } | null;
   /** Starts happen one at a time: two runtimes at once would be two signers of one seat. */
   readonly inTurn: SerialQueue;
   isPaused: boolean;
@@ -90,9 +90,9 @@ export function createSupervisor(deps: SupervisorDeps): Supervisor {
 export const begin = (
   supervisor: Supervisor,
   table: ChainConfig,
-  sealed: SignedGenesis,
+  signedGenesis: SignedGenesis,
   restarted: boolean,
-): Promise<void> => supervisor.inTurn(() => run(supervisor, table, sealed, restarted, supervisor.deps.opened));
+): Promise<void> => supervisor.inTurn(() => run(supervisor, table, signedGenesis, restarted, supervisor.deps.opened));
 
 export const restart = (supervisor: Supervisor): Promise<void> => supervisor.inTurn(() => runAgain(supervisor));
 
@@ -137,7 +137,7 @@ function showPaused(supervisor: Supervisor): void {
 async function run(
   supervisor: Supervisor,
   table: ChainConfig,
-  sealed: SignedGenesis,
+  signedGenesis: SignedGenesis,
   restarted: boolean,
   from: Pick<Opened, "store" | "image">,
 ): Promise<void> {
@@ -169,7 +169,7 @@ async function run(
   if (seat === null) tracer.record({ type: "mode", mode: { type: "observing", why } });
   const runner = await startValidator({
     table,
-    sealed,
+    signedGenesis,
     store,
     image,
     keys,
@@ -192,7 +192,7 @@ async function run(
     submitter: supervisor.deps.submitter ?? null,
     onReplaced: () => void opened.retire?.(),
   });
-  supervisor.running = { table, sealed, runner };
+  supervisor.running = { table, signedGenesis, runner };
   if (supervisor.isPaused) showPaused(supervisor);
   links.attach(runner);
 }
@@ -204,7 +204,7 @@ async function onStopped(supervisor: Supervisor, stop: Stop, from: Height): Prom
   tracer.record(traceOf(stop));
   if (stop.type === "halt") return;
   if (stop.type === "wrongChain")
-    return post({ type: "refused", what: "sealed", code: stop.rejection.code, detail: stop.rejection.detail });
+    return post({ type: "refused", what: "genesis", code: stop.rejection.code, detail: stop.rejection.detail });
   if (stop.type === "assertion") return post({ type: "failed", code: "crash", detail: detailOf(stop) });
   if ((supervisor.running?.runner.node.core.tip.height ?? from) > from) supervisor.restarts = 0;
   if (stop.error.code === "quota") awaitRoom(supervisor, stop.error);
@@ -246,7 +246,7 @@ async function runAgain(supervisor: Supervisor): Promise<void> {
     running.runner.store.close();
     reopened = await opened.reopen();
     if (hasWaited) post({ type: "warning", warning: null });
-    await run(supervisor, running.table, running.sealed, true, reopened);
+    await run(supervisor, running.table, running.signedGenesis, true, reopened);
   } catch (error) {
     reopened?.store.close();
     if (error instanceof StorageError && (error.code === "quota" || error.code === "blocked"))

@@ -37,7 +37,7 @@ function signal() {
 
 /** Starts an observer on this store, linked to the other observer of the pair. */
 async function observe(
-  { table, sealed }: World,
+  { table, signedGenesis }: World,
   store: Store,
   pair: readonly Runner[],
   other: number,
@@ -46,7 +46,10 @@ async function observe(
 ): Promise<Runner> {
   const image = await store.boot();
   const log = present(await readLog(store, image.tip?.header.logSize ?? 0), "the log of a whole store");
-  const { node, effects } = bootNode({ table, sealed, image, log, signingKey: null, restarted: true }, realClock.now());
+  const { node, effects } = bootNode(
+    { table, signedGenesis, image, log, signingKey: null, restarted: true },
+    realClock.now(),
+  );
   const nothing = (): void => undefined;
   const runner = createRunner({
     node,

@@ -5,7 +5,7 @@ import { certificateFrom, type FinalityCertificate } from "@/lib/protocol/chain/
 import { type ChainConfig, FIXED_SET_VERSION, openChainConfig } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, PRESETS } from "@/lib/protocol/chain/params";
-import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { genesisTip } from "@/lib/protocol/chain/validity";
 import { type FinalityVote, signedBytes } from "@/lib/protocol/chain/votes";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
@@ -18,7 +18,7 @@ const TXS_PER_BLOCK = 10;
 
 export interface World {
   readonly table: ChainConfig;
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   readonly keys: readonly SigningKey[];
   /** The VRF secret key of each seat. */
   readonly vrfSecrets: readonly Bytes[];
@@ -34,7 +34,7 @@ export interface WorldShape {
 
 const FOUR_SEATS: WorldShape = { version: FIXED_SET_VERSION, seats: 4, roomCode: "BENCH000", genesisTimeMs: 0 };
 
-export async function sealWorld({ version, seats, roomCode, genesisTimeMs }: WorldShape = FOUR_SEATS): Promise<World> {
+export async function foundWorld({ version, seats, roomCode, genesisTimeMs }: WorldShape = FOUR_SEATS): Promise<World> {
   const keys = await Promise.all(Array.from({ length: seats }, () => generateSigningKey(globalThis.crypto.subtle)));
   const vrfSecrets = keys.map(() => vrfKeygen());
   const genesis = {
@@ -53,7 +53,7 @@ export async function sealWorld({ version, seats, roomCode, genesisTimeMs }: Wor
   assert(opened.ok, "a genesis of fresh keys is good");
   const bytes = acknowledgementBytes(opened.value.networkId, 0);
   const acknowledgements = await Promise.all(keys.map((key) => key.sign(bytes)));
-  return { table: opened.value, sealed: { genesis, attempt: 0, acknowledgements }, keys, vrfSecrets };
+  return { table: opened.value, signedGenesis: { genesis, attempt: 0, acknowledgements }, keys, vrfSecrets };
 }
 
 type Last = Pick<TestBlock, "tip"> & { readonly log: TestBlock["grown"]["log"] };

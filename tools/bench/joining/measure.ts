@@ -18,7 +18,7 @@ import { createMessageVerifier, type SeatKeys } from "@/lib/validator/runtime/me
 import { readLog } from "@/lib/validator/runtime/readLog";
 import { createRunner, type Runner } from "@/lib/validator/runtime/runner";
 import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
-import { keysOf, realClock, sealTable } from "@/lib/validator/runtime/testing/testNetwork";
+import { foundTable, keysOf, realClock } from "@/lib/validator/runtime/testing/testNetwork";
 import { OBSERVER } from "@/tools/bench/chain/followers";
 
 const TXS_PER_BLOCK = 32;
@@ -26,7 +26,7 @@ const BLOCKS_PER_GROUP = 256;
 const TIMEOUT_MS = 120_000;
 const IDENTITY = { ...OBSERVER, purpose: "seat" } as const;
 
-export interface AgedTable extends Awaited<ReturnType<typeof sealTable>> {
+export interface AgedTable extends Awaited<ReturnType<typeof foundTable>> {
   /** The keys of the two validators that have the chain, and then of the newcomer. */
   readonly keys: readonly SeatKeys[];
   /** The path of a store for each age. */
@@ -42,11 +42,11 @@ export async function ageTable(folder: string, window: number, ages: readonly nu
   const newcomer = present(keys[4], "the newcomer's keys");
   // The shortest round, so that the wait for an absent leader adds little to the result.
   const params = unboundedParams({ ...PRESETS.fast, roundMs: 250, idleMs: 50, dedupWindow: window });
-  const { table, sealed } = await sealTable(keys.slice(0, 4), params);
+  const { table, signedGenesis } = await foundTable(keys.slice(0, 4), params);
   const chain = createAgedChain(table, keys);
   const growing = join(folder, "growing.db");
   const first = await createSqliteSeat(growing, IDENTITY);
-  await first.write({ sealed, ...(await chain.replace(3, newcomer)) });
+  await first.write({ signedGenesis, ...(await chain.replace(3, newcomer)) });
   await close(first);
   const paths: string[] = [];
   let size = 0;
@@ -62,7 +62,7 @@ export async function ageTable(folder: string, window: number, ages: readonly nu
     paths.push(join(folder, `${age}.db`));
     copyFileSync(growing, join(folder, `${age}.db`));
   }
-  return { table, sealed, keys: [...keys.slice(0, 2), newcomer], paths };
+  return { table, signedGenesis, keys: [...keys.slice(0, 2), newcomer], paths };
 }
 
 /** Lets the newcomer join copies of the store at `path`. Rejects unless the table then finalizes another block. */
@@ -78,7 +78,7 @@ export async function measureJoin(aged: AgedTable, path: string): Promise<{ vote
   }
   const tip = present((await stores[0]?.boot())?.tip, "the tip").header.height;
   stores.push(await createSqliteSeat(join(folder, "2.db"), IDENTITY));
-  await stores[2]?.write({ sealed: aged.sealed });
+  await stores[2]?.write({ signedGenesis: aged.signedGenesis });
   const runners: Runner[] = [];
   let [votedMs, receivedBytes] = [Number.NaN, 0];
   let end = { resolve: (): void => undefined, reject: (_: Error): void => undefined };
@@ -113,7 +113,7 @@ export async function measureJoin(aged: AgedTable, path: string): Promise<{ vote
 }
 
 async function start(
-  { table, sealed, keys: all }: AgedTable,
+  { table, signedGenesis, keys: all }: AgedTable,
   at: number,
   store: SqliteStore,
   runners: readonly Runner[],
@@ -125,7 +125,7 @@ async function start(
   const log = present(await readLog(store, image.tip?.header.logSize ?? 0), "the log");
   const boot = {
     table,
-    sealed,
+    signedGenesis,
     image,
     log,
     signingKey: keyOf(keys),

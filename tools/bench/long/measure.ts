@@ -71,13 +71,13 @@ export async function measureStore(world: World, path: string, behind: string, e
 }
 
 /** Opens the store and reads everything that a validator needs to boot. */
-async function start({ table, sealed }: World, path: string) {
+async function start({ table, signedGenesis }: World, path: string) {
   const store = await openSqliteSeat(path);
   const image = await store.boot();
   const { height, logSize } = present(image.tip, "the tip of a chain").header;
   const log = present(await readLog(store, logSize), "the log of a whole store");
   await historyOf(store, height);
-  const boot = { table, sealed, image, log, signingKey: null, restarted: true };
+  const boot = { table, signedGenesis, image, log, signingKey: null, restarted: true };
   return { store, node: bootNode(boot, realClock.now()).node };
 }
 

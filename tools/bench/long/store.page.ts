@@ -7,7 +7,7 @@ import { CHANGING_SET_VERSION } from "@/lib/protocol/chain/genesis";
 import { historyOf } from "@/lib/validator/recording/describe";
 import { readLog } from "@/lib/validator/runtime/readLog";
 import { createSeat, listSeats, openSeat } from "@/lib/validator/storage/seats";
-import { createChainWriter, sealWorld } from "@/tools/bench/chain/signedChain";
+import { createChainWriter, foundWorld } from "@/tools/bench/chain/signedChain";
 
 export interface LongStore {
   /** Resolves to the table's network ID. */
@@ -28,7 +28,7 @@ const EVERY_MS = 60_000;
 window.longStore = {
   async fill(roomCode, blocks) {
     const nowMs = Date.now();
-    const world = await sealWorld({
+    const world = await foundWorld({
       version: CHANGING_SET_VERSION,
       seats: 1,
       roomCode,
@@ -38,7 +38,7 @@ window.longStore = {
     if (key === undefined || vrfSecret === undefined) throw new Error("The generated table has no validator.");
     const identity = { roomCode, signingKey: key.stored, vrfSecret, purpose: "seat", createdAtMs: nowMs } as const;
     const store = await createSeat(identity, key.publicKey);
-    await store.write({ sealed: world.sealed });
+    await store.write({ signedGenesis: world.signedGenesis });
     const chain = createChainWriter(world, { txBytes: 32, certifiedEvery: 16, atOnce: 256, everyMs: EVERY_MS });
     await chain.growTo(store, blocks);
     await store.settled();

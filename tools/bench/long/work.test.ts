@@ -14,7 +14,7 @@ import { readLog } from "@/lib/validator/runtime/readLog";
 import { receiptOf } from "@/lib/validator/runtime/receipt";
 import { realClock } from "@/lib/validator/runtime/testing/testNetwork";
 import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
-import { createChainWriter, sealWorld } from "@/tools/bench/chain/signedChain";
+import { createChainWriter, foundWorld } from "@/tools/bench/chain/signedChain";
 
 /** Small index runs, so that even a short log has several levels of them. */
 const SHAPE = { runIds: 256, bucketIds: 64, levels: 5 };
@@ -47,7 +47,7 @@ async function readBy(work: () => Promise<unknown>): Promise<number> {
 
 /** The number of records that each operation reads from a chain of this length. */
 async function costsAt(blocks: number) {
-  const world = await sealWorld({ version: CHANGING_SET_VERSION, seats: 1, roomCode: "BENCH000", genesisTimeMs: 0 });
+  const world = await foundWorld({ version: CHANGING_SET_VERSION, seats: 1, roomCode: "BENCH000", genesisTimeMs: 0 });
   const [key, vrfSecret] = [world.keys[0] as SigningKey, world.vrfSecrets[0] as Bytes];
   const identity = {
     roomCode: "BENCH000",
@@ -71,8 +71,8 @@ async function costsAt(blocks: number) {
   const store = await reopen();
   const image = await store.boot();
   const log = present(await readLog(store, image.tip?.header.logSize ?? 0), "the log of a whole store");
-  const { table, sealed } = world;
-  const { node } = bootNode({ table, sealed, image, log, signingKey: null, restarted: true }, realClock.now());
+  const { table, signedGenesis } = world;
+  const { node } = bootNode({ table, signedGenesis, image, log, signingKey: null, restarted: true }, realClock.now());
   const [oldest] = (await store.log(0, 1)).ids;
   const id = present(oldest, "the first transaction");
   // The first lookup loads the ID index, which later lookups reuse.

@@ -9,13 +9,13 @@ import { type Broken, type RunResult, run } from "@/lib/lab/simulator/run";
 import type { Dials } from "@/lib/lab/simulator/world/dials";
 import { runCrashingAt } from "./everyEffect";
 import { type ForkResult, runFork } from "./fork";
-import { runSealing } from "./sealing";
+import { runFounding } from "./founding";
 import { twinsOf } from "./twins";
 
 export interface Part {
   /**
    * Swarm seeds, validator set changes, runs about old blocks, runs about the window, runs with envelopes or with a forged chain, Twins
-   * scenarios, crashes at an effect, planned forks, or sealings of a table.
+   * scenarios, crashes at an effect, planned forks, or foundings of a table.
    */
   readonly kind:
     | "swarm"
@@ -27,7 +27,7 @@ export interface Part {
     | "twins"
     | "effect"
     | "fork"
-    | "sealing";
+    | "founding";
   readonly from: number;
   readonly count: number;
   /** The number of seats of every table; null if the seed decides it. */
@@ -79,16 +79,16 @@ export async function runPart(part: Part): Promise<Tally> {
   const tally = emptyTally();
   for (let seed = part.from; seed < part.from + part.count; seed++) {
     if (part.kind === "fork") addFork(tally, part, seed);
-    else if (part.kind === "sealing") await addSealing(tally, seed);
+    else if (part.kind === "founding") await addFounding(tally, seed);
     else addRun(tally, part, seed);
   }
   return tally;
 }
 
-async function addSealing(tally: Tally, seed: number): Promise<void> {
-  const violation = await runSealing(seed);
+async function addFounding(tally: Tally, seed: number): Promise<void> {
+  const violation = await runFounding(seed);
   addTo(tally.counts, { sealings: 1 });
-  if (violation !== null) tally.failures.push({ kind: "sealing", seed, seats: null, ...violation });
+  if (violation !== null) tally.failures.push({ kind: "founding", seed, seats: null, ...violation });
 }
 
 /** The run of one seed, by the kind of its part. */

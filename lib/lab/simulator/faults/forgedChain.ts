@@ -1,6 +1,6 @@
 /** P34: builds the disk of a chain that leaves the real chain at an old height, and that former validators have signed. */
 import { present } from "@/lib/base/assert";
-import { sealedDisk } from "@/lib/lab/simulator/hosts/disk";
+import { genesisDisk } from "@/lib/lab/simulator/hosts/disk";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import type { SetBook } from "@/lib/lab/simulator/oracle/state";
@@ -38,7 +38,7 @@ export const forgeableSets = (world: World): SetBook[] =>
 export const realDisk = (world: World, height: Height): MemoryTables => realChain(world, height).disk;
 
 function realChain(world: World, height: Height): Chain {
-  const chain = { disk: sealedDisk(world), table: world.table, log: EMPTY_LOG };
+  const chain = { disk: genesisDisk(world), table: world.table, log: EMPTY_LOG };
   for (const block of world.oracle.archive.slice(0, height)) append(chain, block);
   return chain;
 }

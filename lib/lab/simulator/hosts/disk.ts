@@ -48,11 +48,14 @@ export const emptyDisk = (roomCode: string): MemoryTables => {
   return emptyTables(identity);
 };
 
-/** A store learns the window from its sealed genesis. */
-export const sealedDisk = ({ sealed }: World): MemoryTables => ({ ...emptyDisk(sealed.genesis.roomCode), sealed });
+/** A store learns the window from its signed genesis. */
+export const genesisDisk = ({ signedGenesis }: World): MemoryTables => ({
+  ...emptyDisk(signedGenesis.genesis.roomCode),
+  signedGenesis,
+});
 
-/** P36: the store of a key file that took no part in the sealing. The lobby sets this mark. */
-export const markedDisk = (world: World): MemoryTables => ({ ...sealedDisk(world), forgot: true });
+/** P36: the store of a key file that took no part in the founding. The lobby sets this mark. */
+export const markedDisk = (world: World): MemoryTables => ({ ...genesisDisk(world), forgot: true });
 
 export function carryThrough(world: World, host: Host, write: Write): WriteOutcome {
   if (!world.healed && host.fullUntilMs > world.nowMs) return { type: "quota" };
@@ -131,7 +134,7 @@ export function tamper(world: World, host: Host): void {
   switch (kind) {
     case "wipe":
       if (!injectFault(world, "wipe", name)) return;
-      replaceDisk(world, host, sealedDisk(world));
+      replaceDisk(world, host, genesisDisk(world));
       host.key = null;
       host.seat = null;
       return mark(world, "a seat without its key went on watching");

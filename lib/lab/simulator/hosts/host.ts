@@ -61,7 +61,7 @@ export function boot(world: World, host: Host): void {
   const restarted = host.incarnation > 0;
   host.incarnation++;
   host.busyUntilMs = 0;
-  const { sealed, table } = world;
+  const { signedGenesis, table } = world;
   const newcomer = host.key === null ? null : identityOf(host.key, `host ${host.index}`);
   const signingKey = newcomer?.signingKey ?? null;
   const settings = {
@@ -73,7 +73,7 @@ export function boot(world: World, host: Host): void {
   };
   const isOfKeyFile = world.dials.keyFiles === true && signingKey !== null;
   const booted = bootNode(
-    { table, sealed, image, log: present(log, "the log of a tip on disk"), ...settings, restarted, isOfKeyFile },
+    { table, signedGenesis, image, log: present(log, "the log of a tip on disk"), ...settings, restarted, isOfKeyFile },
     instantOf(world, host),
   );
   host.node = booted.node;

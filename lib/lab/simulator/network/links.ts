@@ -79,8 +79,8 @@ export function greetAll(world: World, host: Host): void {
     const peer = peerOf(other, epoch);
     introduce(world, host, world.hosts[other] as Host, epoch);
     const { index, incarnation } = host;
-    for (const sealed of [null, world.sealed]) {
-      const message = { type: "hello", sealed } as const;
+    for (const signedGenesis of [null, world.signedGenesis]) {
+      const message = { type: "hello", sealed: signedGenesis } as const;
       put(world.heap, world.nowMs, { type: "reconsider", host: index, incarnation, from: peer, message });
     }
   }

@@ -6,7 +6,7 @@ import type { FaultName } from "@/lib/lab/simulator/faults/faultNames";
 import { scheduleAttack } from "@/lib/lab/simulator/faults/faultyObservers";
 import { scheduleHistoryFault } from "@/lib/lab/simulator/faults/historyFaults";
 import { startWindowFaults } from "@/lib/lab/simulator/faults/windowFaults";
-import { markedDisk, sealedDisk } from "@/lib/lab/simulator/hosts/disk";
+import { genesisDisk, markedDisk } from "@/lib/lab/simulator/hosts/disk";
 import { boot } from "@/lib/lab/simulator/hosts/host";
 import { startPeople } from "@/lib/lab/simulator/hosts/people";
 import { connect } from "@/lib/lab/simulator/network/links";
@@ -40,7 +40,7 @@ export function createWorld(seed: number, dials: Dials, options: RunOptions = {}
     seed,
     dials,
     table,
-    sealed: { genesis: table.genesis, attempt: 0, acknowledgements: [] },
+    signedGenesis: { genesis: table.genesis, attempt: 0, acknowledgements: [] },
     nowMs: 0,
     heap: createHeap(),
     hosts: [],
@@ -123,7 +123,7 @@ function createHost(world: World, index: number, key: number | null, role: Host[
     liar: weakness?.kind === "liar" || weakness?.kind === "twin",
     damaged: false,
     lostHeight: null,
-    disk: role === "newcomer" && world.dials.keyFiles ? markedDisk(world) : sealedDisk(world),
+    disk: role === "newcomer" && world.dials.keyFiles ? markedDisk(world) : genesisDisk(world),
     unreadable: new Set(),
     startHeight: 0,
     copies: [],

@@ -24,10 +24,10 @@ const SYMBOLIC_PRIMITIVES: Primitives = {
     const key = mac(present(secretOf(vrfKey), "a key of the simulator"), concatBytes(enc, info));
     return concatBytes(enc, masked(key, plain), expand(mac(key, plain), TAG_BYTES));
   },
-  decryptWith(vrfSecret, info, sealed) {
-    const key = mac(secretOfSeed(vrfSecret), concatBytes(sealed.subarray(0, KEY_BYTES), info));
-    const plain = masked(key, sealed.subarray(KEY_BYTES, -TAG_BYTES));
-    return equalBytes(expand(mac(key, plain), TAG_BYTES), sealed.subarray(-TAG_BYTES)) ? plain : null;
+  decryptWith(vrfSecret, info, ciphertext) {
+    const key = mac(secretOfSeed(vrfSecret), concatBytes(ciphertext.subarray(0, KEY_BYTES), info));
+    const plain = masked(key, ciphertext.subarray(KEY_BYTES, -TAG_BYTES));
+    return equalBytes(expand(mac(key, plain), TAG_BYTES), ciphertext.subarray(-TAG_BYTES)) ? plain : null;
   },
   publicKeyOf: oneTimeKeyOf,
   sign: (secret, message) => oneTimeSignature(oneTimeKeyOf(secret), message),

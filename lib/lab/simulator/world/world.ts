@@ -10,7 +10,7 @@ import type { Recording } from "@/lib/lab/simulator/traces/traceLines";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { ImmediateAct, Memory } from "@/lib/validator/faults/behaviour";
 import type { BehaviourName } from "@/lib/validator/faults/catalogue";
@@ -27,7 +27,7 @@ export interface World {
   /** Replaced when the user of a sandbox changes the network. */
   dials: Dials;
   readonly table: ChainConfig;
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   nowMs: number;
   readonly heap: Heap<SimEvent>;
   /** The founders in seat order, then newcomers, observers, twins, second tabs and faulty observers. */

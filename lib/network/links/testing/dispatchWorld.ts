@@ -12,7 +12,7 @@ import { type Presence, SIGNAL_VERSION, signPresence } from "@/lib/network/signa
 import type { SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import { PULSE_MS } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import { createChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
+import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { createMemoryNetwork, type MemoryNetwork } from "./memoryLinks";

@@ -111,7 +111,7 @@ function createEnd(network: Network, host: string, initiator: boolean, events: L
     },
     signal(signal) {
       if (end.isClosed) return;
-      if (signal.type !== "candidate" && signal.isSealed) {
+      if (signal.type !== "candidate" && signal.isEncrypted) {
         close(network, end);
         return end.events.closed("got a response for a different link type");
       }

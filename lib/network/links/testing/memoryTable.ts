@@ -10,8 +10,8 @@ import type { MeshEnvelope, MeshEvent, MeshPresence, SessionKeys } from "@/lib/n
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { PULSE_MS, type Traffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
-import { createChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
 import { createMemoryNetwork, FAST, type MemoryNetwork, type NetworkShape } from "./memoryLinks";
 import { createVirtualTime, type VirtualTime } from "./virtualTime";
 

@@ -3,10 +3,10 @@ import { beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { type Server, START_MS, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
-import { createPerson, type Person, sealTable } from "@/lib/network/signaling/testing/fixtures";
+import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { CLOCK_AHEAD_MAX_MS } from "./join";
 
 let server: Server;
@@ -120,10 +120,10 @@ describe("P25: after a restart of the server", () => {
   let record: SignedGenesis;
   let networkId: NetworkId;
   beforeAll(async () => {
-    ({ record, networkId } = await sealTable(CODE, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]));
+    ({ record, networkId } = await foundTable(CODE, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]));
   });
 
-  test("the first member that brings the sealed record opens the room again", async () => {
+  test("the first member that brings the signed genesis opens the room again", async () => {
     const presence = await ben.presence(CODE, { networkId });
     expect(await codeOf(await server.join(CODE, BENS, presence))).toBe("unknown-room");
     const joined = await (await server.join(CODE, BENS, presence, record)).json();
@@ -148,7 +148,7 @@ describe("P25: after a restart of the server", () => {
   });
 
   test("a false genesis brought first does not lead the members astray: both are listed", async () => {
-    const forged = await sealTable(CODE, { params: PRESETS.fast, genesisTimeMs: 8 }, [eve]);
+    const forged = await foundTable(CODE, { params: PRESETS.fast, genesisTimeMs: 8 }, [eve]);
     await server.join(CODE, EVES, await eve.presence(CODE), forged.record);
     expect(await codeOf(await server.join(CODE, ADAS, await ada.presence(CODE, { networkId })))).toBe("wrong-network");
     const joined = await (await server.join(CODE, ADAS, await ada.presence(CODE, { networkId }), record)).json();
@@ -157,7 +157,7 @@ describe("P25: after a restart of the server", () => {
 
   test("a false genesis is refused in a room this server made", async () => {
     const { code } = await server.room();
-    const forged = await sealTable(code, { params: PRESETS.fast, genesisTimeMs: 8 }, [eve]);
+    const forged = await foundTable(code, { params: PRESETS.fast, genesisTimeMs: 8 }, [eve]);
     const response = await server.join(code, EVES, await eve.presence(code), forged.record);
     expect(await codeOf(response)).toBe("wrong-network");
     expect(server.hub.rooms.get(code)?.room.phase.type).toBe("open");

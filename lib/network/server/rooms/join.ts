@@ -1,6 +1,6 @@
 /**
  * `POST /api/rooms/:code/join`: a session enters a room and is bound to its browser's stream. A client that has the
- * sealed record sends it along, and a server that has forgotten the room restores it from that (P25).
+ * signed genesis sends it along, and a server that has forgotten the room restores it from that (P25).
  */
 
 import { networkInterfaces } from "node:os";
@@ -33,7 +33,7 @@ export interface Caller extends Asked {
 
 /**
  * Requires a presence that is signed for this room, at most {@link CLOCK_AHEAD_MAX_MS} ahead of the server's clock,
- * and, if the server does not know the room, its sealed record or its pinned genesis (pin.ts). Refuses with
+ * and, if the server does not know the room, its signed genesis or its pinned genesis (pin.ts). Refuses with
  * - `malformed`, `clock-off`, `wrong-version`, `bad-key`, `bad-signature`: the presence is not valid here;
  * - `unknown-room`, `room-closed`: there is no such room and no record to restore it;
  * - `bad-record`, `wrong-network`, `records-full`: the record is not accepted;

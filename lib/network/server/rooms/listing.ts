@@ -1,7 +1,7 @@
 /**
  * Tells the gateway which tables are open to programs.
  *
- * A server that has lost a room gets only the sealed record back from the members, so the record itself must show that
+ * A server that has lost a room gets only the signed genesis back from the members, so the record itself must show that
  * the table was created open. The attempt number shows it (P25): an open table numbers its drafts from
  * {@link OPEN_ATTEMPT_FIRST} instead of 0. Every validator signs that number, so a third party can neither add nor
  * remove the mark, and clients of every release preserve it.
@@ -10,7 +10,7 @@
 import { recordField } from "@/lib/network/signaling/fields";
 import { hasSeatOf, type ListedTable } from "@/lib/network/signaling/listedTable";
 import { toJson } from "@/lib/network/signaling/messages";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { RoomEntry } from "./entry";
 
 /** Other tables cannot reach this number: at 100 failed drafts a second, it would take four months. */

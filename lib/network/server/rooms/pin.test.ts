@@ -69,7 +69,7 @@ test("P36: the server seats only founders, and drafts the pinned genesis when al
   expect([draft.genesis, timeOfAttempt(FILE, draft.attempt)]).toEqual([genesis, START_MS + 6_000]);
 });
 
-test("P36: a member that has the sealed record supplies it to a room that was pinned again", async () => {
+test("P36: a member that has the signed genesis supplies it to a room that was pinned again", async () => {
   const { entry } = await pinned();
   expect(played(entry().room, [recordOf({ genesis, attempt: 7 })]).room.phase.type).toBe("sealed");
 });

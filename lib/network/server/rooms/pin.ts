@@ -1,6 +1,6 @@
 /**
  * P36: creates the room of a genesis file when its first founder joins. Every founder sends the genesis with each join
- * until the table is sealed, so the room also returns after the server has closed or lost it. A genesis that owns its room
+ * until the table has started, so the room also returns after the server has closed or lost it. A genesis that owns its room
  * code (ownCode.ts) takes the room from any other table.
  */
 import type { Hub } from "@/lib/network/server/hub";

@@ -33,7 +33,7 @@ export interface RoomFiles {
 /** The file of a room with members is rewritten at this interval, so that its age tells when the room was last in use. */
 const RENEW_MS = 3_600_000;
 /** The file name suffix for a table that has started. */
-const SEALED = ".sealed";
+const STARTED = ".sealed";
 const FILE = /^(\d+)-[0-9A-Z]{8}(\.sealed)?\.json$/;
 
 /**
@@ -65,7 +65,7 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
   function forget(code: RoomCode): void {
     if (!written.delete(code)) return;
     attempt(() => {
-      for (const kind of ["", SEALED]) rmSync(pathOf(code, kind), { force: true });
+      for (const kind of ["", STARTED]) rmSync(pathOf(code, kind), { force: true });
     });
   }
 
@@ -73,8 +73,10 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
     load(nowMs) {
       const entries = new Map<RoomCode, RoomEntry>();
       tighten(folder, 0o700);
-      // A started table may still have its lobby file. Sealed files are read last, so that they win.
-      for (const name of namesIn(folder).toSorted((a, b) => Number(a.includes(SEALED)) - Number(b.includes(SEALED)))) {
+      // A started table may still have its lobby file. The started tables' files are read last, and win.
+      for (const name of namesIn(folder).toSorted(
+        (a, b) => Number(a.includes(STARTED)) - Number(b.includes(STARTED)),
+      )) {
         const path = join(folder, name);
         const ageMs = Math.max(0, Date.now() - statSync(path).mtimeMs);
         if (ageMs >= ROOM_IDLE_MS) rmSync(path);
@@ -96,10 +98,10 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
       attempt(() => {
         const state = { nowMs, entry: entryToJson(entry) };
         // The table that had the room before may have been sealed (P36).
-        if (room.isOwned && room.phase.type !== "sealed") rmSync(pathOf(room.code, SEALED), { force: true });
+        if (room.isOwned && room.phase.type !== "sealed") rmSync(pathOf(room.code, STARTED), { force: true });
         if (room.phase.type !== "sealed") return write(pathOf(room.code), { ...lobbyOf(entry), state });
-        write(pathOf(room.code, SEALED), { version: 1, state });
-        // Older releases ignore the sealed file, so keep the lobby file until a member can supply the sealed record.
+        write(pathOf(room.code, STARTED), { version: 1, state });
+        // Older releases ignore the started table's file, so keep the lobby file until a member can supply the signed genesis.
         if (hasRecord(room)) rmSync(pathOf(room.code), { force: true });
       });
     },

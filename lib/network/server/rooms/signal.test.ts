@@ -170,7 +170,7 @@ describe("a session", () => {
   });
 });
 
-describe("P25: a table is sealed over the API", () => {
+describe("P25: a table starts over the API", () => {
   const draftFrom = async (stream: Listener) => (await stream.nextOf("draft")).draft;
   const acknowledge = async (person: Person, draft: Parameters<Person["acknowledge"]>[0]): Promise<SignalMessage> => ({
     type: "acknowledge",

@@ -31,10 +31,10 @@ test("nobody is removed by a server that has not listened for 45 s", () => {
 });
 
 test("a draft passes its deadline and an empty room closes, with everybody heard", () => {
-  const sealing = held(come(1), come(2), come(3));
-  const { deadlineMs } = draftOf(sealing.entry.room);
-  expect(dueIn(sealing, deadlineMs - 1, START_MS)).toBe(deadlineMs);
-  expect(dueIn(sealing, deadlineMs, START_MS)).toEqual({ type: "expire", sessions: [] });
+  const founding = held(come(1), come(2), come(3));
+  const { deadlineMs } = draftOf(founding.entry.room);
+  expect(dueIn(founding, deadlineMs - 1, START_MS)).toBe(deadlineMs);
+  expect(dueIn(founding, deadlineMs, START_MS)).toEqual({ type: "expire", sessions: [] });
   expect(dueIn(held(come(1), leave(1)), START_MS + ROOM_IDLE_MS, START_MS)).toEqual({ type: "expire", sessions: [] });
 });
 

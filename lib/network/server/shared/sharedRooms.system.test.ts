@@ -123,7 +123,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     for (const server of [one, two, late]) expect((await look(server, code)).seats).toEqual([seatKey]);
   });
 
-  test("a table is sealed by acknowledgements to both", async () => {
+  test("a table starts by acknowledgements to both", async () => {
     const { code } = await one.room({ seats: 2 });
     const [ada, ben] = people;
     await Promise.all([

@@ -18,7 +18,7 @@ import {
   toJson,
 } from "@/lib/network/signaling/messages";
 import { GENESIS_HEADER, type Presence } from "@/lib/network/signaling/presence";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 
 export const START_MS = 1_700_000_000_000;
 const ORIGIN = "http://table.example";

@@ -9,7 +9,7 @@ import type { Draft, SignedAcknowledgement } from "@/lib/network/signaling/messa
 import { type Presence, SIGNAL_VERSION, signPresence, type UnsignedPresence } from "@/lib/network/signaling/presence";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
-import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 
 export interface Person {
@@ -39,7 +39,7 @@ export async function createPersonWith(makeKey: MakeKey, name: string): Promise<
 }
 
 /** The record of a table at which these people sit and have all acknowledged. */
-export async function sealTable(
+export async function foundTable(
   room: RoomCode,
   about: Pick<Genesis, "params" | "genesisTimeMs">,
   people: readonly Person[],

@@ -88,7 +88,7 @@ export function played(start: Room, inputs: readonly RoomInput[], nowMs = START_
   return step;
 }
 
-/** The open draft of a room that is being sealed. */
+/** The open draft of a room whose table is starting. */
 export function draftOf({ phase }: Room): Draft & { readonly networkId: NetworkId } {
   if (phase.type !== "sealing") throw new Error(`the room is ${phase.type}`);
   return { ...phase.draft, networkId: phase.networkId };

@@ -18,7 +18,7 @@ await foreign.add([txOf("a")]);
 /** A tab whose validator has the real chain. */
 function sessionOf(): Session {
   const { session } = tabAt({ view: { ...BEFORE_ALL, seatedFrom: 3 } });
-  const state = { ...session.store.getState(), record: chain.sealed };
+  const state = { ...session.store.getState(), record: chain.signedGenesis };
   const ask = async ({ height }: { readonly height: number }) => ({ block: chain.blocks[height - 1] ?? null });
   return Object.assign(session, { store: { ...session.store, getState: () => state }, node: () => ({ ask }) });
 }

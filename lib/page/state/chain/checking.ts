@@ -10,7 +10,7 @@ import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { BlockDetail, InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { verifyBlock } from "@/lib/protocol/lightClient/block";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
@@ -116,7 +116,8 @@ export const writeReceipt = (receipt: Receipt): string =>
   isOpened(receipt) ? openedReceiptToText(receipt) : receiptToText(receipt);
 
 /** True if the proven transaction is an envelope (P37). */
-export const provesEnvelope = ({ sealed, tx }: ProofFile): boolean => isEnvelope(sealed.genesis.params, tx);
+export const provesEnvelope = ({ sealed: signedGenesis, tx }: ProofFile): boolean =>
+  isEnvelope(signedGenesis.genesis.params, tx);
 
 /** Requests the receipt of a final transaction from this tab's validator. */
 export async function askReceipt({ session }: Tab, txId: string): Promise<Result<Receipt, string>> {

@@ -16,7 +16,7 @@ test("a block with an envelope gets the set that decided it, for one request per
     await chain.replace(seat);
   }
   const { session } = createTestValidator();
-  session.store.setState({ record: chain.sealed });
+  session.store.setState({ record: chain.signedGenesis });
   const ask = vi.spyOn(session.node(), "ask").mockResolvedValue({ type: "seatSteps", steps: chain.steps });
   const withItsSet = createSetFinder(session);
   const hashes = [];

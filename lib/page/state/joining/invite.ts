@@ -1,5 +1,5 @@
 /**
- * Links to a table. After sealing, a link contains the network id, so that the server cannot substitute another table
+ * Links to a table. After the table has started, a link contains the network id, so that the server cannot substitute another table
  * (P25). Once the validator set has changed, it also contains a recent block, so that former validators cannot
  * substitute another chain (P34).
  */

@@ -1,4 +1,4 @@
-/** The table before it is sealed: who holds which seat, according to the server, and the progress of sealing (P25). */
+/** The table before it starts: who holds which seat, according to the server, and the progress of founding (P25). */
 import { countOf } from "@/lib/base/words";
 import { type Applicant, applicantsOf } from "@/lib/network/signaling/admission";
 import type { Linkage } from "@/lib/network/signaling/links";
@@ -23,7 +23,7 @@ export interface LobbySeat {
 export interface Lobby {
   readonly seats: readonly LobbySeat[];
   readonly takenCount: number;
-  readonly isSealing: boolean;
+  readonly isFounding: boolean;
   /** True for the validator that has been seated longest. The table's creator may also start it. */
   readonly mayStart: boolean;
   readonly isByInvitation: boolean;
@@ -42,9 +42,9 @@ export interface Lobby {
 type Known = Pick<TabState, "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage">;
 
 export function lobbyOf({ room, members, lobbySeats, acknowledged, self, freed, linkage }: Known): Lobby {
-  const isSealed = room?.phase === "sealed";
+  const hasStarted = room?.phase === "sealed";
   // A table that started early has no free seats left.
-  const size = isSealed ? lobbySeats.length : Math.max(room?.seatsMax ?? 0, lobbySeats.length);
+  const size = hasStarted ? lobbySeats.length : Math.max(room?.seatsMax ?? 0, lobbySeats.length);
   const seats = Array.from({ length: size }, (_, seat): LobbySeat => {
     const key = lobbySeats[seat];
     const member = members.find(({ seatKey }) => seatKey !== null && seatKey === key);
@@ -61,26 +61,26 @@ export function lobbyOf({ room, members, lobbySeats, acknowledged, self, freed, 
       },
     };
   });
-  const isSealing = acknowledged !== null;
+  const isFounding = acknowledged !== null;
   const taken = seats.flatMap((seat) => (seat.taken === null ? [] : [seat.taken]));
   const applicants = applicantsOf(room, members, lobbySeats);
   const ownApplication = applicants.find(({ seatKey }) => seatKey === self?.signingKey) ?? null;
-  const isAdmissible = ownApplication !== null && !isSealing && taken.length < size;
+  const isAdmissible = ownApplication !== null && !isFounding && taken.length < size;
   return {
     seats,
     isByInvitation: room?.byInvitation === true,
     applicants: applicants.filter((applicant) => applicant !== ownApplication),
     ownApplication,
     takenCount: taken.length,
-    isSealing,
+    isFounding,
     mayStart: self !== null && self.signingKey !== null && longestSeated(lobbySeats, members) === self.signingKey,
     watching: members.filter(({ role }) => role === "observer").length,
-    sentence: isSealed
+    sentence: hasStarted
       ? JOINING
       : isAdmissible
         ? WAITING
-        : sentenceOf(seats.length, taken, isSealing, { freed, linkage }),
-    unreached: isSealing || isSealed || linkage === null ? null : unreachedWords(linkage, taken),
+        : sentenceOf(seats.length, taken, isFounding, { freed, linkage }),
+    unreached: isFounding || hasStarted || linkage === null ? null : unreachedWords(linkage, taken),
   };
 }
 
@@ -90,7 +90,7 @@ const NAMES_MAX = 4;
 /** The seated participants, for use in a sentence: "you and Ben". */
 export const presentWords = (lobby: Lobby): string => listWords(presentOf(lobby));
 
-/** Describes the effect of seating `more` practice validators. If no seat stays free, that seals the table. */
+/** Describes the effect of seating `more` practice validators. If no seat stays free, that starts the table. */
 export function practiceWords(lobby: Lobby, more: number): string {
   const theirs =
     more === 1
@@ -106,7 +106,7 @@ function presentOf({ seats, takenCount }: Lobby): readonly string[] {
   return seats.flatMap(({ taken }) => (taken === null ? [] : [taken.isSelf ? "you" : taken.name]));
 }
 
-/** The server reports the table as sealed, but this tab has not read the signed genesis yet. */
+/** The server reports that the table has started, but this tab has not read the signed genesis yet. */
 const JOINING = "The table is running, and this tab is joining it.";
 
 const WAITING = "This table is by invitation. Waiting for its creator to admit you to a seat.";
@@ -121,11 +121,11 @@ type Taken = NonNullable<LobbySeat["taken"]>;
 function sentenceOf(
   size: number,
   taken: readonly Taken[],
-  isSealing: boolean,
+  isFounding: boolean,
   { freed, linkage }: Pick<Known, "freed" | "linkage">,
 ): string {
   const missing = taken.filter(({ hasAcknowledged }) => !hasAcknowledged).map(({ name }) => name);
-  if (isSealing)
+  if (isFounding)
     return missing.length === 0
       ? "All validators have signed. The table is starting."
       : `Starting the table: ${listWords(missing)} still ${missing.length === 1 ? "has" : "have"} to sign.`;

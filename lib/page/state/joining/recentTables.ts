@@ -7,7 +7,7 @@ export interface RecentTable {
   readonly code: string;
   readonly name: string;
   /**
-   * The network id of a sealed table. It is part of the link, so that the server cannot substitute another table (P25).
+   * The network id of a started table. It is part of the link, so that the server cannot substitute another table (P25).
    */
   readonly networkId: string | null;
   /** What the link said after `#`, if it named a checkpoint. A tab that has not caught up needs it again (P34). */

@@ -15,7 +15,7 @@ const NOBODY = {
 };
 const NO_FAULTS = { inject: () => Promise.reject(new NodeError("left", "")), healAll: () => Promise.resolve(0) };
 
-test("the table is in sight from when it is sealed until the tab leaves it, and again when it has sat down anew", () => {
+test("the table is in sight from its start until the tab leaves it, and again when it has sat down anew", () => {
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
   const stage = createLiveStage({ store, rouse: () => undefined }, NOBODY, NO_FAULTS, () => STARTED_MS);
   expect(stage.sight()).toBeNull();

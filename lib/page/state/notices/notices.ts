@@ -81,7 +81,7 @@ function logNotice({ view, left }: TabState): Notice | null {
   };
 }
 
-/** Before sealing only the server knows the table. */
+/** Before the table starts only the server knows the table. */
 const lobbyNotice = ({ view, left, online, room, trouble }: TabState): Notice | null =>
   view.table === null && !left && online === false && room !== null && (trouble?.code ?? "no-route") === "no-route"
     ? {

@@ -3,7 +3,7 @@ import { createListeners } from "@/lib/base/listeners";
 import type { Timers } from "@/lib/page/state/browser/timers";
 import type { Question } from "@/lib/port/port";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
-import { hashOf, sampleHeader, sampleSealed, seededDraw } from "@/lib/protocol/chain/testing/samples";
+import { hashOf, sampleHeader, sampleSignedGenesis, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { final, viewOf } from "@/lib/trace/testing/fixtures";
 import { numbered } from "@/lib/trace/testing/testFacts";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -25,7 +25,7 @@ export function createTestValidator() {
   const draw = seededDraw(1);
   const state = {
     ...initialState("7QK4MZ2X", "Ada", null),
-    record: sampleSealed(draw, 4),
+    record: sampleSignedGenesis(draw, 4),
     view: viewOf([]),
     online: false,
   };

@@ -20,9 +20,9 @@ import { type Header, NO_EXTENSION } from "@/lib/protocol/chain/header";
 import type { BlockId, LogRoot, NamespaceRoot, PublicKey, Seat, Seed, SetHash, TxId } from "@/lib/protocol/chain/ids";
 import type { ProposalBundle } from "@/lib/protocol/chain/messages";
 import { AWAY_MS, type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import type { SeatChange } from "@/lib/protocol/chain/seatChange";
 import { VRF_PROOF_BYTES } from "@/lib/protocol/chain/seed";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Status } from "@/lib/protocol/chain/status";
 import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import type { Commitment, NullifyReason, Proposal, SignedMessage, SlotMessage, Vote } from "@/lib/protocol/chain/votes";
@@ -212,7 +212,7 @@ export const sampleBundle = (draw: Draw, n: number): ProposalBundle => ({
   nullifications: Array.from({ length: draw(3) }, () => sampleNullified(draw, n)),
 });
 
-export const sampleSealed = (draw: Draw, n: number): SignedGenesis => ({
+export const sampleSignedGenesis = (draw: Draw, n: number): SignedGenesis => ({
   genesis: sampleTable(n).genesis,
   attempt: draw(9),
   acknowledgements: Array.from({ length: n }, () => sampleBytes(draw, 64)),

@@ -8,8 +8,8 @@ import type { LogRoot, PublicKey } from "@/lib/protocol/chain/ids";
 import { extensionOf } from "@/lib/protocol/chain/namespaces";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { BlockDetail, InclusionBundle } from "@/lib/protocol/chain/proof";
-import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { nextSeed, vrfAlpha } from "@/lib/protocol/chain/seed";
+import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { genesisTip, type Tip } from "@/lib/protocol/chain/validity";
@@ -22,7 +22,7 @@ import { referenceInclusion } from "@/lib/protocol/merkle/testing/reference";
 
 export interface RealChain {
   readonly table: ChainConfig;
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   readonly block: BlockDetail;
   readonly bundles: readonly InclusionBundle[];
 }
@@ -33,7 +33,7 @@ const SIGNERS = [0, 1, 3] as const;
 /** @param forged what a quorum of liars signs in the header's place @param texts of the block's transactions */
 export async function realChain(forged: Partial<Header> = {}, texts = ["a", "b", "c", "d", "e"]): Promise<RealChain> {
   const four = await realTable();
-  const { table, sealed } = four;
+  const { table, signedGenesis } = four;
   const body = texts.map((text) => txOf(text));
   const txIds = body.map((tx) => txIdOf(table.networkId, tx));
   const leaves = txIds.map((id) => leafHash(fromHex(id)));
@@ -42,7 +42,7 @@ export async function realChain(forged: Partial<Header> = {}, texts = ["a", "b",
   const certificate = await certify(four, header);
   const block = { header, blockId: blockIdOf(header), txIds, body, certificate, parent: null, rangeBefore: [] };
   const bundles = body.map((tx, index) => ({
-    sealed,
+    sealed: signedGenesis,
     tx,
     txId: txIds[index] as (typeof txIds)[number],
     index,
@@ -50,7 +50,7 @@ export async function realChain(forged: Partial<Header> = {}, texts = ["a", "b",
     header,
     certificate,
   }));
-  return { table, sealed, block, bundles };
+  return { table, signedGenesis, block, bundles };
 }
 
 export const txOf = (text: string, namespace = 0): Transaction => ({
@@ -60,8 +60,8 @@ export const txOf = (text: string, namespace = 0): Transaction => ({
   payload: new TextEncoder().encode(text),
 });
 
-/** A sealed table of four, and the keys of its seats. */
-export interface RealTable extends Pick<RealChain, "table" | "sealed"> {
+/** A started table of four, and the keys of its seats. */
+export interface RealTable extends Pick<RealChain, "table" | "signedGenesis"> {
   readonly keys: readonly SigningKey[];
   readonly draws: readonly VrfKey[];
   /** The secrets of `draws`, which also decrypt shares. */
@@ -86,7 +86,7 @@ export async function realTable(params: Partial<Params> = {}, genesisTimeMs?: nu
   if (!opened.ok) throw new Error(opened.error.detail);
   const bytes = acknowledgementBytes(networkIdOf(genesis), 0);
   const acknowledgements = await Promise.all(keys.map((key) => key.sign(bytes)));
-  return { table: opened.value, sealed: { genesis, attempt: 0, acknowledgements }, keys, draws, vrfSecrets };
+  return { table: opened.value, signedGenesis: { genesis, attempt: 0, acknowledgements }, keys, draws, vrfSecrets };
 }
 
 /** The header of a block of round 0, in which seat `(height − 1) mod 4` commits (P4). */

@@ -5,7 +5,7 @@ import { type GrowingChain, leavesOf } from "./growingChain";
 
 /** @param descent how many blocks later the certificate is */
 export function receiptOf(chain: GrowingChain, height: number, position: number, descent = 0): Receipt {
-  const { blocks, sealed, table } = chain;
+  const { blocks, signedGenesis, table } = chain;
   const own = blocks[height - 1];
   const certified = blocks[height - 1 + descent];
   const [txId, tx] = [own?.txIds[position], own?.body?.[position]];
@@ -17,7 +17,7 @@ export function receiptOf(chain: GrowingChain, height: number, position: number,
     height,
     index,
     position,
-    sealed,
+    sealed: signedGenesis,
     steps: chain.steps.filter(({ header }) => header.height <= certified.header.height),
     tx,
     path: referenceInclusion(index, leavesOf(blocks.slice(0, height))),

@@ -195,14 +195,14 @@ async function decrypt(
   passphrase: string,
   identity: PublicIdentity,
 ): Promise<Result<Bytes, string>> {
-  const sealed = fromHex(ciphertext);
+  const encrypted = fromHex(ciphertext);
   // Release 1.1.0 encrypted with the line end, if the passphrase had one.
   for (const spelling of new Set([withoutLineEnd(passphrase), passphrase])) {
     const key = await derive(spelling, fromHex(salt), { N, r, p });
     const decipher = createDecipheriv("aes-256-gcm", key, fromHex(nonce));
-    decipher.setAAD(Buffer.from(identityLine(identity))).setAuthTag(sealed.subarray(-TAG_BYTES));
+    decipher.setAAD(Buffer.from(identityLine(identity))).setAuthTag(encrypted.subarray(-TAG_BYTES));
     try {
-      return ok(concatBytes(decipher.update(sealed.subarray(0, -TAG_BYTES)), decipher.final()));
+      return ok(concatBytes(decipher.update(encrypted.subarray(0, -TAG_BYTES)), decipher.final()));
     } catch {
       // The tag does not match.
     }

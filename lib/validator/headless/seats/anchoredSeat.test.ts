@@ -30,7 +30,7 @@ test("a stored anchor opens with its set change, its log, and its pending and ex
   await store.closed();
   expect(image).toMatchObject({
     intact: true,
-    sealed: { genesis: { version: 3 } },
+    signedGenesis: { genesis: { version: 3 } },
     kept: { height: 51, logIndex: 2 ** 32 + 2 },
     tip: { header: { version: 3, height: 51, logSize: 2 ** 32 + 3 } },
     sets: [{ from: 2 }],

@@ -7,14 +7,14 @@ import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { foundingSet } from "@/lib/validator/machine/boot";
 import { seatSteps } from "@/lib/validator/runtime/proofs";
 import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
-import { keysOf, sealTable } from "@/lib/validator/runtime/testing/testNetwork";
+import { foundTable, keysOf } from "@/lib/validator/runtime/testing/testNetwork";
 import { createSqliteSeat, openSqliteSeat } from "./sqliteSeat";
 
 test("P22: a validator set change that an anchor skipped survives a restart, and can be served", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-steps-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const keys = await Promise.all([0, 1, 2, 3, 4].map(keysOf));
-  const { table, sealed } = await sealTable(keys.slice(0, 4), unboundedParams(PRESETS.fast));
+  const { table, signedGenesis } = await foundTable(keys.slice(0, 4), unboundedParams(PRESETS.fast));
   const chain = createAgedChain(table, keys);
   const change = present((await chain.replace(3, present(keys[4], "keys"))).final, "a change");
   const { header, certificate } = present(change.blocks[0], "its block");
@@ -33,7 +33,7 @@ test("P22: a validator set change that an anchor skipped survives a restart, and
     createdAtMs: 0,
   } as const;
   const first = await createSqliteSeat(path, identity);
-  await first.write({ sealed, final: { ...anchor, steps } });
+  await first.write({ signedGenesis, final: { ...anchor, steps } });
   first.close();
   await first.closed();
 

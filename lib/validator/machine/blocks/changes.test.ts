@@ -92,7 +92,7 @@ describe("P31: fake seat requests", () => {
   function withEve(): TestNode {
     const node = linked();
     node.dispatch({ type: "peerUp", peer: peerOf(EVE), seat: null, key: keyOf("eve") });
-    node.hear(EVE, { type: "hello", sealed: node.sealed });
+    node.hear(EVE, { type: "hello", sealed: node.signedGenesis });
     return node;
   }
 

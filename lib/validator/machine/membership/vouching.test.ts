@@ -39,7 +39,7 @@ function vouchedBeforeLink() {
   request(0, 0);
   own.dispatch({ type: "vouch", key: newcomer.signingKey, seat: 4 });
   own.dispatch({ type: "peerUp", peer: NEWCOMER, seat: null, key: newcomer.signingKey });
-  own.hear(NEWCOMER, { type: "hello", sealed: own.sealed });
+  own.hear(NEWCOMER, { type: "hello", sealed: own.signedGenesis });
   const repeated = () =>
     effectsOf(own.dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 }), "send").filter(
       ({ message }) => message.type === "invite",
@@ -69,7 +69,7 @@ function askedFor(seat: number, absent?: number) {
   node.table = withSet(node.table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
   for (const other of [0, 2, 3]) if (other !== absent) own.link(other);
   own.dispatch({ type: "peerUp", peer: NEWCOMER, seat: null, key: EVE.signingKey });
-  own.hear(NEWCOMER, { type: "hello", sealed: own.sealed });
+  own.hear(NEWCOMER, { type: "hello", sealed: own.signedGenesis });
   // Pretend that the validator has known the newcomer's keys for three blocks.
   node.seating.knownSince.set(keysOf(EVE), -3);
   const before = present(node.table.setHash, "a set hash");
@@ -165,7 +165,7 @@ test("P31: in version 3, a connected validator counts towards the new set's quor
   const newcomer = validatorOf(4);
   for (const seat of [0, 2]) own.link(seat);
   own.dispatch({ type: "peerUp", peer: NEWCOMER, seat: null, key: newcomer.signingKey });
-  own.hear(NEWCOMER, { type: "hello", sealed: own.sealed });
+  own.hear(NEWCOMER, { type: "hello", sealed: own.signedGenesis });
   node.seating.knownSince.set(keysOf(newcomer), -3);
   const about = { before: present(node.table.setHash, "a set hash"), until: 100, seat: 3, newcomer };
   own.hear(NEWCOMER, { type: "ask", change: { type: "replace", ...about }, consent: NO_CONSENT });

@@ -24,7 +24,7 @@ function linked(options: TestNodeOptions = {}): TestNode {
   const node = createTestNode(options);
   node.dispatch({ type: "peerUp", peer: peerOf(NEW), seat: NEW });
   node.hear(NEW, GREETING);
-  node.hear(NEW, { type: "hello", sealed: node.sealed });
+  node.hear(NEW, { type: "hello", sealed: node.signedGenesis });
   node.link(OLD);
   return node;
 }
@@ -38,7 +38,7 @@ const nextBlock = ({ node }: TestNode) => takeFromPool(node.pool, { txs: 9, byte
 test("a greeting and a level precede the hello, and are repeated for a peer that restarts on an open link", () => {
   const level = { type: "level", level: 1 };
   const node = linked();
-  const hello = { type: "hello", sealed: node.sealed } as const;
+  const hello = { type: "hello", sealed: node.signedGenesis } as const;
   expect(sentTo(node.dispatch({ type: "peerUp", peer: peerOf(0), seat: 0 }), 0)).toEqual([GREETING, level, hello]);
   expect(sentTo(node.hear(NEW, hello), NEW)).toEqual([GREETING, level]);
 });

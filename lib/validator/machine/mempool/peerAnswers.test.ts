@@ -58,7 +58,7 @@ const GUEST = "guest" as PeerId;
 /** Links a peer without a seat, and returns a function that delivers its transactions. */
 function guestOf(node: TestNode, key: PublicKey | null = null) {
   node.dispatch({ type: "peerUp", peer: GUEST, seat: null, key });
-  node.hear(GUEST, { type: "hello", sealed: node.sealed });
+  node.hear(GUEST, { type: "hello", sealed: node.signedGenesis });
   return (...txs: Transaction[]) => node.hear(GUEST, { type: "transactions", txs, after: txs.map(() => "none") });
 }
 

@@ -48,7 +48,7 @@ function linked(options: TestNodeOptions = {}): TestNode {
   node.node.holdUntilMs = null;
   node.link(0);
   node.dispatch({ type: "peerUp", peer: peerOf(OBSERVER), seat: null, session: SESSION });
-  node.hear(OBSERVER, { type: "hello", sealed: node.sealed });
+  node.hear(OBSERVER, { type: "hello", sealed: node.signedGenesis });
   return node;
 }
 
@@ -94,7 +94,7 @@ test("a proof counts only for a listed key, on the link of its session, with tha
 
 test("an observer accepts submissions only with a listed key, and proves the key after every hello", () => {
   const node = linked({ seat: null });
-  const hello = () => sentTo(node.hear(0, { type: "hello", sealed: node.sealed }), 0);
+  const hello = () => sentTo(node.hear(0, { type: "hello", sealed: node.signedGenesis }), 0);
   expect(submit(node).answer).toMatchObject(REFUSED);
   node.node.submitter = proofOf(UNLISTED);
   expect([submit(node).answer, hello()]).toMatchObject([REFUSED, []]);

@@ -44,7 +44,7 @@ const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects
 
 function linked(options: TestNodeOptions = {}, isLevel = true): TestNode {
   const node = createTestNode({ seat: 2, params, chain: options.tables ? [] : CHAIN, ...options });
-  node.tables.sealed = node.sealed;
+  node.tables.signedGenesis = node.signedGenesis;
   for (const other of [0, 1, 3]) node.link(other);
   if (isLevel) hearHeight(node, 2);
   return node;

@@ -23,7 +23,7 @@ function joining(blockId = idAt(2)) {
   const node = createTestNode({ checkpoint: { height: 2, blockId } });
   node.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 });
   node.hear(2, { type: "level", level: 1 });
-  const asked = sentTo(node.hear(2, { type: "hello", sealed: node.sealed }), 2).at(-1);
+  const asked = sentTo(node.hear(2, { type: "hello", sealed: node.signedGenesis }), 2).at(-1);
   node.hear(2, carrying(status({ height: 4, tipId: LAST.blockId, tipCertificate: LAST.certificate })));
   const headers = CHAIN.slice(0, 2).map(({ header }) => header);
   /** Returns the codes for which the node blames the peer. */

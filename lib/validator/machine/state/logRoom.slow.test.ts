@@ -46,7 +46,7 @@ test("a peer that ignores its share strands a transaction, which is reported, an
   for (const other of [1, 2, 3, 4]) network.cut(0, other);
   const id = present((await leaver.runner.submit(txOf("accepted while offline"))).id, "the id");
   const flood = "99/0" as PeerId;
-  stayer.runner.linkUp(flood, null, network.sealed, null);
+  stayer.runner.linkUp(flood, null, network.signedGenesis, null);
   const txs = Array.from({ length: 20 }, (_, i) => txOf(`flood ${i}`));
   stayer.runner.packet(flood, "blocks", wireOf(table).encode({ type: "transactions", txs }));
   await until(() => stayer.tables.ids.length === proposalLimit(table));

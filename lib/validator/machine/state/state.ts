@@ -10,7 +10,7 @@ import { proposalLimit } from "@/lib/protocol/chain/logCapacity";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
@@ -38,7 +38,7 @@ export interface NodeState {
   table: ChainConfig;
   /** Every validator set so far, starting with the genesis set. */
   readonly sets: ValidatorSet[];
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   /** The signing key of this validator or newcomer; null for an observer. */
   readonly signingKey: PublicKey | null;
   /** The name and public keys with which this node asks to become a validator (P31); null if it requests no seat. */
@@ -275,7 +275,10 @@ export const proposable = ({ pool, log, table }: NodeState): number =>
 const HOLD_MS = 10_000;
 
 export function createNodeState(
-  about: Pick<NodeState, "table" | "sets" | "sealed" | "signingKey" | "newcomer" | "checkpoint" | "kept" | "retention">,
+  about: Pick<
+    NodeState,
+    "table" | "sets" | "signedGenesis" | "signingKey" | "newcomer" | "checkpoint" | "kept" | "retention"
+  >,
   inOrder: boolean,
   core: State,
   log: Log,

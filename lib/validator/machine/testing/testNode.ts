@@ -10,7 +10,7 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import type { Params } from "@/lib/protocol/chain/params";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import { betaOf, peerOf, proofOf } from "@/lib/protocol/consensus/testing/testMessages";
@@ -28,7 +28,7 @@ export interface TestNode {
   readonly table: ChainConfig;
   readonly node: NodeState;
   readonly tables: MemoryTables;
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   readonly began: readonly NodeEffect[];
   dispatch(input: NodeInput): NodeEffect[];
   /** Connects the peer in this seat, and delivers that peer's hello. */
@@ -68,7 +68,7 @@ export function createTestNode({
   checkpoint,
 }: TestNodeOptions = {}): TestNode {
   const table = sampleTable(n, { clearingMs: 0, ...params });
-  const sealed: SignedGenesis = { genesis: table.genesis, attempt: 0, acknowledgements: [] };
+  const signedGenesis: SignedGenesis = { genesis: table.genesis, attempt: 0, acknowledgements: [] };
   for (const { grown, tip, ...block } of chain)
     writeTo(tables, { final: { blocks: [block], tiles: grown.tiles }, voteFloor: tip.height + 1 });
   const image = bootImageOf(tables);
@@ -80,7 +80,7 @@ export function createTestNode({
     "the log",
   );
   const { node, effects } = bootNode(
-    { table, sealed, image, log, signingKey, checkpoint: checkpoint ?? null, restarted, isOfKeyFile },
+    { table, signedGenesis, image, log, signingKey, checkpoint: checkpoint ?? null, restarted, isOfKeyFile },
     instant(),
   );
   const dispatch = (input: NodeInput): NodeEffect[] => handle(node, input, instant());
@@ -94,13 +94,13 @@ export function createTestNode({
     table,
     node,
     tables,
-    sealed,
+    signedGenesis,
     began: effects,
     dispatch,
     hear,
     link: (other) => [
       ...dispatch({ type: "peerUp", peer: peerOf(other), seat: other < n ? other : null }),
-      ...hear(other, { type: "hello", sealed }),
+      ...hear(other, { type: "hello", sealed: signedGenesis }),
     ],
     settle(asked) {
       const followed: NodeEffect[] = [];

@@ -52,7 +52,8 @@ export async function aged(
   for (const next of past(chain, network.hosts)) writes.push(await next());
   const fill = (at: number, count: number): void => {
     host(at).tables = emptyTables(host(at).tables.identity);
-    for (const batch of [{ sealed: network.sealed }, ...writes.slice(0, count)]) writeTo(host(at).tables, batch);
+    for (const batch of [{ signedGenesis: network.signedGenesis }, ...writes.slice(0, count)])
+      writeTo(host(at).tables, batch);
   };
   for (const { seat } of network.hosts) {
     fill(seat, seat < 2 ? writes.length : 0);

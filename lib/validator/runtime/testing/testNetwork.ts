@@ -16,7 +16,7 @@ import {
 import { genesisBlockId, type PublicKey } from "@/lib/protocol/chain/ids";
 import { type Params, PRESETS } from "@/lib/protocol/chain/params";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
-import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/sealing";
+import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { openSigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
@@ -57,7 +57,7 @@ export interface TestHost {
 
 export interface TestNetwork {
   readonly table: ChainConfig;
-  readonly sealed: SignedGenesis;
+  readonly signedGenesis: SignedGenesis;
   readonly messageVerifier: MessageVerifier;
   readonly hosts: readonly TestHost[];
   link(a: number, b: number): void;
@@ -83,14 +83,14 @@ export async function createTestNetwork(
   newcomers = 0,
 ): Promise<TestNetwork> {
   const keys = await Promise.all(Array.from({ length: count + newcomers }, (_, seat) => keysOf(seat)));
-  const { table, sealed } = await sealTable(keys.slice(0, count), params);
+  const { table, signedGenesis } = await foundTable(keys.slice(0, count), params);
   const messageVerifier = createMessageVerifier(createVerifier(globalThis.crypto.subtle));
   const links = new Map<string, number>();
   const waiting = new Set<() => void>();
   const hosts: TestHost[] = [];
   const network: TestNetwork = {
     table,
-    sealed,
+    signedGenesis,
     messageVerifier,
     hosts,
     link: (a, b) => linkUp(hosts, links, a, b),
@@ -108,7 +108,8 @@ export async function createTestNetwork(
       host.runner = begin(network, host, links, waiting, true);
       for (const other of hosts) {
         const epoch = links.get(pairOf(seat, other.seat));
-        if (epoch !== undefined) host.runner.linkUp(peerName(other.seat, epoch), ...placeOf(host, other, sealed));
+        if (epoch !== undefined)
+          host.runner.linkUp(peerName(other.seat, epoch), ...placeOf(host, other, signedGenesis));
       }
     },
     until: (holds) =>
@@ -160,7 +161,7 @@ export async function keysOf(seat: number): Promise<SeatKeys> {
   return { signing: signing.value, vrf: vrfKey(vrfSecret), vrfSecret };
 }
 
-export async function sealTable(keys: readonly SeatKeys[], params: Partial<Params>) {
+export async function foundTable(keys: readonly SeatKeys[], params: Partial<Params>) {
   const genesis: Genesis = {
     version: genesisVersionOf(params),
     roomCode: identity.roomCode,
@@ -177,7 +178,7 @@ export async function sealTable(keys: readonly SeatKeys[], params: Partial<Param
   if (!opened.ok) throw new Error(opened.error.detail);
   const bytes = acknowledgementBytes(opened.value.networkId, 0);
   const acknowledgements = await Promise.all(keys.map(({ signing }) => signing.sign(bytes)));
-  return { table: opened.value, sealed: { genesis, attempt: 0, acknowledgements } satisfies SignedGenesis };
+  return { table: opened.value, signedGenesis: { genesis, attempt: 0, acknowledgements } satisfies SignedGenesis };
 }
 
 /** The system clock, in whole milliseconds. */
@@ -190,7 +191,7 @@ export const realClock: Clock = {
 };
 
 function begin(
-  { table, sealed, messageVerifier, hosts }: TestNetwork,
+  { table, signedGenesis, messageVerifier, hosts }: TestNetwork,
   host: TestHost,
   links: ReadonlyMap<string, number>,
   waiting: ReadonlySet<() => void>,
@@ -204,7 +205,7 @@ function begin(
   const signingKey = toHex(keys.signing.publicKey) as PublicKey;
   const newcomer = { signingKey, vrfKey: toHex(keys.vrf.publicKey) as PublicKey, name: `host ${seat}` };
   const { node, effects } = bootNode(
-    { table, sealed, image, log, signingKey, newcomer, restarted, ...host.options },
+    { table, signedGenesis, image, log, signingKey, newcomer, restarted, ...host.options },
     realClock.now(),
   );
   host.recorder.renew();
@@ -283,9 +284,9 @@ function storeOf(tables: MemoryTables, waiting: ReadonlySet<() => void>, isOver:
 }
 
 /** The other host's seat as this host knows it, and the other host's key. */
-function placeOf({ runner }: TestHost, { keys }: TestHost, sealed: SignedGenesis | null) {
+function placeOf({ runner }: TestHost, { keys }: TestHost, signedGenesis: SignedGenesis | null) {
   const key = toHex(keys.signing.publicKey) as PublicKey;
-  return [seatOf(runner.node.table, key), sealed, key] as const;
+  return [seatOf(runner.node.table, key), signedGenesis, key] as const;
 }
 
 const pairOf = (a: number, b: number): string => `${Math.min(a, b)}-${Math.max(a, b)}`;

@@ -22,7 +22,7 @@ import {
   samplePoolEntry,
   sampleTx,
   sampleTxId,
-  sealedRecordOf,
+  signedGenesisOf,
 } from "./samples";
 
 /** One part of a batch, in small numbers so that histories collide with themselves often. */
@@ -35,7 +35,7 @@ export type Part =
   | { readonly type: "pool"; readonly value: number }
   | { readonly type: "evidence"; readonly height: number; readonly value: number }
   | { readonly type: "promise"; readonly attempt: number }
-  | { readonly type: "seal"; readonly attempt: number; readonly value: number };
+  | { readonly type: "genesis"; readonly attempt: number; readonly value: number };
 
 /** Batches asked for at once; then perhaps a crash. */
 export interface Step {
@@ -124,8 +124,8 @@ function batchOfPart(part: Part, tip: Candidate | null): WriteBatch {
       };
     case "promise":
       return { promisedAttempt: part.attempt, promisedNetwork: sampleNetworkId(`${part.attempt}`) };
-    case "seal":
-      return { sealed: sealedRecordOf(`${part.value}`, part.attempt) };
+    case "genesis":
+      return { signedGenesis: signedGenesisOf(`${part.value}`, part.attempt) };
   }
 }
 

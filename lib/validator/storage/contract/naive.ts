@@ -5,7 +5,7 @@
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { Candidate, FinalBlock, TxPlace } from "@/lib/validator/records/blocks";
@@ -17,7 +17,7 @@ export interface Naive {
   forgot: boolean;
   promisedAttempt: number;
   promisedNetwork: NetworkId | null;
-  sealed: SignedGenesis | null;
+  signedGenesis: SignedGenesis | null;
   slots: SlotMessage[];
   certificates: Certificate[];
   candidates: Candidate[];
@@ -32,7 +32,7 @@ export const createNaive = (): Naive => ({
   forgot: false,
   promisedAttempt: -1,
   promisedNetwork: null,
-  sealed: null,
+  signedGenesis: null,
   slots: [],
   certificates: [],
   candidates: [],
@@ -48,7 +48,7 @@ export function writeNaive(naive: Naive, batch: WriteBatch): WriteResult | "conf
   naive.forgot = batch.forgot ?? naive.forgot;
   if ((batch.promisedAttempt ?? -1) > naive.promisedAttempt) naive.promisedNetwork = batch.promisedNetwork ?? null;
   naive.promisedAttempt = Math.max(naive.promisedAttempt, batch.promisedAttempt ?? -1);
-  naive.sealed ??= batch.sealed ?? null;
+  naive.signedGenesis ??= batch.signedGenesis ?? null;
   naive.slots = naive.slots.filter(({ height }) => height >= naive.voteFloor);
   const slots = (batch.slots ?? []).map((message) => vote(naive, message));
   naive.certificates = withFirst(naive.certificates, batch.certificates, nameOf);
@@ -68,7 +68,7 @@ export function writeNaive(naive: Naive, batch: WriteBatch): WriteResult | "conf
 
 export const imageOfNaive = (naive: Naive): Omit<BootImage, "identity" | "tip"> => ({
   intact: !naive.forgot,
-  sealed: naive.sealed,
+  signedGenesis: naive.signedGenesis,
   promisedAttempt: naive.promisedAttempt,
   promisedNetwork: naive.promisedNetwork,
   voteFloor: naive.voteFloor,
@@ -87,15 +87,15 @@ export function findNaive({ blocks }: Naive, id: TxId): TxPlace | null {
   return height === undefined ? null : { height, index };
 }
 
-function conflicts({ blocks, sealed, promisedAttempt }: Naive, batch: WriteBatch): boolean {
+function conflicts({ blocks, signedGenesis, promisedAttempt }: Naive, batch: WriteBatch): boolean {
   const whole = [...blocks, ...(batch.final?.blocks ?? [])];
   const linked = whole.every(
     ({ header }, i) => header.height === i + 1 && (i === 0 || header.parentId === whole[i - 1]?.blockId),
   );
   if (!linked) return true;
-  if (batch.sealed === undefined) return false;
-  if (sealed !== null) return sealed.genesis.name !== batch.sealed.genesis.name;
-  return batch.sealed.attempt < Math.max(promisedAttempt, batch.promisedAttempt ?? -1);
+  if (batch.signedGenesis === undefined) return false;
+  if (signedGenesis !== null) return signedGenesis.genesis.name !== batch.signedGenesis.genesis.name;
+  return batch.signedGenesis.attempt < Math.max(promisedAttempt, batch.promisedAttempt ?? -1);
 }
 
 function vote({ slots, voteFloor }: Naive, message: SlotMessage): SlotMessage | null {

@@ -5,7 +5,7 @@ import type { TileWrite, WriteBatch } from "@/lib/validator/records/writes";
 import { beforeAndAfterCrash, check, type Place } from "./check";
 import { rejects, same } from "./expect";
 import { appendTo, comparePruned, firstPosition, type PrunedModel, pruneModel, submitTo } from "./prunedModel";
-import { pruned, sealedWithWindow, setAfter, unboundedBlock } from "./prunedSamples";
+import { genesisWithWindow, pruned, setAfter, unboundedBlock } from "./prunedSamples";
 import { bytesOf, finalOf, lastOf, sampleChain, samplePoolEntry } from "./samples";
 
 const WINDOW = 8;
@@ -78,7 +78,7 @@ async function followPruned({ store: first, crash }: Place, seed: number): Promi
   const lists = { chain: [], tiles: [], pool: [], skipped: new Set<number>(), changes: new Set<number>() };
   const model: PrunedModel = { ...lists, window: WINDOW, kept: ALL_KEPT };
   let store = first;
-  await store.write({ sealed: sealedWithWindow(WINDOW) });
+  await store.write({ signedGenesis: genesisWithWindow(WINDOW) });
   await store.write(grow(model, draw, [null, 230, 2 ** 32 - 30][seed % 3] ?? null));
   for (let step = 0; step < 10; step++) {
     await Promise.all(Array.from({ length: 1 + draw(5) }, () => store.write(nextBatch(model, draw))));
@@ -121,7 +121,7 @@ export const prunedChecks = [
     const skipped = unboundedBlock(first, ["b", "c"]);
     const empty = unboundedBlock(skipped, []);
     const last = unboundedBlock(empty, [..."defghijk"]);
-    await store.write({ sealed: sealedWithWindow(WINDOW), final: final(first) });
+    await store.write({ signedGenesis: genesisWithWindow(WINDOW), final: final(first) });
     const part = { filled: [{ height: 2, count: 2 }], ids: skipped.txIds };
     await store.write({ final: { ...final(empty, last), skipped: part }, pruneBefore: 3 });
     await pruned(store);
@@ -159,7 +159,7 @@ export const prunedChecks = [
     const [early, late, pending] = [samplePoolEntry("early"), samplePoolEntry("late"), samplePoolEntry("pending")];
     const first = unboundedBlock(undefined, ["early", "late"]);
     const second = unboundedBlock(first, [..."abcdefgh"]);
-    await store.write({ sealed: sealedWithWindow(WINDOW), pool: [early, pending] });
+    await store.write({ signedGenesis: genesisWithWindow(WINDOW), pool: [early, pending] });
     await store.write({ final: final(first) });
     await store.write({ pool: [late] });
     await store.write({ final: final(second), pruneBefore: 2 });
@@ -171,7 +171,10 @@ export const prunedChecks = [
 
   check("keeps a submission whose ID is in the log only below the window", async ({ store, crash }) => {
     const [outside, inside] = [samplePoolEntry("a"), samplePoolEntry("b")];
-    await store.write({ sealed: sealedWithWindow(WINDOW), final: final(unboundedBlock(undefined, [..."abcdefghi"])) });
+    await store.write({
+      signedGenesis: genesisWithWindow(WINDOW),
+      final: final(unboundedBlock(undefined, [..."abcdefghi"])),
+    });
     await store.write({ pool: [outside, inside] });
     await beforeAndAfterCrash(store, crash, async (reader) => same((await reader.boot()).pool, [outside], "the pool"));
   }),

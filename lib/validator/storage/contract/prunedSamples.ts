@@ -3,17 +3,17 @@ import { toHex } from "@/lib/base/bytes";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { NamespaceRoot, SetHash } from "@/lib/protocol/chain/ids";
 import { unboundedParams } from "@/lib/protocol/chain/params";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { Store } from "@/lib/validator/storage/store";
-import { bytesOf, finalOf, sampleBlock, sealedRecordOf } from "./samples";
+import { bytesOf, finalOf, sampleBlock, signedGenesisOf } from "./samples";
 
 /** A store does not check the parameters, so the window may be far smaller than that of a real table. */
-export function sealedWithWindow(dedupWindow: number): SignedGenesis {
-  const sealed = sealedRecordOf("unbounded", 0);
-  const params = { ...unboundedParams(sealed.genesis.params), dedupWindow };
-  return { ...sealed, genesis: { ...sealed.genesis, version: 3, params } };
+export function genesisWithWindow(dedupWindow: number): SignedGenesis {
+  const signedGenesis = signedGenesisOf("unbounded", 0);
+  const params = { ...unboundedParams(signedGenesis.genesis.params), dedupWindow };
+  return { ...signedGenesis, genesis: { ...signedGenesis.genesis, version: 3, params } };
 }
 
 /** The block after `parent`, or one that lies the given numbers of heights and log entries further on. */
@@ -38,7 +38,7 @@ export function unboundedBlock(
 
 export const setAfter = ({ header }: FinalBlock): ValidatorSet => ({
   from: header.height + 1,
-  seats: sealedRecordOf("any", 0).genesis.validators,
+  seats: signedGenesisOf("any", 0).genesis.validators,
 });
 
 /** Waits for the pruning that a durable store does after a write. */

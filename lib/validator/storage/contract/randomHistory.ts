@@ -14,7 +14,7 @@ const TYPES = [
   "pool",
   "evidence",
   "promise",
-  "seal",
+  "genesis",
 ] as const satisfies readonly Part["type"][];
 
 /** @param random a number in [0, 1), always the same for the same seed */

@@ -13,8 +13,8 @@ import { FIXED_SET_VERSION } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header, NO_EXTENSION } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, LogRoot, NetworkId, PublicKey, Round, Seat, Seed, TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
 import { VRF_PROOF_BYTES } from "@/lib/protocol/chain/seed";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { TRANSACTION_VERSION, type Transaction, transactionCodec } from "@/lib/protocol/chain/transaction";
 import type { Attestation, FinalityVote, NullifyVote, Proposal } from "@/lib/protocol/chain/votes";
 import { ascii, taggedHash } from "@/lib/protocol/crypto/hash";
@@ -146,7 +146,7 @@ const finalityCertificate = ({ blockId, header }: Candidate): FinalityCertificat
   blockId,
 });
 
-export const sealedRecordOf = (name: string, attempt: number): SignedGenesis => ({
+export const signedGenesisOf = (name: string, attempt: number): SignedGenesis => ({
   genesis: {
     version: FIXED_SET_VERSION,
     roomCode: ROOM_CODE,

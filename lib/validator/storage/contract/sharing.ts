@@ -2,7 +2,7 @@
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import { check } from "./check";
 import { holds, rejects, same } from "./expect";
-import { attestation, finalOf, sampleBlock, sealedRecordOf } from "./samples";
+import { attestation, finalOf, sampleBlock, signedGenesisOf } from "./samples";
 
 const RACES = 1_000;
 
@@ -25,8 +25,8 @@ export const sharingChecks = [
       store.write({ slots: [attestation(1, 0, "a")] }),
       store.write({ final: { blocks: [block], tiles: [] } }),
       store.write({ final: { blocks: [sibling], tiles: [] }, slots: [attestation(1, 1, "b")] }),
-      store.write({ sealed: sealedRecordOf("one", 0), slots: [attestation(1, 2, "c")] }),
-      store.write({ sealed: sealedRecordOf("two", 0) }),
+      store.write({ signedGenesis: signedGenesisOf("one", 0), slots: [attestation(1, 2, "c")] }),
+      store.write({ signedGenesis: signedGenesisOf("two", 0) }),
       store.write({ final: { blocks: [finalOf(sampleBlock(first, ["c"]))], tiles: [] } }),
     ]);
     same(
@@ -36,7 +36,7 @@ export const sharingChecks = [
     );
     const image = await (await crash()).boot();
     same(image.slots, [attestation(1, 0, "a"), attestation(1, 2, "c")], "slots");
-    same([image.tip?.header.height, image.sealed?.genesis.name], [2, "one"], "tip and network");
+    same([image.tip?.header.height, image.signedGenesis?.genesis.name], [2, "one"], "tip and network");
   }),
 
   check("gives each slot to one of two rivals and tells both the same", async ({ store, second }, { exclusive }) => {

@@ -14,7 +14,7 @@ import {
   sampleBlock,
   sampleIdentity,
   sampleNetworkId,
-  sealedRecordOf,
+  signedGenesisOf,
 } from "./samples";
 
 export const votingChecks = [
@@ -24,7 +24,7 @@ export const votingChecks = [
       {
         identity: (await store.boot()).identity,
         intact: true,
-        sealed: null,
+        signedGenesis: null,
         promisedAttempt: -1,
         promisedNetwork: null,
         voteFloor: 0,
@@ -136,23 +136,23 @@ export const votingChecks = [
   }),
 
   check("begins one network for good", async ({ store, crash }) => {
-    const record = sealedRecordOf("one", 2);
-    await store.write({ promisedAttempt: 2, sealed: record });
-    await store.write({ sealed: { ...record, acknowledgements: [...record.acknowledgements].reverse() } });
-    const other = store.write({ sealed: sealedRecordOf("other", 3), slots: [attestation(1, 0, "a")] });
+    const record = signedGenesisOf("one", 2);
+    await store.write({ promisedAttempt: 2, signedGenesis: record });
+    await store.write({ signedGenesis: { ...record, acknowledgements: [...record.acknowledgements].reverse() } });
+    const other = store.write({ signedGenesis: signedGenesisOf("other", 3), slots: [attestation(1, 0, "a")] });
     await rejects(other, "conflict", "another network");
     const image = await (await crash()).boot();
-    same([image.sealed, image.slots], [record, []], "what is left of a refused batch");
+    same([image.signedGenesis, image.slots], [record, []], "what is left of a refused batch");
   }),
 
   check("begins no attempt below the promised one", async ({ store }) => {
     await store.write({ promisedAttempt: 5 });
-    await rejects(store.write({ sealed: sealedRecordOf("one", 4) }), "conflict", "an attempt given up before");
-    const both = store.write({ promisedAttempt: 7, sealed: sealedRecordOf("one", 6) });
+    await rejects(store.write({ signedGenesis: signedGenesisOf("one", 4) }), "conflict", "an attempt given up before");
+    const both = store.write({ promisedAttempt: 7, signedGenesis: signedGenesisOf("one", 6) });
     await rejects(both, "conflict", "an attempt given up in the same batch");
     same((await store.boot()).promisedAttempt, 5, "the promise of a refused batch");
-    await store.write({ sealed: sealedRecordOf("one", 5) });
-    same((await store.boot()).sealed, sealedRecordOf("one", 5), "the promised attempt");
+    await store.write({ signedGenesis: signedGenesisOf("one", 5) });
+    same((await store.boot()).signedGenesis, signedGenesisOf("one", 5), "the promised attempt");
   }),
 
   check("notices a damaged slot, and is whole again above it", async ({ store, damage, crash }) => {

@@ -1,5 +1,5 @@
 /**
- * Test support: whole hosts in one process, with keys, a sealed table, links and disks in memory. Time passes when the
+ * Test support: whole hosts in one process, with keys, a started table, links and disks in memory. Time passes when the
  * test lets it, and everything that follows from a moment has happened before the next.
  */
 import { present } from "@/lib/base/assert";
@@ -44,7 +44,7 @@ export interface TestHosts {
   close(): Promise<void>;
 }
 
-/** `count` tabs at a sealed table, all linked. Close it at the end. */
+/** `count` tabs at a started table, all linked. Close it at the end. */
 export async function createTestHosts(count: number, params: Partial<Params> = {}): Promise<TestHosts> {
   const time = createTime();
   const tabs: Tab[] = [];
@@ -65,7 +65,7 @@ export async function createTestHosts(count: number, params: Partial<Params> = {
     acknowledgements.push(signature);
   }
   for (const one of tabs) for (const other of tabs) if (one.index < other.index) link(one, other);
-  for (const { post } of tabs) void post({ type: "sealed", record: { genesis, attempt: 0, acknowledgements } });
+  for (const { post } of tabs) void post({ type: "genesis", record: { genesis, attempt: 0, acknowledgements } });
   await time.pass(WRITE_MS);
   return {
     tabs,

@@ -1,5 +1,5 @@
 /**
- * Simulates the sealing of a table with a malicious server (P25). The server drafts one attempt after another, keeps
+ * Simulates the founding of a table with a malicious server (P25). The server drafts one attempt after another, keeps
  * every acknowledgement, shows different drafts to different validators, and sends any record that it can complete. The
  * validators run the real lobby on in-memory stores, and restart. All validators that start must start the same
  * network, and none may start with an attempt lower than one it has acknowledged.
@@ -13,7 +13,7 @@ import { drawerOf, SYMBOLIC, signerOf } from "@/lib/lab/simulator/world/keys";
 import { chance, integer, pick, type Random, randomStream } from "@/lib/lab/simulator/world/random";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
@@ -44,8 +44,8 @@ const verifier: Verifier = {
   verify: async (signature, bytes, key) => SYMBOLIC.verify({ signature, bytes, key }),
 };
 
-/** Runs the sealing for a seed. Returns the violation, or null if there is none. */
-export async function runSealing(seed: number): Promise<Broken | null> {
+/** Runs the founding for a seed. Returns the violation, or null if there is none. */
+export async function runFounding(seed: number): Promise<Broken | null> {
   const random = randomStream(seed, "sealing");
   const participants = await Promise.all(Array.from({ length: integer(random, 1, 4) }, (_, seat) => join(seat)));
   const drafts: Draft[] = [];
@@ -99,15 +99,15 @@ function draft(random: Random, participants: readonly Participant[], drafts: Dra
 }
 
 async function acknowledge(participant: Participant, { genesis, attempt, signatures }: Draft): Promise<void> {
-  // A seat that has started answers with its sealed record (lib/validator/worker/host).
+  // A seat that has started answers with its signed genesis (lib/validator/worker/host).
   if (participant.began !== null) return;
   const said = await participant.lobby.acknowledge(genesis, attempt);
   if (!said.ok) return;
   if (participant.disk.promisedAttempt < attempt)
     fail("S1", `seat ${participant.seat} signed attempt ${attempt} before it was durable`);
-  const { sealed } = participant.disk;
-  if (sealed !== null && networkIdOf(sealed.genesis) !== networkIdOf(genesis))
-    fail("S1", `seat ${participant.seat} has begun with attempt ${sealed.attempt} and signs ${attempt}`);
+  const { signedGenesis } = participant.disk;
+  if (signedGenesis !== null && networkIdOf(signedGenesis.genesis) !== networkIdOf(genesis))
+    fail("S1", `seat ${participant.seat} has begun with attempt ${signedGenesis.attempt} and signs ${attempt}`);
   participant.acknowledged = Math.max(participant.acknowledged, attempt);
   signatures.set(participant.seat, said.value.signature);
 }
@@ -135,8 +135,8 @@ async function begin(
 /** Restarts the validator, which keeps only its store. */
 async function restart(participant: Participant): Promise<void> {
   participant.lobby = await openLobby(participant.seat, participant.disk);
-  const { sealed } = participant.disk;
-  if (participant.began !== null && sealed === null)
+  const { signedGenesis } = participant.disk;
+  if (participant.began !== null && signedGenesis === null)
     fail("S1", `seat ${participant.seat} has forgotten with which network it began`);
 }
 

@@ -5,7 +5,7 @@ import { ascii } from "@/lib/protocol/crypto/hash";
 import { type Genesis, networkIdOf } from "./genesis";
 import type { NetworkId, PublicKey } from "./ids";
 import { PRESETS } from "./params";
-import { acknowledgementBytes, openSignedGenesis, type SignedGenesis, sealedRecordCodec } from "./sealing";
+import { acknowledgementBytes, openSignedGenesis, type SignedGenesis, signedGenesisCodec } from "./signedGenesis";
 import { hashOf } from "./testing/samples";
 
 const keyOf = (index: number) => toHex(vrfKey(new Uint8Array(32).fill(index)).publicKey) as PublicKey;
@@ -27,7 +27,7 @@ const RECORD: SignedGenesis = {
   acknowledgements: [new Uint8Array(64).fill(1), new Uint8Array(64).fill(2)],
 };
 
-describe("P25: a sealed record", () => {
+describe("P25: a signed genesis", () => {
   test("asks for one signature of every seat, over network and attempt", () => {
     const opened = openSignedGenesis(RECORD);
     if (!opened.ok) throw new Error(opened.error.detail);
@@ -55,6 +55,6 @@ describe("P25: a sealed record", () => {
   });
 
   test("proves itself after a journey", () => {
-    expect(sealedRecordCodec.decode(sealedRecordCodec.encode(RECORD))).toEqual({ ok: true, value: RECORD });
+    expect(signedGenesisCodec.decode(signedGenesisCodec.encode(RECORD))).toEqual({ ok: true, value: RECORD });
   });
 });

@@ -1,7 +1,7 @@
 /**
  * An encrypted channel between two ends that know each other's public keys: they agree on a secret with X25519 (RFC 7748),
- * and each message is sealed with ChaCha20-Poly1305 (RFC 8439) under its number. Who the other end is must be proven
- * besides. WebCrypto is of no use, because a message must be sealed within the call that sends it.
+ * and each message is encrypted with ChaCha20-Poly1305 (RFC 8439) under its number. Who the other end is must be proven
+ * besides. WebCrypto is of no use, because a message must be encrypted within the call that sends it.
  */
 import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { x25519 } from "@noble/curves/ed25519.js";
@@ -9,8 +9,8 @@ import { nodeCrypto } from "@/lib/base/builtins";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { taggedHash } from "./hash";
 
-/** Of a sealed message, beyond the plain one. */
-export const SEAL_BYTES = 16;
+/** Of an encrypted message, beyond the plain one. */
+export const AUTH_TAG_BYTES = 16;
 
 /** One end's half, for one channel only: a second one would use the same keys and numbers again. */
 export interface ChannelHalf {
@@ -20,14 +20,14 @@ export interface ChannelHalf {
    * Null if `remote` is a point with which no secret comes about.
    * @param isFirst whether this end is the one that began; the other one must say the opposite
    */
-  join(remote: Bytes, isFirst: boolean): SealedChannel | null;
+  join(remote: Bytes, isFirst: boolean): EncryptedChannel | null;
 }
 
-/** Each direction has keys and numbers of its own. A number seals one message and no other. */
-export interface SealedChannel {
-  seal(number: number, message: Uint8Array): Bytes;
-  /** Null if the other end did not seal these bytes under this number. */
-  open(number: number, sealed: Uint8Array): Bytes | null;
+/** Each direction has keys and numbers of its own. A number encrypts one message and no other. */
+export interface EncryptedChannel {
+  encrypt(number: number, message: Uint8Array): Bytes;
+  /** Null if the other end did not encrypt these bytes under this number. */
+  open(number: number, ciphertext: Uint8Array): Bytes | null;
 }
 
 /** @param secret 32 fresh random bytes */
@@ -46,11 +46,11 @@ export function createChannelHalf(secret: Bytes): ChannelHalf {
   };
 }
 
-const channel = (outgoing: Bytes, incoming: Bytes): SealedChannel => ({
-  seal: (number, message) => asBytes(aead(outgoing, nonceOf(number)).encrypt(message)),
-  open(number, sealed) {
+const channel = (outgoing: Bytes, incoming: Bytes): EncryptedChannel => ({
+  encrypt: (number, message) => asBytes(aead(outgoing, nonceOf(number)).encrypt(message)),
+  open(number, ciphertext) {
     try {
-      return asBytes(aead(incoming, nonceOf(number)).decrypt(sealed));
+      return asBytes(aead(incoming, nonceOf(number)).decrypt(ciphertext));
     } catch {
       return null;
     }
@@ -62,7 +62,7 @@ const asBytes = ({ buffer, byteOffset, length }: Uint8Array): Bytes =>
   new Uint8Array(buffer as ArrayBuffer, byteOffset, length);
 
 const CIPHER = "chacha20-poly1305";
-const TAG = { authTagLength: SEAL_BYTES };
+const TAG = { authTagLength: AUTH_TAG_BYTES };
 const native = nodeCrypto?.getCiphers().includes(CIPHER) ? nodeCrypto : undefined;
 
 /** `decrypt` throws unless the tag is right. */
@@ -73,10 +73,10 @@ function aead(key: Bytes, nonce: Bytes): Record<"encrypt" | "decrypt", (bytes: U
       const cipher = native.createCipheriv(CIPHER, key, nonce, TAG);
       return concatBytes(cipher.update(plain), cipher.final(), cipher.getAuthTag());
     },
-    decrypt(sealed) {
+    decrypt(ciphertext) {
       const cipher = native.createDecipheriv(CIPHER, key, nonce, TAG);
-      cipher.setAuthTag(sealed.subarray(-SEAL_BYTES));
-      const plain = cipher.update(sealed.subarray(0, -SEAL_BYTES));
+      cipher.setAuthTag(ciphertext.subarray(-AUTH_TAG_BYTES));
+      const plain = cipher.update(ciphertext.subarray(0, -AUTH_TAG_BYTES));
       cipher.final();
       return plain;
     },

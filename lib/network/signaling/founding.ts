@@ -1,7 +1,7 @@
 /**
- * The server's part of sealing (P25). When all seats are taken, or the starter asks for it, and a quorum of them is
+ * The server's part of founding (P25). When all seats are taken, or the starter asks for it, and a quorum of them is
  * linked, the server drafts a genesis with the keys in seat order. Every seat has 15 s to acknowledge it; all n
- * acknowledgements make the sealed record. A seat that leaves or does not answer is freed, and the next attempt has the
+ * acknowledgements make the signed genesis. A seat that leaves or does not answer is freed, and the next attempt has the
  * next number. Seats keep the promise of an acknowledgement in lib/validator.
  */
 
@@ -10,7 +10,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { type Params, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { attemptAfter } from "@/lib/protocol/chain/pinned";
-import type { SignedGenesis } from "@/lib/protocol/chain/sealing";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ProvenRecord } from "./checks";
 import { bytesOf, type SignatureHex } from "./fields";
 import { isQuorumLinked } from "./links";
@@ -19,11 +19,11 @@ import type { Presence } from "./presence";
 import { changed, type Phase, type Room, type RoomStep, refusing, say, seatLinks } from "./state";
 
 /** Timeout of a draft. */
-export const SEALING_MS = 15_000;
-/** Drafted networks remembered per room: before sealing, records of older drafts are refused. */
+export const FOUNDING_MS = 15_000;
+/** Drafted networks remembered per room: before the table starts, records of older drafts are refused. */
 const DRAFTED_MAX = 64;
 
-/** The starter asks to seal with the seats taken so far, as soon as a quorum of them is linked. */
+/** The starter asks to start with the seats taken so far, as soon as a quorum of them is linked. */
 export function start(step: RoomStep): RoomStep {
   const { room } = step;
   if (room.phase.type === "sealing") return changed(step, { starting: true });
@@ -54,8 +54,8 @@ export function acknowledge(step: RoomStep, acknowledgement: Verified<SignedAckn
 }
 
 /**
- * Takes a verified record from a member. Before sealing, only a network that this server drafted is accepted: some seat
- * has started with it and refuses later drafts. After sealing, another network under the same code is listed, never
+ * Takes a verified record from a member. Before the table starts, only a network that this server drafted is accepted: some seat
+ * has started with it and refuses later drafts. After the table has started, another network under the same code is listed, never
  * merged.
  *
  * Unless its genesis owns the code, a pinned room gives way to any record (P36). Every peer can pin a code that the server
@@ -83,7 +83,7 @@ export function listRecord(step: RoomStep, proven: Verified<ProvenRecord>): Room
   });
 }
 
-/** Drafts, seals or abandons, as the room's state requires. Runs after every input (P25). */
+/** Drafts, completes or abandons a founding, as the room's state requires. Runs after every input (P25). */
 export function settle(step: RoomStep, nowMs: number, dateMs: number): RoomStep {
   const { room } = step;
   if (room.phase.type === "sealing") {
@@ -97,20 +97,25 @@ export function settle(step: RoomStep, nowMs: number, dateMs: number): RoomStep 
   return mayBegin ? draft(step, nowMs, dateMs) : step;
 }
 
-type Sealing = Phase & { readonly type: "sealing" };
+type Founding = Phase & { readonly type: "sealing" };
 
 /** Ends the draft if a seat was lost, all have signed, or the time is up; else undefined. */
-function settleDraft(step: RoomStep, phase: Sealing, nowMs: number): RoomStep | undefined {
+function settleDraft(step: RoomStep, phase: Founding, nowMs: number): RoomStep | undefined {
   const keys = validatorKeys(phase.draft.genesis);
   const lost = keys.filter((key) => !step.room.seats.includes(key));
   if (lost.length > 0) return abandon(step, phase, lost, "left");
-  if (phase.signatures.size === keys.length) return seal(step, phase);
+  if (phase.signatures.size === keys.length) return complete(step, phase);
   const silent = keys.filter((_key, seat) => !phase.signatures.has(seat));
   return nowMs >= phase.untilMs ? abandon(step, phase, silent, "silent") : undefined;
 }
 
 /** Ends the attempt without a table and frees the seats that caused it. */
-function abandon(step: RoomStep, { draft }: Sealing, freed: readonly PublicKey[], reason: "silent" | "left"): RoomStep {
+function abandon(
+  step: RoomStep,
+  { draft }: Founding,
+  freed: readonly PublicKey[],
+  reason: "silent" | "left",
+): RoomStep {
   const seats = step.room.seats.filter((key) => !freed.includes(key));
   return say(changed(step, { seats, phase: { type: "open" } }), {
     type: "freed",
@@ -121,7 +126,7 @@ function abandon(step: RoomStep, { draft }: Sealing, freed: readonly PublicKey[]
   });
 }
 
-function seal(step: RoomStep, { draft, networkId, signatures }: Sealing): RoomStep {
+function complete(step: RoomStep, { draft, networkId, signatures }: Founding): RoomStep {
   const acknowledgements = draft.genesis.validators.map((_validator, seat) =>
     bytesOf(signatures.get(seat) as SignatureHex),
   );
@@ -143,11 +148,11 @@ function draft(step: RoomStep, nowMs: number, dateMs: number): RoomStep {
   };
   const networkId = networkIdOf(genesis);
   const attempt = nextAttempt(room);
-  const proposed = { attempt, genesis, deadlineMs: dateMs + SEALING_MS };
+  const proposed = { attempt, genesis, deadlineMs: dateMs + FOUNDING_MS };
   const next = changed(step, {
     attempt: attempt + 1,
     drafted: [...room.drafted, networkId].slice(-DRAFTED_MAX),
-    phase: { type: "sealing", draft: proposed, untilMs: nowMs + SEALING_MS, networkId, signatures: new Map() },
+    phase: { type: "sealing", draft: proposed, untilMs: nowMs + FOUNDING_MS, networkId, signatures: new Map() },
   });
   return say(next, { type: "draft", draft: proposed });
 }

@@ -1,10 +1,10 @@
-/** Seats in virtual time that WebRTC does not connect, and one sealed link by itself. */
+/** Seats in virtual time that WebRTC does not connect, and one encrypted link by itself. */
 import { describe, expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
-import { createChannelHalf } from "@/lib/protocol/crypto/sealedChannel";
+import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
+import { createEncryptedLink, type EncryptedLink } from "./encryptedLink";
 import { parseSignal } from "./sdp";
-import { createSealedLink, type SealedLink } from "./sealedLink";
 import { createMemoryTable, elapse, isFullMesh, openSeats, story, type Tab } from "./testing/memoryTable";
 
 /** Two seats of four cannot reach each other. */
@@ -77,11 +77,11 @@ test("a peer without WebRTC ends a WebRTC attempt long before its timeout", asyn
   expect(await table.whenReady(() => tabs.some(isRefused), 1_000)).toBe(true);
 });
 
-describe("a sealed link", () => {
+describe("an encrypted link", () => {
   const WAY = "a way";
 
   interface Side {
-    link?: SealedLink;
+    link?: EncryptedLink;
     readonly heard: Bytes[];
     closed: string | null;
     isOpen: boolean;
@@ -119,7 +119,7 @@ describe("a sealed link", () => {
         },
       };
       const secret = new Uint8Array(32).fill(at + 1);
-      side.link = createSealedLink(at === 0, events, ways, Promise.resolve(createChannelHalf(secret)));
+      side.link = createEncryptedLink(at === 0, events, ways, Promise.resolve(createChannelHalf(secret)));
     }
     await settled();
     return sides as [Side, Side];

@@ -25,13 +25,13 @@ const TAG = ascii("rt/acknowledge/v1");
 export const acknowledgementBytes = (networkId: NetworkId, attempt: number): Bytes =>
   concatBytes(TAG, fromHex(networkId), pack(u32, attempt));
 
-export const sealedRecordPart = struct<SignedGenesis>({
+export const signedGenesisPart = struct<SignedGenesis>({
   genesis: genesisPart,
   attempt: u32,
   acknowledgements: listUpTo(SEATS_MAX, fixedBytes(64)),
 });
 
-export const sealedRecordCodec = codec("signed genesis", sealedRecordPart);
+export const signedGenesisCodec = codec("signed genesis", signedGenesisPart);
 
 /** An acknowledgement to verify. */
 export interface Acknowledgement {

@@ -1,14 +1,14 @@
 /**
  * Implements Link without WebRTC, over whatever carries messages to the other end: a TCP connection, or a neighbour that has
- * links with both. The keys travel in the signed offer and answer, and messages are sealed and numbered, so that nobody
+ * links with both. The keys travel in the signed offer and answer, and messages are encrypted and numbered, so that nobody
  * between can read or change them; the link ends if one is lost. All ways are asked at once, and the first answer decides.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
-import type { ChannelHalf, SealedChannel } from "@/lib/protocol/crypto/sealedChannel";
+import type { ChannelHalf, EncryptedChannel } from "@/lib/protocol/crypto/encryptedChannel";
 import { BUFFER_LOW_BYTES, FRAME_BYTES_MAX } from "./frames";
 import type { Link, LinkEvents } from "./ports";
-import { sealedBody } from "./sdp";
+import { encryptedBody } from "./sdp";
 
 /** The ways to the other end of one link, each with a name. */
 export interface Ways {
@@ -20,7 +20,7 @@ export interface Ways {
   close(): void;
 }
 
-export interface SealedLink extends Link {
+export interface EncryptedLink extends Link {
   /** Null until one is found. */
   readonly way: string | null;
   /** A message that came by `way`. */
@@ -31,9 +31,9 @@ export interface SealedLink extends Link {
 }
 
 /** The first byte of a message. The offerer looks for a way; the answerer takes the first one, and answers on it. */
-const KIND = { find: 1, found: 2, sealed: 3 } as const;
-/** The first byte of what is sealed. */
-const SEALED = { frame: 1, read: 2, end: 3 } as const;
+const KIND = { find: 1, found: 2, encrypted: 3 } as const;
+/** The first byte of the plaintext. */
+const CONTENT = { frame: 1, read: 2, end: 3 } as const;
 
 /** Ticks in which a way must be found: five seconds, since the other end may be busy. */
 const FIND_TICKS = 10;
@@ -42,12 +42,12 @@ const READ_BYTES = BUFFER_LOW_BYTES / 2;
 const NOTHING = new Uint8Array(0);
 
 /** @param half resolves to this end's key */
-export function createSealedLink(
+export function createEncryptedLink(
   initiator: boolean,
   events: LinkEvents,
   ways: Ways,
   half: Promise<ChannelHalf>,
-): SealedLink {
+): EncryptedLink {
   const end: End = {
     initiator,
     events,
@@ -57,7 +57,7 @@ export function createSealedLink(
     channel: null,
     way: null,
     ticks: 0,
-    sealed: 0,
+    encrypted: 0,
     opened: 0,
     unreadBytes: 0,
     readBytes: 0,
@@ -79,7 +79,7 @@ export function createSealedLink(
     },
     signal(signal) {
       if (end.isClosed || signal.type === "candidate") return;
-      if (!signal.isSealed) return fail(end, "got a response for a different link type");
+      if (!signal.isEncrypted) return fail(end, "got a response for a different link type");
       end.remote = fromHex(signal.fingerprint);
       if (end.half !== null) join(end, end.half, end.remote);
     },
@@ -87,7 +87,7 @@ export function createSealedLink(
       assert(frame.length <= FRAME_BYTES_MAX, "a frame fits one send");
       if (end.isClosed) return;
       end.unreadBytes += frame.length;
-      say(end, SEALED.frame, frame);
+      say(end, CONTENT.frame, frame);
     },
     receive(way, message) {
       if (!end.isClosed && end.channel !== null) receive(end, end.channel, way, message);
@@ -112,13 +112,13 @@ interface End {
   /** The other end's public key. */
   remote: Bytes | null;
   /** Null until both keys are known. */
-  channel: SealedChannel | null;
+  channel: EncryptedChannel | null;
   /** Null until one is found. */
   way: string | null;
   /** Since both keys are known. */
   ticks: number;
-  /** Numbers of the last message sealed and of the last one opened; number 0 finds the way. */
-  sealed: number;
+  /** Numbers of the last message encrypted and of the last one decrypted; number 0 finds the way. */
+  encrypted: number;
   opened: number;
   /** Bytes of frames that the other end has not read yet, as far as it said. */
   unreadBytes: number;
@@ -130,7 +130,7 @@ interface End {
 function begin(end: End, half: ChannelHalf): void {
   if (end.isClosed) return;
   end.half = half;
-  if (end.initiator) end.events.signal("offer", sealedBody(toHex(half.publicKey)));
+  if (end.initiator) end.events.signal("offer", encryptedBody(toHex(half.publicKey)));
   else if (end.remote !== null) join(end, half, end.remote);
 }
 
@@ -138,43 +138,43 @@ function join(end: End, half: ChannelHalf, remote: Bytes): void {
   end.channel = half.join(remote, end.initiator);
   if (end.channel === null) return fail(end, "got a key from which no shared secret can be derived");
   if (end.initiator) find(end, end.channel);
-  else end.events.signal("answer", sealedBody(toHex(half.publicKey)));
+  else end.events.signal("answer", encryptedBody(toHex(half.publicKey)));
 }
 
-function find({ ways }: End, channel: SealedChannel): void {
-  const message = concatBytes(new Uint8Array([KIND.find]), channel.seal(0, NOTHING));
+function find({ ways }: End, channel: EncryptedChannel): void {
+  const message = concatBytes(new Uint8Array([KIND.find]), channel.encrypt(0, NOTHING));
   for (const way of ways.find()) ways.send(way, message);
 }
 
-function receive(end: End, channel: SealedChannel, way: string, message: Bytes): void {
+function receive(end: End, channel: EncryptedChannel, way: string, message: Bytes): void {
   const [kind] = message;
-  const sealed = message.subarray(1);
-  if (kind === KIND.sealed) {
+  const encrypted = message.subarray(1);
+  if (kind === KIND.encrypted) {
     // Only the way that was taken brings them in order.
-    if (way === end.way) open(end, channel, sealed);
+    if (way === end.way) open(end, channel, encrypted);
     return;
   }
   const isExpected = kind === (end.initiator ? KIND.found : KIND.find) && end.way === null;
-  if (!isExpected || channel.open(0, sealed) === null) return;
+  if (!isExpected || channel.open(0, encrypted) === null) return;
   end.way = way;
-  if (!end.initiator) end.ways.send(way, concatBytes(new Uint8Array([KIND.found]), channel.seal(0, NOTHING)));
+  if (!end.initiator) end.ways.send(way, concatBytes(new Uint8Array([KIND.found]), channel.encrypt(0, NOTHING)));
   end.events.open();
 }
 
-function open(end: End, channel: SealedChannel, sealed: Bytes): void {
-  const plain = channel.open(end.opened + 1, sealed);
+function open(end: End, channel: EncryptedChannel, encrypted: Bytes): void {
+  const plain = channel.open(end.opened + 1, encrypted);
   if (plain === null) return fail(end, "a relayed message was lost or modified");
   end.opened++;
   const content = plain.subarray(1);
-  if (plain[0] === SEALED.end) return fail(end, "closed by the peer");
-  if (plain[0] === SEALED.read) return onRead(end, content);
+  if (plain[0] === CONTENT.end) return fail(end, "closed by the peer");
+  if (plain[0] === CONTENT.read) return onRead(end, content);
   end.readBytes += content.length;
   end.events.data(content);
   if (end.isClosed || end.readBytes < READ_BYTES) return;
   const read = new Uint8Array(4);
   new DataView(read.buffer).setUint32(0, end.readBytes);
   end.readBytes = 0;
-  say(end, SEALED.read, read);
+  say(end, CONTENT.read, read);
 }
 
 function onRead(end: End, content: Bytes): void {
@@ -186,11 +186,15 @@ function onRead(end: End, content: Bytes): void {
 
 function say(end: End, kind: number, content: Uint8Array): void {
   if (end.channel === null || end.way === null) return;
-  if (!end.ways.send(end.way, seal(end, end.channel, kind, content))) fail(end, "the relay route accepts no more data");
+  if (!end.ways.send(end.way, encrypt(end, end.channel, kind, content)))
+    fail(end, "the relay route accepts no more data");
 }
 
-const seal = (end: End, channel: SealedChannel, kind: number, content: Uint8Array = NOTHING): Bytes =>
-  concatBytes(new Uint8Array([KIND.sealed]), channel.seal(++end.sealed, concatBytes(new Uint8Array([kind]), content)));
+const encrypt = (end: End, channel: EncryptedChannel, kind: number, content: Uint8Array = NOTHING): Bytes =>
+  concatBytes(
+    new Uint8Array([KIND.encrypted]),
+    channel.encrypt(++end.encrypted, concatBytes(new Uint8Array([kind]), content)),
+  );
 
 function fail(end: End, detail: string): void {
   if (end.isClosed) return;
@@ -202,6 +206,6 @@ function fail(end: End, detail: string): void {
 function shut(end: End): void {
   if (end.isClosed) return;
   end.isClosed = true;
-  if (end.channel !== null && end.way !== null) end.ways.send(end.way, seal(end, end.channel, SEALED.end));
+  if (end.channel !== null && end.way !== null) end.ways.send(end.way, encrypt(end, end.channel, CONTENT.end));
   end.ways.close();
 }
