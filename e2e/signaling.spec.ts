@@ -49,12 +49,12 @@ test("eight tabs of one browser share one stream, and hear of each other", async
   expect((await look()).seats).toHaveLength(8);
 });
 
-test("an envelope reaches a tab of another browser over the server", async ({ browser }) => {
+test("a dial message reaches a tab of another browser over the server", async ({ browser }) => {
   const ada = await joined(await openTab("Ada"));
   const elsewhere = await browser.newContext();
   const ben = await joined(await openTab("Ben", { ...setting, context: elsewhere }));
-  const envelope = await send(ada, ben);
-  await expect.poll(() => envelopes(ben)).toEqual([{ type: "envelope", envelope, path: "server" }]);
+  const dialMessage = await send(ada, ben);
+  await expect.poll(() => dialMessages(ben)).toEqual([{ type: "envelope", envelope: dialMessage, path: "server" }]);
   await elsewhere.close();
 });
 
@@ -65,8 +65,8 @@ test("tabs of one browser find each other with the server out of reach", async (
     expect(answer).toMatchObject({ ok: false, error: { code: "unreachable", retryable: true } });
   }
   await expect.poll(() => [names(ada), names(ben)]).toEqual([["Ben"], ["Ada"]]);
-  const envelope = await send(ada, ben);
-  await expect.poll(() => envelopes(ben)).toEqual([{ type: "envelope", envelope, path: "local" }]);
+  const dialMessage = await send(ada, ben);
+  await expect.poll(() => dialMessages(ben)).toEqual([{ type: "envelope", envelope: dialMessage, path: "local" }]);
 });
 
 test("a tab that dies is missed at once: by the tabs next door and by the server", async () => {
@@ -96,15 +96,15 @@ test("bodies that mean no good get a reason, never a 500", async ({ request }) =
 const names = ({ told }: Tab): readonly string[] =>
   told.flatMap((event) => (event.type === "presence" ? [event.presence.name] : [])).toSorted();
 
-const envelopes = ({ told }: Tab) => told.filter(({ type }) => type === "envelope");
+const dialMessages = ({ told }: Tab) => told.filter(({ type }) => type === "envelope");
 
 const look = async (): Promise<{ seats: readonly string[] }> =>
   (await fetch(`${setting.origin}/api/rooms/${setting.room.code}`)).json();
 
 async function send(from: Tab, to: Tab) {
-  const envelope = await from.person.envelope(to.person.session, setting.room.code, { issuedAtMs: Date.now() });
-  from.client.send(envelope);
-  return envelope;
+  const dialMessage = await from.person.dialMessage(to.person.session, setting.room.code, { issuedAtMs: Date.now() });
+  from.client.send(dialMessage);
+  return dialMessage;
 }
 
 async function joined(tab: Tab): Promise<Tab> {

@@ -3,7 +3,7 @@
  * One event stream for all tabs of this browser. Over HTTP/1.1 browsers allow six connections per host for all tabs,
  * and an event stream occupies one, so the tabs share it: this file runs as a SharedWorker or, where there is none, as
  * a worker of one tab. It sends the keep-alives for the sessions of its tabs, notices tabs that died, and forwards
- * presences and envelopes between tabs, so that they find each other without the server. It verifies nothing; the
+ * presences and dial messages between tabs, so that they find each other without the server. It verifies nothing; the
  * receiving tab does. Plain JavaScript, because bundlers emit a shared worker's file unchanged.
  *
  * @typedef {import("@/lib/network/signaling/signalingPort").ToStream} ToStream
@@ -216,7 +216,7 @@ function reconnect() {
   retry = setTimeout(connect, ceiling * (0.5 + Math.random() / 2));
 }
 
-/** @param {{ type: string, room?: string, snapshot?: { code: string }, envelope?: { to: string } }} event */
+/** @param {{ type: string, room?: string, snapshot?: { code: string }, dial message?: { to: string } }} event */
 function route(event) {
   if (event.type === "hello") hello = event;
   for (const tab of tabs.values()) {

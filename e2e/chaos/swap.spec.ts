@@ -1,6 +1,6 @@
 /**
  * A signaling server that tells lies: it puts a certificate fingerprint of its own into offers or answers, to sit between
- * two tabs. The envelopes are signed, so whoever gets one refuses it and says so, and no link comes about (network of
+ * two tabs. The dial messages are signed, so whoever gets one refuses it and says so, and no link comes about (network of
  * trust: the server introduces, it does not vouch).
  */
 import { test as base, expect } from "@playwright/test";
@@ -33,7 +33,7 @@ for (const [where, swap] of SWAPS)
     const elsewhere = await browser.newContext();
     const code = await network.room({ seats: 2 });
     const pair = [await network.tab(code, "?new"), await network.tab(code, "?new", elsewhere)];
-    // Whoever gets the changed envelope, or hears from the server that its own arrived changed.
+    // Whoever gets the changed dial message, or hears from the server that its own arrived changed.
     const said = async () =>
       (await Promise.all(pair.map((actor) => actor.status()))).map(({ trouble }) => trouble?.code);
     await expect.poll(said, { timeout: 30_000 }).toContain("bad-signature");

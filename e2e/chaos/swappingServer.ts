@@ -1,11 +1,11 @@
-/** The real server behind one that changes the fingerprints in the envelopes it carries, in one direction or the other. */
+/** The real server behind one that changes the fingerprints in the dial messages it carries, in one direction or the other. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
 export interface Swap {
   readonly kind: "offer" | "answer";
-  /** Which way the envelope travels when it is changed. */
+  /** Which way the dial message travels when it is changed. */
   readonly towards: "tab" | "server";
 }
 
@@ -13,7 +13,7 @@ export interface SwappingServer {
   readonly origin: string;
   /** From now on; null: it is honest. */
   swap(next: Swap | null): void;
-  /** Envelopes changed so far. */
+  /** Dial messages changed so far. */
   readonly swapped: number;
   close(): Promise<void>;
 }
@@ -84,7 +84,7 @@ function passEvents(state: State, reply: IncomingMessage, answer: ServerResponse
   reply.on("error", () => answer.destroy());
 }
 
-/** JSON as it travels, which may hold envelopes: each of the kind in question gets another fingerprint. */
+/** JSON as it travels, which may hold dial messages: each of the kind in question gets another fingerprint. */
 function changed(state: State, towards: Swap["towards"], json: string): string {
   const { swap } = state;
   if (swap === null || swap.towards !== towards || !json.includes(`"kind":"${swap.kind}"`)) return json;

@@ -62,7 +62,7 @@ export const REQUESTS: readonly Prepare[] = [
   says(async ({ code, people: [ada] }) => ({ type: "presence", presence: await ada.presence(code, { seq: 1 }) })),
   says(async ({ code, people: [ada, ben] }) => ({
     type: "envelope",
-    envelope: await ada.envelope(ben.session, code, { issuedAtMs: START_MS }),
+    envelope: await ada.dialMessage(ben.session, code, { issuedAtMs: START_MS }),
   })),
   says(({ people: [ada] }) => ({ type: "alive", sessions: [ada.session] })),
   says(({ people: [ada] }) => ({ type: "leave", session: ada.session })),

@@ -21,15 +21,15 @@ export interface LoadFigures extends LoadOptions {
   readonly servers: number;
   readonly joinMs: Felt;
   readonly envelopeMs: Felt;
-  /** The time from sending an envelope until the recipient has it. */
+  /** The time from sending a dial message until the recipient has it. */
   readonly deliveryMs: Felt;
-  /** The sum of failed requests, lost envelopes, and members that a server wrongly removed. */
+  /** The sum of failed requests, lost dial messages, and members that a server wrongly removed. */
   readonly failed: number;
   /** One server's memory growth, divided by the number of members on all servers. */
   readonly kibAMember: number;
   /** CPU use while all members are connected and send only heartbeats. */
   readonly idle: Processors;
-  /** CPU use while envelopes are sent. */
+  /** CPU use while dial messages are sent. */
   readonly processor: Processors;
 }
 
@@ -67,7 +67,7 @@ export async function measureLoad(options: LoadOptions, say: (line: string) => v
     const load = { ...fleet, visitors };
     const [idle] = await during(load, () => pause(1_000 * options.seconds));
     const [processor, spoken] = await during(load, () => told(order("speak", options.envelopes)));
-    say(`${spoken.answeredMs.length} envelopes were acknowledged, ${spoken.lost} of them did not arrive`);
+    say(`${spoken.answeredMs.length} dial messages were acknowledged, ${spoken.lost} of them did not arrive`);
     say(`${spoken.gone} members were wrongly removed or lost their event stream`);
     say(`the browsers used ${idle.browsers} CPUs while idle and ${processor.browsers} while signaling`);
     const after = await memoryOf(fleet);

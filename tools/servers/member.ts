@@ -11,9 +11,9 @@ import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtu
 import { createFetchStream } from "@/lib/validator/headless/stream";
 
 export interface Member extends Pick<Person, "session" | "seatKey"> {
-  /** The sequence numbers of this member's envelopes that a server has accepted, by recipient. */
+  /** The sequence numbers of this member's dial messages that a server has accepted, by recipient. */
   readonly accepted: ReadonlyMap<SessionId, ReadonlySet<number>>;
-  /** The sequence numbers of the envelopes that this member has received, by sender. */
+  /** The sequence numbers of the dial messages that this member has received, by sender. */
   readonly received: ReadonlyMap<SessionId, ReadonlySet<number>>;
   /** True once a server has acknowledged that the member left. */
   readonly hasLeft: boolean;
@@ -90,7 +90,7 @@ export async function createMember(room: RoomCode, name: string, fetch: typeof g
       await joined;
     },
     async send(to) {
-      client.send(await person.envelope(to, room, { seq: seq++, issuedAtMs: dateMs() }));
+      client.send(await person.dialMessage(to, room, { seq: seq++, issuedAtMs: dateMs() }));
     },
     leave: () => client.close(),
   };

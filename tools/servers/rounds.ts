@@ -1,5 +1,5 @@
 /**
- * The rounds of `npm run chaos:servers`. In each round, members join new tables and send envelopes while a server or
+ * The rounds of `npm run chaos:servers`. In each round, members join new tables and send dial messages while a server or
  * the database is killed. After the restart, every server must have everything that any server acknowledged.
  */
 import { setTimeout as pause } from "node:timers/promises";
@@ -32,7 +32,7 @@ export interface RoundsOptions {
 const PEOPLE = 3;
 /** The number of tables that are kept between rounds. The members of older tables leave. */
 const TABLES_MAX = 3;
-/** The interval between two envelopes at one table. A session may send ten per second. */
+/** The interval between two dial messages at one table. A session may send ten per second. */
 const APART_MS = 40;
 /** The recovery timeout. Clients reconnect with backoff, normally within seconds. */
 const SETTLE_MS = 90_000;
@@ -92,7 +92,7 @@ async function openTable({ fetch }: Fleet, hasStarted: boolean): Promise<Table> 
   return { ...created.value, members, hasStarted };
 }
 
-/** The members of each table take turns sending envelopes to each other, until `end` is called. */
+/** The members of each table take turns sending dial messages to each other, until `end` is called. */
 function speak(tables: readonly Table[]): { end(): Promise<void> } {
   let isOver = false;
   const speakers = tables.map(async ({ members }) => {
@@ -155,7 +155,8 @@ async function missingOf({ servers }: Fleet, { code, members, hasStarted }: Tabl
     for (const [to, seqs] of accepted) {
       const received = members.find((member) => member.session === to)?.received.get(session);
       const lost = [...seqs].filter((seq) => !received?.has(seq));
-      if (lost.length > 0) missing.push(`${code}: envelopes ${lost.slice(0, 5).join(", ")} of ${session.slice(0, 8)}`);
+      if (lost.length > 0)
+        missing.push(`${code}: dial messages ${lost.slice(0, 5).join(", ")} of ${session.slice(0, 8)}`);
     }
   for (const { origin } of servers) {
     const room = await look(origin, code);

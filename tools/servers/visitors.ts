@@ -6,7 +6,7 @@
 import { generateKeyPair, sign } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
-import type { Envelope } from "@/lib/network/signaling/envelope";
+import type { DialMessage } from "@/lib/network/signaling/dialMessage";
 import type { AliveAnswer } from "@/lib/network/signaling/messages";
 import type { Problem } from "@/lib/network/signaling/problem";
 import { createPersonWith, type MakeKey, type Person } from "@/lib/network/signaling/testing/fixtures";
@@ -18,7 +18,7 @@ export interface ToVisitors {
   readonly ports: readonly number[];
   /** The room codes, in pairs. Each browser has a tab at both tables of a pair. */
   readonly rooms: readonly string[];
-  /** Joins or envelopes per second. */
+  /** Joins or dial messages per second. */
   readonly perSecond: number;
   readonly seconds: number;
 }
@@ -26,11 +26,11 @@ export interface ToVisitors {
 export interface FromVisitors {
   /** The response time of each request, in milliseconds. */
   readonly answeredMs: readonly number[];
-  /** The delivery time of each envelope, in milliseconds. */
+  /** The delivery time of each dial message, in milliseconds. */
   readonly deliveredMs: readonly number[];
   /** The number of requests that were rejected or got no response. */
   readonly failed: number;
-  /** The number of envelopes that were acknowledged but not delivered. */
+  /** The number of dial messages that were acknowledged but not delivered. */
   readonly lost: number;
   /** The number of members that a server has removed so far, plus the event streams that a server has closed. */
   readonly gone: number;
@@ -53,11 +53,11 @@ const BROWSERS_A_PAIR = 4;
 const KEEP_ALIVE_MS = 15_000;
 /** The maximum number of attempts for a request that is rejected with a retryable error. */
 const TRIES_MAX = 10;
-/** How long to wait for envelopes that are still in transit. */
+/** How long to wait for dial messages that are still in transit. */
 const ARRIVAL_MS = 10_000;
 const NOBODY_GONE = '{"unknown":[]}';
 const tabs = new Map<string, Tab[]>();
-/** When each envelope was sent, by its body. */
+/** When each dial message was sent, by its body. */
 const sentMs = new Map<string, number>();
 let deliveredMs: number[] = [];
 let gone = 0;
@@ -171,10 +171,10 @@ async function speak({ ports, rooms, perSecond, seconds }: ToVisitors): Promise<
     if (from === undefined || to === undefined) return undefined;
     const body = `load ${process.pid} ${at}`;
     const about = { seq: at, body, issuedAtMs: Date.now() };
-    const envelope: Envelope = await from.person.envelope(to.person.session, from.room, about);
+    const dialMessage: DialMessage = await from.person.dialMessage(to.person.session, from.room, about);
     sentMs.set(body, performance.now());
     const { stream, address } = from.browser;
-    const messages = [{ type: "envelope", envelope }];
+    const messages = [{ type: "envelope", envelope: dialMessage }];
     return ask(ports, `/api/rooms/${from.room}/signal`, address, { stream, messages }).catch((fault) => {
       sentMs.delete(body);
       throw fault;

@@ -1,9 +1,9 @@
 import { encodeFunctionData, getContractAddress, pad, toHex } from "viem";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
-import { refuseAll } from "./envelope";
 import { overLimit } from "./errors";
 import { createFilters } from "./filters";
+import { refuseAll } from "./jsonRpc";
 import * as limits from "./limits";
 import { createTestServer, requestOf, SET_TOPIC, STORE_ABI, STORE_CODE, ZERO_ERROR } from "./testing/testServer";
 

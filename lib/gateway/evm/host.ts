@@ -5,8 +5,8 @@
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { catchingUp, needsNewestBlock } from "@/lib/evm/rpc/catchingUp";
-import { methodsIn, refuseAll } from "@/lib/evm/rpc/envelope";
 import { overLimit, type RpcError, unavailable } from "@/lib/evm/rpc/errors";
+import { methodsIn, refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { CATCH_UP_MS, createPace, type Pace } from "@/lib/gateway/pace";
 import { type Capacity, type Runner, WAITING_MS } from "./capacity";

@@ -2,8 +2,8 @@
 import type { IncomingMessage } from "node:http";
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { err, ok, type Result } from "@/lib/base/result";
-import { refuseAll } from "@/lib/evm/rpc/envelope";
 import { overLimit } from "@/lib/evm/rpc/errors";
+import { refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import { REQUEST_BYTES_MAX } from "@/lib/evm/rpc/limits";
 import type { EvmHost } from "@/lib/gateway/evm/host";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";

@@ -1,4 +1,4 @@
-/** What an envelope can get wrong, tried on a table of tabs in virtual time. Their signatures were verified before. */
+/** What a dial message can get wrong, tried on a table of tabs in virtual time. Their signatures were verified before. */
 import { describe, expect, test } from "vitest";
 import {
   createMemoryTable,
@@ -11,7 +11,7 @@ import {
   type Tab,
 } from "./testing/memoryTable";
 
-describe("an envelope", () => {
+describe("a dial message", () => {
   async function call() {
     const { table, tabs } = await seated(14, 2);
     const [low, high] = tabs.sort((a, b) => (a.session < b.session ? -1 : 1)) as [Tab, Tab];
@@ -27,7 +27,7 @@ describe("an envelope", () => {
     const table = createMemoryTable(15);
     const ada = table.open("ada", "ada");
     const early = { ...offer(ada, 1), from: "00".repeat(32) as Tab["session"] };
-    expect(ada.mesh.onEnvelope(early)).toBe("unknown-peer");
+    expect(ada.mesh.onDialMessage(early)).toBe("unknown-peer");
     await elapse(table, aheadMs);
     ada.mesh.onPresence({ session: early.from, seatKey: seatKeyOf("ben"), issuedAtMs: 0 });
     expect(ada.events.filter(({ type }) => type === "unreached")).toHaveLength(heard);
@@ -36,33 +36,35 @@ describe("an envelope", () => {
 
   test("that was seen before is a replay, in whatever order it comes", async () => {
     const { low, high } = await call();
-    expect(high.mesh.onEnvelope({ ...offer(low, 500), kind: "answer" })).toBe("no-such-connection");
-    expect(high.mesh.onEnvelope(offer(low, 500))).toBe("replayed");
-    expect(high.mesh.onEnvelope({ ...offer(low, 400), kind: "answer" })).toBe("no-such-connection");
-    expect(high.mesh.onEnvelope(offer(low, 400))).toBe("replayed");
+    expect(high.mesh.onDialMessage({ ...offer(low, 500), kind: "answer" })).toBe("no-such-connection");
+    expect(high.mesh.onDialMessage(offer(low, 500))).toBe("replayed");
+    expect(high.mesh.onDialMessage({ ...offer(low, 400), kind: "answer" })).toBe("no-such-connection");
+    expect(high.mesh.onDialMessage(offer(low, 400))).toBe("replayed");
   });
 
   test("older than the window is a replay", async () => {
     const { low, high } = await call();
-    high.mesh.onEnvelope({ ...offer(low, 5_000), kind: "answer" });
-    expect(high.mesh.onEnvelope(offer(low, 5_000 - 1_024))).toBe("replayed");
+    high.mesh.onDialMessage({ ...offer(low, 5_000), kind: "answer" });
+    expect(high.mesh.onDialMessage(offer(low, 5_000 - 1_024))).toBe("replayed");
   });
 
   test("of an unknown peer is kept", async () => {
     const { low, high } = await call();
-    expect(high.mesh.onEnvelope({ ...offer(low, 500), from: "ee".repeat(32) as Tab["session"] })).toBe("unknown-peer");
+    expect(high.mesh.onDialMessage({ ...offer(low, 500), from: "ee".repeat(32) as Tab["session"] })).toBe(
+      "unknown-peer",
+    );
   });
 
   test("that offers from the wrong side is refused, and so is a dial request", async () => {
     const { low, high } = await call();
-    expect(low.mesh.onEnvelope(offer(high, 500))).toBe("wrong-side");
-    expect(high.mesh.onEnvelope({ ...offer(low, 500), kind: "poke" })).toBe("wrong-side");
+    expect(low.mesh.onDialMessage(offer(high, 500))).toBe("wrong-side");
+    expect(high.mesh.onDialMessage({ ...offer(low, 500), kind: "poke" })).toBe("wrong-side");
   });
 
   test("that repeats an offer under a new number finds the connection there", async () => {
     const { low, high } = await call();
     const [connectionId = ""] = high.links.keys();
-    expect(high.mesh.onEnvelope({ ...offer(low, 500), connectionId })).toBe("replayed");
+    expect(high.mesh.onDialMessage({ ...offer(low, 500), connectionId })).toBe("replayed");
     expect(story(high)).toEqual(["up"]);
   });
 
@@ -72,16 +74,16 @@ describe("an envelope", () => {
     expect(await table.whenReady(() => isFullMesh([low, high, cai]), 5_000)).toBe(true);
     const connectionId = [...high.links].find(([, session]) => session === low.session)?.[0] ?? "";
     const meddling = { from: cai.session, kind: "answer", connectionId, seq: 900, body: "v=0\r\n" } as const;
-    expect(high.mesh.onEnvelope(meddling)).toBe("no-such-connection");
-    expect(high.mesh.onEnvelope({ ...meddling, kind: "candidate", seq: 901 })).toBe("no-such-connection");
+    expect(high.mesh.onDialMessage(meddling)).toBe("no-such-connection");
+    expect(high.mesh.onDialMessage({ ...meddling, kind: "candidate", seq: 901 })).toBe("no-such-connection");
     expect(isFullMesh([low, high, cai])).toBe(true);
   });
 
   test("with a body that is no offer costs its author the attempt, and more of them his welcome", async () => {
     const { low, high } = await call();
-    expect(high.mesh.onEnvelope(offer(low, 500))).toBe("taken");
+    expect(high.mesh.onDialMessage(offer(low, 500))).toBe("taken");
     expect(high.events.at(-1)).toMatchObject({ type: "unreached", reason: { code: "fault" } });
-    expect(high.mesh.onEnvelope(offer(low, 501))).toBe("banned");
+    expect(high.mesh.onDialMessage(offer(low, 501))).toBe("banned");
     expect(story(high)).toEqual(["up"]);
   });
 
@@ -94,7 +96,7 @@ describe("an envelope", () => {
     for (let round = 0; round < 2_000; round++) {
       const pick = <T>(list: readonly T[]): T => list[table.time.between(0, list.length - 1)] as T;
       const target = pick([low, high]);
-      target.mesh.onEnvelope({
+      target.mesh.onDialMessage({
         from: cai.session,
         kind: pick(kinds),
         connectionId: pick([...target.links.keys(), NO_CONNECTION, `${round}`.padStart(32, "0")]),

@@ -1,5 +1,5 @@
 /**
- * Handles signaling envelopes addressed to this tab: offers, answers, candidates and dial requests (kind `poke`). The
+ * Handles dial messages addressed to this tab: offers, answers, candidates and dial requests (kind `poke`). The
  * caller has verified signature and addressee; every other check is made here and reported as a verdict.
  */
 import { dropOldest, remember } from "@/lib/base/recent";
@@ -18,16 +18,16 @@ import {
   servedCount,
   standingOf,
 } from "./peerSet";
-import { type MeshEnvelope, NO_CONNECTION } from "./ports";
+import { type MeshDialMessage, NO_CONNECTION } from "./ports";
 import { isFirst } from "./replay";
 import type { Member } from "./roster";
 import { isEncryptedBody, saysEncrypted } from "./sdp";
 import { isOwnSeat, offers, serves } from "./topology";
 
-/** The result of an envelope. Only "taken" and "unknown-peer" change state. */
+/** The result of a dial message. Only "taken" and "unknown-peer" change state. */
 export type Verdict =
   | "taken"
-  /** No presence of its sender is known yet; the envelope is kept for UNKNOWN_PEER_MS. */
+  /** No presence of its sender is known yet; the dial message is kept for UNKNOWN_PEER_MS. */
   | "unknown-peer"
   | "replayed"
   /** An offer from the side that must not offer, or a dial request from the side that should offer. */
@@ -47,27 +47,27 @@ const EARLY_CONNECTIONS_MAX = 64;
 const EARLY_CANDIDATES_MAX = 16;
 /** An offer may arrive before the presence of its sender, because they can take different routes. All seats dial at once. */
 const UNKNOWN_PEERS_MAX = 64;
-const UNKNOWN_PEER_ENVELOPES_MAX = 16;
+const UNKNOWN_PEER_MESSAGES_MAX = 16;
 const UNKNOWN_PEER_MS = 5_000;
 /** More than a room has sessions. */
 const ADDRESSES_KNOWN_MAX = 256;
 
-export function onEnvelope(set: PeerSet, envelope: MeshEnvelope): Verdict {
+export function onDialMessage(set: PeerSet, dialMessage: MeshDialMessage): Verdict {
   const { deps, roster, dials } = set;
-  const member = roster.members.get(envelope.from);
-  if (member === undefined) return keepUnknownPeer(set, envelope);
-  if (!isFirst(member.envelopes, envelope.seq)) return "replayed";
+  const member = roster.members.get(dialMessage.from);
+  if (member === undefined) return keepUnknownPeer(set, dialMessage);
+  if (!isFirst(member.dialMessages, dialMessage.seq)) return "replayed";
   if (isBanned(dials, keyOf(member), deps.world.nowMs())) return "banned";
-  noteAddresses(set, envelope);
-  switch (envelope.kind) {
+  noteAddresses(set, dialMessage);
+  switch (dialMessage.kind) {
     case "offer":
-      return onOffer(set, member, envelope);
+      return onOffer(set, member, dialMessage);
     case "answer":
     case "candidate":
-      return onReply(set, member, envelope);
+      return onReply(set, member, dialMessage);
     case "poke":
       // The side that offers sends a `poke` only to exchange addresses.
-      if (envelope.body !== "" && !offers(deps.self.session, member.session)) tellAddresses(set, member);
+      if (dialMessage.body !== "" && !offers(deps.self.session, member.session)) tellAddresses(set, member);
       return onDialRequest(set, member);
   }
 }
@@ -83,29 +83,29 @@ export function tellAddresses(set: PeerSet, member: Member): void {
   if (set.wires !== null && !set.told.has(member)) poke(set, member);
 }
 
-/** Handles the envelopes that arrived before the presence of their sender. */
+/** Handles the dial messages that arrived before the presence of their sender. */
 export function admitUnknownPeer(set: PeerSet, session: SessionId): void {
   const unknownPeer = set.unknownPeers.get(session);
   set.unknownPeers.delete(session);
-  for (const envelope of unknownPeer?.envelopes ?? []) onEnvelope(set, envelope);
+  for (const dialMessage of unknownPeer?.dialMessages ?? []) onDialMessage(set, dialMessage);
 }
 
-/** Drops candidates whose offer never came, and envelopes whose sender never announced itself. */
+/** Drops candidates whose offer never came, and dial messages whose sender never announced itself. */
 export function forgetEarly({ early, unknownPeers, deps }: PeerSet): void {
   const nowMs = deps.world.nowMs();
   for (const [id, { atMs }] of early) if (nowMs - atMs >= CONNECT_MS) early.delete(id);
   for (const [session, { atMs }] of unknownPeers) if (nowMs - atMs >= UNKNOWN_PEER_MS) unknownPeers.delete(session);
 }
 
-function keepUnknownPeer({ unknownPeers, deps }: PeerSet, envelope: MeshEnvelope): Verdict {
-  const unknownPeer = unknownPeers.get(envelope.from) ?? { atMs: deps.world.nowMs(), envelopes: [] };
-  if (unknownPeer.envelopes.length < UNKNOWN_PEER_ENVELOPES_MAX) unknownPeer.envelopes.push(envelope);
-  unknownPeers.set(envelope.from, unknownPeer);
+function keepUnknownPeer({ unknownPeers, deps }: PeerSet, dialMessage: MeshDialMessage): Verdict {
+  const unknownPeer = unknownPeers.get(dialMessage.from) ?? { atMs: deps.world.nowMs(), dialMessages: [] };
+  if (unknownPeer.dialMessages.length < UNKNOWN_PEER_MESSAGES_MAX) unknownPeer.dialMessages.push(dialMessage);
+  unknownPeers.set(dialMessage.from, unknownPeer);
   dropOldest(unknownPeers, UNKNOWN_PEERS_MAX);
   return "unknown-peer";
 }
 
-function onOffer(set: PeerSet, member: Member, { connectionId, seq, body }: MeshEnvelope): Verdict {
+function onOffer(set: PeerSet, member: Member, { connectionId, seq, body }: MeshDialMessage): Verdict {
   if (offers(set.deps.self.session, member.session)) return "wrong-side";
   const known = set.connections.get(connectionId);
   if (known !== undefined) {
@@ -132,7 +132,7 @@ function onOffer(set: PeerSet, member: Member, { connectionId, seq, body }: Mesh
   return "taken";
 }
 
-function onReply(set: PeerSet, member: Member, { kind, connectionId, body }: MeshEnvelope): Verdict {
+function onReply(set: PeerSet, member: Member, { kind, connectionId, body }: MeshDialMessage): Verdict {
   const connection = set.connections.get(connectionId);
   if (connection === undefined && kind === "candidate") return keepEarly(set, member.session, connectionId, body);
   if (connection?.member.session !== member.session) return "no-such-connection";
@@ -152,7 +152,7 @@ function keepEarly({ early, deps }: PeerSet, from: SessionId, connectionId: stri
 }
 
 /** Who understands encrypted links says so in offers and answers; who has wires tells the addresses in a dial request. */
-function noteAddresses({ addresses }: PeerSet, { from, kind, body }: MeshEnvelope): void {
+function noteAddresses({ addresses }: PeerSet, { from, kind, body }: MeshDialMessage): void {
   if (kind === "poke" && body !== "") remember(addresses, from, body, ADDRESSES_KNOWN_MAX);
   else if (!addresses.has(from) && saysEncrypted(body)) remember(addresses, from, "", ADDRESSES_KNOWN_MAX);
 }

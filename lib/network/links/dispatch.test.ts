@@ -1,7 +1,7 @@
 /** Meshes whose signaling is really signed, with a server between them that can be away or silent. Virtual time. */
 import { describe, expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
-import { signEnvelope } from "@/lib/network/signaling/envelope";
+import { signDialMessage } from "@/lib/network/signaling/dialMessage";
 import { SIGNAL_VERSION } from "@/lib/network/signaling/presence";
 import { emptyRoom } from "@/lib/network/signaling/testing/signalingFakes";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
@@ -19,11 +19,11 @@ import {
 } from "./testing/dispatchWorld";
 
 describe("with the server there", () => {
-  test("tabs find each other by signed envelopes, numbered without gaps", async () => {
+  test("tabs find each other by signed dial messages, numbered without gaps", async () => {
     const world = createWorld(1);
     for (const { sent } of await seated(world, ["ada", "ben", "cai"])) {
       expect(sent.map(({ seq }) => seq)).toEqual(sent.map((_, at) => at));
-      for (const envelope of sent) expect((await checks.envelope(envelope)).ok).toBe(true);
+      for (const dialMessage of sent) expect((await checks.dialMessage(dialMessage)).ok).toBe(true);
     }
   });
 
@@ -95,13 +95,13 @@ describe("with the server away", () => {
     takeDown(world);
     const dee = await open(world, "dee");
     dee.tell({ type: "offline" });
-    // What the SharedWorker does: presences and envelopes between tabs of one browser.
+    // What the SharedWorker does: presences and dial messages between tabs of one browser.
     const local = (from: Tab, to: Tab) => {
       let carried = 0;
       world.time.every(10, () => {
         for (; carried < from.sent.length; carried++) {
-          const envelope = from.sent[carried];
-          if (envelope?.to === to.session) to.tell({ type: "envelope", envelope, path: "local" });
+          const dialMessage = from.sent[carried];
+          if (dialMessage?.to === to.session) to.tell({ type: "envelope", envelope: dialMessage, path: "local" });
         }
       });
       to.tell({ type: "presence", presence: from.presence, path: "local" });
@@ -112,7 +112,7 @@ describe("with the server away", () => {
   });
 });
 
-test("a server that swallows envelopes is got round at the second attempt", async () => {
+test("a server that swallows dial messages is got round at the second attempt", async () => {
   const world = createWorld(5);
   const tabs = await seated(world, ["ada", "ben", "cai"]);
   const isDone = isRelinked(tabs);
@@ -132,7 +132,7 @@ describe("a relayed signal that does not verify changes nothing", () => {
     ["a presence that was changed", async (_ada, _ben, dee) => [{ presence: { ...dee.presence, name: "Eve" } }]],
     // Of the two only one would be obeyed: which depends on whose key is smaller.
     [
-      "an envelope that its sender did not sign",
+      "a dial message that its sender did not sign",
       async (ada, ben) => [await forge(ada, ben, "poke"), await forge(ada, ben, "offer")],
     ],
   ])("%s", async (_, write) => {
@@ -157,8 +157,8 @@ describe("a relayed signal that does not verify changes nothing", () => {
     await world.time.runUntil(5_000);
     const made = world.network.made("ben");
     for (const kind of ["poke", "offer"] as const) {
-      const envelope = await forge(ada, to === "ben" ? ben : dee, kind, room, ada.key);
-      ada.mesh.post(null, encode(envelope));
+      const dialMessage = await forge(ada, to === "ben" ? ben : dee, kind, room, ada.key);
+      ada.mesh.post(null, encode(dialMessage));
     }
     await world.time.runUntil(15_000);
     expect(world.network.made("ben")).toBe(made);
@@ -177,6 +177,6 @@ describe("a relayed signal that does not verify changes nothing", () => {
   async function forge(from: Tab, to: Tab, kind: "poke" | "offer", room = ROOM, key?: SigningKey) {
     const about = { version: SIGNAL_VERSION, room, from: from.session, to: to.session, kind, body: "", issuedAtMs: 1 };
     const unsigned = { ...about, connectionId: "0".repeat(32), seq: kind === "poke" ? 900 : 901 };
-    return { envelope: await signEnvelope(unsigned, key ?? (await generateSigningKey())) };
+    return { envelope: await signDialMessage(unsigned, key ?? (await generateSigningKey())) };
   }
 });

@@ -6,7 +6,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
-import { type Envelope, envelopeSchema, signEnvelope } from "@/lib/network/signaling/envelope";
+import { type DialMessage, dialMessageSchema, signDialMessage } from "@/lib/network/signaling/dialMessage";
 import { parse, ROOM_SESSIONS_MAX, type RoomCode, type SessionId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
 import { type Presence, presenceSchema, SIGNAL_VERSION } from "@/lib/network/signaling/presence";
@@ -23,7 +23,7 @@ export interface DispatchDeps {
   readonly room: RoomCode;
   readonly sessionKey: Pick<SigningKey, "sign">;
   readonly client: Pick<SignalingClient, "send" | "on">;
-  readonly checks: Pick<SignalChecks, "presence" | "envelope">;
+  readonly checks: Pick<SignalChecks, "presence" | "dialMessage">;
   /** Called with the server's ICE servers before the mesh learns of the peers that it dials with them. */
   readonly onIceServers: (iceServers: IceServers) => void;
   /** Wall clock, milliseconds since 1970. */
@@ -96,7 +96,7 @@ interface State {
   readonly stops: (() => void)[];
 }
 
-type RelayedSignal = { readonly presence: Presence } | { readonly envelope: Envelope };
+type RelayedSignal = { readonly presence: Presence } | { readonly envelope: DialMessage };
 
 /** The first dial is signaled through the server only; repeated ones also through neighbours. */
 const SERVER_CALLS = 1;
@@ -108,16 +108,18 @@ const KNOWN_MAX = 2 * ROOM_SESSIONS_MAX;
  */
 const UNLINKED_MAX = 32;
 
-type Said = Pick<Envelope, "to" | "kind" | "connectionId" | "body">;
+type Said = Pick<DialMessage, "to" | "kind" | "connectionId" | "body">;
 
 async function say(state: State, said: Said): Promise<void> {
   const { session, room, sessionKey, client, dateMs } = state.deps;
   const unsigned = { version: SIGNAL_VERSION, room, from: session, seq: state.seq++, issuedAtMs: dateMs(), ...said };
-  const envelope = await signEnvelope(unsigned, sessionKey);
+  const dialMessage = await signDialMessage(unsigned, sessionKey);
   const isAnnouncement = said.kind === "poke" && offers(session, said.to);
-  if (isAnnouncement && state.mesh?.neighbours().includes(said.to)) return post(state, said.to, { envelope });
-  client.send(envelope);
-  if (state.isOffline || (state.calls.get(said.to) ?? 0) > SERVER_CALLS) post(state, said.to, { envelope });
+  if (isAnnouncement && state.mesh?.neighbours().includes(said.to))
+    return post(state, said.to, { envelope: dialMessage });
+  client.send(dialMessage);
+  if (state.isOffline || (state.calls.get(said.to) ?? 0) > SERVER_CALLS)
+    post(state, said.to, { envelope: dialMessage });
 }
 
 function onSignaling(state: State, event: SignalingEvent): void {
@@ -137,7 +139,7 @@ function onSignaling(state: State, event: SignalingEvent): void {
       known.delete(event.session);
       return mesh?.onLeft(event.session);
     case "envelope":
-      return void mesh?.onEnvelope(event.envelope);
+      return void mesh?.onDialMessage(event.envelope);
     case "online":
       state.isOffline = false;
       return;
@@ -218,11 +220,11 @@ async function receive(state: State, bytes: Bytes): Promise<void> {
     const verified = await deps.checks.presence(presence.value);
     if (verified.ok) learnFromPeer(state, verified.value);
   }
-  const envelope = parse(envelopeSchema, signal.envelope);
-  if (!envelope.ok || envelope.value.room !== deps.room || envelope.value.to !== deps.session) return;
-  const verified = await deps.checks.envelope(envelope.value);
+  const dialMessage = parse(dialMessageSchema, signal.envelope);
+  if (!dialMessage.ok || dialMessage.value.room !== deps.room || dialMessage.value.to !== deps.session) return;
+  const verified = await deps.checks.dialMessage(dialMessage.value);
   if (!verified.ok) return;
   // The sender may be reachable through neighbours only, so answers take both ways.
   remember(calls, verified.value.from, SERVER_CALLS + 1, KNOWN_MAX);
-  state.mesh?.onEnvelope(verified.value);
+  state.mesh?.onDialMessage(verified.value);
 }

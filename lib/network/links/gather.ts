@@ -1,5 +1,5 @@
 /**
- * Sends a description together with the candidates that its side finds at once. Apart they are up to a dozen envelopes
+ * Sends a description together with the candidates that its side finds at once. Apart they are up to a dozen dial messages
  * for each end of a link, all of them signed, carried and verified, and 64 tabs that meet at a table have 2,016 links.
  */
 import type SimplePeer from "simple-peer/simplepeer.min.js";

@@ -1,12 +1,12 @@
 /**
  * Introductions: two headless peers meet over one TCP connection, without the server. They exchange greetings with their
  * presences, and prove their session keys with the handshake of links, so a replayed presence is refused. The connection
- * then carries their envelopes and their encrypted link. Whether there will be a link is decided as for any other peer
+ * then carries their dial messages and their encrypted link. Whether there will be a link is decided as for any other peer
  * (calls.ts). contacts.ts decides which addresses to call.
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { spend, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
-import { envelopeSchema } from "@/lib/network/signaling/envelope";
+import { dialMessageSchema } from "@/lib/network/signaling/dialMessage";
 import { parse, type SessionId } from "@/lib/network/signaling/fields";
 import { type Presence, presenceSchema } from "@/lib/network/signaling/presence";
 import { decodeFrame, encodeFrame, NONCE_BYTES } from "./frames";
@@ -21,7 +21,7 @@ export const INTRODUCTION_MS = 10_000;
 export const INCOMING_MAX = 64;
 /** Incoming greetings that are answered. Each costs one signature and three verifications. */
 const GREETINGS: TokenRate = { burst: 128, perSecond: 16 };
-/** A dial takes three envelopes, and some of them may be repeated. */
+/** A dial takes three dial messages, and some of them may be repeated. */
 const SIGNALS_MAX = 32;
 /** The handshake's fingerprints. No link has this one, so a proof from an introduction is useless for a link. */
 const NO_FINGERPRINT = "0".repeat(64);
@@ -51,7 +51,7 @@ export function onIntroduction(set: PeerSet, way: string, message: Bytes): void 
 export const introductionOf = ({ introductions }: PeerSet, session: SessionId): Introduction | undefined =>
   [...introductions.values()].findLast(({ peer }) => peer?.session === session);
 
-/** Sends a signed envelope to a peer that has been introduced; does nothing for any other peer. */
+/** Sends a signed dial message to a peer that has been introduced; does nothing for any other peer. */
 export function signalIntroduced(set: PeerSet, to: SessionId, signal: Bytes): void {
   const introduction = introductionOf(set, to);
   if (introduction !== undefined) say(set, introduction, signal);
@@ -130,12 +130,12 @@ function startHandshake(set: PeerSet, introduction: Introduction, presence: Pres
   });
 }
 
-/** Only the peer's own envelopes are passed on: a peer without a link may not relay for others. */
+/** Only the peer's own dial messages are passed on: a peer without a link may not relay for others. */
 function onSignal(set: PeerSet, introduction: Introduction, from: SessionId, message: Bytes): void {
   if (++introduction.signals > SIGNALS_MAX) return;
-  const envelope = parse(envelopeSchema, jsonObject(message).envelope);
-  if (envelope.ok && envelope.value.from === from)
-    set.deps.emit({ type: "relayedSignal", bytes: encodeSignal({ envelope: envelope.value }) });
+  const dialMessage = parse(dialMessageSchema, jsonObject(message).envelope);
+  if (dialMessage.ok && dialMessage.value.from === from)
+    set.deps.emit({ type: "relayedSignal", bytes: encodeSignal({ envelope: dialMessage.value }) });
 }
 
 function withoutLink({ introductions, encrypted }: PeerSet): Introduction[] {

@@ -19,11 +19,14 @@ export interface MeshDeps extends Omit<PeersDeps, "emit" | "onMeshMessage"> {
 }
 
 export interface Mesh
-  extends Pick<Peers, "onPresence" | "onLeft" | "onEnvelope" | "setSeats" | "favour" | "neighbours" | "callContacts"> {
+  extends Pick<
+    Peers,
+    "onPresence" | "onLeft" | "onDialMessage" | "setSeats" | "favour" | "neighbours" | "callContacts"
+  > {
   on(handler: (event: MeshEvent) => void): () => void;
   obey(command: NodeToMesh): void;
   /**
-   * Sends a signed presence or envelope through neighbours and introductions, for when the server can't be reached. The receiver's mesh
+   * Sends a signed presence or dial message through neighbours and introductions, for when the server can't be reached. The receiver's mesh
    * emits it as `relayedSignal`.
    * @param to null: to everybody
    */
@@ -46,7 +49,7 @@ export function createMesh(deps: MeshDeps): Mesh {
       forget(relay, session);
       peers.onLeft(session);
     },
-    onEnvelope: peers.onEnvelope,
+    onDialMessage: peers.onDialMessage,
     setSeats: peers.setSeats,
     favour: peers.favour,
     neighbours: peers.neighbours,

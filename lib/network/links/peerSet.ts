@@ -1,5 +1,5 @@
 /**
- * The state of the peer set and queries on it. connections.ts makes and ends connections, calls.ts handles envelopes,
+ * The state of the peer set and queries on it. connections.ts makes and ends connections, calls.ts handles dial messages,
  * peers.ts decides whom to dial.
  */
 import type { Bytes } from "@/lib/base/bytes";
@@ -18,7 +18,7 @@ import type {
   ConnectionId,
   Greeter,
   LinkFactory,
-  MeshEnvelope,
+  MeshDialMessage,
   MeshEvent,
   OpenWires,
   SessionKeys,
@@ -79,7 +79,7 @@ export interface PeerSet {
   readonly missing: Map<SessionId, number>;
   /** Candidates that arrived before their offer. */
   readonly early: Map<ConnectionId, EarlyCandidates>;
-  /** Envelopes that arrived before the presence of their sender. */
+  /** Dial messages that arrived before the presence of their sender. */
   readonly unknownPeers: Map<SessionId, UnknownPeer>;
   /** The keys that count as seats, once the table has started; null before. */
   seats: ReadonlySet<PublicKey> | null;
@@ -133,7 +133,7 @@ interface Contact {
 
 interface UnknownPeer {
   readonly atMs: number;
-  readonly envelopes: MeshEnvelope[];
+  readonly dialMessages: MeshDialMessage[];
 }
 
 interface EarlyCandidates {

@@ -31,7 +31,7 @@ describe("two seats", () => {
       // Dial requests that cross the offer, and some that arrive when there is a link.
       for (let request = 0; request < 3; request++) {
         table.time.after(table.time.between(0, 4_000), () => {
-          low.mesh.onEnvelope({
+          low.mesh.onDialMessage({
             from: high.session,
             kind: "poke",
             connectionId: NO_CONNECTION,
@@ -62,7 +62,7 @@ describe("a table", () => {
     expect(await table.whenReady(() => isFullMesh(tabs), 1_000)).toBe(true);
   });
 
-  test("whose signaling loses and repeats a fifth of all envelopes becomes a full mesh all the same", async () => {
+  test("whose signaling loses and repeats a fifth of all dial messages becomes a full mesh all the same", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const table = createMemoryTable(seed, { delayMs: [1, 500], loss: 0.2, repeats: 0.2 });
       const tabs = openSeats(table, 4);
@@ -286,7 +286,7 @@ test("a mesh that was closed stays closed", async () => {
   await elapse(table, 60_000);
   ada.mesh.onPresence({ session: ben.session, seatKey: ben.seatKey, issuedAtMs: 1 });
   expect(
-    ada.mesh.onEnvelope({ from: ben.session, kind: "poke", connectionId: NO_CONNECTION, seq: 9_000, body: "" }),
+    ada.mesh.onDialMessage({ from: ben.session, kind: "poke", connectionId: NO_CONNECTION, seq: 9_000, body: "" }),
   ).toBe("no-room");
   expect(table.network.living("ada")).toBe(0);
   expect(story(ada)).toEqual(["up", "shutdown"]);

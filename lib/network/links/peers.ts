@@ -1,6 +1,6 @@
 /**
  * The peer set: dials the peers that topology.ts selects from the known presences, and repeats failed dials. Of two
- * tabs the one with the smaller session key makes the offer; the other sends it a dial request (an envelope of kind
+ * tabs the one with the smaller session key makes the offer; the other sends it a dial request (a dial message of kind
  * `poke`). Requests of others are answered in calls.ts.
  */
 import type { Bytes } from "@/lib/base/bytes";
@@ -9,7 +9,7 @@ import type { SessionId } from "@/lib/network/signaling/fields";
 import type { LinkDownReason, PeersTraffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { LinkStats } from "@/lib/trace/linkFacts";
-import { admitUnknownPeer, forgetEarly, onEnvelope, poke, tellAddresses, type Verdict } from "./calls";
+import { admitUnknownPeer, forgetEarly, onDialMessage, poke, tellAddresses, type Verdict } from "./calls";
 import { connect, drop, REPLACED, retryDirectly } from "./connections";
 import { callContacts, rememberContacts } from "./contacts";
 import { failed, failuresOf, forgive, isDue } from "./dials";
@@ -34,7 +34,7 @@ import {
   type PeersDeps,
   peerOf,
 } from "./peerSet";
-import { type MeshEnvelope, type MeshPresence, NO_CONNECTION } from "./ports";
+import { type MeshDialMessage, type MeshPresence, NO_CONNECTION } from "./ports";
 import { admit, current, dismiss, type Member } from "./roster";
 import { offers, wanted } from "./topology";
 import { loseWay } from "./ways";
@@ -44,8 +44,8 @@ export interface Peers {
   onPresence(presence: MeshPresence): void;
   /** The server reports that a session left. This closes no link: the server is not trusted. */
   onLeft(session: SessionId): void;
-  /** @param envelope addressed to this session and verified by the caller */
-  onEnvelope(envelope: MeshEnvelope): Verdict;
+  /** @param dialMessage addressed to this session and verified by the caller */
+  onDialMessage(dialMessage: MeshDialMessage): Verdict;
   /**
    * The table has started, or other validators have taken over: peers that claim a seat with any other key are treated as
    * observers. Links stay as they are.
@@ -70,7 +70,7 @@ export interface Peers {
   meshed(): ReadonlySet<SessionId>;
   /** Sends on the `mesh` lane of the newest link; dropped if there is none or its queue is full. */
   sendMesh(outgoing: readonly { readonly to: SessionId; readonly bytes: Uint8Array }[]): void;
-  /** Sends a signed envelope over the connection of an introduction, if there is one with this session. */
+  /** Sends a signed dial message over the connection of an introduction, if there is one with this session. */
   sendIntroduced(to: SessionId, signal: Bytes): void;
   /** Calls the addresses that are due, without waiting for the next tick. */
   callContacts(): void;
@@ -99,11 +99,11 @@ export function createPeers(deps: PeersDeps): Peers {
       settle(set);
     },
     onLeft: (session) => dismiss(set.roster, session),
-    onEnvelope(envelope) {
+    onDialMessage(dialMessage) {
       if (set.isClosed) return "no-room";
-      const verdict = onEnvelope(set, envelope);
-      // A dial may have waited for the addresses in this envelope.
-      if (set.wires !== null && envelope.kind === "poke" && set.missing.has(envelope.from)) settle(set);
+      const verdict = onDialMessage(set, dialMessage);
+      // A dial may have waited for the addresses in this dial message.
+      if (set.wires !== null && dialMessage.kind === "poke" && set.missing.has(dialMessage.from)) settle(set);
       return verdict;
     },
     setSeats(seatKeys) {

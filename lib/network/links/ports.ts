@@ -3,7 +3,7 @@
  * signaling, keys, clock, entropy; and the events it emits. The protocol between mesh and worker is lib/port/mesh.ts.
  */
 import type { Bytes } from "@/lib/base/bytes";
-import type { Envelope, EnvelopeKind } from "@/lib/network/signaling/envelope";
+import type { DialMessage, DialMessageKind } from "@/lib/network/signaling/dialMessage";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { DataChannel, LinkDownReason, MeshToNode } from "@/lib/port/mesh";
@@ -19,12 +19,12 @@ export const NO_CONNECTION: ConnectionId = "0".repeat(32);
 /** The fields of a verified presence that the mesh needs. */
 export type MeshPresence = Pick<Presence, "session" | "seatKey" | "issuedAtMs">;
 
-/** The fields that the mesh needs of a verified envelope addressed to this session. */
-export type MeshEnvelope = Pick<Envelope, "from" | "kind" | "connectionId" | "seq" | "body">;
+/** The fields that the mesh needs of a verified dial message addressed to this session. */
+export type MeshDialMessage = Pick<DialMessage, "from" | "kind" | "connectionId" | "seq" | "body">;
 
 /** Signs and sends one signaling message. It may be lost: dials time out and are repeated. */
 export interface SignalPath {
-  send(to: SessionId, kind: EnvelopeKind, connectionId: ConnectionId, body: string): void;
+  send(to: SessionId, kind: DialMessageKind, connectionId: ConnectionId, body: string): void;
 }
 
 /** Events of the mesh, for the worker and for the page. */

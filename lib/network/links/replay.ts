@@ -1,9 +1,9 @@
 /**
- * Replay protection for the envelopes of one sender. They take several routes and so may arrive twice or out of order;
+ * Replay protection for the dial messages of one sender. They take several routes and so may arrive twice or out of order;
  * a sliding window over sequence numbers, as in RFC 6347 §4.1.2.6, accepts each once and none older than the window.
  */
 
-/** A sender numbers its envelopes to all recipients together: 63 dials are about 200 envelopes, and as many again if all are repeated. */
+/** A sender numbers its dial messages to all recipients together: 63 dials are about 200 dial messages, and as many again if all are repeated. */
 const WINDOW = 1_024;
 
 export interface ReplayWindow {

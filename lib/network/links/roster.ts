@@ -1,7 +1,7 @@
 /**
  * The known sessions, from verified presences. A seat is identified by its key and represented by its newest session.
  * When the server reports that a session left, this tab stops dialling it but closes no link and still accepts its
- * envelopes: the server is not trusted.
+ * dial messages: the server is not trusted.
  */
 import { ROOM_SESSIONS_MAX, type SessionId } from "@/lib/network/signaling/fields";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -19,7 +19,7 @@ export interface Member {
   readonly claimedKey: PublicKey | null;
   /** Time of the session's first presence; later presences do not change it. */
   readonly sinceMs: number;
-  readonly envelopes: ReplayWindow;
+  readonly dialMessages: ReplayWindow;
   isPresent: boolean;
 }
 
@@ -44,10 +44,10 @@ export function admit(
   const { session, seatKey: claimedKey, issuedAtMs } = presence;
   const known = roster.members.get(session);
   const isSame = known !== undefined && known.claimedKey === claimedKey;
-  const envelopes = known?.envelopes ?? createReplayWindow();
+  const dialMessages = known?.dialMessages ?? createReplayWindow();
   const member: Member = isSame
     ? known
-    : { session, seatKey, claimedKey, sinceMs: issuedAtMs, envelopes, isPresent: true };
+    : { session, seatKey, claimedKey, sinceMs: issuedAtMs, dialMessages, isPresent: true };
   member.seatKey = seatKey;
   member.isPresent = true;
   roster.members.delete(session);

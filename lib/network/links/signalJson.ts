@@ -1,4 +1,4 @@
-/** The JSON in which peers pass presences, envelopes and greetings to each other. */
+/** The JSON in which peers pass presences, dial messages and greetings to each other. */
 import type { Bytes } from "@/lib/base/bytes";
 
 export const encodeSignal = (signal: object): Bytes => new TextEncoder().encode(JSON.stringify(signal));

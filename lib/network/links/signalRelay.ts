@@ -1,5 +1,5 @@
 /**
- * The signal relay: neighbours forward signed presences and envelopes when the server can't. Signals are signed, so
+ * The signal relay: neighbours forward signed presences and dial messages when the server can't. Signals are signed, so
  * relays need not be trusted; rate limits keep them from being flooded. A signal travels at most two hops. Pure:
  * functions return the messages to send.
  */
@@ -14,7 +14,7 @@ import { sha256 } from "@/lib/protocol/crypto/hash";
 const HOPS_MAX = 2;
 /** Neighbours asked to forward a signal whose addressee is none of them; seats that a seat passes one for everybody on to. */
 const CARRIERS_MAX = 3;
-/** An envelope is at most 16 KiB of SDP and some signatures, as JSON. */
+/** A dial message is at most 16 KiB of SDP and some signatures, as JSON. */
 export const SIGNAL_BYTES_MAX = 40 * 1024;
 /** Recent signals remembered, to forward none twice. */
 const SEEN_MAX = 1_024;

@@ -41,18 +41,18 @@ export const ENDPOINT_COST: Readonly<Record<Endpoint, number>> = {
 };
 
 /**
- * Envelopes that one token pays for. Each costs one signature check, and is also charged to its session's own bucket.
+ * Dial messages that one token pays for. Each costs one signature check, and is also charged to its session's own bucket.
  */
-const ENVELOPES_PER_TOKEN = 8;
+const DIAL_MESSAGES_PER_TOKEN = 8;
 
 /**
  * The extra cost of the messages in a `signal` request; the request's own token covers the first. A tab that dials 63
- * peers sends 200 envelopes, so at one token each, a lecture hall behind one address would wait for minutes. Other
+ * peers sends 200 dial messages, so at one token each, a lecture hall behind one address would wait for minutes. Other
  * messages cost one token each: they are rare, change a room, and may contain a signature from every validator.
  */
 export function messagesCost(messages: readonly SignalMessage[]): number {
-  const envelopes = messages.filter(({ type }) => type === "envelope").length;
-  const tokens = messages.length - envelopes + Math.ceil(envelopes / ENVELOPES_PER_TOKEN);
+  const dialMessages = messages.filter(({ type }) => type === "envelope").length;
+  const tokens = messages.length - dialMessages + Math.ceil(dialMessages / DIAL_MESSAGES_PER_TOKEN);
   return Math.max(0, tokens - ENDPOINT_COST.signal);
 }
 

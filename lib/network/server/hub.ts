@@ -73,7 +73,7 @@ export interface Hub extends HubDeps {
   gateway: GatewayDoor | null;
 }
 
-/** A tab that dials 63 peers sends about 200 envelopes, then hardly any. */
+/** A tab that dials 63 peers sends about 200 dial messages, then hardly any. */
 const SESSION_BUCKET = { burst: 300, perSecond: 10, keysMax: 10_000 };
 
 export function createHub(deps: HubDeps): Hub {

@@ -8,7 +8,7 @@ import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { acknowledgementBytes, openSignedGenesis, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
-import { type Envelope, verifyEnvelope } from "./envelope";
+import { type DialMessage, verifyDialMessage } from "./dialMessage";
 import { bytesOf } from "./fields";
 import type { SignedAcknowledgement } from "./messages";
 import { type Presence, verifyPresence } from "./presence";
@@ -24,7 +24,7 @@ type Checked<T> = Promise<Result<Verified<T>, Refusal>>;
 
 export interface SignalChecks {
   presence(presence: Presence): Checked<Presence>;
-  envelope(envelope: Envelope): Checked<Envelope>;
+  dialMessage(dialMessage: DialMessage): Checked<DialMessage>;
   acknowledgement(acknowledgement: SignedAcknowledgement): Checked<SignedAcknowledgement>;
   record(record: SignedGenesis): Checked<ProvenRecord>;
 }
@@ -34,7 +34,7 @@ export function createSignalChecks(subtle?: SubtleCrypto): SignalChecks {
   const verifier = createVerifier(subtle);
   return {
     presence: (presence) => verifyPresence(presence, verifier),
-    envelope: (envelope) => verifyEnvelope(envelope, verifier),
+    dialMessage: (dialMessage) => verifyDialMessage(dialMessage, verifier),
     acknowledgement: (acknowledgement) => verifyAcknowledgement(acknowledgement, verifier),
     record: (record) => verifyRecord(record, verifier),
   };

@@ -4,7 +4,7 @@
  * applied without the events before it.
  */
 import * as z from "zod/mini";
-import { envelopeSchema } from "./envelope";
+import { dialMessageSchema } from "./dialMessage";
 import {
   attemptField,
   countField,
@@ -67,7 +67,7 @@ export const serverEventSchema = z.discriminatedUnion("type", [
   }),
   /** Replaces events that were missed. */
   z.strictObject({ type: z.literal("snapshot"), snapshot: snapshotSchema }),
-  z.strictObject({ type: z.literal("envelope"), room: roomField, envelope: envelopeSchema }),
+  z.strictObject({ type: z.literal("envelope"), room: roomField, envelope: dialMessageSchema }),
 ]);
 export type ServerEvent = z.output<typeof serverEventSchema>;
 
@@ -75,7 +75,7 @@ export type ServerEvent = z.output<typeof serverEventSchema>;
 export const localEventSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("presence"), room: roomField, presence: presenceSchema }),
   z.strictObject({ type: z.literal("left"), room: roomField, session: sessionField }),
-  z.strictObject({ type: z.literal("envelope"), envelope: envelopeSchema }),
+  z.strictObject({ type: z.literal("envelope"), envelope: dialMessageSchema }),
   z.strictObject({ type: z.literal("sealed"), room: roomField, record: recordField }),
 ]);
 export type LocalEvent = z.output<typeof localEventSchema>;

@@ -13,7 +13,7 @@ import {
   SUBMITTERS_MAX,
   UNBOUNDED_LOG_SIZE,
 } from "@/lib/protocol/chain/params";
-import { envelopeSchema } from "./envelope";
+import { dialMessageSchema } from "./dialMessage";
 import { evmField } from "./evmField";
 import {
   attemptField,
@@ -155,7 +155,7 @@ export const signalMessageSchema = z.discriminatedUnion("type", [
     sessions: z.array(sessionField).check(z.minLength(1), z.maxLength(STREAM_SESSIONS_MAX)),
   }),
   z.strictObject({ type: z.literal("leave"), session: sessionField }),
-  z.strictObject({ type: z.literal("envelope"), envelope: envelopeSchema }),
+  z.strictObject({ type: z.literal("envelope"), envelope: dialMessageSchema }),
   z.strictObject({ type: z.literal("acknowledge"), acknowledgement: acknowledgementSchema }),
   z.strictObject({ type: z.literal("sealed"), record: recordField }),
   /** Without the secret, the sender must have the seat that may start (starter.ts). */

@@ -143,8 +143,8 @@ describe("events", () => {
   });
 
   test("that do not prove themselves are dropped, and the server is named", async () => {
-    const envelope = await ben.envelope(ada.session, ROOM);
-    await here.event({ type: "envelope", room: ROOM, envelope: { ...envelope, body: "v=1" } });
+    const dialMessage = await ben.dialMessage(ada.session, ROOM);
+    await here.event({ type: "envelope", room: ROOM, envelope: { ...dialMessage, body: "v=1" } });
     await here.event({ type: "presence", room: ROOM, revision: 4, presence: { ...bens, name: "Mallory" }, seats });
     await here.deliver({ type: "event", path: "server", event: { type: "gossip" } });
     expect(problems()).toEqual([
@@ -154,10 +154,14 @@ describe("events", () => {
     ]);
   });
 
-  test("carry envelopes for us, and no others", async () => {
-    const mine = await ben.envelope(ada.session, ROOM);
-    for (const envelope of [mine, await ada.envelope(ben.session, ROOM), await ben.envelope(ada.session, "ZZZZ9999")])
-      await here.event({ type: "envelope", room: ROOM, envelope });
+  test("carry dial messages for us, and no others", async () => {
+    const mine = await ben.dialMessage(ada.session, ROOM);
+    for (const dialMessage of [
+      mine,
+      await ada.dialMessage(ben.session, ROOM),
+      await ben.dialMessage(ada.session, "ZZZZ9999"),
+    ])
+      await here.event({ type: "envelope", room: ROOM, envelope: dialMessage });
     expect(here.told).toEqual([{ type: "envelope", envelope: mine, path: "server" }]);
   });
 

@@ -1,5 +1,5 @@
 /**
- * The signaling client of one session: joins a room, announces the session's presence, and exchanges envelopes through
+ * The signaling client of one session: joins a room, announces the session's presence, and exchanges dial messages through
  * the server, or directly with other tabs of this browser. While in a room it reconnects by itself, and it verifies
  * everything that it emits (P25, P26). Keys, dialling and the decision about a draft are the caller's.
  *
@@ -10,7 +10,7 @@ import { present } from "@/lib/base/assert";
 import { createListeners } from "@/lib/base/listeners";
 import type { Result } from "@/lib/base/result";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { Envelope } from "./envelope";
+import type { DialMessage } from "./dialMessage";
 import { sayMistake } from "./isolate";
 import type { Join, SignedAcknowledgement } from "./messages";
 import type { Presence } from "./presence";
@@ -35,7 +35,7 @@ export interface SignalingClient {
   /**
    * Sends directly to a tab of this browser, else through the server, in order. Dropped if not sent within ANSWER_MS.
    */
-  send(envelope: Envelope): void;
+  send(dialMessage: DialMessage): void;
   /** Consents to a draft. The promise that this implies must have been stored before (P25). */
   acknowledge(acknowledgement: SignedAcknowledgement): void;
   /**
@@ -78,7 +78,7 @@ export function createSignalingClient(deps: VisitDeps): SignalingClient {
     },
     refresh: (presence) => visit?.refresh(presence),
     leave,
-    send: (envelope) => visit?.send(envelope),
+    send: (dialMessage) => visit?.send(dialMessage),
     acknowledge: (acknowledgement) => visit?.acknowledge(acknowledgement),
     announceGenesis(record) {
       signedGenesis = record;

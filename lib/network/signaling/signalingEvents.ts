@@ -1,6 +1,6 @@
 /** The events of the signaling client. All signatures in them have been verified by this tab. */
 import type { ProvenRecord } from "./checks";
-import type { Envelope } from "./envelope";
+import type { DialMessage } from "./dialMessage";
 import type { RoomEvent } from "./events";
 import type { SessionId } from "./fields";
 import type { IceServers } from "./ice";
@@ -54,7 +54,7 @@ export type SignalingEvent =
   /** Which seats lack a link, before the table starts; only for a session that reports its own. */
   | { readonly type: "linkage"; readonly linkage: Linkage }
   /** Addressed to this session. May come twice, late or out of order: see (from, connectionId, seq). */
-  | { readonly type: "envelope"; readonly envelope: Envelope; readonly path: Path }
+  | { readonly type: "envelope"; readonly envelope: DialMessage; readonly path: Path }
   /** The seat must check it before it acknowledges (P25). Repeated after `joined` and `snapshot` while it is open. */
   | { readonly type: "draft"; readonly draft: Draft }
   | OfRoom<"acknowledged">

@@ -5,7 +5,7 @@
  */
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { ProvenRecord, SignalChecks } from "./checks";
-import type { Envelope } from "./envelope";
+import type { DialMessage } from "./dialMessage";
 import { type LocalEvent, localEventSchema, type RoomEvent, type ServerEvent, serverEventSchema } from "./events";
 import { parse, type RoomCode, type SessionId } from "./fields";
 import { sayMistake } from "./isolate";
@@ -141,7 +141,7 @@ async function takeLocal(state: State, json: unknown): Promise<void> {
 
 async function tellServer(state: State, event: ServerEvent): Promise<void> {
   if (event.type === "hello") return;
-  if (event.type === "envelope") return tellEnvelope(state, event.envelope, "server");
+  if (event.type === "envelope") return tellDialMessage(state, event.envelope, "server");
   if (event.type === "snapshot") {
     if (event.snapshot.code !== state.room) return;
     const room = await adopt(state, event.snapshot);
@@ -175,7 +175,7 @@ async function tellRoom(state: State, event: RoomEvent): Promise<void> {
 }
 
 async function tellLocal(state: State, event: LocalEvent): Promise<void> {
-  if (event.type === "envelope") return tellEnvelope(state, event.envelope, "local");
+  if (event.type === "envelope") return tellDialMessage(state, event.envelope, "local");
   if (event.room !== state.room) return;
   switch (event.type) {
     case "sealed":
@@ -218,9 +218,9 @@ function tellLeft(state: State, session: SessionId, reason: "left" | "expired" |
   if (state.seqs.delete(session)) state.emit({ type: "left", session, reason, path });
 }
 
-async function tellEnvelope(state: State, envelope: Envelope, path: Path): Promise<void> {
-  if (envelope.to !== state.session || envelope.room !== state.room) return;
-  const checked = await state.checks.envelope(envelope);
+async function tellDialMessage(state: State, dialMessage: DialMessage, path: Path): Promise<void> {
+  if (dialMessage.to !== state.session || dialMessage.room !== state.room) return;
+  const checked = await state.checks.dialMessage(dialMessage);
   if (checked.ok) state.emit({ type: "envelope", envelope: checked.value, path });
   else blame(state, checked.error);
 }

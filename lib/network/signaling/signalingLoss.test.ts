@@ -61,7 +61,7 @@ describe("a server that lost us", () => {
       here.answers.signal = taken;
       return { refused: [{ index: 0, problem: refused }], unknown: [] };
     };
-    here.client.send(await ada.envelope(ben.session, ROOM));
+    here.client.send(await ada.dialMessage(ben.session, ROOM));
     await here.settled();
     expect(types()).toContain("joined");
     expect(messages().filter(({ type }) => type === "envelope")).toHaveLength(2);
@@ -198,7 +198,7 @@ describe("a server that lost us", () => {
     await here.deliver({ type: "offline" });
     await hello(ada.session);
     here.answers.signal = unreachable;
-    here.client.send(await ada.envelope(ben.session, ROOM));
+    here.client.send(await ada.dialMessage(ben.session, ROOM));
     await here.settled();
     here.answers.signal = () => ({ refused: [], unknown: [] });
     await here.pass(1_000);
@@ -221,12 +221,12 @@ describe("tabs of one browser", () => {
     expect(here.told).toEqual([{ type: "presence", presence: bens, path: "local" }]);
   });
 
-  test("send each other envelopes straight", async () => {
+  test("send each other dial messages straight", async () => {
     await local({ type: "presence", room: ROOM, presence: bens });
-    const envelope = await ada.envelope(ben.session, ROOM);
-    here.client.send(envelope);
-    expect(here.said.at(-1)).toEqual({ type: "envelope", envelope });
-    const back = await ben.envelope(ada.session, ROOM);
+    const dialMessage = await ada.dialMessage(ben.session, ROOM);
+    here.client.send(dialMessage);
+    expect(here.said.at(-1)).toEqual({ type: "envelope", envelope: dialMessage });
+    const back = await ben.dialMessage(ada.session, ROOM);
     await local({ type: "envelope", envelope: back });
     expect(here.told.at(-1)).toEqual({ type: "envelope", envelope: back, path: "local" });
     expect(here.signals).toEqual([]);
@@ -234,7 +234,7 @@ describe("tabs of one browser", () => {
 
   test("are checked like anybody", async () => {
     await local({ type: "presence", room: ROOM, presence: { ...bens, name: "Mallory" } });
-    await local({ type: "envelope", envelope: { ...(await ben.envelope(ada.session, ROOM)), seq: 9 } });
+    await local({ type: "envelope", envelope: { ...(await ben.dialMessage(ada.session, ROOM)), seq: 9 } });
     await local({ type: "nonsense" });
     expect(types().filter((type) => type !== "problem")).toEqual([]);
   });
@@ -247,7 +247,7 @@ describe("tabs of one browser", () => {
     expect(types()).not.toContain("left");
     await local({ type: "left", room: ROOM, session: ben.session });
     expect(here.told.at(-1)).toEqual({ type: "left", session: ben.session, reason: "left", path: "local" });
-    here.client.send(await ada.envelope(ben.session, ROOM));
+    here.client.send(await ada.dialMessage(ben.session, ROOM));
     await here.settled();
     expect(messages().at(-1)?.type).toBe("envelope");
   });
@@ -266,7 +266,7 @@ describe("tabs of one browser", () => {
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
     await here.deliver({ type: "stream", stream: "f".repeat(32) as typeof STREAM });
-    here.client.send(await ada.envelope(ben.session, ROOM));
+    here.client.send(await ada.dialMessage(ben.session, ROOM));
     await here.settled();
     expect(messages().at(-1)?.type).toBe("envelope");
     await local({ type: "presence", room: ROOM, presence: bens });

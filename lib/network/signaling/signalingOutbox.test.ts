@@ -15,9 +15,9 @@ const no = (code: ProblemCode, retryAfterMs?: number): Problem =>
 const SESSION = "a".repeat(64) as SessionId;
 const SIGNATURE = "d".repeat(128) as SignatureHex;
 
-/** Messages told apart by number; an envelope's body is as long as wanted. */
+/** Messages told apart by number; a dial message's body is as long as wanted. */
 const leave = (n: number): SignalMessage => ({ type: "leave", session: n.toString(16).padStart(64, "0") as SessionId });
-const envelope = (n: number, length = 10, character = "x"): SignalMessage => ({
+const dialMessage = (n: number, length = 10, character = "x"): SignalMessage => ({
   type: "envelope",
   envelope: {
     version: 1,
@@ -124,7 +124,7 @@ describe("requests", () => {
       fc.asyncProperty(sizes, async (lengths) => {
         requests.length = 0;
         outbox.pause();
-        for (const [n, length] of lengths.entries()) outbox.push(envelope(n, length));
+        for (const [n, length] of lengths.entries()) outbox.push(dialMessage(n, length));
         outbox.resume();
         await settled();
         expect(numbers().flat()).toEqual(lengths.map((_length, n) => n));
@@ -140,7 +140,7 @@ test("a message whose JSON is too long for any request goes alone, and is refuse
   answer = (messages) =>
     messages.length === 1 && numberOf(messages[0] as SignalMessage) === 0 ? err(no("body-too-large")) : taken;
   outbox.pause();
-  for (const message of [envelope(0, 16_384, "\u0001"), leave(1)]) outbox.push(message);
+  for (const message of [dialMessage(0, 16_384, "\u0001"), leave(1)]) outbox.push(message);
   outbox.resume();
   await settled();
   expect([refused, numbers()]).toEqual([[[0, "body-too-large"]], [[0], [1]]]);
@@ -171,9 +171,9 @@ describe("a request that does not get through", () => {
     expect(requests).toHaveLength(2);
   });
 
-  test("gives envelopes up when their dial has been given up, and says so", async () => {
+  test("gives dial messages up when their dial has been given up, and says so", async () => {
     answer = () => err(no("unreachable"));
-    outbox.push(envelope(0));
+    outbox.push(dialMessage(0));
     outbox.push(leave(1));
     await settled();
     answer = () => taken;
@@ -184,10 +184,10 @@ describe("a request that does not get through", () => {
 
   test("does not let the letters of a dial that is over go before those of the next one", async () => {
     answer = () => err(no("rate-limited", ANSWER_MS));
-    for (let n = 0; n < BATCH_MAX; n++) outbox.push(envelope(n));
+    for (let n = 0; n < BATCH_MAX; n++) outbox.push(dialMessage(n));
     await settled();
     nowMs += ANSWER_MS / 2;
-    outbox.push(envelope(BATCH_MAX));
+    outbox.push(dialMessage(BATCH_MAX));
     await settled();
     answer = () => taken;
     await pass(ANSWER_MS / 2 + 1);

@@ -39,8 +39,8 @@ export interface Outbox {
 /** Two dials of a full room with all their candidates. */
 export const OUTBOX_MAX = 512;
 /**
- * Timeout from an offer to its answer, after which the offer is repeated. An envelope that was queued for this long is
- * dropped: what it says was said again and would only delay other envelopes.
+ * Timeout from an offer to its answer, after which the offer is repeated. A dial message that was queued for this long is
+ * dropped: what it says was said again and would only delay other dial messages.
  */
 export const ANSWER_MS = 5_000;
 /** Bytes of a request's body that messages may take. */

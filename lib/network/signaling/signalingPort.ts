@@ -2,7 +2,7 @@
  * The protocol between a tab and the worker public/stream.js, on one MessagePort per session. The worker reads only
  * what it needs for routing and verifies nothing: the receiving tab does.
  */
-import type { Envelope } from "./envelope";
+import type { DialMessage } from "./dialMessage";
 import type { RoomCode, SessionId, StreamId } from "./fields";
 import type { Presence } from "./presence";
 
@@ -15,7 +15,7 @@ export type ToStream =
   /** For the other tabs of this browser; the server is told by the tab itself. */
   | { readonly type: "presence"; readonly presence: Presence }
   /** To another tab of this browser. */
-  | { readonly type: "envelope"; readonly envelope: Envelope }
+  | { readonly type: "envelope"; readonly envelope: DialMessage }
   /** The room's signed genesis in hexadecimal, for tabs of this browser that come later. */
   | { readonly type: "sealed"; readonly record: string }
   | { readonly type: "alive" }

@@ -5,7 +5,7 @@
 import { assert } from "@/lib/base/assert";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import type { Envelope } from "./envelope";
+import type { DialMessage } from "./dialMessage";
 import { recordField } from "./fields";
 import { type Join, type SignalMessage, type SignedAcknowledgement, toJson } from "./messages";
 import type { Presence } from "./presence";
@@ -26,7 +26,7 @@ export interface Visit {
   join(presence: Presence): Promise<Result<Joined, Problem>>;
   refresh(presence: Presence): void;
   leave(): void;
-  send(envelope: Envelope): void;
+  send(dialMessage: DialMessage): void;
   acknowledge(acknowledgement: SignedAcknowledgement): void;
   announceGenesis(record: NonNullable<Join["record"]>): void;
   reportLinks(seats: readonly PublicKey[]): void;
@@ -58,9 +58,9 @@ export function createVisit(deps: VisitDeps, presence: Presence, options: VisitO
       else if (state.joining === null) void joinAgain(state);
     },
     leave: () => leave(state),
-    send(envelope) {
-      if (state.inbox.isLocal(envelope.to)) state.port.post({ type: "envelope", envelope });
-      else state.outbox.push({ type: "envelope", envelope });
+    send(dialMessage) {
+      if (state.inbox.isLocal(dialMessage.to)) state.port.post({ type: "envelope", envelope: dialMessage });
+      else state.outbox.push({ type: "envelope", envelope: dialMessage });
     },
     acknowledge: (acknowledgement) => state.outbox.push({ type: "acknowledge", acknowledgement }),
     announceGenesis: (record) => announceRecord(state, record),

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { createContext, runInContext } from "node:vm";
 import { beforeEach, describe, expect, test } from "vitest";
 import { presenceOf } from "@/lib/network/signaling/testing/roomFixtures";
-import type { Envelope } from "./envelope";
+import type { DialMessage } from "./dialMessage";
 import type { SessionId, SignatureHex } from "./fields";
 import type { ToStream } from "./signalingPort";
 import { createRealm, type Realm, type RealmTab } from "./testing/signalingRealm";
@@ -20,7 +20,7 @@ beforeEach(() => {
 
 const events = ({ heard }: RealmTab) => heard.flatMap((message) => (message.type === "event" ? [message] : []));
 const types = (tab: RealmTab) => events(tab).map(({ path, event }) => `${path} ${(event as { type: string }).type}`);
-const envelopeTo = (to: string): Envelope => ({
+const dialMessageTo = (to: string): DialMessage => ({
   version: 1,
   room: "ROOM0001",
   from: "ada" as SessionId,
@@ -242,12 +242,12 @@ describe("tabs of one browser", () => {
     expect(events(cai)).toEqual([]);
   });
 
-  test("pass each other envelopes without the server", () => {
+  test("pass each other dial messages without the server", () => {
     const [ada, ben] = [realm.enter("ada"), realm.enter("ben")];
-    const envelope = envelopeTo("ben");
-    ada.say({ type: "envelope", envelope });
-    ada.say({ type: "envelope", envelope: envelopeTo("nobody") });
-    expect(events(ben)).toEqual([{ type: "event", path: "local", event: { type: "envelope", envelope } }]);
+    const dialMessage = dialMessageTo("ben");
+    ada.say({ type: "envelope", envelope: dialMessage });
+    ada.say({ type: "envelope", envelope: dialMessageTo("nobody") });
+    expect(events(ben)).toEqual([{ type: "event", path: "local", event: { type: "envelope", envelope: dialMessage } }]);
     expect(realm.posts).toEqual([]);
   });
 

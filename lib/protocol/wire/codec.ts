@@ -75,13 +75,13 @@ export function createWire(n: number): Wire {
     ...blockMembers(parts),
     ...seatMembers,
   });
-  const envelope = codec("message", struct<{ version: number; message: Encoded }>({ version: versionPart, message }));
+  const versioned = codec("message", struct<{ version: number; message: Encoded }>({ version: versionPart, message }));
   return {
-    encode: (message) => envelope.encode({ version: WIRE_VERSION, message: toEncoded(message) }),
+    encode: (message) => versioned.encode({ version: WIRE_VERSION, message: toEncoded(message) }),
     decode(bytes) {
       if (bytes.length > MESSAGE_BYTES_MAX)
         return err(reject("oversize", `got ${bytes.length} bytes, want at most ${MESSAGE_BYTES_MAX}`));
-      const decoded = envelope.decode(bytes);
+      const decoded = versioned.decode(bytes);
       return decoded.ok ? { ok: true, value: fromEncoded(decoded.value.message) } : decoded;
     },
   };

@@ -68,7 +68,7 @@ export const createFetchStream =
     void connect();
     stopKeepAlive = deps.after(KEEP_ALIVE_MS, () => void keepAlive());
     return {
-      // Would pass presences and envelopes to other tabs of this browser; there are none.
+      // Would pass presences and dial messages to other tabs of this browser; there are none.
       post: () => {},
       close() {
         closed = true;

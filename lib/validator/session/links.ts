@@ -1,5 +1,5 @@
 /**
- * Assembles the mesh of a session: WebRTC links, signed envelopes that set them up, and the port that passes bytes to
+ * Assembles the mesh of a session: WebRTC links, signed dial messages that set them up, and the port that passes bytes to
  * the worker.
  */
 import type { Bytes } from "@/lib/base/bytes";

@@ -120,8 +120,8 @@ async function onProblem(
   { about, problem }: Extract<SignalingEvent, { type: "problem" }>,
 ): Promise<void> {
   if (about === "join" && (problem.code === "stale" || problem.code === "foreign-session")) return active.refresh();
-  // An envelope to a tab that has just left is refused; dialling goes on by itself. A bad signature is another matter:
-  // the envelope was changed on its way to the server.
+  // A dial message to a tab that has just left is refused; dialling goes on by itself. A bad signature is another matter:
+  // the dial message was changed on its way to the server.
   if (about === "envelope" && problem.code !== "bad-signature") return;
   // The acknowledgement came too late; `freed` tells that the attempt is over.
   if (about === "acknowledge" && problem.code === "wrong-attempt") return;

@@ -5,7 +5,7 @@ import { toHex } from "@/lib/base/bytes";
 import { createDispatch } from "@/lib/network/links/dispatch";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
-import type { Envelope } from "@/lib/network/signaling/envelope";
+import type { DialMessage } from "@/lib/network/signaling/dialMessage";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
 import { type Presence, SIGNAL_VERSION, signPresence } from "@/lib/network/signaling/presence";
@@ -27,7 +27,7 @@ export interface Tab {
   readonly presence: Presence;
   readonly mesh: Mesh;
   readonly links: Map<string, SessionId>;
-  readonly sent: Envelope[];
+  readonly sent: DialMessage[];
   /** The ICE servers known when each connection was made. */
   readonly dialledWith: IceServers[];
   tell(event: SignalingEvent): void;
@@ -37,7 +37,7 @@ export interface World {
   readonly time: VirtualTime;
   readonly network: MemoryNetwork;
   readonly tabs: Tab[];
-  /** Carries envelopes. */
+  /** Carries dial messages. */
   isHonest: boolean;
   isUp: boolean;
 }
@@ -71,7 +71,7 @@ export async function open(world: World, name: string): Promise<Tab> {
     seat,
   );
   const handlers = new Set<(event: SignalingEvent) => void>();
-  const sent: Envelope[] = [];
+  const sent: DialMessage[] = [];
   const dialledWith: IceServers[] = [];
   let iceServers: IceServers = [];
   const dispatch = createDispatch({
@@ -84,11 +84,11 @@ export async function open(world: World, name: string): Promise<Tab> {
     },
     dateMs: world.time.nowMs,
     client: {
-      send(envelope) {
-        sent.push(envelope);
-        const to = world.tabs.find((tab) => tab.session === envelope.to);
+      send(dialMessage) {
+        sent.push(dialMessage);
+        const to = world.tabs.find((tab) => tab.session === dialMessage.to);
         if (world.isUp && world.isHonest)
-          world.time.after(20, () => to?.tell({ type: "envelope", envelope, path: "server" }));
+          world.time.after(20, () => to?.tell({ type: "envelope", envelope: dialMessage, path: "server" }));
       },
       on(handler) {
         handlers.add(handler);

@@ -6,7 +6,7 @@ import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
-import type { MeshEnvelope, MeshEvent, MeshPresence, SessionKeys } from "@/lib/network/links/ports";
+import type { MeshDialMessage, MeshEvent, MeshPresence, SessionKeys } from "@/lib/network/links/ports";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { PULSE_MS, type Traffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -47,12 +47,14 @@ export interface MemoryTable {
 export interface Server {
   isUp: boolean;
   readonly delayMs: readonly [low: number, high: number];
-  /** From 0 to 1, of envelopes. */
+  /** From 0 to 1, of dial messages. */
   readonly loss: number;
   readonly repeats: number;
 }
 
-type RelayedSignal = { readonly presence: MeshPresence } | { readonly to: SessionId; readonly envelope: MeshEnvelope };
+type RelayedSignal =
+  | { readonly presence: MeshPresence }
+  | { readonly to: SessionId; readonly envelope: MeshDialMessage };
 
 export function createMemoryTable(seed: number, server: Partial<Server> = {}, shape: NetworkShape = FAST): MemoryTable {
   const time = createVirtualTime(seed);
@@ -130,9 +132,9 @@ function open(table: Table, name: string, seat: string | null, hasWebRtc: boolea
     openData: () => null,
     path: {
       send(to, kind, connectionId, body) {
-        const envelope = { from: session, kind, connectionId, seq: seq++, body };
-        if (table.server.isUp) carry(table, to, envelope);
-        else mesh.post(to, encode({ to, envelope }));
+        const dialMessage = { from: session, kind, connectionId, seq: seq++, body };
+        if (table.server.isUp) carry(table, to, dialMessage);
+        else mesh.post(to, encode({ to, envelope: dialMessage }));
       },
     },
     keys: symbolicKeys(session),
@@ -188,7 +190,7 @@ function observe(tab: Tab, event: MeshEvent): void {
   if (event.type !== "relayedSignal") return;
   const signal = JSON.parse(new TextDecoder().decode(event.bytes)) as RelayedSignal;
   if ("presence" in signal) tab.mesh.onPresence(signal.presence);
-  else if (signal.to === tab.session) tab.mesh.onEnvelope(signal.envelope);
+  else if (signal.to === tab.session) tab.mesh.onDialMessage(signal.envelope);
 }
 
 const encode = (signal: RelayedSignal): Bytes => new TextEncoder().encode(JSON.stringify(signal)) as Bytes;
@@ -206,12 +208,12 @@ function join(table: Table, tab: Tab, presence: MeshPresence): void {
   }
 }
 
-function carry({ time, server, tabs }: Table, to: SessionId, envelope: MeshEnvelope): void {
+function carry({ time, server, tabs }: Table, to: SessionId, dialMessage: MeshDialMessage): void {
   if (time.random() < server.loss) return;
   const copies = time.random() < server.repeats ? 2 : 1;
   for (let copy = 0; copy < copies; copy++) {
     time.after(time.between(...server.delayMs), () => {
-      if (server.isUp) tabs.get(to)?.mesh.onEnvelope(envelope);
+      if (server.isUp) tabs.get(to)?.mesh.onDialMessage(dialMessage);
     });
   }
 }

@@ -5,7 +5,7 @@
  */
 import { hash } from "node:crypto";
 import type { Brand } from "@/lib/base/brand";
-import type { Envelope } from "@/lib/network/signaling/envelope";
+import type { DialMessage } from "@/lib/network/signaling/dialMessage";
 import type { ServerEvent } from "@/lib/network/signaling/events";
 import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { type ProblemCode, type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -33,8 +33,8 @@ export type EntryInput =
   | Exclude<RoomInput, { type: "presence" }>
   /** `stream` is set when a session joins. Without it, an existing member is updating its presence. */
   | (Extract<RoomInput, { type: "presence" }> & { readonly stream?: StreamKey })
-  /** Verified envelopes, each addressed to a member. They do not change the room. */
-  | { readonly type: "envelopes"; readonly envelopes: readonly Envelope[] };
+  /** Verified dial messages, each addressed to a member. They do not change the room. */
+  | { readonly type: "envelopes"; readonly envelopes: readonly DialMessage[] };
 
 export interface EntryStep {
   readonly entry: RoomEntry;
@@ -53,7 +53,9 @@ export const newEntry = (room: Room, starter: string | null, api = false): RoomE
 /** For the parameters see roomStep. */
 export function entryStep(entry: RoomEntry, input: EntryInput, nowMs: number, dateMs: number): EntryStep {
   if (input.type === "envelopes") {
-    const events = input.envelopes.map((envelope) => ({ type: "envelope", room: entry.room.code, envelope }) as const);
+    const events = input.envelopes.map(
+      (dialMessage) => ({ type: "envelope", room: entry.room.code, envelope: dialMessage }) as const,
+    );
     return { entry, events, refused: null };
   }
   const fault = bindingFault(entry, input);

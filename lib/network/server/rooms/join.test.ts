@@ -102,9 +102,9 @@ describe("a session is bound to the stream that joined with it", () => {
     expect(await codeOf(await server.join(code, BENS, await ada.presence(code, { seq: 1 })))).toBe("ok");
     await server.join(code, EVES, await eve.presence(code));
     const stream = await server.listen(BENS);
-    const envelope = await eve.envelope(ada.session, code, { issuedAtMs: START_MS });
-    await server.signal(code, EVES, { type: "envelope", envelope });
-    expect((await stream.nextOf("envelope")).envelope).toEqual(envelope);
+    const dialMessage = await eve.dialMessage(ada.session, code, { issuedAtMs: START_MS });
+    await server.signal(code, EVES, { type: "envelope", envelope: dialMessage });
+    expect((await stream.nextOf("envelope")).envelope).toEqual(dialMessage);
   });
 
   test("a refused newcomer leaves nothing behind", async () => {

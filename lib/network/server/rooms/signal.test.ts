@@ -13,7 +13,7 @@ import { REPORTS_LINKS_HEADER } from "@/lib/network/signaling/links";
 import type { Created, SignalAnswer, SignalMessage } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { keyOf } from "./entry";
-import { ENVELOPE_AGE_MAX_MS } from "./signal";
+import { DIAL_MESSAGE_AGE_MAX_MS } from "./signal";
 
 let server: Server;
 let room: Created;
@@ -39,27 +39,27 @@ async function say(stream: typeof ADAS, ...messages: readonly SignalMessage[]): 
   return messages.map((_message, i) => refused.find(({ index }) => index === i)?.problem.code ?? null);
 }
 
-const envelope = async (from: Person, to: Person, about = {}): Promise<SignalMessage> => ({
+const dialMessage = async (from: Person, to: Person, about = {}): Promise<SignalMessage> => ({
   type: "envelope",
-  envelope: await from.envelope(to.session, room.code, { issuedAtMs: START_MS, ...about }),
+  envelope: await from.dialMessage(to.session, room.code, { issuedAtMs: START_MS, ...about }),
 });
 
-describe("an envelope", () => {
+describe("a dial message", () => {
   test.each<[string, () => Promise<SignalMessage>, string]>([
-    ["of somebody else's session", () => envelope(ben, ada), "foreign-session"],
-    ["of a session that has not joined", () => envelope(eve, ada), "unknown-session"],
-    ["to a session that is not here", () => envelope(ada, eve), "unknown-recipient"],
-    ["of another room", () => envelope(ada, ben, { room: "ZZZZZZZZ" }), "malformed"],
-    ["that is old", () => envelope(ada, ben, { issuedAtMs: START_MS - ENVELOPE_AGE_MAX_MS - 1 }), "clock-off"],
-    ["of the future", () => envelope(ada, ben, { issuedAtMs: START_MS + ENVELOPE_AGE_MAX_MS + 1 }), "clock-off"],
-    ["of another version", () => envelope(ada, ben, { version: 2 }), "wrong-version"],
+    ["of somebody else's session", () => dialMessage(ben, ada), "foreign-session"],
+    ["of a session that has not joined", () => dialMessage(eve, ada), "unknown-session"],
+    ["to a session that is not here", () => dialMessage(ada, eve), "unknown-recipient"],
+    ["of another room", () => dialMessage(ada, ben, { room: "ZZZZZZZZ" }), "malformed"],
+    ["that is old", () => dialMessage(ada, ben, { issuedAtMs: START_MS - DIAL_MESSAGE_AGE_MAX_MS - 1 }), "clock-off"],
+    ["of the future", () => dialMessage(ada, ben, { issuedAtMs: START_MS + DIAL_MESSAGE_AGE_MAX_MS + 1 }), "clock-off"],
+    ["of another version", () => dialMessage(ada, ben, { version: 2 }), "wrong-version"],
   ])("%s is refused", async (_what, message, code) => {
     expect(await say(ADAS, await message())).toEqual([code]);
   });
 
   test("that its sender did not sign ends the batch, which would only cost more", async () => {
-    const good = await envelope(ada, ben);
-    if (good.type !== "envelope") return expect.fail("an envelope");
+    const good = await dialMessage(ada, ben);
+    if (good.type !== "envelope") return expect.fail("a dial message");
     const forged: SignalMessage = { type: "envelope", envelope: { ...good.envelope, body: "v=1" } };
     expect(await say(ADAS, good, forged, good)).toEqual([null, "bad-signature", "bad-signature"]);
     const bens = await server.listen(BENS);
@@ -69,9 +69,9 @@ describe("an envelope", () => {
   });
 
   test("comes in the order it was sent in, refused neighbours or not", async () => {
-    const numbered = await Promise.all([0, 1, 2].map((seq) => envelope(ada, ben, { seq })));
+    const numbered = await Promise.all([0, 1, 2].map((seq) => dialMessage(ada, ben, { seq })));
     const [first, second, third] = numbered as [SignalMessage, SignalMessage, SignalMessage];
-    expect(await say(ADAS, first, await envelope(ada, eve), second, third)).toEqual([
+    expect(await say(ADAS, first, await dialMessage(ada, eve), second, third)).toEqual([
       null,
       "unknown-recipient",
       null,
@@ -83,14 +83,14 @@ describe("an envelope", () => {
   });
 
   test("is slowed down per session after a burst", async () => {
-    const message = await envelope(ada, ben);
+    const message = await dialMessage(ada, ben);
     const batch = Array.from({ length: 30 }, () => message);
     const codes: (string | null)[] = [];
     for (let sent = 0; sent < 10; sent++) codes.push(...(await say(ADAS, ...batch)));
     // Joining cost one token.
     expect(codes.filter((code) => code === null)).toHaveLength(299);
     expect(codes.at(-1)).toBe("rate-limited");
-    expect(await say(BENS, await envelope(ben, ada))).toEqual([null]);
+    expect(await say(BENS, await dialMessage(ben, ada))).toEqual([null]);
   });
 });
 
@@ -107,8 +107,8 @@ describe("its address pays", () => {
     [8, 1],
     [9, 2],
     [32, 4],
-  ])("for %i envelopes %i tokens", async (count, cost) => {
-    const message = await envelope(ada, ben);
+  ])("for %i dial messages %i tokens", async (count, cost) => {
+    const message = await dialMessage(ada, ben);
     await say(ADAS, ...Array.from({ length: count }, () => message));
     expect(tokens()).toBe(atFirst() - cost);
   });
@@ -118,15 +118,15 @@ describe("its address pays", () => {
     expect(tokens()).toBe(atFirst() - 1);
   });
 
-  test("for three of another kind and an envelope four", async () => {
+  test("for three of another kind and a dial message four", async () => {
     const alive: SignalMessage = { type: "alive", sessions: [ada.session] };
-    await say(ADAS, alive, alive, alive, await envelope(ada, ben));
+    await say(ADAS, alive, alive, alive, await dialMessage(ada, ben));
     expect(tokens()).toBe(atFirst() - 4);
   });
 
   test("for a signature that does not verify later if it can't now", async () => {
-    const good = await envelope(ada, ben);
-    if (good.type !== "envelope") return expect.fail("an envelope");
+    const good = await dialMessage(ada, ben);
+    if (good.type !== "envelope") return expect.fail("a dial message");
     const forged: SignalMessage = { type: "envelope", envelope: { ...good.envelope, body: "v=1" } };
     server.hub.addresses.take("", atFirst() - 1, server.hub.now());
     expect(await say(ADAS, forged)).toEqual(["bad-signature"]);
@@ -139,7 +139,7 @@ describe("its address pays", () => {
 
   test("for all that it sent in one request, which is not refused half way", async () => {
     server.hub.addresses.take("", atFirst() - 1, server.hub.now());
-    const message = await envelope(ada, ben);
+    const message = await dialMessage(ada, ben);
     expect(await say(ADAS, ...Array.from({ length: 32 }, () => message))).toEqual(Array(32).fill(null));
     expect(await say(ADAS, message)).toEqual(["rate-limited"]);
   });

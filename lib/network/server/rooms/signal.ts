@@ -7,7 +7,7 @@ import { timingSafeEqual } from "node:crypto";
 import { unreachable } from "@/lib/base/assert";
 import { err, ok, type Result } from "@/lib/base/result";
 import { bill, chargeSession, type Hub } from "@/lib/network/server/hub";
-import type { Envelope } from "@/lib/network/signaling/envelope";
+import type { DialMessage } from "@/lib/network/signaling/dialMessage";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
 import type { Signal, SignalAnswer, SignalMessage } from "@/lib/network/signaling/messages";
 import { type ProblemCode, problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -17,8 +17,8 @@ import { type EntryInput, keyOf, owns, type RoomEntry, type StreamKey } from "./
 import { clockFault } from "./join";
 import { unknownRoom } from "./rooms";
 
-/** An older envelope belongs to a dial that was given up long ago. The limit is generous because clocks differ. */
-export const ENVELOPE_AGE_MAX_MS = 10 * 60_000;
+/** An older dial message belongs to a dial that was given up long ago. The limit is generous because clocks differ. */
+export const DIAL_MESSAGE_AGE_MAX_MS = 10 * 60_000;
 const COSTLY: readonly ProblemCode[] = ["bad-signature", "bad-record"];
 /** Tokens that an address pays for an invalid signature: rejecting one takes about 3 ms. */
 const BAD_SIGNATURE_COST = 30;
@@ -29,8 +29,8 @@ interface Sender {
   readonly stream: StreamKey;
   /** Sessions in `alive` messages that are not in the room. */
   readonly unknown: SessionId[];
-  /** Verified envelopes that have not been delivered yet. */
-  readonly envelopes: Envelope[];
+  /** Verified dial messages that have not been delivered yet. */
+  readonly dialMessages: DialMessage[];
 }
 
 /**
@@ -52,7 +52,7 @@ export async function signal(
   { stream, messages }: Signal,
   address: string,
 ): Promise<Result<SignalAnswer, Refusal>> {
-  const sender: Sender = { hub, code, stream: keyOf(stream), unknown: [], envelopes: [] };
+  const sender: Sender = { hub, code, stream: keyOf(stream), unknown: [], dialMessages: [] };
   const isUpToDate = (entry: RoomEntry): boolean => messages.every((message) => isKnown(entry, sender, message));
   if ((await hub.rooms.find(code, isUpToDate)) === undefined) return err(unknownRoom(code));
   const refused: SignalAnswer["refused"] = [];
@@ -97,7 +97,7 @@ function isKnown(entry: RoomEntry, { stream }: Sender, message: SignalMessage): 
 }
 
 async function take(sender: Sender, message: SignalMessage): Promise<Refusal | undefined> {
-  // Deliver pending envelopes first, because another type of message may change the room.
+  // Deliver pending dial messages first, because another type of message may change the room.
   if (message.type !== "envelope") await handOn(sender);
   const { hub } = sender;
   switch (message.type) {
@@ -150,32 +150,32 @@ async function apply({ hub, code }: Sender, input: EntryInput): Promise<Refusal 
   return applied.ok ? undefined : applied.error;
 }
 
-/** Verifies an envelope and adds it to the batch to be delivered. The recipient verifies it again. */
-async function check(sender: Sender, envelope: Envelope): Promise<Refusal | undefined> {
+/** Verifies a dial message and adds it to the batch to be delivered. The recipient verifies it again. */
+async function check(sender: Sender, dialMessage: DialMessage): Promise<Refusal | undefined> {
   const { hub, code } = sender;
-  const fault = senderFault(sender, envelope.from) ?? ageFault(hub, envelope);
+  const fault = senderFault(sender, dialMessage.from) ?? ageFault(hub, dialMessage);
   if (fault !== undefined) return fault;
-  if (envelope.room !== code) return refuse("malformed", `got a signaling message for another room, ${envelope.room}`);
-  const checked = await hub.checks.envelope(envelope);
+  if (dialMessage.room !== code) return refuse("malformed", `got a dial message for another room, ${dialMessage.room}`);
+  const checked = await hub.checks.dialMessage(dialMessage);
   if (!checked.ok) return checked.error;
-  const to = hub.rooms.get(code)?.streams.get(envelope.to);
+  const to = hub.rooms.get(code)?.streams.get(dialMessage.to);
   // With a single server, the recipient's stream must be connected here.
   if (to === undefined || !(hub.rooms.isShared || hub.streams.get(to) !== undefined))
-    return refuse("unknown-recipient", `the recipient ${envelope.to} is not in the room`);
-  sender.envelopes.push(envelope);
+    return refuse("unknown-recipient", `the recipient ${dialMessage.to} is not in the room`);
+  sender.dialMessages.push(dialMessage);
   return undefined;
 }
 
 async function handOn(sender: Sender): Promise<void> {
-  const envelopes = sender.envelopes.splice(0);
-  if (envelopes.length > 0) await apply(sender, { type: "envelopes", envelopes });
+  const dialMessages = sender.dialMessages.splice(0);
+  if (dialMessages.length > 0) await apply(sender, { type: "envelopes", envelopes: dialMessages });
 }
 
-function ageFault(hub: Hub, { issuedAtMs }: Envelope): Refusal | undefined {
+function ageFault(hub: Hub, { issuedAtMs }: DialMessage): Refusal | undefined {
   const ageMs = hub.dateMs() - issuedAtMs;
-  if (ageMs <= ENVELOPE_AGE_MAX_MS) return clockFault(hub, issuedAtMs);
-  return refuse("clock-off", `got a signaling message ${ageMs} ms old, want at most ${ENVELOPE_AGE_MAX_MS} ms`, {
-    limit: ENVELOPE_AGE_MAX_MS,
+  if (ageMs <= DIAL_MESSAGE_AGE_MAX_MS) return clockFault(hub, issuedAtMs);
+  return refuse("clock-off", `got a dial message ${ageMs} ms old, want at most ${DIAL_MESSAGE_AGE_MAX_MS} ms`, {
+    limit: DIAL_MESSAGE_AGE_MAX_MS,
   });
 }
 

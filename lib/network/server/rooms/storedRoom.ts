@@ -5,7 +5,7 @@
  */
 import * as z from "zod/mini";
 import type { ProvenRecord } from "@/lib/network/signaling/checks";
-import { envelopeSchema } from "@/lib/network/signaling/envelope";
+import { dialMessageSchema } from "@/lib/network/signaling/dialMessage";
 import {
   attemptField,
   countField,
@@ -123,7 +123,7 @@ const inputSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("claim"), pinned: pinnedSchema }),
   z.object({ type: z.literal("tick") }),
   z.object({ type: z.literal("expire"), sessions: z.array(sessionField) }),
-  z.object({ type: z.literal("envelopes"), envelopes: z.array(envelopeSchema) }),
+  z.object({ type: z.literal("envelopes"), envelopes: z.array(dialMessageSchema) }),
 ]);
 
 export const inputToJson = (input: EntryInput): unknown => toJson(inputSchema, input as z.output<typeof inputSchema>);

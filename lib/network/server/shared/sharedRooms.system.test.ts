@@ -103,9 +103,9 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
       [two, ADAS, ada, ben, bens],
       [two, BENS, ben, ada, adas],
     ] as const) {
-      const envelope = await from.envelope(to.session, code, dated);
-      expect(await say(server, code, stream, { type: "envelope", envelope })).toEqual([]);
-      expect((await events.nextOf("envelope")).envelope).toEqual(envelope);
+      const dialMessage = await from.dialMessage(to.session, code, dated);
+      expect(await say(server, code, stream, { type: "envelope", envelope: dialMessage })).toEqual([]);
+      expect((await events.nextOf("envelope")).envelope).toEqual(dialMessage);
     }
     expect(await say(one, code, BENS, { type: "leave", session: ben.session })).toEqual([]);
     expect((await adas.nextOf("left")).session).toBe(ben.session);
@@ -174,12 +174,12 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     for (const _ of people) await adas.nextOf("presence");
     await one.close();
     open.splice(open.indexOf(one), 1);
-    const envelope = await ben.envelope(ada.session, code, dated);
-    expect(await say(two, code, BENS, { type: "envelope", envelope })).toEqual([]);
+    const dialMessage = await ben.dialMessage(ada.session, code, dated);
+    expect(await say(two, code, BENS, { type: "envelope", envelope: dialMessage })).toEqual([]);
     const again = await two.listen(ADAS, adas.lastId);
     expect(await again.next()).toMatchObject({ type: "hello", boot: "00000000", sessions: [ada.session] });
     expect((await again.nextOf("snapshot")).snapshot.seats).toEqual([ada.seatKey, ben.seatKey]);
-    expect((await again.nextOf("envelope")).envelope).toEqual(envelope);
+    expect((await again.nextOf("envelope")).envelope).toEqual(dialMessage);
   });
 
   test("an input of a later release is passed over, and the state that its writer left is taken", async () => {

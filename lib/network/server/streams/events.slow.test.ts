@@ -72,13 +72,13 @@ describe("a stream", () => {
     expect((await stream.nextOf("left")).session).toBe(ada.session);
   });
 
-  test("carries an envelope to the addressed session's stream alone", async () => {
+  test("carries a dial message to the addressed session's stream alone", async () => {
     await enter(ada, ADAS);
     await enter(ben, BENS);
     const [adas, bens] = [await server.listen(ADAS), await server.listen(BENS)];
-    const envelope = await ada.envelope(ben.session, code, { issuedAtMs: START_MS });
-    await server.signal(code, ADAS, { type: "envelope", envelope });
-    expect(await bens.nextOf("envelope")).toEqual({ type: "envelope", room: code, envelope });
+    const dialMessage = await ada.dialMessage(ben.session, code, { issuedAtMs: START_MS });
+    await server.signal(code, ADAS, { type: "envelope", envelope: dialMessage });
+    expect(await bens.nextOf("envelope")).toEqual({ type: "envelope", room: code, envelope: dialMessage });
     await speak(1);
     await adas.nextOf("hello");
     const types = [(await adas.next()).type, (await adas.next()).type, (await adas.next()).type];

@@ -8,7 +8,7 @@ import { assert } from "@/lib/base/assert";
 export const RING_EVENTS_MAX = 256;
 /** Maximum characters per stream. At a table of 64, a presence event takes 5 KB, because it lists all seats. */
 export const RING_CHARS_MAX = 512 * 1_024;
-/** Maximum characters per stream while the total exceeds POOL_CHARS_MAX: enough for one maximum-size envelope. */
+/** Maximum characters per stream while the total exceeds POOL_CHARS_MAX: enough for one maximum-size dial message. */
 const SCARCE_CHARS_MAX = 20 * 1_024;
 const POOL_CHARS_MAX = 256 * 1_024 * 1_024;
 

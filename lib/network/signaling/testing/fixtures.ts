@@ -1,9 +1,9 @@
 /**
- * People for tests: real keys, real signatures, so that nothing which takes a presence or an envelope needs to be told
+ * People for tests: real keys, real signatures, so that nothing which takes a presence or a dial message needs to be told
  * that it is only a test.
  */
 import { toHex } from "@/lib/base/bytes";
-import { type Envelope, signEnvelope, type UnsignedEnvelope } from "@/lib/network/signaling/envelope";
+import { type DialMessage, signDialMessage, type UnsignedDialMessage } from "@/lib/network/signaling/dialMessage";
 import { bytesOf, type RoomCode, type SessionId, type SignatureHex } from "@/lib/network/signaling/fields";
 import type { Draft, SignedAcknowledgement } from "@/lib/network/signaling/messages";
 import { type Presence, SIGNAL_VERSION, signPresence, type UnsignedPresence } from "@/lib/network/signaling/presence";
@@ -18,7 +18,7 @@ export interface Person {
   readonly vrfKey: PublicKey;
   /** A signed presence, for a seat unless `about` says otherwise. */
   presence(room: RoomCode, about?: Partial<UnsignedPresence>): Promise<Presence>;
-  envelope(to: SessionId, room: RoomCode, about?: Partial<UnsignedEnvelope>): Promise<Envelope>;
+  dialMessage(to: SessionId, room: RoomCode, about?: Partial<UnsignedDialMessage>): Promise<DialMessage>;
   acknowledge(draft: Pick<Draft, "attempt" | "genesis">): Promise<SignedAcknowledgement>;
   /** The same seat in another tab: a fresh session key. */
   reloaded(): Promise<Person>;
@@ -82,8 +82,8 @@ async function personWith(name: string, seat: Key, vrfKey: PublicKey, makeKey: M
       };
       return signPresence(unsigned, session, seated ? seat : null);
     },
-    envelope: (to, room, about = {}) =>
-      signEnvelope(
+    dialMessage: (to, room, about = {}) =>
+      signDialMessage(
         {
           version: SIGNAL_VERSION,
           room,

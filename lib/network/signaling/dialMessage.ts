@@ -1,6 +1,6 @@
 /**
  * One WebRTC signaling message from one session to another. The sender signs all of it, which binds the DTLS
- * fingerprint in the SDP to the session key. Whoever forwards an envelope (the server, a neighbour in the mesh, another
+ * fingerprint in the SDP to the session key. Whoever forwards a dial message (the server, a neighbour in the mesh, another
  * tab of this browser) can only drop, delay or repeat it. Receivers detect repetitions by `seq` and `connectionId`
  * (lib/network/links). (P26)
  */
@@ -29,53 +29,53 @@ import { SIGNAL_VERSION } from "./presence";
 import { type Refusal, refuse } from "./problem";
 
 /** A data-channel offer is about 1 KB; with many candidates inside it stays far below this. */
-export const ENVELOPE_BODY_BYTES_MAX = 16 * 1024;
+export const DIAL_BODY_BYTES_MAX = 16 * 1024;
 
 /** `poke` is a dial request: the side that must not offer asks the other one for an offer. */
 const KINDS = ["offer", "answer", "candidate", "poke"] as const;
-export type EnvelopeKind = (typeof KINDS)[number];
+export type DialMessageKind = (typeof KINDS)[number];
 
-export const envelopeSchema = z.strictObject({
+export const dialMessageSchema = z.strictObject({
   version: z.int().check(z.minimum(0), z.maximum(0xff)),
   room: roomField,
   from: sessionField,
   to: sessionField,
   /** 128 random bits per dial, in hexadecimal. */
   connectionId: connectionField,
-  /** Grows with every envelope of the sender. */
+  /** Grows with every dial message of the sender. */
   seq: countField,
   kind: z.enum(KINDS),
-  body: textField(ENVELOPE_BODY_BYTES_MAX),
+  body: textField(DIAL_BODY_BYTES_MAX),
   issuedAtMs: countField,
   signature: signatureField,
 });
-export type Envelope = z.output<typeof envelopeSchema>;
-export type UnsignedEnvelope = Omit<Envelope, "signature">;
+export type DialMessage = z.output<typeof dialMessageSchema>;
+export type UnsignedDialMessage = Omit<DialMessage, "signature">;
 
-export async function signEnvelope(
-  envelope: UnsignedEnvelope,
+export async function signDialMessage(
+  dialMessage: UnsignedDialMessage,
   sessionKey: Pick<SigningKey, "sign">,
-): Promise<Envelope> {
-  return { ...envelope, signature: toHex(await sessionKey.sign(envelopeBytes(envelope))) as SignatureHex };
+): Promise<DialMessage> {
+  return { ...dialMessage, signature: toHex(await sessionKey.sign(dialMessageBytes(dialMessage))) as SignatureHex };
 }
 
 /** Checks version and signature only. Addressee, age and replay are checked by the receiver. */
-export async function verifyEnvelope(
-  envelope: Envelope,
+export async function verifyDialMessage(
+  dialMessage: DialMessage,
   verifier: Verifier,
-): Promise<Result<Verified<Envelope>, Refusal>> {
-  if (envelope.version !== SIGNAL_VERSION)
-    return err(refuse("wrong-version", `got signaling version ${envelope.version}, want ${SIGNAL_VERSION}`));
-  if (await verifier.verify(bytesOf(envelope.signature), envelopeBytes(envelope), fromHex(envelope.from)))
-    return ok(envelope as Verified<Envelope>);
-  return err(refuse("bad-signature", "got a signaling message that its sender did not sign"));
+): Promise<Result<Verified<DialMessage>, Refusal>> {
+  if (dialMessage.version !== SIGNAL_VERSION)
+    return err(refuse("wrong-version", `got signaling version ${dialMessage.version}, want ${SIGNAL_VERSION}`));
+  if (await verifier.verify(bytesOf(dialMessage.signature), dialMessageBytes(dialMessage), fromHex(dialMessage.from)))
+    return ok(dialMessage as Verified<DialMessage>);
+  return err(refuse("bad-signature", "got a dial message that its sender did not sign"));
 }
 
 const TAG = ascii("rt/envelope/v1");
 
 const unsignedCodec = codec(
-  "envelope",
-  struct<UnsignedEnvelope>({
+  "dial message",
+  struct<UnsignedDialMessage>({
     version: u8,
     room: roomCodePart,
     from: hexOf<SessionId>(32),
@@ -83,10 +83,11 @@ const unsignedCodec = codec(
     connectionId: hexOf<string>(16),
     seq: u64,
     kind: choicePart(KINDS),
-    body: textUpTo(ENVELOPE_BODY_BYTES_MAX),
+    body: textUpTo(DIAL_BODY_BYTES_MAX),
     issuedAtMs: u64,
   }),
 );
 
 /** What the sender signs. */
-const envelopeBytes = (envelope: UnsignedEnvelope): Bytes => concatBytes(TAG, unsignedCodec.encode(envelope));
+const dialMessageBytes = (dialMessage: UnsignedDialMessage): Bytes =>
+  concatBytes(TAG, unsignedCodec.encode(dialMessage));
