@@ -81,7 +81,7 @@ export function createNetwork(context: BrowserContext, origin: string, isWindow 
     context,
     mishaps,
     async room(options = {}) {
-      const answer = await fetch(`${origin}/api/rooms`, {
+      const response = await fetch(`${origin}/api/rooms`, {
         method: "POST",
         headers: { "content-type": "application/json" },
         body: JSON.stringify(
@@ -90,8 +90,8 @@ export function createNetwork(context: BrowserContext, origin: string, isWindow 
             : options,
         ),
       });
-      const body = (await answer.json()) as { code: string };
-      expect(answer.status, JSON.stringify(body)).toBe(201);
+      const body = (await response.json()) as { code: string };
+      expect(response.status, JSON.stringify(body)).toBe(201);
       return body.code;
     },
     async open(seats, options = {}) {

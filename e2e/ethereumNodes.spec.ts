@@ -59,7 +59,7 @@ const MARKS = ["The EVM engine", "Hex.SizeExceedsPaddingSizeError", "sqlite3Init
 test("only the page of a table with an Ethereum chain loads that code", { tag: "@long" }, async ({ network }) => {
   const bodies: Promise<string>[] = [];
   network.context.on("request", (request) => {
-    if (request.url().includes("/_next/static/")) bodies.push(fetch(request.url()).then((answer) => answer.text()));
+    if (request.url().includes("/_next/static/")) bodies.push(fetch(request.url()).then((response) => response.text()));
   });
   const found = async (): Promise<string[]> => {
     const texts = await Promise.all(bodies);
@@ -225,8 +225,8 @@ const overHttp =
   (url: string): Rpc =>
   async (method, params = []) => {
     const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-    const answer = await fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body });
-    const { result, error } = (await answer.json()) as { result?: unknown; error?: unknown };
-    if (result === undefined) throw new Error(`${url} answered ${answer.status}: ${JSON.stringify(error)}`);
+    const response = await fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body });
+    const { result, error } = (await response.json()) as { result?: unknown; error?: unknown };
+    if (result === undefined) throw new Error(`${url} answered ${response.status}: ${JSON.stringify(error)}`);
     return result;
   };

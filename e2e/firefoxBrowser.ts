@@ -26,10 +26,7 @@ export interface FirefoxBrowser {
 
 export interface FirefoxPage {
   /** Runs a function in the page. What goes in and comes out is JSON; `undefined` comes out as null. */
-  evaluate<Argument, Answer>(
-    run: (argument: Argument) => Answer | Promise<Answer>,
-    argument: Argument,
-  ): Promise<Answer>;
+  evaluate<Argument, Reply>(run: (argument: Argument) => Reply | Promise<Reply>, argument: Argument): Promise<Reply>;
 }
 
 /** The first Firefox on the PATH. */
@@ -77,14 +74,14 @@ async function openPage({ ask }: Connection, url: string): Promise<FirefoxPage> 
   await ask("browsingContext.navigate", { context, url, wait: "interactive" });
   return {
     async evaluate(run, argument) {
-      const answer = (await ask("script.callFunction", {
+      const response = (await ask("script.callFunction", {
         functionDeclaration: `async (argument) => JSON.stringify(await (${run})(JSON.parse(argument)) ?? null)`,
         arguments: [{ type: "string", value: JSON.stringify(argument ?? null) }],
         target: { context },
         awaitPromise: true,
       })) as Evaluated;
-      if (answer.type === "exception") throw new Error(`in Firefox: ${answer.exceptionDetails.text}`);
-      return JSON.parse(answer.result.value);
+      if (response.type === "exception") throw new Error(`in Firefox: ${response.exceptionDetails.text}`);
+      return JSON.parse(response.result.value);
     },
   };
 }

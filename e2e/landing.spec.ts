@@ -59,9 +59,9 @@ test("a code as it is heard leads to the table's one address, with what was aske
     ["/r/7QK4MZ2X).", "/r/7QK4MZ2X"],
     ["/r/7qk4mz2x?new&v=chain", "/r/7QK4MZ2X?new=&v=chain"],
   ] as const) {
-    const answer = await request.get(heard, { maxRedirects: 0 });
-    expect(answer.status()).toBe(307);
-    expect(answer.headers().location).toBe(address);
+    const response = await request.get(heard, { maxRedirects: 0 });
+    expect(response.status()).toBe(307);
+    expect(response.headers().location).toBe(address);
   }
 });
 

@@ -8,13 +8,13 @@ export async function runInPage(page: Page, entry: string): Promise<void> {
 }
 
 /** Asks a program of ours that runs in a worker of the page, where the validator runs too, and waits for its answer. */
-export async function askWorker<Question, Answer>(page: Page, entry: string, question: Question): Promise<Answer> {
+export async function askWorker<Question, Reply>(page: Page, entry: string, question: Question): Promise<Reply> {
   const script = await bundleForPage(entry);
   return page.evaluate(
     ([program, asked]) =>
-      new Promise<Answer>((resolve, reject) => {
+      new Promise<Reply>((resolve, reject) => {
         const worker = new Worker(URL.createObjectURL(new Blob([program], { type: "text/javascript" })));
-        worker.onmessage = ({ data }: MessageEvent<Answer>) => resolve(data);
+        worker.onmessage = ({ data }: MessageEvent<Reply>) => resolve(data);
         worker.onerror = ({ message }) => reject(new Error(message));
         worker.postMessage(asked);
       }),

@@ -67,15 +67,15 @@ test("signaling bodies that are not what they should be get a 4xx with a code an
     [`/api/rooms/${room}/signal`, { stream: STREAM, messages: [{ type: "shout" }] }, 400, "malformed"],
   ];
   for (const [path, body, status, code] of refused) {
-    const answer = await fetch(`${baseURL}${path}`, {
+    const response = await fetch(`${baseURL}${path}`, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify(body),
     });
-    const problem = (await answer.json()) as { code: string; detail: string };
-    expect({ path, status: answer.status, code: problem.code }).toEqual({ path, status, code });
+    const problem = (await response.json()) as { code: string; detail: string };
+    expect({ path, status: response.status, code: problem.code }).toEqual({ path, status, code });
     expect(problem.detail, path).toMatch(/got|want|exceeds the limit|does not exist/);
-    expect(answer.headers.get("content-type")).toBe("application/problem+json");
+    expect(response.headers.get("content-type")).toBe("application/problem+json");
   }
 });
 

@@ -61,8 +61,8 @@ test("a dial message reaches a tab of another browser over the server", async ({
 test("tabs of one browser find each other with the server out of reach", async () => {
   const [ada, ben] = [await openTab("Ada", setting, unreachable), await openTab("Ben", setting, unreachable)];
   for (const tab of [ada, ben]) {
-    const answer = await tab.client.join(await tab.person.presence(setting.room.code, { issuedAtMs: Date.now() }));
-    expect(answer).toMatchObject({ ok: false, error: { code: "unreachable", retryable: true } });
+    const response = await tab.client.join(await tab.person.presence(setting.room.code, { issuedAtMs: Date.now() }));
+    expect(response).toMatchObject({ ok: false, error: { code: "unreachable", retryable: true } });
   }
   await expect.poll(() => [names(ada), names(ben)]).toEqual([["Ben"], ["Ada"]]);
   const dialMessage = await send(ada, ben);

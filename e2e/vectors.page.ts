@@ -4,10 +4,10 @@ import { fileVerdicts, rfcVerdicts, type VectorFiles } from "./vectorChecks";
 
 /** `null` asks for the vectors that stand in the project itself. */
 export type VectorQuestion = VectorFiles | null;
-export type VectorAnswer = readonly Verdict[];
+export type VectorResult = readonly Verdict[];
 
 self.onmessage = async ({ data }: MessageEvent<VectorQuestion>) => {
   const { subtle } = self.crypto;
-  const answer: VectorAnswer = data === null ? await rfcVerdicts(subtle) : await fileVerdicts(data, subtle);
-  self.postMessage(answer);
+  const response: VectorResult = data === null ? await rfcVerdicts(subtle) : await fileVerdicts(data, subtle);
+  self.postMessage(response);
 };

@@ -6,7 +6,7 @@ import { expect, type Page, test } from "@playwright/test";
 import { wrongVerdicts } from "@/lib/protocol/crypto/testing/vectors";
 import { askWorker } from "./pageProgram";
 import { fileVerdicts, rfcVerdicts, type VectorFiles } from "./vectorChecks";
-import type { VectorAnswer, VectorQuestion } from "./vectors.page";
+import type { VectorQuestion, VectorResult } from "./vectors.page";
 
 const folder = process.env.ROUNDTABLE_VECTORS ?? fileURLToPath(new URL("../../shared/vectors", import.meta.url));
 
@@ -45,7 +45,7 @@ function readFiles(): VectorFiles {
 }
 
 /** In a worker of a page of ours, whose origin has WebCrypto. */
-async function inChromium(page: Page, question: VectorQuestion): Promise<VectorAnswer> {
+async function inChromium(page: Page, question: VectorQuestion): Promise<VectorResult> {
   await page.goto("/icon.svg");
   return askWorker(page, "e2e/vectors.page.ts", question);
 }

@@ -279,13 +279,13 @@ const signal = (room, message) => post(`/api/rooms/${room}/signal`, { stream, me
  */
 async function post(path, body) {
   try {
-    const answer = await fetch(path, {
+    const response = await fetch(path, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify(body),
       signal: AbortSignal.timeout(REQUEST_MS),
     });
-    return answer.status === 404 ? "all" : ((await answer.json()).unknown ?? []);
+    return response.status === 404 ? "all" : ((await response.json()).unknown ?? []);
   } catch {
     return null;
   }

@@ -35,13 +35,13 @@ export function contentIn(block: BlockDetail | null, id: Submission["id"]): Cont
 
 function useBlockAt(height: number | null): BlockDetail | null {
   const { session } = useTab();
-  const [answer, setAnswer] = useState<BlockDetail | null>(null);
+  const [response, setResponse] = useState<BlockDetail | null>(null);
   useEffect(() => {
     if (height === null) return;
     let isAsked = true;
     const ask = async () => {
       const { block } = await session.node().ask({ type: "block", height });
-      if (isAsked) setAnswer(block);
+      if (isAsked) setResponse(block);
     };
     // Recordings and tabs that have left have no worker to ask.
     ask().catch(() => undefined);
@@ -49,19 +49,19 @@ function useBlockAt(height: number | null): BlockDetail | null {
       isAsked = false;
     };
   }, [session, height]);
-  return answer?.header.height === height ? answer : null;
+  return response?.header.height === height ? response : null;
 }
 
 /** The validator's status of a transaction that this page did not submit, requested again with each block. */
 function useStatus(id: Submission["id"]): TxStatus | null {
   const { session } = useTab();
-  const [answer, setAnswer] = useState<{ readonly id: Submission["id"]; readonly status: TxStatus } | null>(null);
+  const [response, setResponse] = useState<{ readonly id: Submission["id"]; readonly status: TxStatus } | null>(null);
   const tip = useView(({ tip: { height } }) => height);
   useEffect(() => {
     let isAsked = tip >= 0;
     const ask = async () => {
       const { status } = await session.node().ask({ type: "transaction", txId: id });
-      if (isAsked) setAnswer({ id, status });
+      if (isAsked) setResponse({ id, status });
     };
     // A tab that has left has no worker to ask; the last answer stays.
     ask().catch(() => undefined);
@@ -69,6 +69,6 @@ function useStatus(id: Submission["id"]): TxStatus | null {
       isAsked = false;
     };
   }, [session, id, tip]);
-  const isTrue = useDisplayed((displayed) => answer !== null && wasTrueAt(answer.status, displayed));
-  return answer?.id === id && isTrue ? answer.status : null;
+  const isTrue = useDisplayed((displayed) => response !== null && wasTrueAt(response.status, displayed));
+  return response?.id === id && isTrue ? response.status : null;
 }

@@ -53,9 +53,9 @@ function useProof(txId: string): Result<Receipt, string> | null {
     const unmounted = new AbortController();
     const { signal } = unmounted;
     async function show(): Promise<Result<Receipt, string>> {
-      const answer = await askReceipt(tab, txId);
-      if (!signal.aborted) setProof(answer);
-      return answer;
+      const response = await askReceipt(tab, txId);
+      if (!signal.aborted) setProof(response);
+      return response;
     }
     async function follow(): Promise<void> {
       const first = await show();

@@ -24,11 +24,11 @@ const LOADING = { type: "loading" } as const;
 
 /** @param isFinal whether the block is final in the displayed view; it is requested only then */
 export function useBlock(book: BlockBook, height: number, isFinal: boolean): Asked<BlockDetail> {
-  const [answer, setAnswer] = useState<Asked<BlockDetail>>(LOADING);
+  const [response, setResponse] = useState<Asked<BlockDetail>>(LOADING);
   useEffect(() => {
     if (!isFinal) return;
     let isAsked = true;
-    const tell = (next: Asked<BlockDetail>) => isAsked && setAnswer(next);
+    const tell = (next: Asked<BlockDetail>) => isAsked && setResponse(next);
     book.block(height).then(
       (value) => tell(value === null ? { type: "absent" } : { type: "ready", value }),
       (error: unknown) => tell({ type: "failed", detail: error instanceof Error ? error.message : String(error) }),
@@ -37,7 +37,7 @@ export function useBlock(book: BlockBook, height: number, isFinal: boolean): Ask
       isAsked = false;
     };
   }, [book, height, isFinal]);
-  return answer;
+  return response;
 }
 
 /** Lines that are only scrolled past are not requested. */

@@ -41,12 +41,12 @@ function hexRows(bytes: Uint8Array): string {
 /** Null while they are loaded, and if they are gone. */
 function useBytes(seq: number): Uint8Array | null {
   const { session } = useTab();
-  const [answer, setAnswer] = useState<{ readonly seq: number; readonly bytes: Uint8Array | null } | null>(null);
+  const [response, setResponse] = useState<{ readonly seq: number; readonly bytes: Uint8Array | null } | null>(null);
   useEffect(() => {
     let isAsked = true;
     const ask = async () => {
       const { bytes } = await session.node().ask({ type: "bytes", seq });
-      if (isAsked) setAnswer({ seq, bytes });
+      if (isAsked) setResponse({ seq, bytes });
     };
     // Recordings and tabs that have left have no worker to ask.
     ask().catch(() => undefined);
@@ -54,5 +54,5 @@ function useBytes(seq: number): Uint8Array | null {
       isAsked = false;
     };
   }, [session, seq]);
-  return answer?.seq === seq ? answer.bytes : null;
+  return response?.seq === seq ? response.bytes : null;
 }

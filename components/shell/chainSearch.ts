@@ -16,7 +16,7 @@ const PROGRESS_MS = 300;
 /** Results until somebody asks for more. */
 const FOUND_MAX = 20;
 
-interface Answer {
+interface Reply {
   readonly text: string;
   readonly found: readonly SearchResult[];
   /** False while it searches. */
@@ -33,17 +33,17 @@ interface Answer {
  * @param begun a height up to which nothing is looked at; another object begins another search
  * @returns only results for this text
  */
-export function useChainSearch(text: string, begun = WHOLE): Omit<Answer, "text"> {
+export function useChainSearch(text: string, begun = WHOLE): Omit<Reply, "text"> {
   const { session } = useTab();
-  const [answer, setAnswer] = useState<Answer>({ text: "", found: [], isDone: true, at: null, goOn: null, tip: 0 });
+  const [response, setResponse] = useState<Reply>({ text: "", found: [], isDone: true, at: null, goOn: null, tip: 0 });
   useEffect(() => {
     let isWanted = true;
     let toldMs = performance.now() + TYPING_PAUSE_MS;
     let at: number | null = null;
     let tip = 0;
     const found: SearchResult[] = [];
-    const show = (isDone: boolean, goOn: Answer["goOn"] = null) =>
-      isWanted && setAnswer({ text, found: [...found], isDone, at, goOn, tip });
+    const show = (isDone: boolean, goOn: Reply["goOn"] = null) =>
+      isWanted && setResponse({ text, found: [...found], isDone, at, goOn, tip });
     const isRead = (height: number): boolean => {
       const nowMs = performance.now();
       if (nowMs - toldMs >= PROGRESS_MS) {
@@ -84,7 +84,7 @@ export function useChainSearch(text: string, begun = WHOLE): Omit<Answer, "text"
       clearTimeout(timer);
     };
   }, [session, text, begun]);
-  return answer.text === text ? answer : { found: [], isDone: text === "", at: null, goOn: null, tip: 0 };
+  return response.text === text ? response : { found: [], isDone: text === "", at: null, goOn: null, tip: 0 };
 }
 
 function sourceOf(session: Session): ChainSource {

@@ -34,39 +34,39 @@ function AskingBar({ own: { session }, looking }: { readonly own: Tab; readonly 
   const { look } = useShell();
   const { person, round } = looking;
   const whom = useTabState((state) => peopleOf(state).find((it) => isSame(it, person))?.session ?? null);
-  const [answer, setAnswer] = useState<Exclude<Look, { type: "ask" }> | null>(null);
+  const [response, setResponse] = useState<Exclude<Look, { type: "ask" }> | null>(null);
   useEffect(() => {
     const looks = session.looks?.();
     if (whom === null || looks == null) return;
     const stop = looks.on(({ from, query }) => {
       const said = from === whom && query !== null ? parseLook(query) : null;
-      if (said !== null && said.type !== "ask") setAnswer(said);
+      if (said !== null && said.type !== "ask") setResponse(said);
     });
     looks.send(whom, formatLook({ type: "ask", round }));
     return stop;
   }, [session, whom, round]);
   const { name } = person;
   const [title, text] =
-    answer === null
+    response === null
       ? [
           `Asked ${name} to share their view`,
           whom === null ? "Not at the table right now." : "Waiting for them to accept.",
         ]
-      : answer.type === "shown"
+      : response.type === "shown"
         ? [`The table as ${name} sees it`, "The messages that their validator received, and when."]
-        : [`${name} did not share their view`, REFUSED_WORDS[answer.why]];
+        : [`${name} did not share their view`, REFUSED_WORDS[response.why]];
   return (
     <div role="status">
       <Bar tone="plain" icon={<Eye />} title={title} text={text}>
-        {answer?.type === "shown" && (
+        {response?.type === "shown" && (
           <Button size="sm" variant="primary" asChild>
-            <a href={answer.path} target="_blank" rel="noreferrer" onClick={() => look(null)}>
+            <a href={response.path} target="_blank" rel="noreferrer" onClick={() => look(null)}>
               Open in a new tab
             </a>
           </Button>
         )}
         <Button size="sm" variant="ghost" onClick={() => look(null)}>
-          {answer === null ? "Cancel" : "Dismiss"}
+          {response === null ? "Cancel" : "Dismiss"}
         </Button>
       </Bar>
     </div>

@@ -9,7 +9,7 @@ import { useTab } from "@/lib/page/state/useTab";
 export function useEthereumFind(text: string): { readonly find: EthereumFind | null; readonly isDone: boolean } {
   const { roomCode } = useTab();
   const node = useEthereum();
-  const [answer, setAnswer] = useState<{ text: string; find: EthereumFind | null }>({ text: "", find: null });
+  const [response, setResponse] = useState<{ text: string; find: EthereumFind | null }>({ text: "", find: null });
   useEffect(() => {
     if (node === null) return;
     let isWanted = true;
@@ -17,10 +17,10 @@ export function useEthereumFind(text: string): { readonly find: EthereumFind | n
       .then(({ findInEthereum }) => findInEthereum(node.provider, text, roomCode))
       // The Ethereum view says why a node has failed. The table's chain is still searched.
       .catch(() => null)
-      .then((find) => isWanted && setAnswer({ text, find }));
+      .then((find) => isWanted && setResponse({ text, find }));
     return () => {
       isWanted = false;
     };
   }, [node, text, roomCode]);
-  return answer.text === text ? { find: answer.find, isDone: true } : { find: null, isDone: node === null };
+  return response.text === text ? { find: response.find, isDone: true } : { find: null, isDone: node === null };
 }

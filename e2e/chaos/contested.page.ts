@@ -50,8 +50,8 @@ window.signer = {
       for (let turn = next++; turn < slots; turn = next++) {
         // In the same order, whoever is ahead once stays so.
         const slot = name === "one" ? turn : (STRIDE * turn) % slots;
-        const { slots: answers } = await store.write({ slots: [voteOf(name, slot)] });
-        held[slot] = textOf(answers[0] ?? null);
+        const { slots: responses } = await store.write({ slots: [voteOf(name, slot)] });
+        held[slot] = textOf(responses[0] ?? null);
       }
     }
     await Promise.all(Array.from({ length: AT_ONCE }, work));

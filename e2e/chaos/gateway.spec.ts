@@ -6,7 +6,7 @@ import { expect } from "@playwright/test";
 import { test as network } from "@/e2e/actors";
 import { startGateway } from "@/e2e/gatewayProcess";
 import { expectValidating, READY_MS, startHeadless } from "@/e2e/processes";
-import { batchAnswerSchema, blocksSchema, transactionStateSchema } from "@/lib/gateway/schemas";
+import { batchResponseSchema, blocksSchema, transactionStateSchema } from "@/lib/gateway/schemas";
 
 /** A folder, and processes in it that end with the test. */
 const test = network.extend<{ place: { readonly folder: string; keep(end: () => Promise<unknown>): void } }>({
@@ -99,8 +99,8 @@ async function submitAll(table: string, part: number): Promise<readonly string[]
   const transactions = Array.from({ length: PER_PART }, (_, i) => ({ text: `${part}/${i}` }));
   let ids: readonly string[] = [];
   const submit = async (): Promise<number> => {
-    const answer = await ask(`${table}/transactions/batch`, JSON.stringify({ transactions }));
-    const { results } = answer === null ? { results: [] } : batchAnswerSchema.parse(answer);
+    const response = await ask(`${table}/transactions/batch`, JSON.stringify({ transactions }));
+    const { results } = response === null ? { results: [] } : batchResponseSchema.parse(response);
     ids = results.flatMap((result) => ("id" in result ? [result.id] : []));
     return ids.length;
   };
@@ -112,8 +112,8 @@ async function submitAll(table: string, part: number): Promise<readonly string[]
 async function idsOf(table: string): Promise<readonly string[]> {
   const ids: string[] = [];
   for (let from = 1; ; ) {
-    const answer = await ask(`${table}/blocks?from=${from}&count=256`);
-    const { blocks, next } = answer === null ? { blocks: [], next: from } : blocksSchema.parse(answer);
+    const response = await ask(`${table}/blocks?from=${from}&count=256`);
+    const { blocks, next } = response === null ? { blocks: [], next: from } : blocksSchema.parse(response);
     if (blocks.length === 0) return ids;
     ids.push(...blocks.flatMap(({ txIds }) => txIds));
     from = next;
@@ -123,8 +123,8 @@ async function idsOf(table: string): Promise<readonly string[]> {
 /** The JSON of an answer; null for a refusal, or if nobody answers. */
 async function ask(url: string, body?: string): Promise<unknown> {
   try {
-    const answer = await fetch(url, body === undefined ? {} : { method: "POST", body });
-    return answer.ok ? await answer.json() : null;
+    const response = await fetch(url, body === undefined ? {} : { method: "POST", body });
+    return response.ok ? await response.json() : null;
   } catch {
     return null;
   }

@@ -112,12 +112,12 @@ test("with the server killed tabs that are loaded already sit down again next do
 });
 
 async function roomAt(origin: string, room: string): Promise<object> {
-  const answer = (await (await fetch(`${origin}/api/rooms/${room}`)).json()) as {
+  const response = (await (await fetch(`${origin}/api/rooms/${room}`)).json()) as {
     members?: readonly unknown[];
     records?: readonly unknown[];
     phase?: string;
   };
-  return { members: answer.members?.length, records: answer.records?.length, phase: answer.phase };
+  return { members: response.members?.length, records: response.records?.length, phase: response.phase };
 }
 
 async function expectLinks(actor: Actor, count: number): Promise<void> {

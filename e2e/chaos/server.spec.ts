@@ -149,12 +149,12 @@ async function intrude(origin: string, room: string): Promise<string> {
   const eve = await createPerson("Eve");
   const { record, networkId } = await foundTable(room, { params: PRESETS.fast, genesisTimeMs: Date.now() }, [eve]);
   const presence = await eve.presence(room, { networkId, issuedAtMs: Date.now() });
-  const answer = await fetch(`${origin}/api/rooms/${room}/join`, {
+  const response = await fetch(`${origin}/api/rooms/${room}/join`, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ stream: "e".repeat(32), presence, record: toJson(recordField, record) }),
   });
-  expect(answer.status, await answer.text()).toBe(200);
+  expect(response.status, await response.text()).toBe(200);
   return networkId;
 }
 

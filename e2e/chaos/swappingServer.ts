@@ -20,7 +20,7 @@ export interface SwappingServer {
 
 export async function startSwappingServer(behind: string): Promise<SwappingServer> {
   const state: State = { behind: new URL(behind), swap: null, swapped: 0 };
-  const server = createServer((incoming, answer) => void forward(state, incoming, answer));
+  const server = createServer((incoming, response) => void forward(state, incoming, response));
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   return {
@@ -45,7 +45,7 @@ interface State {
   swapped: number;
 }
 
-async function forward(state: State, incoming: IncomingMessage, answer: ServerResponse): Promise<void> {
+async function forward(state: State, incoming: IncomingMessage, response: ServerResponse): Promise<void> {
   const { method, url = "/", headers } = incoming;
   const chunks: Buffer[] = [];
   for await (const chunk of incoming) chunks.push(chunk as Buffer);
@@ -61,27 +61,27 @@ async function forward(state: State, incoming: IncomingMessage, answer: ServerRe
       headers: { ...rest, "content-length": body.length },
     },
     (reply) => {
-      answer.writeHead(reply.statusCode ?? 502, reply.headers);
-      if (url.startsWith("/api/events")) passEvents(state, reply, answer);
-      else reply.pipe(answer);
+      response.writeHead(reply.statusCode ?? 502, reply.headers);
+      if (url.startsWith("/api/events")) passEvents(state, reply, response);
+      else reply.pipe(response);
     },
   );
-  onward.on("error", () => answer.destroy());
-  answer.on("close", () => onward.destroy());
+  onward.on("error", () => response.destroy());
+  response.on("close", () => onward.destroy());
   onward.end(body);
 }
 
 /** Event by event: a chunk may end in the middle of one. */
-function passEvents(state: State, reply: IncomingMessage, answer: ServerResponse): void {
+function passEvents(state: State, reply: IncomingMessage, response: ServerResponse): void {
   let rest = "";
   reply.setEncoding("utf8");
   reply.on("data", (text: string) => {
     const events = (rest + text).split("\n\n");
     rest = events.pop() ?? "";
-    for (const event of events) answer.write(`${changed(state, "tab", event)}\n\n`);
+    for (const event of events) response.write(`${changed(state, "tab", event)}\n\n`);
   });
-  reply.on("end", () => answer.end(rest));
-  reply.on("error", () => answer.destroy());
+  reply.on("end", () => response.end(rest));
+  reply.on("error", () => response.destroy());
 }
 
 /** JSON as it travels, which may hold dial messages: each of the kind in question gets another fingerprint. */

@@ -9,8 +9,8 @@ import { readMonitorAddress } from "./validator/monitorAddress";
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Shorter than the timeout of the container's health check. */
-const ANSWER_MS = 4_000;
-const ANSWER_CHARS_MAX = 300;
+const RESPONSE_MS = 4_000;
+const RESPONSE_CHARS_MAX = 300;
 
 /** The first process that accepts a connection decides. Both outcomes are a sentence. */
 export async function checkHealth(env: Environment): Promise<Result<string, string>> {
@@ -18,8 +18,8 @@ export async function checkHealth(env: Environment): Promise<Result<string, stri
   if (!urls.ok) return urls;
   for (const url of urls.value) {
     try {
-      const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_MS), redirect: "manual" });
-      const said = `${url} responds with ${response.status}: ${(await response.text()).slice(0, ANSWER_CHARS_MAX)}`;
+      const response = await fetch(url, { signal: AbortSignal.timeout(RESPONSE_MS), redirect: "manual" });
+      const said = `${url} responds with ${response.status}: ${(await response.text()).slice(0, RESPONSE_CHARS_MAX)}`;
       return response.ok ? ok(said) : err(said);
     } catch (fault) {
       const { message, cause } = fault as Error & { readonly cause?: NodeJS.ErrnoException };

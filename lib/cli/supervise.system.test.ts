@@ -74,8 +74,8 @@ describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PAT
     validator.child.kill("SIGTERM");
     expect([await validator.exitCode(), validator.err]).toEqual([0, []]);
 
-    const answers = validator.out.flatMap((line) => /"event":"(accepted|refused)"/.exec(line)?.[1] ?? []);
-    expect(answers).toEqual(lines.map((line) => (line === "" ? "refused" : "accepted")));
+    const responses = validator.out.flatMap((line) => /"event":"(accepted|refused)"/.exec(line)?.[1] ?? []);
+    expect(responses).toEqual(lines.map((line) => (line === "" ? "refused" : "accepted")));
     const ids = validator.of("accepted").map(({ id }) => id);
     let position = 0;
     for (const [i, { height, txCount, txIds }] of validator.of("block").entries()) {

@@ -9,9 +9,9 @@ import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import { txOf } from "@/lib/validator/machine/testing/testChain";
 import { finalHeight, type TestHost } from "@/lib/validator/runtime/testing/testNetwork";
-import { provenHeads } from "./answers";
 import { openArchive } from "./archive/archive";
 import { createCertifier } from "./certifier";
+import { provenHeads } from "./responses";
 import { startTestGateway } from "./testing/testGateway";
 
 const SOON = { timeout: 60_000, interval: 20 };

@@ -15,9 +15,9 @@ export const directoryAt =
   (origin: string, fetch = globalThis.fetch): Directory =>
   async (room) => {
     try {
-      const answer = await fetch(`${origin}/api/rooms/${room}`, { signal: AbortSignal.timeout(REQUEST_MS) });
-      const snapshot = parse(snapshotSchema, await answer.json());
-      if (!snapshot.ok) return answer.status === 404 || answer.status === 410 ? [] : null;
+      const response = await fetch(`${origin}/api/rooms/${room}`, { signal: AbortSignal.timeout(REQUEST_MS) });
+      const snapshot = parse(snapshotSchema, await response.json());
+      if (!snapshot.ok) return response.status === 404 || response.status === 410 ? [] : null;
       const { records, members } = snapshot.value;
       const networkIds = records.length === 0 ? [null] : records.map(({ genesis }) => networkIdOf(genesis));
       return networkIds.map((networkId) => ({

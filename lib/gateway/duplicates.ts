@@ -8,10 +8,10 @@ import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { TRANSACTION_VERSION, txIdOf } from "@/lib/protocol/chain/transaction";
-import { databaseRefusal } from "./answers";
 import type { TableArchive } from "./archive/archive";
 import type { Observer } from "./observer";
 import { type ApiRefusal, refuse } from "./problems";
+import { databaseRefusal } from "./responses";
 import type { GivenTransaction } from "./submissions";
 
 /** What the archive knows about a list of transactions. */

@@ -23,7 +23,7 @@ interface Submission {
 /** Transactions that the observer has been given and has not answered: two batches, so that it is never idle. */
 const WINDOW = { txs: 2_000, bytes: 4 * 1024 * 1024 };
 /** The observer stops waiting for room this long before the caller does, so that the caller learns what was accepted. */
-const ANSWER_MS = 100;
+const RESPONSE_MS = 100;
 
 const NO_ROOM = err(
   refuse("pool-full", "the mempool stayed full for the whole waiting time; submit the transaction again", {
@@ -81,7 +81,7 @@ function pass(state: State, { client, txs, bytes, untilMs, resolve, reject }: Re
   used.txs += txs.length;
   used.bytes += bytes;
   void state.table
-    .submit(txs, untilMs - ANSWER_MS, client)
+    .submit(txs, untilMs - RESPONSE_MS, client)
     .then(resolve, reject)
     .then(() => {
       used.txs -= txs.length;

@@ -6,9 +6,9 @@
 import { err, ok } from "@/lib/base/result";
 import { proveNamespace } from "@/lib/protocol/chain/namespaceProof";
 import { toJson } from "@/lib/protocol/lightClient/json";
-import { blockJson, ending, prunedRefusal, rangeBefore, type Span, transactionJson, untilTip } from "./answers";
 import type { TableArchive } from "./archive/archive";
 import type { ArchivedBlock, NamespaceBlock } from "./archive/reads";
+import { blockJson, ending, prunedRefusal, rangeBefore, type Span, transactionJson, untilTip } from "./responses";
 
 export async function namespaceBlocks(archive: TableArchive, namespace: number, span: Span) {
   const pruned = prunedRefusal(archive, span.from);

@@ -30,14 +30,14 @@ test("a gateway that joins or restarts gives no old head, nonce or state of a tr
   await expect.poll(async () => (await first.ask(`/ready?table=${room}`)).http, WAIT).toBe(200);
   const chainId = Number((await rpc(first, "eth_chainId")).result);
   /** The first answer that is no refusal to try again. */
-  const answerOf = (ask: () => ReturnType<SiteGateway["ask"]>) =>
+  const responseOf = (ask: () => ReturnType<SiteGateway["ask"]>) =>
     vi.waitFor(async () => {
-      const answer = await ask();
-      expect([answer.http, Object(answer.error).code]).toEqual([
+      const response = await ask();
+      expect([response.http, Object(response.error).code]).toEqual([
         expect.not.toSatisfy((status) => status === 503),
         undefined,
       ]);
-      return answer;
+      return response;
     }, WAIT);
 
   for (const nonce of [0, 1]) {
@@ -46,9 +46,9 @@ test("a gateway that joins or restarts gives no old head, nonce or state of a tr
     const { id, height } = await first.ask(`${path}/transactions?wait=final`, { text: `after ${nonce}` });
     const second = await site.gateway("second");
     const [count, head, state, receipt, block] = await Promise.all([
-      answerOf(() => rpc(second, "eth_getTransactionCount", alice.address, "pending")),
+      responseOf(() => rpc(second, "eth_getTransactionCount", alice.address, "pending")),
       ...["head", `transactions/${id}`, `transactions/${id}/receipt`, `blocks?from=${height}&count=1`].map((rest) =>
-        answerOf(() => second.ask(`${path}/${rest}`)),
+        responseOf(() => second.ask(`${path}/${rest}`)),
       ),
     ]);
     expect([Number(count.result), state?.type, receipt?.http, block?.next]).toEqual([
@@ -64,7 +64,7 @@ test("a gateway that joins or restarts gives no old head, nonce or state of a tr
   // Without validators the archive is all that there is.
   await validator.close();
   const alone = await site.gateway("second");
-  expect(await answerOf(() => rpc(alone, "eth_getTransactionCount", alice.address))).toMatchObject({ result: "0x2" });
+  expect(await responseOf(() => rpc(alone, "eth_getTransactionCount", alice.address))).toMatchObject({ result: "0x2" });
   expect(await alone.ask(`/ready?table=${room}`)).toMatchObject({ http: 503, deserted: true });
 });
 

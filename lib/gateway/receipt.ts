@@ -10,9 +10,9 @@ import { type Json, toJson } from "@/lib/protocol/lightClient/json";
 import { receiptFormatOf } from "@/lib/protocol/lightClient/receipt";
 import { planInclusion } from "@/lib/protocol/merkle/proof";
 import { prove } from "@/lib/validator/runtime/proofs";
-import { provenHeads, stepsJson } from "./answers";
 import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
+import { provenHeads, stepsJson } from "./responses";
 import type { ReceiptJson } from "./schemas";
 
 export async function receiptOf(archive: TableArchive, id: TxId): Promise<Result<Json<ReceiptJson>, ApiRefusal>> {

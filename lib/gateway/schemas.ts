@@ -307,7 +307,7 @@ export const problemSchema = z
   .openapi("Problem");
 
 export const batchSchema = z.strictObject({ transactions: z.array(z.unknown()).min(1).max(BATCH_MAX) });
-export const batchAnswerSchema = z
+export const batchResponseSchema = z
   .object({ results: z.array(z.union([submittedSchema, problemSchema])) })
   .openapi("BatchResults");
 

@@ -5,9 +5,9 @@ import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { Json } from "@/lib/protocol/lightClient/json";
 import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import { STRANDED } from "@/lib/validator/machine/state/logRoom";
-import { prunedRefusal } from "./answers";
 import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
+import { prunedRefusal } from "./responses";
 import type { TransactionStateJson } from "./schemas";
 import { type GatewayTable, observerRefusal, refusalOf } from "./table";
 

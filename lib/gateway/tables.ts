@@ -2,9 +2,9 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import type { DatabaseStatus } from "@/lib/network/postgres/health";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import { databaseRefusal } from "./answers";
 import { type ApiRefusal, refuse } from "./problems";
 import { whyNotReady } from "./readiness";
+import { databaseRefusal } from "./responses";
 import { type GatewayTable, observerRefusal } from "./table";
 
 export interface Tables {

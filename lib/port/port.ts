@@ -141,7 +141,10 @@ export type FromNode =
   | { readonly type: "batch"; readonly snapshot: View | null; readonly events: readonly TraceEvent[] }
   | { readonly type: "events"; readonly events: readonly TraceEvent[] }
   /** Answers that are ready in the same task, in one message: a page may submit thousands of transactions. */
-  | { readonly type: "answers"; readonly answers: readonly { readonly id: number; readonly answer: Answer }[] };
+  | {
+      readonly type: "responses";
+      readonly responses: readonly { readonly id: number; readonly response: NodeResponse }[];
+    };
 
 export interface StorageWarning {
   /** The validator waits while a store is busy or the disk is full. It runs without a store that is unreadable. */
@@ -152,7 +155,7 @@ export interface StorageWarning {
 export type FailureCode = "storage" | "seat-lost" | "crash" | "no-worker";
 
 /** Events in one `trace` answer; after a full answer there may be more to ask for. */
-export const EVENTS_PER_ANSWER_MAX = 5_000;
+export const EVENTS_PER_RESPONSE_MAX = 5_000;
 
 export interface Submission {
   readonly payload: Bytes;
@@ -163,7 +166,7 @@ export interface Submission {
 }
 
 /** `ok` means that the transaction is stored durably on this node. It does not mean that the transaction is final (P19). */
-export type SubmitAnswer =
+export type SubmitResponse =
   | { readonly ok: true; readonly id: TxId; readonly duplicate: boolean }
   | { readonly ok: false; readonly id: TxId | null; readonly rejection: Rejection };
 
@@ -216,9 +219,9 @@ export interface Duties {
   readonly accused: readonly Seat[];
 }
 
-export type Answer =
+export type NodeResponse =
   | { readonly type: "submit"; readonly txId: TxId; readonly duplicate: boolean }
-  | { readonly type: "submitAll"; readonly results: readonly SubmitAnswer[] }
+  | { readonly type: "submitAll"; readonly results: readonly SubmitResponse[] }
   | { readonly type: "transaction"; readonly status: TxStatus & { readonly first?: Height } }
   | { readonly type: "block"; readonly block: BlockDetail | null }
   | { readonly type: "blocks"; readonly blocks: readonly StoredBlock[] }

@@ -9,7 +9,7 @@ import type { Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { EnvelopeStatus } from "./envelopes";
-import type { Answer, Question } from "./port";
+import type { NodeResponse, Question } from "./port";
 
 /** All that determines a simulated table; part of its link (sandboxLink.ts). */
 export interface Settings {
@@ -112,7 +112,7 @@ export type FromSandbox =
       readonly snapshot: View | null;
       readonly events: readonly TraceEvent[];
     }
-  | { readonly type: "answer"; readonly id: number; readonly answer: Answer }
+  | { readonly type: "response"; readonly id: number; readonly response: NodeResponse }
   /** `submitted`: the result of a `submit`; null for other commands, and if the seat takes no transactions now. */
   | { readonly type: "done"; readonly id: number; readonly submitted: Submitted | null }
   | { readonly type: "looked"; readonly id: number; readonly look: EnvelopeLook }

@@ -1,8 +1,8 @@
 /** The ids of a trusted block's ancestors: each header names its parent, so no signature is needed. */
 import { blockIdOf } from "@/lib/protocol/chain/header";
-import { headersForm, LIST_MAX, read } from "./answers";
 import { RoundtableError } from "./error";
 import { notProven, stale } from "./refusals";
+import { headersForm, LIST_MAX, read } from "./responses";
 import type { Transport } from "./transport";
 
 /** Block ids by height. */
@@ -42,10 +42,10 @@ async function pageUpTo(transport: Transport, last: number, needed: number) {
 
 /** Exactly these heights, not verified yet. */
 export async function headersAt(transport: Transport, from: number, count: number) {
-  const answer = read(headersForm, await transport.get("headers", { from, count }));
-  const { length, 0: first } = answer.headers;
+  const response = read(headersForm, await transport.get("headers", { from, count }));
+  const { length, 0: first } = response.headers;
   if (length < count) throw stale(`the gateway returned only ${length} of ${count} headers from height ${from}`);
   if (length > count || first?.height !== from)
     throw notProven(`requested ${count} headers from height ${from}, but got ${length} from height ${first?.height}`);
-  return answer;
+  return response;
 }

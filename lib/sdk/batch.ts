@@ -2,8 +2,8 @@
 import { toHex } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import { type BatchResult, batchForm, read, submittedForm } from "./answers";
 import { notProven } from "./refusals";
+import { type BatchResult, batchForm, read, submittedForm } from "./responses";
 import type { Transport } from "./transport";
 
 export const BATCH_TXS_MAX = 1_000;

@@ -6,9 +6,9 @@ import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, ClientOptions } from "./api";
 import { createClient } from "./client";
-import type { Answer } from "./testing/answers";
 import { codeOf } from "./testing/calls";
 import { createTestGateway, type TestGateway } from "./testing/gateway";
+import type { TestResponse } from "./testing/responses";
 import type { Checkpoint } from "./values";
 
 const chain = await growingChain();
@@ -52,11 +52,11 @@ test.each<readonly [string, (client: Client) => Promise<unknown>, string, string
 
 test("a state with the right id and another transaction's receipt is not-proven", async () => {
   instead = (url) => url.replace(id, other);
-  gateway.change = (path, answer) => (path === "" ? answer : { ...answer, id });
+  gateway.change = (path, response) => (path === "" ? response : { ...response, id });
   expect(await codeOf(open().getTransaction({ id }))).toBe("not-proven");
 });
 
-test.each<readonly [string, (results: Answer[]) => Answer]>([
+test.each<readonly [string, (results: TestResponse[]) => TestResponse]>([
   ["in another order", (results) => ({ results: results.toReversed() })],
   ["one too few", (results) => ({ results: results.slice(1) })],
   ["one too many", (results) => ({ results: [...results, results[0]] })],
@@ -64,9 +64,9 @@ test.each<readonly [string, (results: Answer[]) => Answer]>([
 ])("results of a batch that are %s are not-proven, also in a retry", async (_what, lie) => {
   const full = { code: "pool-full", detail: "got much", retryable: true };
   let batches = 0;
-  gateway.change = (path, answer) => {
-    if (path !== "transactions/batch") return answer;
-    return batches++ === 0 ? { results: [full, full] } : lie(answer.results);
+  gateway.change = (path, response) => {
+    if (path !== "transactions/batch") return response;
+    return batches++ === 0 ? { results: [full, full] } : lie(response.results);
   };
   expect(await codeOf(open({ timeoutMs: 30_000 }).submitBatch(["x", "y"]))).toBe("not-proven");
 });

@@ -3,6 +3,10 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId } from "@/lib/protocol/chain/ids";
+import { proveBody, proveNamespace } from "./chain";
+import { pointOf } from "./heads";
+import type { Lineage } from "./lineage";
+import { notProven, stale } from "./refusals";
 import {
   blockForm,
   blocksForm,
@@ -14,11 +18,7 @@ import {
   type StreamedBlock,
   streamedBlockForm,
   streamedNamespaceBlockForm,
-} from "./answers";
-import { proveBody, proveNamespace } from "./chain";
-import { pointOf } from "./heads";
-import type { Lineage } from "./lineage";
-import { notProven, stale } from "./refusals";
+} from "./responses";
 import type { Transport } from "./transport";
 import type { Block, Checkpoint, Head } from "./values";
 
@@ -68,8 +68,8 @@ export async function readNamespace(
   range: Range,
 ): Promise<readonly Block[]> {
   const least = lineage.height() >= range.from ? 1 : 0;
-  const answer = await transport.get(`namespaces/${namespace}/blocks`, { ...range });
-  const { blocks, descent, certificate } = read(namespaceBlocksForm, answer);
+  const response = await transport.get(`namespaces/${namespace}/blocks`, { ...range });
+  const { blocks, descent, certificate } = read(namespaceBlocksForm, response);
   const headers = blocks.map(({ header }) => header);
   const ids = await lineage.prove([...headers, ...descent], certificate);
   checkRange(headers, range, least);

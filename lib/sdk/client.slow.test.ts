@@ -9,9 +9,9 @@ import type { Client, ClientOptions } from "./api";
 import { createClient } from "./client";
 import type { RoundtableError } from "./error";
 import { verifyReceipt } from "./receipt";
-import { type Answer, problem } from "./testing/answers";
 import { codeOf, textsOf } from "./testing/calls";
 import { createTestGateway, type TestGateway } from "./testing/gateway";
+import { problem, type TestResponse } from "./testing/responses";
 import type { Block, Checkpoint } from "./values";
 
 const BODIES = [["a", "b"], [], ["c", "d", "e"], ["f"], ["g", "h"]].map((texts, i) =>
@@ -78,19 +78,23 @@ describe("reading", () => {
 });
 
 describe("a server that lies is found out", () => {
-  const answerOf = (of: TestGateway) => async (path: string) =>
+  const responseOf = (of: TestGateway) => async (path: string) =>
     (await of.fetch(`http://x/api/v1/tables/x/${path}`)).json();
-  const fromOther = answerOf(createTestGateway(foreign));
-  const fromHonest = answerOf(createTestGateway(chain));
-  const LIES: readonly (readonly [string, (client: Client) => Promise<unknown>, (answer: Answer) => Answer])[] = [
+  const fromOther = responseOf(createTestGateway(foreign));
+  const fromHonest = responseOf(createTestGateway(chain));
+  const LIES: readonly (readonly [
+    string,
+    (client: Client) => Promise<unknown>,
+    (response: TestResponse) => TestResponse,
+  ])[] = [
     ["with another table's head", (client) => client.getHead(), () => fromOther("head")],
     ["with another table's headers", (client) => client.getHeaders(), () => fromOther("headers?from=1&count=9")],
     [
       "with a header that it changed",
       (client) => client.getHeaders(),
-      (answer) => {
-        answer.headers[1].timestampMs++;
-        return answer;
+      (response) => {
+        response.headers[1].timestampMs++;
+        return response;
       },
     ],
     [
@@ -98,68 +102,68 @@ describe("a server that lies is found out", () => {
       (client) => client.getHeaders({ from: 2 }),
       () => fromHonest("headers?from=1&count=3"),
     ],
-    ["without a certificate", (client) => client.getBlocks(), (answer) => ({ ...answer, certificate: null })],
+    ["without a certificate", (client) => client.getBlocks(), (response) => ({ ...response, certificate: null })],
     [
       "with a payload that it changed",
       (client) => client.getBlocks(),
-      (answer) => {
-        answer.blocks[2].body[0].payload = "00";
-        return answer;
+      (response) => {
+        response.blocks[2].body[0].payload = "00";
+        return response;
       },
     ],
     [
       "with a transaction less",
       (client) => client.getBlocks(),
-      (answer) => {
-        answer.blocks[2].body.pop();
-        return answer;
+      (response) => {
+        response.blocks[2].body.pop();
+        return response;
       },
     ],
     [
       "with a namespace of which one is missing",
       (client) => client.getNamespaceBlocks({ namespace: 7 }),
-      (answer) => {
-        answer.blocks[2].body.pop();
-        return answer;
+      (response) => {
+        response.blocks[2].body.pop();
+        return response;
       },
     ],
     [
       "with a namespace that it denies",
       (client) => client.getNamespaceBlocks({ namespace: 7 }),
-      (answer) => {
-        Object.assign(answer.blocks[2], { body: [], proof: { type: "absent", neighbours: [] } });
-        return answer;
+      (response) => {
+        Object.assign(response.blocks[2], { body: [], proof: { type: "absent", neighbours: [] } });
+        return response;
       },
     ],
     [
       "with all transactions of which one has moved to another namespace",
       (client) => client.getNamespaceBlocks({ namespace: 7 }),
-      (answer) => {
+      (response) => {
         const { rangeBefore } = chain.blocks[2] as (typeof chain.blocks)[number];
-        const body = [{ ...answer.blocks[2].body[0], namespace: 8 }, ...answer.blocks[2].body.slice(1)];
-        answer.blocks[2].proof = { type: "whole", body, rangeBefore: toJson(rangeBefore) };
-        return answer;
+        const body = [{ ...response.blocks[2].body[0], namespace: 8 }, ...response.blocks[2].body.slice(1)];
+        response.blocks[2].proof = { type: "whole", body, rangeBefore: toJson(rangeBefore) };
+        return response;
       },
     ],
     [
       "with a receipt of another place",
       (client) => client.getReceipt({ id: tx }),
-      (answer) => ({ ...answer, index: 4 }),
+      (response) => ({ ...response, index: 4 }),
     ],
     [
       "with a text for a number",
       (client) => client.getHead(),
-      (answer) => {
-        answer.header.height = "5";
-        return answer;
+      (response) => {
+        response.header.height = "5";
+        return response;
       },
     ],
-    ["with the id of another transaction", (client) => client.submit("x"), (answer) => ({ ...answer, id: tx })],
+    ["with the id of another transaction", (client) => client.submit("x"), (response) => ({ ...response, id: tx })],
   ];
   test.each(LIES)("%s", async (_what, call, lie) => {
     const client = open();
     await client.getTable();
-    gateway.change = (_path, answer) => lie(answer);
+    gateway.change = (_path, response) => lie(response);
     expect(await codeOf(call(client))).toBe("not-proven");
   });
 
@@ -226,12 +230,12 @@ describe("submitting", () => {
 
   test("a batch is cut into requests, and what had no room is sent again", async () => {
     let requests = 0;
-    gateway.change = (path, answer) => {
-      if (path !== "transactions/batch") return answer;
+    gateway.change = (path, response) => {
+      if (path !== "transactions/batch") return response;
       requests++;
       if (requests === 2) return problem(503, "gateway-down", true);
-      if (requests === 3) answer.results[5] = { code: "pool-full", detail: "got much", retryable: true };
-      return answer;
+      if (requests === 3) response.results[5] = { code: "pool-full", detail: "got much", retryable: true };
+      return response;
     };
     const list = Array.from({ length: 2_500 }, (_, i) => ({ payload: `tx ${i}`, namespace: 7 }));
     const results = await open({ timeoutMs: 60_000 }).submitBatch([...list, "x".repeat(70_000)]);
@@ -275,7 +279,8 @@ describe("watching", () => {
 
   test("gives every height once, in order, over broken connections", async () => {
     let events = 0;
-    gateway.change = (path, answer) => (path === "stream/blocks" && events++ % 2 === 1 ? problem(503, "x") : answer);
+    gateway.change = (path, response) =>
+      path === "stream/blocks" && events++ % 2 === 1 ? problem(503, "x") : response;
     const { blocks, errors } = await watched(4, 2);
     expect(blocks.map(({ header }) => header.height)).toEqual([2, 3, 4, 5]);
     expect(blocks.map(textsOf)).toEqual([[], ["c2", "d2", "e2"], ["f3"], ["g4", "h4"]]);
@@ -288,10 +293,10 @@ describe("watching", () => {
   });
 
   test("ends at an answer that proves nothing, and at an error of the program", async () => {
-    gateway.change = (path, answer) => (path === "stream/blocks" ? { ...answer, body: [] } : answer);
+    gateway.change = (path, response) => (path === "stream/blocks" ? { ...response, body: [] } : response);
     const first = await new Promise((onError) => open().watchBlocks({ onBlock: () => expect.unreachable(), onError }));
     expect(first).toMatchObject({ code: "not-proven" });
-    gateway.change = (_path, answer) => answer;
+    gateway.change = (_path, response) => response;
     const own = new Error("mine");
     const onBlock = () => Promise.reject(own);
     expect(await new Promise((onError) => open().watchBlocks({ onBlock, onError }))).toBe(own);

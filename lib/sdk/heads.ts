@@ -9,12 +9,12 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import { toJson } from "@/lib/protocol/lightClient/json";
 import { verifyConsistency } from "@/lib/protocol/merkle/verify";
-import { consistencyForm, headForm, read } from "./answers";
 import type { CheckpointStore } from "./api";
 import { RoundtableError } from "./error";
 import type { Lineage } from "./lineage";
 import type { Prover } from "./prover";
 import { notProven, stale } from "./refusals";
+import { consistencyForm, headForm, read } from "./responses";
 import type { Transport } from "./transport";
 import type { Checkpoint, Head } from "./values";
 
@@ -73,8 +73,8 @@ export function createHeads({ transport, prover, lineage, table, linked, known, 
       if (newer.blockId !== older.blockId) throw diverged(older, newer);
       return;
     }
-    const answer = await transport.get("consistency", { first: older.height, second: newer.height });
-    const { older: given, proof } = read(consistencyForm, answer);
+    const response = await transport.get("consistency", { first: older.height, second: newer.height });
+    const { older: given, proof } = read(consistencyForm, response);
     if (given.header.height !== older.height)
       throw notProven(
         `requested a consistency proof from height ${older.height}, but got one from ${given.header.height}`,

@@ -34,8 +34,8 @@ async function serve(rule: Rule = () => false) {
     const path = /^\/prefix(\/.*)/.exec(request.url ?? "")?.[1];
     if (path === undefined || (request.method === "GET" && /transactions(\/batch)?$/.test(path)))
       return void page(response, 404);
-    const answer = await gateway.fetch(`http://x${path}`, { method: request.method ?? "GET", body });
-    response.writeHead(answer.status, { "content-encoding": "gzip" }).end(gzipSync(await answer.text()));
+    const reply = await gateway.fetch(`http://x${path}`, { method: request.method ?? "GET", body });
+    response.writeHead(reply.status, { "content-encoding": "gzip" }).end(gzipSync(await reply.text()));
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(() => void [server.close(), server.closeAllConnections()]);

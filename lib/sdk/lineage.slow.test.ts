@@ -80,7 +80,7 @@ test("the founders cannot adopt the link's block by signing a child of it", asyn
   const child = { ...blockAt(forged, 7).header, parentId: blockIdOf(linked.header) };
   const adopted = toJson({ headers: [linked.header], descent: [child], certificate: await certify(forged, child) });
   const adopting = createTestGateway(forged);
-  adopting.change = (path, answer) => (path === "headers" ? adopted : answer);
+  adopting.change = (path, response) => (path === "headers" ? adopted : response);
   vi.stubGlobal("fetch", adopting.fetch);
   expect(await codeOf(open({ table: link }).getTable())).toBe("not-proven");
 });
@@ -101,9 +101,9 @@ test("ancestors are fetched a page at a time, and once", async () => {
   while (long.blocks.length < 259) await long.add([]);
   const gateway = createTestGateway(long);
   let pages = 0;
-  gateway.change = (path, answer) => {
+  gateway.change = (path, response) => {
     if (path === "headers") pages++;
-    return answer;
+    return response;
   };
   vi.stubGlobal("fetch", gateway.fetch);
   const client = open({ table: `${long.table.networkId}.259.${blockAt(long, 259).blockId}`, timeoutMs: 30_000 });

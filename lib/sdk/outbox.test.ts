@@ -6,9 +6,9 @@ import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createClient } from "./client";
 import { createOutbox } from "./outbox";
 import { serverOf } from "./server";
-import { type Answer, problem } from "./testing/answers";
 import { codeOf } from "./testing/calls";
 import { createTestGateway, type TestGateway } from "./testing/gateway";
+import { problem, type TestResponse } from "./testing/responses";
 import { createTransport } from "./transport";
 
 const chain = await growingChain();
@@ -34,7 +34,7 @@ const pooled = () => gateway.pool.map(({ payload }) => new TextDecoder().decode(
 async function withRoom(room: number, body: string, pass: (body: string) => Promise<Response>): Promise<Response> {
   const { transactions } = JSON.parse(body);
   const { results } = await (await pass(JSON.stringify({ transactions: transactions.slice(0, room) }))).json();
-  return Response.json({ results: transactions.map((_: Answer, i: number) => results[i] ?? FULL) });
+  return Response.json({ results: transactions.map((_: TestResponse, i: number) => results[i] ?? FULL) });
 }
 
 test("calls that do not wait for each other keep their order over failed requests and partial refusals", async () => {

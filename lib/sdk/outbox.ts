@@ -5,10 +5,10 @@
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import type { BatchResult } from "./answers";
 import type { RoundtableFault } from "./api";
 import { BATCH_CHARS_MAX, BATCH_TXS_MAX, charsOf, fitting, postBatch } from "./batch";
 import { RoundtableError } from "./error";
+import type { BatchResult } from "./responses";
 import { hasCode, pause, waitAfter, withWait } from "./retry";
 import type { Transport } from "./transport";
 import type { Submitted } from "./values";

@@ -11,8 +11,8 @@ import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "@/lib/protocol/lightClient/certificate";
 import { afterStep, checkDescent, decidingSet, firstSet, lastSet } from "@/lib/protocol/lightClient/sets";
-import { read, seatsForm } from "./answers";
 import { notProven, stale } from "./refusals";
+import { read, seatsForm } from "./responses";
 import type { Transport } from "./transport";
 import type { Checkpoint } from "./values";
 

@@ -38,12 +38,12 @@ export type ReceiptDeps = BlocksDeps & { readonly sender: Pick<Sender, "noteFina
 
 /** Verifies a gateway's receipt: it must be that of transaction `id`, in the chain that the client trusts. */
 export async function openReceipt(
-  answer: unknown,
+  response: unknown,
   id: string,
   { table, lineage, sender }: ReceiptDeps,
   verifier: Verifier,
 ): Promise<Receipt> {
-  const read = receiptFromJson(answer);
+  const read = receiptFromJson(response);
   if (!read.ok) throw notProven(read.error);
   const receipt = await proven(read.value, table.networkId, verifier);
   if (receipt.txId !== id)

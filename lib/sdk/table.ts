@@ -2,7 +2,6 @@
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
-import { headersForm, read, tableForm } from "./answers";
 import type { CheckpointStore } from "./api";
 import { checkpointOf, type WantedTable } from "./arguments";
 import type { BlocksDeps } from "./blocks";
@@ -11,6 +10,7 @@ import { createHeads, type Heads, pointOf } from "./heads";
 import { createLineage } from "./lineage";
 import { createProver, type Prover } from "./prover";
 import { notProven, stale } from "./refusals";
+import { headersForm, read, tableForm } from "./responses";
 import type { Transport } from "./transport";
 import type { Checkpoint, Table } from "./values";
 
@@ -61,14 +61,14 @@ async function linkedBlock(
   table: ChainConfig,
   { height, blockId }: NonNullable<WantedTable["block"]>,
 ): Promise<Checkpoint> {
-  const answer = read(headersForm, await transport.get("headers", { from: height, count: 1 }));
-  const [header] = answer.headers;
+  const response = read(headersForm, await transport.get("headers", { from: height, count: 1 }));
+  const [header] = response.headers;
   if (header === undefined) throw stale(`the gateway lacks block ${height}, which the link names`);
-  if (header.height !== height || answer.certificate === null)
+  if (header.height !== height || response.certificate === null)
     throw notProven(`got block ${header.height}, want block ${height} with a certificate`);
-  const headers = [header, ...answer.descent] as const;
-  await prover.certify(headers, answer.certificate);
-  const found = pointOf(table, headers, answer.certificate);
+  const headers = [header, ...response.descent] as const;
+  await prover.certify(headers, response.certificate);
+  const found = pointOf(table, headers, response.certificate);
   if (found.blockId === blockId) return found;
   const detail = `the gateway has final block ${found.blockId} at height ${height}, but the link names ${blockId}`;
   throw new RoundtableError("diverged", detail);

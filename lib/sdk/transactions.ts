@@ -1,12 +1,12 @@
 /** How far transactions have come, and the receipts of those that are final. */
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
-import { read, stateForm } from "./answers";
 import type { Client } from "./api";
 import { durationOf, idOf } from "./arguments";
 import type { BlocksDeps } from "./blocks";
 import { RoundtableError } from "./error";
 import { openReceipt, type ReceiptDeps } from "./receipt";
 import { notProven } from "./refusals";
+import { read, stateForm } from "./responses";
 import { pause } from "./retry";
 import type { Receipt, TransactionState } from "./values";
 
@@ -32,11 +32,11 @@ export function createTransactions({
 
   /** Resolves to the receipt if the transaction is final, and otherwise to its state. */
   async function look(id: string, triedMs: number): Promise<Receipt | TransactionState> {
-    const answer = read(stateForm, await transport.get(`transactions/${id}`, {}, triedMs));
-    const { type, code, detail } = answer;
-    if (answer.id !== id)
-      throw notProven(`requested the state of transaction ${id}, but got the state of ${answer.id}`);
-    if (type === "final") return open(id, answer.receipt);
+    const response = read(stateForm, await transport.get(`transactions/${id}`, {}, triedMs));
+    const { type, code, detail } = response;
+    if (response.id !== id)
+      throw notProven(`requested the state of transaction ${id}, but got the state of ${response.id}`);
+    if (type === "final") return open(id, response.receipt);
     if (type === "refused") return { type, id, code: String(code), detail: String(detail) };
     // A newer server may know more ways to wait.
     return { type: type === "unknown" || type === "proposed" || type === "attested" ? type : "pooled", id };

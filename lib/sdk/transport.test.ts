@@ -23,8 +23,8 @@ test("a computer that slept through the time of a call tells what was wrong befo
 });
 
 test("whoever waits is told why a request is sent again", async () => {
-  const answers = [new Response("<!DOCTYPE html>"), Response.json({ height: 1 })];
-  vi.stubGlobal("fetch", async () => answers.shift());
+  const responses = [new Response("<!DOCTYPE html>"), Response.json({ height: 1 })];
+  vi.stubGlobal("fetch", async () => responses.shift());
   const told: string[] = [];
   const onRetry = ({ message }: Error) => void told.push(message);
   const transport = createTransport({

@@ -30,7 +30,7 @@ export interface TransportOptions {
 }
 
 /** An answer that takes longer counts as lost. A batch over a slow line takes half a minute. */
-const ANSWER_MS = 60_000;
+const RESPONSE_MS = 60_000;
 /** The gateway sends a ping every 15 s. A stream that has missed two is stalled. */
 const SILENT_MS = 35_000;
 
@@ -44,13 +44,13 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
 
   async function send(address: string, untilMs: number, body?: string, stopped?: AbortSignal): Promise<unknown> {
     const connection = openConnection(address, stopped);
-    connection.expectWithin(Math.min(ANSWER_MS, Math.max(1, untilMs - Date.now())));
+    connection.expectWithin(Math.min(RESPONSE_MS, Math.max(1, untilMs - Date.now())));
     const request = { address, credentials, accept: "application/json", body, signal: connection.signal };
     try {
       const read = exchange(request).then((response) => jsonOf(response, address));
-      const answer = await Promise.race([read, connection.lost]);
+      const reply = await Promise.race([read, connection.lost]);
       connection.release();
-      return answer;
+      return reply;
     } catch (fault) {
       connection.close();
       throw fault;

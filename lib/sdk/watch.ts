@@ -1,10 +1,11 @@
 /** Follows a stream of blocks: every height once and in order, over broken connections and restarts of the server. */
-import { LIST_MAX } from "./answers";
+
 import type { WatchOptions } from "./api";
 import { type BlocksDeps, createEventReader, readBlocks, readNamespace } from "./blocks";
 import { RoundtableError } from "./error";
 import { diverged } from "./heads";
 import { notProven } from "./refusals";
+import { LIST_MAX } from "./responses";
 import { pause, waitAfter } from "./retry";
 import type { Block, Checkpoint } from "./values";
 

@@ -72,13 +72,13 @@ const spawnRun = (): Worker =>
     name: "simulated run",
   });
 
-function askOnce<Answer>(
+function askOnce<Reply>(
   worker: Worker,
   question: unknown,
-  answered: (answer: Answer) => void,
+  answered: (response: Reply) => void,
   report: (proof: Proof) => void,
 ): () => void {
-  worker.onmessage = ({ data }: MessageEvent<Answer>) => {
+  worker.onmessage = ({ data }: MessageEvent<Reply>) => {
     answered(data);
     worker.terminate();
   };

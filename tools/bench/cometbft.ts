@@ -172,7 +172,7 @@ async function firstBlock(url: string, nodes: readonly ChildProcess[]): Promise<
   for (const endMs = Date.now() + START_MS; Date.now() < endMs; await pause(LOOK_MS)) {
     if (nodes.some(({ exitCode }) => exitCode !== null)) break;
     const status = await fetch(url).then(
-      (answer) => answer.text(),
+      (response) => response.text(),
       () => "",
     );
     if (/"latest_block_height":\s*"[1-9]/.test(status)) return;

@@ -86,8 +86,8 @@ export const rate = (
 /** Awaits promises only, because awaiting a plain value costs time too. */
 async function repeat(count: number, work: (i: number) => unknown): Promise<void> {
   for (let i = 0; i < count; i++) {
-    const answer = work(i);
-    if (answer instanceof Promise) await answer;
+    const response = work(i);
+    if (response instanceof Promise) await response;
   }
 }
 

@@ -34,12 +34,12 @@ export async function openBenchTable(
 ): Promise<BenchTable> {
   // tsx wraps functions in a `__name` helper, which does not exist in the page.
   await context.addInitScript("globalThis.__name = (named) => named");
-  const answer = await fetch(`${url}/api/rooms`, {
+  const response = await fetch(`${url}/api/rooms`, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ seats, preset, name: "bench" }),
   });
-  const { code } = (await answer.json()) as { code: string };
+  const { code } = (await response.json()) as { code: string };
   const startMs = performance.now();
   const pages = await Promise.all(Array.from({ length: seats }, () => context.newPage()));
   await Promise.all(pages.map((page) => page.goto(`${url}/r/${code}?new`)));

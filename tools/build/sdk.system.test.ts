@@ -23,16 +23,16 @@ const home = mkdtempSync(join(tmpdir(), "roundtable-sdk-test-"));
 const chain = await growingChain();
 const gateway = createTestGateway(chain);
 // Whatever is accepted is final in the next block.
-gateway.change = async (path, answer) => {
+gateway.change = async (path, response) => {
   if (path === "transactions") await chain.add(gateway.pool.splice(0));
-  return answer;
+  return response;
 };
 
 // A second table takes sealed transactions, and answers each at once.
 const sealing = createTestGateway(await sealingChain());
-sealing.change = async (path, answer) => {
+sealing.change = async (path, response) => {
   if (path === "transactions") await addAnswered(sealing.chain, sealing.pool.splice(0));
-  return answer;
+  return response;
 };
 
 let link: string;

@@ -110,13 +110,13 @@ async function metricsOf({ gatewayPort }: Place): Promise<Partial<Sample>> {
 }
 
 /** If a process is too busy to respond within this time, its sample is taken without the HTTP metrics. */
-const ANSWER_MS = 10_000;
+const RESPONSE_MS = 10_000;
 
 /**
  * Resolves to the response body, or to an empty string after an error or a timeout. A request that times out is not
  * aborted.
  */
 function read(url: string): Promise<string> {
-  const answer = fetch(url).then((response) => (response.ok ? response.text() : ""));
-  return Promise.race([answer.catch(() => ""), pause(ANSWER_MS, "", { ref: false })]);
+  const reply = fetch(url).then((response) => (response.ok ? response.text() : ""));
+  return Promise.race([reply.catch(() => ""), pause(RESPONSE_MS, "", { ref: false })]);
 }

@@ -37,7 +37,7 @@ const TAKE_EVERY_MS = 400;
 /** A tab that has not reported for this long counts as offline. */
 const FRESH_MS = 3_000;
 /** The timeout for calls into a tab, which may be frozen or crashing. */
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 /** The page load timeout, generous enough for a machine that runs seven other browsers. */
 const LOAD_MS = 60_000;
 /** Disables animations, which would take CPU time from the validators. */
@@ -158,7 +158,7 @@ async function take(life: Life): Promise<void> {
       if (page === life.page) life.told = { status: taken.status, atMs: Date.now() };
     })
     .catch(() => {});
-  await Promise.race([seen, pause(ANSWER_MS)]);
+  await Promise.race([seen, pause(RESPONSE_MS)]);
 }
 
 async function submitText({ text, isSealed }: Wanted): Promise<string | null> {
@@ -166,4 +166,4 @@ async function submitText({ text, isSealed }: Wanted): Promise<string | null> {
 }
 
 const inTime = <T>(asked: Promise<T>, otherwise: T): Promise<T> =>
-  Promise.race([asked.catch(() => otherwise), pause(ANSWER_MS, otherwise)]);
+  Promise.race([asked.catch(() => otherwise), pause(RESPONSE_MS, otherwise)]);

@@ -147,8 +147,8 @@ function stateOf({ accepted, waiting }: Traffic): string {
 
 async function makeRoom(origin: string, wanted: object): Promise<string> {
   const headers = { "content-type": "application/json" };
-  const answer = await fetch(`${origin}/api/rooms`, { method: "POST", headers, body: JSON.stringify(wanted) });
-  const { code } = (await answer.json()) as { readonly code?: string };
-  if (code === undefined) throw new Error(`The server did not create a table (status ${answer.status}).`);
+  const response = await fetch(`${origin}/api/rooms`, { method: "POST", headers, body: JSON.stringify(wanted) });
+  const { code } = (await response.json()) as { readonly code?: string };
+  if (code === undefined) throw new Error(`The server did not create a table (status ${response.status}).`);
   return code;
 }

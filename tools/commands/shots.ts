@@ -102,12 +102,12 @@ async function sitDown(browser: Browser, { url }: Served, seats: number): Promis
 }
 
 async function createRoom(url: string, seats: number): Promise<string> {
-  const answer = await fetch(`${url}/api/rooms`, {
+  const response = await fetch(`${url}/api/rooms`, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ seats, preset: "live", name: "Tuesday seminar" }),
   });
-  return ((await answer.json()) as { code: string }).code;
+  return ((await response.json()) as { code: string }).code;
 }
 
 /** Each tab gets its own profile, as if it were on a separate device, and a fixed name. */

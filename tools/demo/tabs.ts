@@ -65,9 +65,9 @@ async function createRoom(url: string, seats: number, preset: string): Promise<s
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ seats, preset, name: "demo" }),
   });
-  const answer = (await response.json()) as { code: string; detail?: string };
-  if (!response.ok) throw new Error(`The server did not create the table: ${answer.detail}`);
-  return answer.code;
+  const reply = (await response.json()) as { code: string; detail?: string };
+  if (!response.ok) throw new Error(`The server did not create the table: ${reply.detail}`);
+  return reply.code;
 }
 
 async function openTab(context: BrowserContext, address: string, say: ((line: string) => void) | null): Promise<Page> {

@@ -109,8 +109,8 @@ async function makeRooms({ fetch }: Fleet, count: number): Promise<readonly stri
   const codes: string[] = [];
   const make = async (at: number): Promise<void> => {
     const headers = { "x-forwarded-for": `2001:db8:${at.toString(16)}::1` };
-    const answer = await fetch("http://table.invalid/api/rooms", { method: "POST", body: '{"seats":16}', headers });
-    codes.push(((await answer.json()) as { code: string }).code);
+    const response = await fetch("http://table.invalid/api/rooms", { method: "POST", body: '{"seats":16}', headers });
+    codes.push(((await response.json()) as { code: string }).code);
   };
   for (let at = 0; at < count; at += 50)
     await Promise.all(Array.from({ length: Math.min(50, count - at) }, (_, i) => make(at + i)));
@@ -118,18 +118,18 @@ async function makeRooms({ fetch }: Fleet, count: number): Promise<readonly stri
 }
 
 async function told(orders: readonly [ChildProcess, ToVisitors][]): Promise<FromVisitors> {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     orders.map(async ([visitor, order]) => {
       visitor.send(order);
       return ((await once(visitor, "message")) as [FromVisitors])[0];
     }),
   );
   return {
-    answeredMs: answers.flatMap(({ answeredMs }) => answeredMs),
-    deliveredMs: answers.flatMap(({ deliveredMs }) => deliveredMs),
-    failed: answers.reduce((sum, { failed }) => sum + failed, 0),
-    lost: answers.reduce((sum, { lost }) => sum + lost, 0),
-    gone: answers.reduce((sum, { gone }) => sum + gone, 0),
+    answeredMs: responses.flatMap(({ answeredMs }) => answeredMs),
+    deliveredMs: responses.flatMap(({ deliveredMs }) => deliveredMs),
+    failed: responses.reduce((sum, { failed }) => sum + failed, 0),
+    lost: responses.reduce((sum, { lost }) => sum + lost, 0),
+    gone: responses.reduce((sum, { gone }) => sum + gone, 0),
   };
 }
 

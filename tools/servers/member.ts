@@ -5,7 +5,7 @@
 
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
-import type { Signal, SignalAnswer } from "@/lib/network/signaling/messages";
+import type { Signal, SignalResponse } from "@/lib/network/signaling/messages";
 import { createSignalingClient } from "@/lib/network/signaling/signaling";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { createFetchStream } from "@/lib/validator/headless/stream";
@@ -41,7 +41,7 @@ export async function createMember(room: RoomCode, name: string, fetch: typeof g
       headers: { ...init?.headers, "x-forwarded-for": addressOf(person) },
     });
     if (!response.ok || !String(input).endsWith("/signal")) return response;
-    const { refused } = (await response.clone().json()) as SignalAnswer;
+    const { refused } = (await response.clone().json()) as SignalResponse;
     const { messages } = JSON.parse(String(init?.body)) as Signal;
     for (const [at, message] of messages.entries()) {
       if (refused.some(({ index }) => index === at)) continue;
@@ -84,8 +84,8 @@ export async function createMember(room: RoomCode, name: string, fetch: typeof g
     },
     async join() {
       const joined = new Promise<void>((resolve) => client.on(({ type }) => type === "joined" && resolve()));
-      const answer = await client.join(await person.presence(room, { issuedAtMs: dateMs() }));
-      if (!answer.ok && !answer.error.retryable) throw new Error(`join: ${answer.error.detail}`);
+      const response = await client.join(await person.presence(room, { issuedAtMs: dateMs() }));
+      if (!response.ok && !response.error.retryable) throw new Error(`join: ${response.error.detail}`);
       // After a temporary error, the client keeps retrying.
       await joined;
     },

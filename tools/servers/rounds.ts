@@ -81,8 +81,8 @@ function count(tally: Tally, { accepted }: Member): void {
 async function openTable({ fetch }: Fleet, hasStarted: boolean): Promise<Table> {
   const created = await untilDone(async () => {
     const body = JSON.stringify({ seats: hasStarted ? PEOPLE : 16, preset: "fast" });
-    const answer = await fetch("http://table.invalid/api/rooms", { method: "POST", body });
-    return answer.status === 201 ? parse(createdSchema, await answer.json()) : undefined;
+    const response = await fetch("http://table.invalid/api/rooms", { method: "POST", body });
+    return response.status === 201 ? parse(createdSchema, await response.json()) : undefined;
   });
   if (!created?.ok) throw new Error("No server created a table.");
   const names = Array.from({ length: PEOPLE }, (_, at) => `Person ${at + 1}`);
@@ -187,10 +187,10 @@ async function part({ servers }: Fleet, tables: readonly Table[]): Promise<reado
 }
 
 async function look(origin: string, code: string): Promise<RoomSnapshot | undefined> {
-  const answer = await fetch(`${origin}/api/rooms/${code}`, { headers: { "x-forwarded-for": "192.0.2.1" } }).catch(
+  const response = await fetch(`${origin}/api/rooms/${code}`, { headers: { "x-forwarded-for": "192.0.2.1" } }).catch(
     () => undefined,
   );
-  return answer?.ok ? ((await answer.json()) as RoomSnapshot) : undefined;
+  return response?.ok ? ((await response.json()) as RoomSnapshot) : undefined;
 }
 
 async function untilDone<T>(attempt: () => Promise<T | undefined>): Promise<T | undefined> {

@@ -7,7 +7,7 @@ import { generateKeyPair, sign } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { DialMessage } from "@/lib/network/signaling/dialMessage";
-import type { AliveAnswer } from "@/lib/network/signaling/messages";
+import type { AliveResponse } from "@/lib/network/signaling/messages";
 import type { Problem } from "@/lib/network/signaling/problem";
 import { createPersonWith, type MakeKey, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { listen, post } from "./wire";
@@ -104,9 +104,9 @@ async function keep(ports: readonly number[], { stream, address, tabs }: Browser
   const rooms = tabs.map(({ room, person }) => ({ room, sessions: [person.session] }));
   if (rooms.length === 0) return;
   const about = { port: nextOf(ports), path: "/api/alive", address };
-  const answer = await post(about, JSON.stringify({ stream, rooms })).catch(() => undefined);
-  if (answer?.status !== 200 || answer.text === NOBODY_GONE) return;
-  const { unknown } = JSON.parse(answer.text) as AliveAnswer;
+  const response = await post(about, JSON.stringify({ stream, rooms })).catch(() => undefined);
+  if (response?.status !== 200 || response.text === NOBODY_GONE) return;
+  const { unknown } = JSON.parse(response.text) as AliveResponse;
   gone += unknown.length;
   // A real tab would join again.
   const left = tabs.filter(({ person }) => !unknown.includes(person.session));

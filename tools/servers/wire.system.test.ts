@@ -34,8 +34,8 @@ test("each of many requests has its own answer, in one piece or in a chunk, over
     response.writeHead(isSized ? 200 : 429, isSized ? { "content-length": body.length } : {});
     response.end(body);
   };
-  const answers = await Promise.all(Array.from({ length: 500 }, (_, at) => say(`${at}`)));
-  expect(answers).toEqual(answers.map((_, at) => ({ status: at % 2 === 0 ? 200 : 429, text: `${at}` })));
+  const responses = await Promise.all(Array.from({ length: 500 }, (_, at) => say(`${at}`)));
+  expect(responses).toEqual(responses.map((_, at) => ({ status: at % 2 === 0 ? 200 : 429, text: `${at}` })));
   expect(connections).toBeLessThanOrEqual(64);
 });
 

@@ -5,7 +5,7 @@
  */
 import { connect, type Socket } from "node:net";
 
-export interface Answer {
+export interface Reply {
   readonly status: number;
   readonly text: string;
 }
@@ -22,7 +22,7 @@ const CONNECTIONS_MAX = 64;
 
 interface Waiting {
   readonly text: string;
-  resolve(answer: Answer): void;
+  resolve(response: Reply): void;
   reject(fault: Error): void;
 }
 
@@ -42,7 +42,7 @@ interface Server {
 const servers = new Map<number, Server>();
 
 /** Sends a POST request with the headers that the server's own page would send. */
-export function post({ port, path, address }: Ask, body: string): Promise<Answer> {
+export function post({ port, path, address }: Ask, body: string): Promise<Reply> {
   const text = `POST ${path} HTTP/1.1\r\n${headersOf(port, address)}content-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
   return new Promise((resolve, reject) => {
     const server = servers.get(port) ?? { lines: new Set(), free: [], waiting: [] };
@@ -68,13 +68,13 @@ function next(server: Server): void {
 function open(port: number, server: Server): void {
   const socket = connectTo(port, (text) => {
     line.got += text;
-    const answer = answerIn(line.got);
-    if (answer === undefined || line.asked === null) return;
+    const response = responseIn(line.got);
+    if (response === undefined || line.asked === null) return;
     const { resolve } = line.asked;
     [line.asked, line.got] = [null, ""];
     server.free.push(line);
     next(server);
-    resolve(answer);
+    resolve(response);
   });
   const line: Line = { socket, asked: null, got: "" };
   server.lines.add(line);
@@ -95,7 +95,7 @@ function open(port: number, server: Server): void {
  * Parses a response if it is complete. Responses to POST requests are small, and have either a Content-Length or a
  * single chunk.
  */
-function answerIn(text: string): Answer | undefined {
+function responseIn(text: string): Reply | undefined {
   const end = text.indexOf("\r\n\r\n");
   if (end < 0) return undefined;
   const [head, body] = [text.slice(0, end), text.slice(end + 4)];

@@ -48,8 +48,8 @@ test.concurrent("submit prints an id for each line, and why one was refused", as
 
 test.concurrent("submit --wait --json says where each became final", async () => {
   const { code, out } = await run("submit", ["--namespace", "7", "--wait", "--json"], "pay ben 2\n");
-  const answer = { line: 1, id: idOf("pay ben 2", 7), duplicate: false, height: 3, index: 2 };
-  expect([code, out]).toEqual([0, `${JSON.stringify(answer)}\n`]);
+  const response = { line: 1, id: idOf("pay ben 2", 7), duplicate: false, height: 3, index: 2 };
+  expect([code, out]).toEqual([0, `${JSON.stringify(response)}\n`]);
 });
 
 test.concurrent("follow prints a line for each transaction, whatever is in it", async () => {

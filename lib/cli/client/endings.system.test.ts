@@ -7,8 +7,8 @@ import { serveGateway, withoutWaits } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { problem } from "@/lib/sdk/testing/answers";
 import { createTestGateway } from "@/lib/sdk/testing/gateway";
+import { problem } from "@/lib/sdk/testing/responses";
 import { answersOf, envelopeOf, sealingChain } from "@/lib/sdk/testing/sealingChain";
 
 const isWindows = process.platform === "win32";
@@ -96,9 +96,9 @@ test.concurrent("submit --sealed at a table without sealing says that nothing wa
 test.concurrent("submit --wait says what it waits for, and takes all places from the stream", async () => {
   const { chain, gateway, start } = await table();
   const asked = new Set<string>();
-  gateway.change = (path, answer) => {
+  gateway.change = (path, response) => {
     if (/^transactions\/\w{64}/.test(path)) asked.add(path);
-    return answer;
+    return response;
   };
   const { child, said, ended } = start("submit", ["--wait"]);
   child.stdin?.end(numbered(50));
@@ -113,8 +113,8 @@ test.concurrent("submit --wait says what it waits for, and takes all places from
 async function followBehind() {
   const { gateway, start } = await table();
   gateway.head = 1;
-  gateway.change = (path, answer) =>
-    path === "ready" && gateway.head === 1 ? problem(503, "not-ready", true) : answer;
+  gateway.change = (path, response) =>
+    path === "ready" && gateway.head === 1 ? problem(503, "not-ready", true) : response;
   const started = start("follow", ["--once"]);
   await until(() => started.said.err.includes("Waiting for the gateway to catch up"));
   return { gateway, ...started };
@@ -129,7 +129,7 @@ test.concurrent("follow --once waits for a gateway that is behind", async () => 
 test.concurrent("follow --once prints the archive of a table without validators, says so, and exits with 0", async () => {
   const { gateway, start } = await table();
   const refusal = { code: "not-ready", detail: "got no link", retryable: true, deserted: true };
-  gateway.change = (path, answer) => (path === "ready" ? Response.json(refusal, { status: 503 }) : answer);
+  gateway.change = (path, response) => (path === "ready" ? Response.json(refusal, { status: 503 }) : response);
   expect(await start("follow", ["--once"]).ended).toEqual({
     code: 0,
     out: expect.stringMatching(/pay ada 5\n.*pay ben 2\n$/),
@@ -141,7 +141,7 @@ test.concurrent("follow --once stops before an envelope that no validator is lef
   const { chain, gateway, start } = await table(sealingChain());
   await chain.add([envelopeOf(chain, "bid 42", 0)]);
   const refusal = { code: "not-ready", detail: "got no link", retryable: true, deserted: true };
-  gateway.change = (path, answer) => (path === "ready" ? Response.json(refusal, { status: 503 }) : answer);
+  gateway.change = (path, response) => (path === "ready" ? Response.json(refusal, { status: 503 }) : response);
   expect(await start("follow", ["--once"]).ended).toEqual({
     code: 1,
     out: expect.stringMatching(/pay ada 5\n.*pay ben 2\n$/),
@@ -160,10 +160,10 @@ test.concurrent("follow --once waits for the opening of its last block, but not 
 
 test.concurrent("follow --once prints the archive while the gateway's observer is down", async () => {
   const { gateway, start } = await table();
-  gateway.change = (path, answer) => (path === "ready" ? problem(503, "table-down", true) : answer);
+  gateway.change = (path, response) => (path === "ready" ? problem(503, "table-down", true) : response);
   const { said, ended } = start("follow", ["--once"]);
   await until(() => said.out.includes("pay ben 2"));
-  gateway.change = (_path, answer) => answer;
+  gateway.change = (_path, response) => response;
   expect(await ended).toMatchObject({ code: 0 });
 }, 60_000);
 

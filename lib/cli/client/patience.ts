@@ -7,7 +7,7 @@ export interface Patience {
   /** Call when a response has arrived. */
   goOn(): void;
   /** Awaits a response. If it is slow and no failure has been reported, prints `Waiting for <what>`. */
-  during<T>(what: string, answer: Promise<T>): Promise<T>;
+  during<T>(what: string, response: Promise<T>): Promise<T>;
 }
 
 /** Failures shorter than this, such as a server restart or brief rate limiting, are not reported. */
@@ -48,9 +48,9 @@ export function createPatience(say: (line: string) => void): Patience {
       failure.reason = error instanceof RoundtableError ? error.detail : error.message;
     },
     goOn,
-    async during(what, answer) {
+    async during(what, response) {
       const timer = setTimeout(() => hasTold || say(`Waiting for ${what}.`), SLOW_MS).unref();
-      const value = await answer.finally(() => clearTimeout(timer));
+      const value = await response.finally(() => clearTimeout(timer));
       goOn();
       return value;
     },

@@ -14,8 +14,8 @@ async function collected<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
 
 test("an empty line is refused by its number, and those at the end are none", async () => {
   const submitBatch = async (list: readonly unknown[]) => list.map(() => ({ id: "ab", duplicate: false }));
-  const answers = await collected(submitAll(linesOf("one", "", "three", "", ""), 0, { submitBatch }));
-  expect(answers.flat().map(({ line, result }) => [line, "id" in result ? "accepted" : result.detail])).toEqual([
+  const responses = await collected(submitAll(linesOf("one", "", "three", "", ""), 0, { submitBatch }));
+  expect(responses.flat().map(({ line, result }) => [line, "id" in result ? "accepted" : result.detail])).toEqual([
     [1, "accepted"],
     [2, "got an empty line, want a transaction"],
     [3, "accepted"],

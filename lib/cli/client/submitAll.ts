@@ -4,7 +4,7 @@ import type { Client, RoundtableFault } from "@/lib/sdk/api";
 import { RoundtableError } from "@/lib/sdk/error";
 import type { Submitted } from "@/lib/sdk/values";
 
-export interface LineAnswer {
+export interface LineResult {
   /** The line number, starting at 1. */
   readonly line: number;
   readonly result: Submitted | RoundtableFault;
@@ -23,23 +23,23 @@ export async function* submitAll(
   lines: AsyncIterable<Line>,
   namespace: number,
   { submitBatch }: Pick<Client, "submitBatch">,
-): AsyncGenerator<readonly LineAnswer[]> {
+): AsyncGenerator<readonly LineResult[]> {
   let before = 0;
   for await (const batch of batchesOf(withoutEnd(lines))) {
     const faults = batch.map(faultOf);
     const fit = batch.filter((_, i) => faults[i] === undefined);
     const results = fit.length === 0 ? [] : await submitBatch(fit.map(({ bytes }) => ({ payload: bytes, namespace })));
     let at = 0;
-    const answers: LineAnswer[] = [];
+    const responses: LineResult[] = [];
     for (const fault of faults) {
-      const result = fault ?? (results[at++] as LineAnswer["result"]);
+      const result = fault ?? (results[at++] as LineResult["result"]);
       if (!("id" in result) && result.retryable) {
-        yield answers;
+        yield responses;
         throw new RoundtableError(result.code, result.detail, true);
       }
-      answers.push({ line: ++before, result });
+      responses.push({ line: ++before, result });
     }
-    yield answers;
+    yield responses;
   }
 }
 

@@ -92,9 +92,9 @@ test("a stored checkpoint below 2^32 leads to a head above it, and from there ba
   expect((await restarted.getHead()).header).toEqual(last.header);
   expect(saved).toMatchObject({ logSize: 2 ** 32 + 305 });
   expect(await connect().getBlock({ height: FIRST })).toEqual(blocks[0]);
-  const answer = await fetch(`${url}/api/v1/tables/${networkId}/consistency?first=${FIRST}&second=${FIRST + 4}`);
+  const response = await fetch(`${url}/api/v1/tables/${networkId}/consistency?first=${FIRST}&second=${FIRST + 4}`);
   const reference = wideLog(START, leavesOf(chain.blocks)).consistency(2 ** 32 - 6, 2 ** 32 + 305);
-  expect((await answer.json()).proof.map(fromHex)).toEqual(reference);
+  expect((await response.json()).proof.map(fromHex)).toEqual(reference);
 });
 
 test("every entry of the crossing block has a receipt with its exact position", async () => {

@@ -124,7 +124,7 @@ function confirm(question: string): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   return new Promise<boolean>((decide) => {
     terminal.once("close", () => decide(false));
-    terminal.question(question, (answer) => decide(/^y(es)?$/i.test(answer.trim())));
+    terminal.question(question, (response) => decide(/^y(es)?$/i.test(response.trim())));
   }).finally(() => terminal.close());
 }
 

@@ -12,7 +12,7 @@ import { clientOf, KEY_VARIABLE } from "@/lib/cli/client/options";
 import { createPatience } from "@/lib/cli/client/patience";
 import { createProgress } from "@/lib/cli/client/progress";
 import { createOpenedPlaces, type OpenedPlaceOf, submitAllSealed } from "@/lib/cli/client/sealed";
-import { LINE_BYTES_MAX, type LineAnswer, submitAll } from "@/lib/cli/client/submitAll";
+import { LINE_BYTES_MAX, type LineResult, submitAll } from "@/lib/cli/client/submitAll";
 import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
 import { linesOf } from "@/lib/cli/lines";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
@@ -105,17 +105,18 @@ async function submitLines(client: Client, options: Options<typeof OPTIONS>): Pr
   };
   const openedPlaceOf = createOpenedPlaces(client, namespace);
   const read = withDoubts(linesOf(input.chunks, LINE_BYTES_MAX), progress.say);
-  for await (const answers of submitAll(read, namespace, { submitBatch })) {
-    lines.answered += answers.length;
-    for (const answer of answers) await write(sealed && wait ? await untilOpened(openedPlaceOf, answer) : answer, json);
+  for await (const responses of submitAll(read, namespace, { submitBatch })) {
+    lines.answered += responses.length;
+    for (const response of responses)
+      await write(sealed && wait ? await untilOpened(openedPlaceOf, response) : response, json);
     progress.show(input.done(), `${lines.answered - lines.refused} accepted, ${lines.refused} refused`);
   }
   return lines.refused === 0 ? 0 : 1;
 }
 
-type Written = LineAnswer & { readonly opened?: Place };
+type Written = LineResult & { readonly opened?: Place };
 
-async function untilOpened(openedPlaceOf: OpenedPlaceOf, { line, result }: LineAnswer): Promise<Written> {
+async function untilOpened(openedPlaceOf: OpenedPlaceOf, { line, result }: LineResult): Promise<Written> {
   if (!("id" in result)) return { line, result };
   const found = await patience.during(`line ${line} to be opened`, openedPlaceOf(result));
   if ("code" in found) return { line, result: found };

@@ -99,9 +99,9 @@ function readLines(
       yield line;
     }
   }
-  const tell = (answer: HeadlessEvent): void => {
+  const tell = (response: HeadlessEvent): void => {
     answered++;
-    write(answer);
+    write(response);
   };
   submitLines(counted(), { submit, tell, logSize, pause: () => setTimeout(RETRY_MS) }).catch((fault) => {
     inputFault = fault instanceof Error ? fault.message : String(fault);

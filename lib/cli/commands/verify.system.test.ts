@@ -84,8 +84,8 @@ test.each<readonly [string, readonly string[], number, string]>([
   ["a folder", [folder], 64, "the path is a folder, not a file"],
   ["half an id", [good, "--network", "abcd"], 64, "got --network abcd, want 64 hexadecimal digits"],
 ])("%s", async (_what, args, code, words) => {
-  const answer = await verify(args);
-  expect(answer).toEqual({ code, said: expect.stringContaining(words) });
+  const response = await verify(args);
+  expect(response).toEqual({ code, said: expect.stringContaining(words) });
 });
 
 test("a receipt holds from the standard input, and in the UTF-16 of a Windows shell", async () => {

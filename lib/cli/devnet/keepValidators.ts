@@ -19,11 +19,11 @@ export interface Validators {
   end(): Promise<void>;
 }
 
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 
 /** @param output receives the log of the validators */
 export function keepValidators(plan: Plan, output: NodeJS.WriteStream): Validators {
-  const requests = createTimedCalls<Outcome | null>(ANSWER_MS, null);
+  const requests = createTimedCalls<Outcome | null>(RESPONSE_MS, null);
   const restarts = createRestarts();
   let child: ChildProcess | null = null;
   let started: NetworkId | null = null;

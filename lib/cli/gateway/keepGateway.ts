@@ -28,9 +28,9 @@ export interface Launch {
 }
 
 /** Starting takes some seconds on a busy machine. */
-const ANSWER_MS = 30_000;
+const RESPONSE_MS = 30_000;
 const CANNOT_START = refuse("gateway-down", "the gateway cannot start; see the server's log for the reason");
-const NO_ANSWER = refuse("gateway-down", "the gateway did not respond");
+const NO_RESPONSE = refuse("gateway-down", "the gateway did not respond");
 
 /**
  * @param origin where the gateway reaches this server
@@ -45,9 +45,9 @@ export function keepGateway(
   launch: Launch = { env: process.env, output: process.stdout },
 ): GatewayKeeper {
   const pass = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("hex");
-  const serving = createTimedCalls<Refusal | null>(ANSWER_MS, NO_ANSWER);
+  const serving = createTimedCalls<Refusal | null>(RESPONSE_MS, NO_RESPONSE);
   /** Callers that are waiting for the gateway to listen. They get a refusal if it does not. */
-  const waiting = createTimedCalls<Refusal | null>(ANSWER_MS, NO_ANSWER);
+  const waiting = createTimedCalls<Refusal | null>(RESPONSE_MS, NO_RESPONSE);
   let child: ChildProcess | null = null;
   let place: GatewayPlace | null = null;
   const restarts = createRestarts();
@@ -63,7 +63,7 @@ export function keepGateway(
     started.once("close", (code, signal) => {
       // The gateway failed to start and will fail again, so callers need not wait for the restart.
       if (place === null && code === 1) waiting.settleAll(CANNOT_START);
-      serving.settleAll(NO_ANSWER);
+      serving.settleAll(NO_RESPONSE);
       [child, place] = [null, null];
       if (hasEnded) return;
       const pauseMs = restarts.ended();

@@ -58,14 +58,14 @@ async function ask(prompts: readonly string[]): Promise<readonly string[]> {
   const output = new Writable({ write: (_chunk, _encoding, done) => done() });
   const terminal = createInterface({ input: process.stdin, output, terminal: true, historySize: 0 });
   const lines = terminal[Symbol.asyncIterator]();
-  const answers: string[] = [];
+  const responses: string[] = [];
   for (const prompt of prompts) {
     process.stderr.write(prompt);
     const line = await lines.next();
     process.stderr.write("\n");
     if (line.done) break;
-    answers.push(line.value);
+    responses.push(line.value);
   }
   terminal.close();
-  return answers;
+  return responses;
 }

@@ -14,10 +14,10 @@ export async function serveGateway(gateway: TestGateway): Promise<{ readonly url
     const gone = new AbortController();
     response.once("close", () => gone.abort());
     const init = { method: request.method ?? "GET", signal: gone.signal, ...(body === "" ? {} : { body }) };
-    const answer = await gateway.fetch(`http://x${request.url}`, init);
-    response.writeHead(answer.status, Object.fromEntries(answer.headers));
+    const reply = await gateway.fetch(`http://x${request.url}`, init);
+    response.writeHead(reply.status, Object.fromEntries(reply.headers));
     // Whoever follows a stream leaves it in the middle.
-    await pipeline(Readable.fromWeb(answer.body as ReadableStream), response).catch(() => undefined);
+    await pipeline(Readable.fromWeb(reply.body as ReadableStream), response).catch(() => undefined);
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");

@@ -43,10 +43,10 @@ export async function serveSignaling(authorization: string): Promise<SignalingSe
       signal: gone.signal,
       body: method === "POST" ? await text(request).catch(() => "") : null,
     };
-    const answer = await routes[endpoint][method](new Request(url, init), { params: Promise.resolve({ code }) });
-    response.writeHead(answer.status, Object.fromEntries(answer.headers));
+    const reply = await routes[endpoint][method](new Request(url, init), { params: Promise.resolve({ code }) });
+    response.writeHead(reply.status, Object.fromEntries(reply.headers));
     // A client leaves a stream in the middle.
-    await pipeline(Readable.fromWeb(answer.body as ReadableStream), response).catch(() => undefined);
+    await pipeline(Readable.fromWeb(reply.body as ReadableStream), response).catch(() => undefined);
   });
   // Validators keep calling this port after `stop`, so the server of another test must not get it.
   const [port] = await freePorts(1);

@@ -34,7 +34,7 @@ test("a line that cannot be a transaction is refused with the reason, and the ne
   expect(told.map(({ event }) => event[0]).join("")).toBe("arrara");
   const refused = told.filter(({ event }) => event === "refused");
   expect(refused).toHaveLength(3);
-  const answers = [
+  const responses = [
     { event: "refused", code: "malformed", detail: "got an empty line, want a transaction", payload: "" },
     {
       event: "refused",
@@ -44,7 +44,7 @@ test("a line that cannot be a transaction is refused with the reason, and the ne
     },
     { event: "refused", code: "oversize", detail: "got 3 bytes, want 2", payload: "bad" },
   ];
-  for (const answer of answers) expect(refused).toContainEqual(answer);
+  for (const response of responses) expect(refused).toContainEqual(response);
 });
 
 test("while the pool is full reading waits, and every line is taken in the end, in order", async () => {

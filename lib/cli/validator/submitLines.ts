@@ -18,7 +18,7 @@ export interface LineDeps {
   readonly submit: (payload: Uint8Array, retryFrom?: number) => Promise<Accepted>;
   /** The last log size that the validator has reported; undefined before it has started. */
   readonly logSize?: () => number | undefined;
-  readonly tell: (answer: HeadlessEvent) => void;
+  readonly tell: (response: HeadlessEvent) => void;
   /** Resolves after the retry delay. */
   readonly pause: () => Promise<unknown>;
 }
@@ -42,7 +42,7 @@ const UNANSWERED: readonly string[] = ["not-started", "left"];
 interface Entry {
   readonly line: Line;
   retryFrom?: number | undefined;
-  answer: HeadlessEvent | null;
+  response: HeadlessEvent | null;
 }
 
 /** Resolves when every line is answered. @throws the error of the input, after the lines before it are answered */
@@ -55,17 +55,17 @@ export async function submitLines(lines: AsyncIterable<Line>, deps: LineDeps): P
 
   async function read(): Promise<void> {
     for await (const line of lines) {
-      queue.push({ line, answer: null });
+      queue.push({ line, response: null });
       hasNews.give();
       while (queue.length >= 2 * AT_ONCE) await hasRoom.next();
     }
   }
 
   async function attempt(entry: Entry): Promise<void> {
-    entry.answer = await answerTo(entry, deps);
-    for (let answer = queue[0]?.answer; answer; answer = queue[0]?.answer) {
+    entry.response = await answerTo(entry, deps);
+    for (let response = queue[0]?.response; response; response = queue[0]?.response) {
       queue.shift();
-      tell(answer);
+      tell(response);
     }
     hasRoom.give();
   }
@@ -80,7 +80,7 @@ export async function submitLines(lines: AsyncIterable<Line>, deps: LineDeps): P
     if (queue.length === 0) await hasNews.next();
     const batch = batchOf(queue, count);
     await Promise.all(batch.map(attempt));
-    const isRefused = batch.some(({ answer }) => answer === null);
+    const isRefused = batch.some(({ response }) => response === null);
     count = isRefused ? 1 : AT_ONCE;
     if (isRefused) await pause();
   }
@@ -91,7 +91,7 @@ export async function submitLines(lines: AsyncIterable<Line>, deps: LineDeps): P
 function batchOf(queue: readonly Entry[], count: number): readonly Entry[] {
   let bytes = 0;
   return queue
-    .filter(({ answer }) => answer === null)
+    .filter(({ response }) => response === null)
     .slice(0, count)
     .filter(({ line }) => {
       bytes += line.bytes.length;

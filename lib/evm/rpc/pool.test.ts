@@ -24,9 +24,9 @@ async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
   const server = await createTestServer(params);
   /** Sends in one turn. Resolves to the hashes, or the messages of the errors. */
   async function sendAll(...raws: Bytes[]): Promise<string[]> {
-    const answers = Promise.all(raws.map((raw) => server.send(raw).catch((error: Error) => error.message)));
+    const responses = Promise.all(raws.map((raw) => server.send(raw).catch((error: Error) => error.message)));
     await pass();
-    return answers;
+    return responses;
   }
   async function order(payloads?: readonly Bytes[]) {
     server.order(payloads);
@@ -157,8 +157,8 @@ test("a failing disk refuses the transaction and keeps the one that it would rep
   vi.spyOn(storage, "write").mockImplementationOnce(() => {
     throw new Error("disk full");
   });
-  const answers = await sendAll(await pay(0), await pay(1, { maxFeePerGas: parseGwei("200") }));
-  expect(answers).toEqual(Array(2).fill("the transaction could not be stored: disk full"));
+  const responses = await sendAll(await pay(0), await pay(1, { maxFeePerGas: parseGwei("200") }));
+  expect(responses).toEqual(Array(2).fill("the transaction could not be stored: disk full"));
   await pass(1000);
   expect([table.submissions, storedEntries(storage).map(({ hash }) => hash)]).toEqual([[], [old]]);
   expect(await call("eth_getTransactionByHash", old)).not.toBeNull();

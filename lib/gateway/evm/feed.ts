@@ -4,9 +4,9 @@
  */
 import { type DecidingSet, type FedBlock, tableBlockOf } from "@/lib/evm/chain/tableBlock";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
-import { provenHeads } from "@/lib/gateway/answers";
 import type { ArchivableBlock, TableArchive } from "@/lib/gateway/archive/archive";
 import { setsFrom } from "@/lib/gateway/archive/sets";
+import { provenHeads } from "@/lib/gateway/responses";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { HostedTable } from "./hostedTable";
 

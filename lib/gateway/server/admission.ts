@@ -1,8 +1,8 @@
 /** The rules that come before and after every endpoint: which requests are admitted, and how a fault is answered. */
 import { err, type Result } from "@/lib/base/result";
-import { databaseRefusal } from "@/lib/gateway/answers";
 import type { Metrics } from "@/lib/gateway/metrics";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
+import { databaseRefusal } from "@/lib/gateway/responses";
 import type { Settings } from "@/lib/gateway/settings";
 import type { Tables } from "@/lib/gateway/tables";
 import { rpcTableIn } from "@/lib/network/http/gatewayDoor";

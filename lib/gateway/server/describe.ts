@@ -20,8 +20,8 @@ export interface Description<T extends z.ZodRawShape, A extends z.ZodType> {
   /** Only for a POST: the types of its body. */
   readonly body?: Readonly<Record<string, { readonly schema: z.ZodType }>>;
   /** The schema of the response; for a stream, that of the data of each event. */
-  readonly answer: A;
-  readonly answerType?: "application/json" | "text/event-stream";
+  readonly response: A;
+  readonly responseType?: "application/json" | "text/event-stream";
   /** What each status below 400 means, if there is another one than 200. */
   readonly statuses?: Readonly<Record<number, string>>;
 }
@@ -51,16 +51,21 @@ export function describeEndpoint<T extends z.ZodRawShape, A extends z.ZodType>(
 
 function successesOf(
   app: OpenAPIHono,
-  { id, answer, answerType = "application/json", statuses = { 200: "Success" } }: Description<z.ZodRawShape, z.ZodType>,
+  {
+    id,
+    response,
+    responseType = "application/json",
+    statuses = { 200: "Success" },
+  }: Description<z.ZodRawShape, z.ZodType>,
 ): RouteConfig["responses"] {
-  if (answerType === "text/event-stream") {
+  if (responseType === "text/event-stream") {
     // OpenAPI 3.1 cannot describe single events, and a generated client would parse the whole stream as one.
     const name = `${id.charAt(0).toUpperCase()}${id.slice(1)}Event`;
-    app.openAPIRegistry.register(name, answer);
+    app.openAPIRegistry.register(name, response);
     const description = `Server-sent events. The data of each event, except \`ping\`, is JSON of the schema ${name}.`;
-    return { 200: { description, content: { [answerType]: { schema: z.string() } } } };
+    return { 200: { description, content: { [responseType]: { schema: z.string() } } } };
   }
-  const content = { [answerType]: { schema: answer } };
+  const content = { [responseType]: { schema: response } };
   return Object.fromEntries(
     Object.entries(statuses).map(([status, description]) => [
       status,

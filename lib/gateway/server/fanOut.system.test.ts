@@ -4,7 +4,7 @@ import { join } from "node:path";
 import Sqlite from "libsql";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
-import { blockJson } from "@/lib/gateway/answers";
+import { blockJson } from "@/lib/gateway/responses";
 import { headOf, type Served, sendRaw, serveOverSockets } from "@/lib/gateway/testing/sockets";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
 import { toJson } from "@/lib/protocol/lightClient/json";

@@ -1,12 +1,12 @@
-/** The endpoints that read final blocks. They answer from the archive, with proofs (lib/gateway/answers.ts). */
+/** The endpoints that read final blocks. They answer from the archive, with proofs (lib/gateway/responses.ts). */
 import type { OpenAPIHono, z } from "@hono/zod-openapi";
 import type { Context } from "hono";
 import { err, ok, type Result } from "@/lib/base/result";
-import { block, blocks, consistency, head, headers, inclusion, seats, table } from "@/lib/gateway/answers";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { namespaceBlocks } from "@/lib/gateway/namespaces";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { behindRefusal } from "@/lib/gateway/readiness";
+import { block, blocks, consistency, head, headers, inclusion, seats, table } from "@/lib/gateway/responses";
 import {
   blockSchema,
   blocksSchema,
@@ -55,7 +55,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     path: "",
     what: "Returns the table's genesis, parameters and newest final block.",
     takes: {},
-    answer: tableSchema,
+    response: tableSchema,
     read: table,
   });
   add({
@@ -63,7 +63,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     path: "/head",
     what: "Returns the header and certificate of the newest final block.",
     takes: {},
-    answer: headSchema,
+    response: headSchema,
     needsNewest: () => true,
     read: head,
   });
@@ -72,7 +72,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     path: "/headers",
     what: "Lists the headers of consecutive final blocks.",
     takes: span,
-    answer: headersSchema,
+    response: headersSchema,
     needsNewest: startsAboveTip,
     read: headers,
   });
@@ -81,7 +81,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     path: "/blocks",
     what: "Lists consecutive final blocks.",
     takes: { ...span, bodies: bodiesParam },
-    answer: blocksSchema,
+    response: blocksSchema,
     needsNewest: startsAboveTip,
     read: blocks,
   });
@@ -90,7 +90,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     path: BLOCK_PATH,
     what: "Returns one final block with its transactions and the data needed to verify them.",
     takes: { height: heightParam.describe("The height of the block.") },
-    answer: blockSchema,
+    response: blockSchema,
     statuses: {
       200: "Success",
       304: "The block matches `If-None-Match`. Sent only if the table is addressed by its network ID.",
@@ -103,7 +103,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     path: "/namespaces/{namespace}/blocks",
     what: "Lists consecutive final blocks with one namespace's transactions and a proof that none is omitted.",
     takes: { ...span, namespace: namespaceParam.describe("The namespace, from 0 to 2^32 - 1.") },
-    answer: namespaceBlocksSchema,
+    response: namespaceBlocksSchema,
     needsNewest: startsAboveTip,
     read: (archive, { namespace, ...asked }) => namespaceBlocks(archive, namespace, asked),
   });
@@ -115,7 +115,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
       id: txIdParam,
       height: heightParam.optional().describe("The height whose log root the proof leads to. Default: the newest."),
     },
-    answer: inclusionSchema,
+    response: inclusionSchema,
     needsNewest: ({ tip }, { height }) => height === undefined || height > tip.height,
     read: (archive, { id, height }) => inclusion(archive, id as TxId, height),
   });
@@ -124,7 +124,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     path: "/consistency",
     what: "Returns the Merkle proof that the log at one height is a prefix of the log at a later height.",
     takes: { first: heightParam.describe("The earlier height."), second: heightParam.describe("The later height.") },
-    answer: consistencySchema,
+    response: consistencySchema,
     needsNewest: ({ tip }, { second }) => second > tip.height,
     read: (archive, { first, second }) => consistency(archive, first, second),
   });
@@ -133,7 +133,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     path: "/seats",
     what: "Lists the changes of the validator set, each certified by the previous set.",
     takes: { from: span.from },
-    answer: seatsSchema,
+    response: seatsSchema,
     read: (archive, { from }) => seats(archive, from),
   });
 }

@@ -1,6 +1,6 @@
 /** What the gateway takes, what it refuses and why; streams that go on where they broke; who may ask how much. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { batchAnswerSchema, problemSchema, streamedBlockSchema, submittedSchema } from "@/lib/gateway/schemas";
+import { batchResponseSchema, problemSchema, streamedBlockSchema, submittedSchema } from "@/lib/gateway/schemas";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
 import { readEvents } from "@/lib/validator/headless/sse";
 import { ADDRESS_RATE } from "./limits";
@@ -46,7 +46,7 @@ describe("a submission", () => {
 
   test("among others is judged by itself", async () => {
     const transactions = [{ text: "a" }, { text: "" }, { txt: "b" }, { text: "a" }, { text: "x".repeat(2_001) }];
-    const { results } = batchAnswerSchema.parse(await gateway.tell("/transactions/batch", { transactions }));
+    const { results } = batchResponseSchema.parse(await gateway.tell("/transactions/batch", { transactions }));
     const told = results.map((result) => ("code" in result ? result.code : result.duplicate));
     expect(told).toEqual([false, "malformed", "malformed", true, "oversize"]);
   });

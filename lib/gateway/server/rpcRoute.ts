@@ -34,7 +34,7 @@ export function describeRpcRoute(app: OpenAPIHono): void {
     what: "Executes an Ethereum JSON-RPC request or batch, if the table has the parameter `evm`. The path also takes WebSocket connections.",
     takes: parameters.shape,
     body: { "application/json": { schema: messages } },
-    answer: messages,
+    response: messages,
   });
 }
 

@@ -48,7 +48,7 @@ export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limit
     path: "/health",
     what: "Liveness check. Responds with 200 while the gateway is running, and reports the state of its database.",
     takes: {},
-    answer: healthSchema,
+    response: healthSchema,
     run: async () => json({ ...healthOf(tables.database), version: VERSION, tables: tables.all().length }),
   });
   // HAProxy checks with OPTIONS unless it is given another method, and takes the usual 204 for "ready".
@@ -63,7 +63,7 @@ export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limit
     method: "get",
     path: "/ready",
     takes: readyParameters.shape,
-    answer: readySchema,
+    response: readySchema,
     what: "Readiness check. Responds with 200 if the gateway does all of its jobs, and with 503 otherwise.",
     async run({ table }) {
       const refusal = await readyRefusal(tables, table);
@@ -76,7 +76,7 @@ export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limit
     path: "/limits",
     what: "Returns the gateway's rate and size limits.",
     takes: {},
-    answer: limitsSchema,
+    response: limitsSchema,
     run: async () => json(LIMITS),
   });
   addObserverRoutes(app, tables, limits);
@@ -87,7 +87,7 @@ function addObserverRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): vo
     id: string,
     path: string,
     what: string,
-    answer: z.ZodType,
+    response: z.ZodType,
     read: (table: GatewayTable) => unknown,
   ): void =>
     mount(app, {
@@ -96,7 +96,7 @@ function addObserverRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): vo
       path: `/tables/{table}${path}`,
       what,
       takes: { table: tableParam },
-      answer,
+      response,
       async run({ table }, context) {
         const found = tableNamed(tables, table);
         if (!found.ok) return answered(found);

@@ -4,11 +4,11 @@ import type { OpenAPIHono } from "@hono/zod-openapi";
 import { z } from "@hono/zod-openapi";
 import { createListeners } from "@/lib/base/listeners";
 import { err } from "@/lib/base/result";
-import { blockJson, DESCENT_MAX, prunedRefusal, type Span, untilTip } from "@/lib/gateway/answers";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { ofNamespace } from "@/lib/gateway/namespaces";
 import { refuse } from "@/lib/gateway/problems";
 import { behindRefusal } from "@/lib/gateway/readiness";
+import { blockJson, DESCENT_MAX, prunedRefusal, type Span, untilTip } from "@/lib/gateway/responses";
 import { streamedBlockSchema } from "@/lib/gateway/schemas";
 import { type GatewayTable, haltedRefusal } from "@/lib/gateway/table";
 import { type Tables, tableNamed } from "@/lib/gateway/tables";
@@ -46,8 +46,8 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
     headers: z.object({
       "last-event-id": z.string().optional().describe("Resume after this height. Overrides `from`."),
     }),
-    answer: streamedBlockSchema,
-    answerType: "text/event-stream",
+    response: streamedBlockSchema,
+    responseType: "text/event-stream",
     async run({ table, from, bodies, namespace }, context) {
       const found = startedTable(tables, table);
       if (!found.ok) return answered(found);
@@ -156,8 +156,8 @@ export function addLiveRoutes(app: OpenAPIHono, tables: Tables, limits: Limits):
     path: "/tables/{table}/stream/live",
     what: "Streams the events of the gateway's observer, in the format of `window.roundtable.on`. The events carry no proofs.",
     takes: { table: tableParam, types: typesParam },
-    answer: z.looseObject({ type: z.string() }),
-    answerType: "text/event-stream",
+    response: z.looseObject({ type: z.string() }),
+    responseType: "text/event-stream",
     async run({ table, types }, context) {
       const found = tableNamed(tables, table);
       if (!found.ok) return answered(found);

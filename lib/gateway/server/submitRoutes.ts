@@ -10,7 +10,7 @@ import type { Result } from "@/lib/base/result";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { type ApiRefusal, problemOf } from "@/lib/gateway/problems";
 import { receiptOf } from "@/lib/gateway/receipt";
-import { BATCH_MAX, batchAnswerSchema, submissionSchema, submittedSchema } from "@/lib/gateway/schemas";
+import { BATCH_MAX, batchResponseSchema, submissionSchema, submittedSchema } from "@/lib/gateway/schemas";
 import type { Submitted } from "@/lib/gateway/table";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { describeEndpoint } from "./describe";
@@ -57,7 +57,7 @@ export function describeSubmitRoutes(app: OpenAPIHono): void {
       "application/json": { schema: submissionSchema },
       "application/octet-stream": { schema: z.string().openapi({ format: "binary" }) },
     },
-    answer: submittedSchema,
+    response: submittedSchema,
     statuses: {
       200: "The same transaction was accepted before. With `wait=final`: the transaction is final.",
       202: "The transaction is accepted. With `wait=final`: it is still pending.",
@@ -74,7 +74,7 @@ export function describeSubmitRoutes(app: OpenAPIHono): void {
         schema: z.object({ transactions: z.array(submissionSchema).min(1).max(BATCH_MAX) }).openapi("Batch"),
       },
     },
-    answer: batchAnswerSchema,
+    response: batchResponseSchema,
   });
 }
 

@@ -2,11 +2,12 @@
  * The latest final blocks of a table in memory, for its streams. Each variant of a block's event is encoded once, and all
  * readers get the same bytes. A reader whose next block is not here reads the archive.
  */
-import { blockJson } from "@/lib/gateway/answers";
+
 import type { ArchivableBlock } from "@/lib/gateway/archive/archive";
 import { intact } from "@/lib/gateway/archive/database";
 import { bodyBytes } from "@/lib/gateway/archive/writes";
 import { namespaceJson } from "@/lib/gateway/namespaces";
+import { blockJson } from "@/lib/gateway/responses";
 import { type Certificate, certificateCodec, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { type Header, headerCodec } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";

@@ -19,7 +19,7 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
     path: "/tables/{table}/transactions/{id}",
     what: "Returns the state of a transaction, and its receipt once it is final.",
     takes: { table: tableParam, id: txIdParam },
-    answer: transactionStateSchema,
+    response: transactionStateSchema,
     async run(asked, context) {
       const found = startedTable(tables, asked.table);
       if (!found.ok) return problem(found.error);
@@ -42,7 +42,7 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
     path: "/tables/{table}/transactions/{id}/receipt",
     what: "Returns the receipt of a final transaction, which proves its position in the log and can be verified offline.",
     takes: { table: tableParam, id: txIdParam },
-    answer: receiptSchema,
+    response: receiptSchema,
     async run({ table, id }, context) {
       const found = startedTable(tables, table);
       if (!found.ok) return problem(found.error);

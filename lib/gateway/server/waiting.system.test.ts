@@ -1,6 +1,6 @@
 /** Submissions that wait: for finality if the client asks, and for room while the table stands. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { batchAnswerSchema, receiptSchema, submittedSchema } from "@/lib/gateway/schemas";
+import { batchResponseSchema, receiptSchema, submittedSchema } from "@/lib/gateway/schemas";
 import { headOf, type Served, sendRaw, serveOverSockets, WAYS } from "@/lib/gateway/testing/sockets";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
 import { MEMORY_LIMITS } from "./memory";
@@ -37,7 +37,9 @@ describe("with wait=final", () => {
 
   test("a batch of several blocks is answered with places in its order, around what is refused", async () => {
     const transactions = [...numbered("first", 15), { txt: "wrong" }, ...numbered("second", 10)];
-    const { results } = batchAnswerSchema.parse(await gateway.tell("/transactions/batch?wait=final", { transactions }));
+    const { results } = batchResponseSchema.parse(
+      await gateway.tell("/transactions/batch?wait=final", { transactions }),
+    );
     const told = results.map((result) => ("code" in result ? result.code : result.index));
     const places = Array.from({ length: 25 }, (_, i) => Number(told[0]) + i);
     expect(told).toEqual([...places.slice(0, 15), "malformed", ...places.slice(15)]);
@@ -60,7 +62,7 @@ describe("while the table stands", () => {
 
   test("a batch is accepted as far as there is room, and the rest is to be sent again", async () => {
     const transactions = numbered("fill", 200);
-    const { results } = batchAnswerSchema.parse(
+    const { results } = batchResponseSchema.parse(
       await gateway.tell("/transactions/batch?waitMs=1000", { transactions }),
     );
     const told = results.map((result) => ("code" in result ? `${result.code} ${result.retryable};` : "accepted;"));

@@ -16,7 +16,7 @@ import { createLimits } from "@/lib/gateway/server/limits";
 import { listen } from "@/lib/gateway/server/server";
 import { readSettings } from "@/lib/gateway/settings";
 import { createTable, type GatewayTable } from "@/lib/gateway/table";
-import type { Answer, Question, SubmitAnswer } from "@/lib/port/port";
+import type { NodeResponse, Question, SubmitResponse } from "@/lib/port/port";
 import type { KeptStart } from "@/lib/protocol/chain/proof";
 import { reject } from "@/lib/protocol/chain/rejection";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
@@ -114,7 +114,7 @@ export function startOf({ blocks, steps }: GrowingChain, height: number) {
 }
 
 function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers): Observer {
-  function answer(question: Question): Answer {
+  function answer(question: Question): NodeResponse {
     switch (question.type) {
       case "blocks": {
         const from = question.from < observed.first ? Number.POSITIVE_INFINITY : question.from;
@@ -126,7 +126,7 @@ function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers)
       case "transaction":
         return { type: "transaction", status: observed.status };
       case "submitAll": {
-        const results = question.txs.map(({ retryFrom = Number.POSITIVE_INFINITY, ...tx }): SubmitAnswer => {
+        const results = question.txs.map(({ retryFrom = Number.POSITIVE_INFINITY, ...tx }): SubmitResponse => {
           const id = txIdOf(chain.table.networkId, { ...tx, version: 1 });
           if (retryFrom < observed.windowFrom)
             return { ok: false, id, rejection: reject("expired", "the transaction may be final below the window") };

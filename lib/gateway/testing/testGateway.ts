@@ -22,7 +22,7 @@ import type { Params } from "@/lib/protocol/chain/params";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createTestNetwork, type TestHost, type TestNetwork } from "@/lib/validator/runtime/testing/testNetwork";
 import { NodeError } from "@/lib/validator/session/node";
-import { answerTo } from "@/lib/validator/worker/answers";
+import { answerTo } from "@/lib/validator/worker/responses";
 
 /** A test may replace the global function with one that calls `ask`. */
 const { fetch } = globalThis;
@@ -146,9 +146,9 @@ function observerOf({ signedGenesis }: TestNetwork, host: TestHost): Observer {
       return () => undefined;
     },
     async ask(question) {
-      const answer = await answerTo(question, { runner: host.runner, tracer, injector: NO_FAULTS });
-      if (answer.type === "error") throw new NodeError(answer.code, answer.detail);
-      return answer as never;
+      const response = await answerTo(question, { runner: host.runner, tracer, injector: NO_FAULTS });
+      if (response.type === "error") throw new NodeError(response.code, response.detail);
+      return response as never;
     },
     isInRoom: () => true,
     isRunning: () => true,

@@ -67,7 +67,9 @@ export async function startSite(): Promise<TestSite> {
   hub.gateway = door;
   const routes = createRoutes(() => hub);
   const web = createServer(FRONT_OPTIONS).listen(0, "127.0.0.1");
-  const receive = createFront(web, { hub, trustsProxy: false })((asked, answer) => answerApi(routes, asked, answer));
+  const receive = createFront(web, { hub, trustsProxy: false })((asked, response) =>
+    answerApi(routes, asked, response),
+  );
   web.on("request", (request, response) => void receive(request, response));
   await once(web, "listening");
   const origin = `http://127.0.0.1:${(web.address() as AddressInfo).port}`;

@@ -4,7 +4,7 @@
  */
 import { present, unreachable } from "@/lib/base/assert";
 import { finalsIn } from "@/lib/lab/simulator/hosts/finals";
-import { type Answer, EVENTS_PER_ANSWER_MAX, type Question } from "@/lib/port/port";
+import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/port/port";
 import {
   type Command,
   type FromSandbox,
@@ -108,7 +108,7 @@ function onMessage(
       return post({ type: "looked", id: message.id, look: lookAt(world, host, message.txId) });
     }
     case "ask":
-      return post({ type: "answer", id: message.id, answer: answerFrom(feed, message.question) });
+      return post({ type: "response", id: message.id, response: answerFrom(feed, message.question) });
     default:
       return unreachable(message);
   }
@@ -156,7 +156,7 @@ const NOT_HERE = {
 } as const;
 
 /** Answers from the view and the disk of the observed seat. */
-function answerFrom({ timeline, host: index, past, base }: PageFeed, question: Question): Answer {
+function answerFrom({ timeline, host: index, past, base }: PageFeed, question: Question): NodeResponse {
   const { world, views } = timeline.sandbox;
   const host = world.hosts[index];
   switch (question.type) {
@@ -173,7 +173,7 @@ function answerFrom({ timeline, host: index, past, base }: PageFeed, question: Q
     case "evidence":
       return host === undefined ? NOT_HERE : { type: "evidence", evidence: bootImageOf(host.disk).evidence };
     case "trace": {
-      const events = past.filter(({ seq }) => seq >= question.fromSeq).slice(0, EVENTS_PER_ANSWER_MAX);
+      const events = past.filter(({ seq }) => seq >= question.fromSeq).slice(0, EVENTS_PER_RESPONSE_MAX);
       return { type: "trace", events, base };
     }
     default:

@@ -4,7 +4,7 @@
  */
 interface Call<Q, A> {
   readonly question: Q;
-  readonly resolve: (answer: A) => void;
+  readonly resolve: (response: A) => void;
   readonly reject: (fault: unknown) => void;
 }
 
@@ -27,8 +27,8 @@ export function createBatches<Q, A>(
       const batch = waiting.slice(0, sizeMax);
       waiting = waiting.slice(sizeMax);
       try {
-        const answers = await run(batch.map(({ question }) => question));
-        for (const [at, { resolve }] of batch.entries()) resolve(answers[at] as A);
+        const responses = await run(batch.map(({ question }) => question));
+        for (const [at, { resolve }] of batch.entries()) resolve(responses[at] as A);
       } catch (fault) {
         for (const { reject } of batch) reject(fault);
       }

@@ -18,7 +18,7 @@ export interface LinkDeps {
   /** Including the watchdog's connection. */
   readonly connectionsMax: number;
   readonly beatMs: number;
-  readonly answerMs: number;
+  readonly responseMs: number;
   /** Called for each new pool, and after a statement has failed because a database table is missing. */
   ensureSchema(): Promise<void>;
   onReconnect(): void;
@@ -99,7 +99,7 @@ async function check(state: State): Promise<void> {
   if (state.phase === "closed") return;
   // A session that began read-only may stay so. Only a new connection shows that writes are possible again.
   if (state.current?.dialed.isWritable !== true) {
-    const dialed = await dial(state.target, state.answerMs);
+    const dialed = await dial(state.target, state.responseMs);
     if (state.current === undefined || dialed.isWritable) await adopt(state, dialed);
     else dialed.destroy();
   }
@@ -113,7 +113,7 @@ async function check(state: State): Promise<void> {
 async function probe(state: State, current: Current): Promise<void> {
   const { dialed, pool } = current;
   try {
-    if (!(await isWritable(dialed, state.answerMs)) && dialed.isWritable) drop(state, current, readOnlyFault(dialed));
+    if (!(await isWritable(dialed, state.responseMs)) && dialed.isWritable) drop(state, current, readOnlyFault(dialed));
     pool.widen();
   } catch (error) {
     drop(state, current, goneFault(dialed, error));

@@ -13,12 +13,12 @@ export interface Timing {
   /** Interval between two checks, and between two connection attempts. */
   readonly beatMs: number;
   /** Timeout for opening a connection, for getting one from the pool, and for the watchdog's query. */
-  readonly answerMs: number;
+  readonly responseMs: number;
   /** Timeout for one statement. */
   readonly statementMs: number;
 }
 
-export const TIMING: Timing = { beatMs: 1_000, answerMs: 5_000, statementMs: 6_000 };
+export const TIMING: Timing = { beatMs: 1_000, responseMs: 5_000, statementMs: 6_000 };
 /** Timeout for statements that scan a whole database table. */
 const SLOW_STATEMENT_MS = 10 * 60_000;
 

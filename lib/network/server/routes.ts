@@ -63,11 +63,11 @@ export type Methods = Readonly<Record<Method, Handler>>;
  */
 export function createRoutes(hubOf: () => Hub): Readonly<Record<Endpoint, Methods>> {
   const serve =
-    (handle: (hub: Hub, request: ApiRequest, code: RoomCode) => Answer, read = codeIn): Handler =>
+    (handle: (hub: Hub, request: ApiRequest, code: RoomCode) => Reply, read = codeIn): Handler =>
     async (request, context) => {
       const code = (await context.params)?.code ?? "";
-      const answer = await handle(hubOf(), request, read(code) ?? code).catch(unreached);
-      return answer.ok ? answer.value : problemResponse(answer.error);
+      const response = await handle(hubOf(), request, read(code) ?? code).catch(unreached);
+      return response.ok ? response.value : problemResponse(response.error);
     };
   return {
     rooms: methods({ POST: serve(createHandler) }),
@@ -84,10 +84,10 @@ export function createRoutes(hubOf: () => Hub): Readonly<Record<Endpoint, Method
   };
 }
 
-type Answer = Promise<Result<Response, Refusal>>;
+type Reply = Promise<Result<Response, Refusal>>;
 
 /** `POST /api/rooms`. Refusals: see createRoom (create.ts), plus the gateway's if the table is open to programs. */
-async function createHandler(hub: Hub, request: ApiRequest): Answer {
+async function createHandler(hub: Hub, request: ApiRequest): Reply {
   const body = await bodyOf(hub, request, ENDPOINT_COST.rooms);
   const asked = body.ok ? parse(createRoomSchema, body.value) : body;
   if (!asked.ok) return asked;
@@ -101,14 +101,14 @@ async function createHandler(hub: Hub, request: ApiRequest): Answer {
 }
 
 /** `GET /api/rooms/:code`. Refusals: see lookAt. */
-async function lookHandler(hub: Hub, request: ApiRequest, code: RoomCode): Answer {
+async function lookHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
   const fault = admit(hub, request, ENDPOINT_COST.room);
   const snapshot = fault === undefined ? await lookAt(hub, code) : err(fault);
   return snapshot.ok ? ok(jsonResponse(toJson(snapshotSchema, snapshot.value))) : snapshot;
 }
 
 /** `POST /api/rooms/:code/join`. Refusals: see join and olderClientFault. */
-async function joinHandler(hub: Hub, request: ApiRequest, code: RoomCode): Answer {
+async function joinHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
   const body = await bodyOf(hub, request, ENDPOINT_COST.join);
   const asked = body.ok ? parse(joinSchema, body.value) : body;
   if (!asked.ok) return asked;
@@ -125,21 +125,21 @@ const callerOf = (request: ApiRequest): Caller => ({
 });
 
 /** `POST /api/rooms/:code/signal`. Refusals: see signal. */
-async function signalHandler(hub: Hub, request: ApiRequest, code: RoomCode): Answer {
+async function signalHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
   const body = await bodyOf(hub, request, ENDPOINT_COST.signal);
   const asked = body.ok ? parse(signalSchema, body.value) : body;
   if (!asked.ok) return asked;
   const address = addressOf(request);
   bill(hub, address, messagesCost(asked.value.messages));
-  const answer = await signal(hub, code, asked.value, address);
-  return answer.ok ? ok(jsonResponse(answer.value)) : answer;
+  const response = await signal(hub, code, asked.value, address);
+  return response.ok ? ok(jsonResponse(response.value)) : response;
 }
 
 /** `POST /api/alive`, for when there is no front to serve it (alive.ts). */
-async function aliveHandler(hub: Hub, request: ApiRequest): Answer {
+async function aliveHandler(hub: Hub, request: ApiRequest): Reply {
   const body = await bodyOf(hub, request, ENDPOINT_COST.alive);
-  const answer = body.ok ? await hearAlive(hub, addressOf(request), body.value) : body;
-  return answer.ok ? ok(jsonResponse(answer.value)) : answer;
+  const response = body.ok ? await hearAlive(hub, addressOf(request), body.value) : body;
+  return response.ok ? ok(jsonResponse(response.value)) : response;
 }
 
 /**
@@ -147,7 +147,7 @@ async function aliveHandler(hub: Hub, request: ApiRequest): Answer {
  * `foreign-origin`, with `malformed` if the id is not 128 bits in hexadecimal, and with `server-full` or `rate-limited`
  * if there are too many streams.
  */
-async function eventsHandler(hub: Hub, request: ApiRequest): Answer {
+async function eventsHandler(hub: Hub, request: ApiRequest): Reply {
   const fault = admit(hub, request, ENDPOINT_COST.events) ?? originFault(request);
   if (fault !== undefined) return err(fault);
   const query = new URL(request.url).searchParams;
@@ -165,7 +165,7 @@ async function eventsHandler(hub: Hub, request: ApiRequest): Answer {
  * `GET /api/health`: load figures and the state of the database; with `?format=prometheus`, that state as metrics. Refuses
  * with `misconfigured` if ICE_SERVERS is not valid.
  */
-async function healthHandler(hub: Hub, request: ApiRequest): Answer {
+async function healthHandler(hub: Hub, request: ApiRequest): Reply {
   const fault = admit(hub, request, ENDPOINT_COST.health);
   if (fault !== undefined) return err(fault);
   if (!hub.iceServers.ok) return hub.iceServers;
@@ -187,7 +187,7 @@ async function healthHandler(hub: Hub, request: ApiRequest): Answer {
 }
 
 /** `POST /api/moments`: stores the body unchanged. Refusals: see Moments in moments.ts. */
-async function keepHandler(hub: Hub, request: ApiRequest): Answer {
+async function keepHandler(hub: Hub, request: ApiRequest): Reply {
   const fault = admit(hub, request, ENDPOINT_COST.moments) ?? originFault(request);
   if (fault !== undefined) return err(fault);
   if (hub.moments === undefined) return err(NO_MOMENTS);
@@ -199,7 +199,7 @@ async function keepHandler(hub: Hub, request: ApiRequest): Answer {
 }
 
 /** `GET /api/moments/:id`. Refuses with `unknown-moment`. */
-async function momentHandler(hub: Hub, request: ApiRequest, id: string): Answer {
+async function momentHandler(hub: Hub, request: ApiRequest, id: string): Reply {
   const fault = admit(hub, request, ENDPOINT_COST.moment);
   if (fault !== undefined) return err(fault);
   const bytes = await (hub.moments?.get(id) ?? err(NO_MOMENTS));
@@ -207,7 +207,7 @@ async function momentHandler(hub: Hub, request: ApiRequest, id: string): Answer 
 }
 
 /** `POST /api/remotes/:id`. Refuses with `malformed` if the id is not 128 bits in hexadecimal. */
-async function sayHandler(hub: Hub, request: ApiRequest, id: string): Answer {
+async function sayHandler(hub: Hub, request: ApiRequest, id: string): Reply {
   const body = await bodyOf(hub, request, ENDPOINT_COST.remote);
   const said = body.ok ? parse(saySchema, body.value) : body;
   if (!said.ok) return said;
@@ -217,7 +217,7 @@ async function sayHandler(hub: Hub, request: ApiRequest, id: string): Answer {
 }
 
 /** `GET /api/remotes/:id?side=…&after=…` waits for the other side's next message. Refuses as sayHandler does. */
-async function hearHandler(hub: Hub, request: ApiRequest, id: string): Answer {
+async function hearHandler(hub: Hub, request: ApiRequest, id: string): Reply {
   const fault = admit(hub, request, ENDPOINT_COST.remote) ?? originFault(request);
   if (fault !== undefined) return err(fault);
   const query = new URL(request.url).searchParams;
@@ -234,7 +234,7 @@ const NO_REMOTE = refuse("malformed", "got an invalid pairing ID, want 32 hexade
 const NO_MOMENTS = refuse("not-stored", "this server does not store moments");
 
 /** Any other path under /api: refuses with `unknown-endpoint`. */
-async function nowhereHandler(hub: Hub, request: ApiRequest): Answer {
+async function nowhereHandler(hub: Hub, request: ApiRequest): Reply {
   const asked = new URL(request.url).pathname.slice(0, 80);
   return err(
     admit(hub, request, ENDPOINT_COST.nowhere) ?? refuse("unknown-endpoint", `no endpoint has the path ${asked}`),

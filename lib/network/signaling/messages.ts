@@ -173,13 +173,13 @@ export const signalSchema = z.strictObject({
 export type Signal = z.output<typeof signalSchema>;
 
 /** Its answer: the refused messages, and those sessions of `alive` messages that are not in the room. */
-export const signalAnswerSchema = z.strictObject({
+export const signalResponseSchema = z.strictObject({
   refused: z.array(z.strictObject({ index: countField, problem: problemSchema })).check(z.maxLength(BATCH_MAX)),
   unknown: z.array(sessionField).check(z.maxLength(BATCH_MAX * STREAM_SESSIONS_MAX)),
   /** Only if the request reported links and the table has not started. */
   linkage: z.optional(linkageSchema),
 });
-export type SignalAnswer = z.output<typeof signalAnswerSchema>;
+export type SignalResponse = z.output<typeof signalResponseSchema>;
 
 /**
  * `POST /api/alive`: the sessions of one browser that are there, at all their rooms. Servers of version 0.1.0 know only
@@ -198,7 +198,7 @@ export const aliveSchema = z.strictObject({
 });
 
 /** Its answer: those of the sessions that are not in their room. */
-export interface AliveAnswer {
+export interface AliveResponse {
   readonly unknown: readonly SessionId[];
 }
 

@@ -9,8 +9,8 @@ import type { Presence } from "./presence";
 import {
   createSurroundings,
   emptyRoom,
-  joinedAnswer,
-  problemAnswer,
+  joinedResponse,
+  problemResponse,
   ROOM,
   STREAM,
   type Surroundings,
@@ -61,28 +61,29 @@ describe("joining", () => {
   });
 
   test("that is refused for good is not tried again", async () => {
-    here.answers.join = () => problemAnswer("room-full");
+    here.responses.join = () => problemResponse("room-full");
     expect(await here.client.join(adas)).toMatchObject({ ok: false, error: { code: "room-full", retryable: false } });
     await here.pass(60_000);
     expect(here.joins).toHaveLength(1);
   });
 
   test("may be tried again with another presence, say as an observer", async () => {
-    here.answers.join = ({ presence }) => (presence.role === "seat" ? problemAnswer("room-full") : joinedAnswer(room));
+    here.responses.join = ({ presence }) =>
+      presence.role === "seat" ? problemResponse("room-full") : joinedResponse(room);
     await here.client.join(adas);
     const watching = await ada.presence(ROOM, { role: "observer", seq: 1 });
     expect(await here.client.join(watching)).toMatchObject({ ok: true });
   });
 
   test("goes on in the background while the server can't be reached, ever more slowly", async () => {
-    here.answers.join = unreachable;
+    here.responses.join = unreachable;
     expect(await here.client.join(adas)).toMatchObject({ ok: false, error: { code: "unreachable", retryable: true } });
     expect(types()).toEqual(["offline"]);
     await here.pass(60_000);
     const slow = here.joins.length;
     expect(slow).toBeGreaterThan(5);
     expect(slow).toBeLessThan(15);
-    here.answers.join = () => joinedAnswer(room);
+    here.responses.join = () => joinedResponse(room);
     await here.pass(15_000);
     expect(types()).toEqual(["offline", "joined"]);
     await here.pass(60_000);
@@ -90,10 +91,10 @@ describe("joining", () => {
   });
 
   test("is tried at once when the stream comes up", async () => {
-    here.answers.join = unreachable;
+    here.responses.join = unreachable;
     await here.client.join(adas);
     await here.pass(20_000);
-    here.answers.join = () => joinedAnswer(room);
+    here.responses.join = () => joinedResponse(room);
     const before = here.joins.length;
     await hello();
     expect(here.joins).toHaveLength(before + 1);
@@ -101,7 +102,7 @@ describe("joining", () => {
   });
 
   test("waits as long as the server asks", async () => {
-    here.answers.join = () => problemAnswer("rate-limited", 7_000);
+    here.responses.join = () => problemResponse("rate-limited", 7_000);
     await here.client.join(adas);
     await here.pass(6_999);
     expect(here.joins).toHaveLength(1);
@@ -113,8 +114,8 @@ describe("joining", () => {
     ["no JSON", () => new Response("<html>", { status: 200 })],
     ["an answer of another form", () => ({ room: 1 })],
     ["a status without a reason", () => new Response("{}", { status: 500 })],
-  ])("takes %s for an unreachable server", async (_what, answer) => {
-    here.answers.join = answer;
+  ])("takes %s for an unreachable server", async (_what, response) => {
+    here.responses.join = response;
     expect(await here.client.join(adas)).toMatchObject({ ok: false, error: { code: "unreachable" } });
   });
 });
@@ -241,7 +242,7 @@ describe("the answer to a join and the stream", () => {
     const asked = new Promise<void>((resolve) => {
       answer = resolve;
     });
-    here.answers.join = () => asked.then(() => joinedAnswer(room));
+    here.responses.join = () => asked.then(() => joinedResponse(room));
     const joining = here.client.join(adas);
     await here.settled();
     await here.event({ type: "presence", room: ROOM, revision: 3, presence: adas, seats });
@@ -268,7 +269,7 @@ describe("leaving", () => {
   });
 
   test("ends what was tried in the background", async () => {
-    here.answers.join = unreachable;
+    here.responses.join = unreachable;
     await here.client.join(adas);
     here.client.close();
     await here.pass(60_000);
@@ -289,10 +290,10 @@ describe("starting", () => {
     await here.client.join(adas);
     expect(await here.client.start(starter)).toEqual({ ok: true, value: undefined });
     expect(messages()).toEqual([{ type: "start", starter }]);
-    const problem = await problemAnswer("too-few-seats").json();
-    here.answers.signal = () => ({ refused: [{ index: 0, problem }], unknown: [] });
+    const problem = await problemResponse("too-few-seats").json();
+    here.responses.signal = () => ({ refused: [{ index: 0, problem }], unknown: [] });
     expect(await here.client.start(starter)).toMatchObject({ ok: false, error: { code: "too-few-seats" } });
-    here.answers.signal = unreachable;
+    here.responses.signal = unreachable;
     expect(await here.client.start(starter)).toMatchObject({ ok: false, error: { code: "unreachable" } });
   });
 });

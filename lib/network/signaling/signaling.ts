@@ -33,7 +33,7 @@ export interface SignalingClient {
   /** Leaves the room. Synchronous and safe in `pagehide`; `join` may follow. */
   leave(): void;
   /**
-   * Sends directly to a tab of this browser, else through the server, in order. Dropped if not sent within ANSWER_MS.
+   * Sends directly to a tab of this browser, else through the server, in order. Dropped if not sent within RESPONSE_MS.
    */
   send(dialMessage: DialMessage): void;
   /** Consents to a draft. The promise that this implies must have been stored before (P25). */

@@ -14,10 +14,10 @@ test.each<readonly [string, typeof fetch]>([
   ["fetch", () => new Promise(() => undefined)],
   ["the body", async () => ({ json: () => new Promise(() => undefined) }) as unknown as Response],
 ])("a request ends in time though %s never settles, whatever the signal says", async (_what, deaf) => {
-  const answer = createCalls("http://table.example", deaf).signal("7QK4MZ2X" as RoomCode, {
+  const response = createCalls("http://table.example", deaf).signal("7QK4MZ2X" as RoomCode, {
     ...SIGNAL,
     messages: [...SIGNAL.messages],
   });
   await vi.advanceTimersByTimeAsync(10_000);
-  expect(await answer).toMatchObject({ ok: false, error: { code: "unreachable", retryable: true } });
+  expect(await response).toMatchObject({ ok: false, error: { code: "unreachable", retryable: true } });
 });

@@ -12,8 +12,8 @@ import {
   joinedSchema,
   joinSchema,
   type Signal,
-  type SignalAnswer,
-  signalAnswerSchema,
+  type SignalResponse,
+  signalResponseSchema,
   signalSchema,
   toJson,
 } from "./messages";
@@ -23,7 +23,7 @@ import { type Problem, problemOf, problemSchema, type Refusal, refuse } from "./
 export interface SignalingCalls {
   /** @param reportsLinks whether the session will report its links */
   join(room: RoomCode, body: Join, reportsLinks: boolean): Promise<Result<Joined, Problem>>;
-  signal(room: RoomCode, body: Signal): Promise<Result<SignalAnswer, Problem>>;
+  signal(room: RoomCode, body: Signal): Promise<Result<SignalResponse, Problem>>;
   /** Sends a last request that completes even if the page is unloaded; its answer is ignored. */
   sendLast(room: RoomCode, body: Signal): void;
 }
@@ -49,12 +49,12 @@ export function createCalls(origin: string, fetch: typeof globalThis.fetch): Sig
     headers: Init["headers"] = {},
   ): Promise<Result<unknown, Problem>> {
     try {
-      const [response, answer] = await inTime(async (signal) => {
+      const [response, reply] = await inTime(async (signal) => {
         const response = await post(room, endpoint, body, { headers, signal });
         return [response, (await response.json()) as unknown] as const;
       });
-      if (response.ok) return ok(answer);
-      const problem = parse(problemSchema, answer);
+      if (response.ok) return ok(reply);
+      const problem = parse(problemSchema, reply);
       return problem.ok ? err(problem.value) : unreachable(`got status ${response.status} without problem details`);
     } catch (cause) {
       return unreachable(cause instanceof Error ? cause.message : String(cause));
@@ -67,12 +67,12 @@ export function createCalls(origin: string, fetch: typeof globalThis.fetch): Sig
         [GENESIS_HEADER]: String(UNBOUNDED_LOG_VERSION),
         ...(reportsLinks && { [REPORTS_LINKS_HEADER]: "1" }),
       };
-      const answer = await call(room, "join", toJson(joinSchema, body), headers);
-      return answer.ok ? understood(parse(joinedSchema, answer.value)) : answer;
+      const response = await call(room, "join", toJson(joinSchema, body), headers);
+      return response.ok ? understood(parse(joinedSchema, response.value)) : response;
     },
     async signal(room, body) {
-      const answer = await call(room, "signal", toJson(signalSchema, body));
-      return answer.ok ? understood(parse(signalAnswerSchema, answer.value)) : answer;
+      const response = await call(room, "signal", toJson(signalSchema, body));
+      return response.ok ? understood(parse(signalResponseSchema, response.value)) : response;
     },
     sendLast(room, body) {
       post(room, "signal", toJson(signalSchema, body), { keepalive: true }).catch(() => {

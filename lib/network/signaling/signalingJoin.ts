@@ -23,19 +23,19 @@ async function enter(state: State): Promise<Result<Joined, Problem>> {
   const askedMs = state.deps.now();
   const { pinned } = state.deps;
   const body = { presence, ...(record === undefined ? pinned && { pinned } : { record }) };
-  const answer =
+  const response =
     stream === null
       ? err(NO_STREAM)
       : await state.calls.join(presence.room, { stream, ...body }, state.reporter.links !== null);
   if (state.isOver) return err(GONE);
-  show(state, { isReached: answer.ok || answer.error.code !== "unreachable" });
-  if (!answer.ok) {
-    if (answer.error.retryable) state.backoff.again(() => void joinAgain(state), answer.error.retryAfterMs);
+  show(state, { isReached: response.ok || response.error.code !== "unreachable" });
+  if (!response.ok) {
+    if (response.error.retryable) state.backoff.again(() => void joinAgain(state), response.error.retryAfterMs);
     // A newer presence, or the record of a room that the server has forgotten, has come meanwhile and may be accepted.
     else if (presence !== state.presence || record !== state.record) return enter(state);
-    return answer;
+    return response;
   }
-  const { room, ...rest } = answer.value;
+  const { room, ...rest } = response.value;
   // Emitted in order, before every event that came after the answer.
   const joined = await state.inbox.adopt(room, (view) => ({
     type: "joined",

@@ -5,7 +5,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { REPORTS_LINKS_HEADER } from "./links";
 import type { RoomSnapshot } from "./messages";
 import { ASK_MS, GATHER_MS } from "./signalingLinks";
-import { createSurroundings, emptyRoom, problemAnswer, ROOM, type Surroundings } from "./testing/signalingFakes";
+import { createSurroundings, emptyRoom, problemResponse, ROOM, type Surroundings } from "./testing/signalingFakes";
 
 let ada: Person;
 let ben: Person;
@@ -20,7 +20,11 @@ beforeEach(async () => {
   room = emptyRoom([await ada.presence(ROOM), await ben.presence(ROOM)]);
   here = createSurroundings(() => room);
   unlinked = [[0, 1]];
-  here.answers.signal = () => ({ refused: [], unknown: [], linkage: { seats: room.seats, unlinked, starting: false } });
+  here.responses.signal = () => ({
+    refused: [],
+    unknown: [],
+    linkage: { seats: room.seats, unlinked, starting: false },
+  });
 });
 
 const enter = async (): Promise<void> => {
@@ -86,7 +90,7 @@ describe("who reports its links", () => {
   });
 
   test("spares a server of the first releases, which refuses such a message", async () => {
-    here.answers.signal = () => problemAnswer("malformed");
+    here.responses.signal = () => problemResponse("malformed");
     await enter();
     here.client.reportLinks([ben.seatKey]);
     await here.pass(60_000);

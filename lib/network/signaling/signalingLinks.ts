@@ -6,7 +6,7 @@
 import type { Result } from "@/lib/base/result";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Linkage } from "./links";
-import type { RoomSnapshot, SignalAnswer, SignalMessage } from "./messages";
+import type { RoomSnapshot, SignalMessage, SignalResponse } from "./messages";
 import type { Presence } from "./presence";
 import type { Problem } from "./problem";
 import type { SignalingEvent } from "./signalingEvents";
@@ -20,7 +20,7 @@ const OVERDUE_MS = 4_000;
 
 export interface ReporterDeps {
   presence(): Presence;
-  post(messages: SignalMessage[]): Promise<Result<SignalAnswer, Problem>>;
+  post(messages: SignalMessage[]): Promise<Result<SignalResponse, Problem>>;
   emit(event: SignalingEvent): void;
   /** Milliseconds; only differences count. */
   now(): number;
@@ -60,11 +60,11 @@ export function createReporter(deps: ReporterDeps, initial: readonly PublicKey[]
     isChanged = isBusy;
     if (isBusy) return;
     isBusy = true;
-    const answer = await deps.post([{ type: "links", session, seats: [...links] }]);
+    const response = await deps.post([{ type: "links", session, seats: [...links] }]);
     isBusy = false;
     if (!isWanted) return;
-    if (!answer.ok && !answer.error.retryable) return want(false);
-    const linkage = answer.ok ? answer.value.linkage : undefined;
+    if (!response.ok && !response.error.retryable) return want(false);
+    const linkage = response.ok ? response.value.linkage : undefined;
     if (linkage !== undefined) deps.emit({ type: "linkage", linkage: overdue(linkage) });
     if (isChanged) return sayChange();
     if (linkage === undefined || isLacking(linkage)) sayWithin(ASK_MS);

@@ -8,8 +8,8 @@ import { WAITING_MAX } from "./signalingInbox";
 import {
   createSurroundings,
   emptyRoom,
-  joinedAnswer,
-  problemAnswer,
+  joinedResponse,
+  problemResponse,
   ROOM,
   STREAM,
   type Surroundings,
@@ -56,9 +56,9 @@ describe("a server that lost us", () => {
   });
 
   test("is joined again when it refuses a message; the message then goes out", async () => {
-    const [refused, taken] = [await problemAnswer("unknown-session").json(), here.answers.signal];
-    here.answers.signal = () => {
-      here.answers.signal = taken;
+    const [refused, taken] = [await problemResponse("unknown-session").json(), here.responses.signal];
+    here.responses.signal = () => {
+      here.responses.signal = taken;
       return { refused: [{ index: 0, problem: refused }], unknown: [] };
     };
     here.client.send(await ada.dialMessage(ben.session, ROOM));
@@ -104,10 +104,10 @@ describe("a server that lost us", () => {
   test("P25: is asked once more when the record comes while it says that it knows no such room", async () => {
     const { record } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     here = createSurroundings(() => emptyRoom([adas]));
-    here.answers.join = () => {
+    here.responses.join = () => {
       here.client.announceGenesis(record);
-      here.answers.join = () => joinedAnswer(emptyRoom([adas]));
-      return problemAnswer("unknown-room");
+      here.responses.join = () => joinedResponse(emptyRoom([adas]));
+      return problemResponse("unknown-room");
     };
     const joined = await here.client.join(adas);
     expect(joined.ok).toBe(true);
@@ -116,19 +116,19 @@ describe("a server that lost us", () => {
   });
 
   test("and has forgotten the room is asked until somebody has brought it back", async () => {
-    here.answers.join = () => problemAnswer("unknown-room");
+    here.responses.join = () => problemResponse("unknown-room");
     await hello();
     expect(problems()).toEqual([["join", "unknown-room"]]);
-    here.answers.join = () => joinedAnswer(room);
+    here.responses.join = () => joinedResponse(room);
     await here.pass(1_000);
     expect(types()).toEqual(["problem", "joined"]);
   });
 
   test("and needs a newer presence says so; a refreshed one gets in", async () => {
-    here.answers.join = () => problemAnswer("stale");
+    here.responses.join = () => problemResponse("stale");
     await hello();
     expect(problems()).toEqual([["join", "stale"]]);
-    here.answers.join = () => joinedAnswer(room);
+    here.responses.join = () => joinedResponse(room);
     here.client.refresh(await ada.presence(ROOM, { seq: 7 }));
     await here.settled();
     expect(types()).toEqual(["problem", "joined"]);
@@ -139,7 +139,7 @@ describe("a server that lost us", () => {
     const restarted = new Promise<void>((resolve) => {
       answer = resolve;
     });
-    here.answers.join = () => restarted.then(() => joinedAnswer(emptyRoom([adas], 1)));
+    here.responses.join = () => restarted.then(() => joinedResponse(emptyRoom([adas], 1)));
     await here.deliver({ type: "unknown" });
     await here.event({ type: "left", room: ROOM, revision: 101, session: ben.session, reason: "left", seats });
     await here.event({ type: "hello", boot: "00000002", sessions: [] });
@@ -154,7 +154,7 @@ describe("a server that lost us", () => {
     const restarted = new Promise<void>((resolve) => {
       answer = resolve;
     });
-    here.answers.join = () => restarted.then(() => joinedAnswer(emptyRoom([adas], 1)));
+    here.responses.join = () => restarted.then(() => joinedResponse(emptyRoom([adas], 1)));
     await here.deliver({ type: "unknown" });
     await here.event({ type: "left", room: ROOM, revision: 101, session: ben.session, reason: "left", seats });
     answer();
@@ -187,7 +187,7 @@ describe("a server that lost us", () => {
   });
 
   test("that says we left, replaced by a newer session, is asked why", async () => {
-    here.answers.join = () => problemAnswer("replaced");
+    here.responses.join = () => problemResponse("replaced");
     await here.event({ type: "left", room: ROOM, revision: 4, session: ada.session, reason: "replaced", seats });
     await here.pass(1_000);
     expect(problems()).toEqual([["join", "replaced"]]);
@@ -197,10 +197,10 @@ describe("a server that lost us", () => {
     await here.deliver({ type: "offline" });
     await here.deliver({ type: "offline" });
     await hello(ada.session);
-    here.answers.signal = unreachable;
+    here.responses.signal = unreachable;
     here.client.send(await ada.dialMessage(ben.session, ROOM));
     await here.settled();
-    here.answers.signal = () => ({ refused: [], unknown: [] });
+    here.responses.signal = () => ({ refused: [], unknown: [] });
     await here.pass(1_000);
     expect(types()).toEqual(["offline", "online", "offline", "online"]);
   });
@@ -210,7 +210,7 @@ describe("tabs of one browser", () => {
   const local = (event: unknown) => here.deliver({ type: "event", path: "local", event });
 
   beforeEach(async () => {
-    here.answers.join = unreachable;
+    here.responses.join = unreachable;
     await here.client.join(adas);
     here.told.length = 0;
   });
@@ -240,7 +240,7 @@ describe("tabs of one browser", () => {
   });
 
   test("are gone when their worker says so, not when the server does", async () => {
-    here.answers.join = () => joinedAnswer(emptyRoom());
+    here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
     await here.event({ type: "left", room: ROOM, revision: 1, session: ben.session, reason: "expired", seats });
@@ -253,7 +253,7 @@ describe("tabs of one browser", () => {
   });
 
   test("are gone when their worker says so, though a snapshot of the server came meanwhile without them", async () => {
-    here.answers.join = () => joinedAnswer(emptyRoom());
+    here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
     await here.event({ type: "snapshot", snapshot: emptyRoom() });
@@ -262,7 +262,7 @@ describe("tabs of one browser", () => {
   });
 
   test("that died with their worker are gone when the server says so; those that live say that they do", async () => {
-    here.answers.join = () => joinedAnswer(emptyRoom());
+    here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
     await here.deliver({ type: "stream", stream: "f".repeat(32) as typeof STREAM });

@@ -3,12 +3,12 @@ import fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { SessionId, SignatureHex } from "./fields";
-import { BATCH_MAX, BODY_BYTES_MAX, type SignalAnswer, type SignalMessage } from "./messages";
+import { BATCH_MAX, BODY_BYTES_MAX, type SignalMessage, type SignalResponse } from "./messages";
 import { type Problem, type ProblemCode, problemOf, refuse } from "./problem";
 import { createBackoff } from "./signalingBackoff";
 import { ANSWER_MS, createOutbox, OUTBOX_MAX, type Outbox } from "./signalingOutbox";
 
-const taken: Result<SignalAnswer, Problem> = ok({ refused: [], unknown: [] });
+const taken: Result<SignalResponse, Problem> = ok({ refused: [], unknown: [] });
 const no = (code: ProblemCode, retryAfterMs?: number): Problem =>
   problemOf(refuse(code, "said the test", retryAfterMs === undefined ? {} : { retryAfterMs }));
 
@@ -61,7 +61,7 @@ let timers: { atMs: number; callback: () => void }[];
 let requests: SignalMessage[][];
 let answer: (
   messages: readonly SignalMessage[],
-) => Result<SignalAnswer, Problem> | Promise<Result<SignalAnswer, Problem>>;
+) => Result<SignalResponse, Problem> | Promise<Result<SignalResponse, Problem>>;
 let refused: (readonly [number, ProblemCode])[];
 let losses: number;
 

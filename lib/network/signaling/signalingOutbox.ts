@@ -6,8 +6,8 @@ import type { Result } from "@/lib/base/result";
 import {
   BATCH_MAX,
   BODY_BYTES_MAX,
-  type SignalAnswer,
   type SignalMessage,
+  type SignalResponse,
   signalMessageSchema,
   toJson,
 } from "./messages";
@@ -17,7 +17,7 @@ import type { Backoff } from "./signalingBackoff";
 export interface OutboxDeps {
   readonly backoff: Backoff;
   now(): number;
-  post(messages: SignalMessage[]): Promise<Result<SignalAnswer, Problem>>;
+  post(messages: SignalMessage[]): Promise<Result<SignalResponse, Problem>>;
   /** Whether the last request got through. */
   reached(isReached: boolean): void;
   /** The server does not know the session: join again, then call `resume`. */
@@ -128,15 +128,15 @@ interface Outcome {
 }
 
 /** What an answer means for the messages of its request. */
-function outcomeOf(batch: readonly QueuedSignal[], answer: Result<SignalAnswer, Problem>): Outcome {
-  if (!answer.ok) {
-    const { code, retryable, retryAfterMs = 0 } = answer.error;
-    if (isUnknown(answer.error)) return { keep: batch, refused: [], next: "join" };
+function outcomeOf(batch: readonly QueuedSignal[], response: Result<SignalResponse, Problem>): Outcome {
+  if (!response.ok) {
+    const { code, retryable, retryAfterMs = 0 } = response.error;
+    if (isUnknown(response.error)) return { keep: batch, refused: [], next: "join" };
     if (retryable)
       return { keep: batch, refused: [], next: code === "unreachable" ? "unreached" : "wait", leastMs: retryAfterMs };
-    return { keep: [], refused: batch.map((queued) => [queued, answer.error]), next: "go" };
+    return { keep: [], refused: batch.map((queued) => [queued, response.error]), next: "go" };
   }
-  const problems = new Map(answer.value.refused.map(({ index, problem }) => [index, problem]));
+  const problems = new Map(response.value.refused.map(({ index, problem }) => [index, problem]));
   const answered = batch.map((queued, index) => [queued, problems.get(index)] as const);
   const again = answered.filter(
     ([, problem]) => problem !== undefined && (isUnknown(problem) || problem.code === "rate-limited"),

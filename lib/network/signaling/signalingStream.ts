@@ -48,7 +48,7 @@ export interface StreamPlatform {
 }
 
 /** Timeout for a shared worker's first message; starting one takes about 50 ms. */
-const ANSWER_MS = 3_000;
+const RESPONSE_MS = 3_000;
 
 export function createOpenStream(platform: StreamPlatform): OpenStream {
   return ({ session, room }, onMessage) => {
@@ -117,7 +117,7 @@ function createLine(platform: StreamPlatform, onMessage: (message: FromStream) =
   }
   function reach(): void {
     stopWaiting();
-    stopWaiting = platform.after(ANSWER_MS, fallBack);
+    stopWaiting = platform.after(RESPONSE_MS, fallBack);
     use(sharedPort(platform, fallBack) ?? platform.own());
   }
   function watch(lock: string): void {

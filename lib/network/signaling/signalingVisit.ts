@@ -168,9 +168,9 @@ function announceRecord(state: State, record: NonNullable<Join["record"]>): void
 async function request(state: State, message: SignalMessage): Promise<Result<void, Problem>> {
   const stream = await streamOf(state);
   if (stream === null) return err(NO_STREAM);
-  const answer = await state.calls.signal(state.presence.room, { stream, messages: [message] });
-  if (!answer.ok) return answer;
-  const [refused] = answer.value.refused;
+  const response = await state.calls.signal(state.presence.room, { stream, messages: [message] });
+  if (!response.ok) return response;
+  const [refused] = response.value.refused;
   return refused === undefined ? ok(undefined) : err(refused.problem);
 }
 

@@ -22,11 +22,11 @@ export async function startRelay(to: number): Promise<DatabaseRelay> {
     clients.add(near);
     if (mode === "silent") silenced.add(near);
     const far = connect({ port: to, host: "127.0.0.1", noDelay: true });
-    const answer = (message: Buffer): void => {
+    const response = (message: Buffer): void => {
       if (!silenced.has(near) && !(mode === "deaf" && message[0] === NOTIFICATION)) near.write(message);
     };
     near.on("data", (bytes) => silenced.has(near) || far.write(bytes));
-    far.on("data", byMessage(answer));
+    far.on("data", byMessage(response));
     for (const event of ["error", "end", "close"]) near.on(event, () => far.destroy());
     far.on("error", () => undefined).on("close", () => silenced.has(near) || near.end());
   }).listen(0, "127.0.0.1");

@@ -121,9 +121,9 @@ export async function newDatabase({ url }: Postgres): Promise<string> {
 export const urlAt = (port: number, database: string): string => `postgres://postgres@127.0.0.1:${port}/${database}`;
 
 /** Short timeouts. A busy machine may exceed them, which makes a server connect again and does no harm. */
-export const QUICK: Timing = { beatMs: 50, answerMs: 1_000, statementMs: 1_000 };
+export const QUICK: Timing = { beatMs: 50, responseMs: 1_000, statementMs: 1_000 };
 /** For tests in which no request may time out: only the checks come often. */
-export const PATIENT: Timing = { beatMs: 50, answerMs: 20_000, statementMs: 20_000 };
+export const PATIENT: Timing = { beatMs: 50, responseMs: 20_000, statementMs: 20_000 };
 
 const READY_MS = 60_000;
 

@@ -92,7 +92,7 @@ export const quantity = (number: number): Hex => `0x${number.toString(16)}`;
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Rethrows an error which says that the node did not answer, because such an error says nothing about the chain. */
-export function requireAnswer(error: unknown): void {
+export function requireResponse(error: unknown): void {
   const silent: readonly number[] = [PROVIDER_CODES.disconnected, PROVIDER_CODES.unavailable];
   if (error instanceof ProviderError && silent.includes(error.code)) throw error;
 }

@@ -3,7 +3,7 @@ import type { Hex } from "ox/Hex";
 import { unitsWords, wholeWords } from "@/lib/page/selectors/etherWords";
 import { cached } from "./cache";
 import { decodeAddress, decodeNumber, decodeString } from "./decode";
-import { ask, type Provider, quantity, requireAnswer } from "./rpc";
+import { ask, type Provider, quantity, requireResponse } from "./rpc";
 
 export interface Token {
   readonly address: Hex;
@@ -28,7 +28,7 @@ const TOKENS_MAX = 256;
 /** Empty if the contract fails. */
 const call = (provider: Provider, to: Hex, name: keyof typeof SELECTORS): Promise<Hex> =>
   ask(provider, "eth_call", { to, data: SELECTORS[name], gas: quantity(CALL_GAS) }, "latest").catch((error) => {
-    requireAnswer(error);
+    requireResponse(error);
     return "0x";
   });
 

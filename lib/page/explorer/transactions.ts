@@ -4,7 +4,7 @@ import type { Hex } from "ox/Hex";
 import { txPage } from "@/lib/page/state/chain/chainPage";
 import type { Place } from "@/lib/page/state/chain/tableAddress";
 import { decodeCall, safeLine } from "./decode";
-import { ask, messageOf, type Provider, quantity, type Receipt, requireAnswer, type Transaction } from "./rpc";
+import { ask, messageOf, type Provider, quantity, type Receipt, requireResponse, type Transaction } from "./rpc";
 
 export interface Outcome {
   readonly transaction: Transaction;
@@ -67,7 +67,7 @@ const REASON_CHARS_MAX = 240;
 export async function readFailure(provider: Provider, transaction: Transaction, receipt: Receipt): Promise<Failure> {
   const { from, to, value, input, gas, accessList } = transaction;
   const number = Number(receipt.blockNumber);
-  const hasState = await ask(provider, "eth_getBalance", from, quantity(number - 1)).catch(requireAnswer);
+  const hasState = await ask(provider, "eth_getBalance", from, quantity(number - 1)).catch(requireResponse);
   if (hasState === undefined) return { type: "pruned" };
   // A call cannot include authorizations, so it would run other code than the transaction did.
   if (transaction.authorizationList !== undefined) return { type: "unknown" };
@@ -75,7 +75,7 @@ export async function readFailure(provider: Provider, transaction: Transaction, 
     try {
       await ask(provider, "eth_call", { from, to, value, input, gas, accessList }, quantity(state));
     } catch (error) {
-      requireAnswer(error);
+      requireResponse(error);
       const message = messageOf(error);
       // An executed transaction had the funds, so this state is not the one in which it ran.
       if (message.startsWith("insufficient funds")) continue;

@@ -12,7 +12,7 @@ import { haltIfForked } from "./fork";
 import { noteFinalHeight } from "./memory";
 import { bundleOf } from "./proposal";
 import { postponeIdle } from "./rounds";
-import { highestAttested, type PeerState, STATUS_ANSWERS_PER_SECOND_MAX } from "./state";
+import { highestAttested, type PeerState, STATUS_RESPONSES_PER_SECOND_MAX } from "./state";
 import { draftState, emit, roundOf, type StepContext } from "./stepContext";
 import { takeCertificate, votesOf } from "./tally";
 
@@ -61,7 +61,7 @@ function learnIdleFrom(context: StepContext, { height, restFrom }: Status): void
 function mayAnswer(context: StepContext, id: PeerId, peer: PeerState, kind: keyof PeerState["answeredAtMs"]): boolean {
   const { monotonicMs } = context.now;
   const recent = peer.answeredAtMs[kind].filter((at) => monotonicMs - at < 1_000);
-  if (recent.length >= STATUS_ANSWERS_PER_SECOND_MAX) return false;
+  if (recent.length >= STATUS_RESPONSES_PER_SECOND_MAX) return false;
   const answeredAtMs = { ...peer.answeredAtMs, [kind]: [...recent, monotonicMs] };
   draftState(context).peers = new Map(context.state.peers).set(id, { ...peer, answeredAtMs });
   return true;

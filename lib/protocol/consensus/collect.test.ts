@@ -108,8 +108,8 @@ describe("P35: the proposer", () => {
     const made = block(seat.table, 1, ROUND);
     seat.dispatch({ type: "built", height: 1, round: 0, block: made });
     const own = seat.store();
-    const answers = QUORUM.map((other) => broadcasts(seat.hear(other, attestation(other, made.blockId, ROUND))));
-    return { own: said(own).map(({ type }) => type), told: answers.flat().map(({ type }) => type) };
+    const responses = QUORUM.map((other) => broadcasts(seat.hear(other, attestation(other, made.blockId, ROUND))));
+    return { own: said(own).map(({ type }) => type), told: responses.flat().map(({ type }) => type) };
   }
 
   test("sends everybody the certificate when its last vote has come, and no vote of its own", () => {

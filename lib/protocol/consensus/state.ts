@@ -169,7 +169,7 @@ export interface PeerState {
 }
 
 /** P13: how many Status messages of one peer and one kind are answered in full within a second. */
-export const STATUS_ANSWERS_PER_SECOND_MAX = 2;
+export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
 export const FUTURE_ROUNDS_MAX = 16;
 /** P18: pieces of evidence kept per seat. */

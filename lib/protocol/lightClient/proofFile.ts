@@ -19,7 +19,7 @@ const isReceipt = (proof: ProofFile): proof is Receipt => "headers" in proof;
  */
 export function proofFromText(file: string): Result<ProofFile, string> {
   const { format, receipt } = fieldsOf(file);
-  if (format === undefined && receipt !== undefined) return receiptInAnswer(file);
+  if (format === undefined && receipt !== undefined) return receiptInResponse(file);
   if (typeof format !== "string" || format === BUNDLE_FORMAT || format === WIDE_BUNDLE_FORMAT)
     return bundleFromText(file);
   if (format.startsWith("roundtable-receipt/")) return anyReceiptFromText(file);
@@ -36,7 +36,7 @@ function fieldsOf(file: string): Readonly<Record<string, unknown>> {
 }
 
 /** What the answer says beside the receipt must be what the receipt proves, since a reader of the file may believe it. */
-function receiptInAnswer(file: string): Result<Receipt, string> {
+function receiptInResponse(file: string): Result<Receipt, string> {
   const saved = parseSaved(file, RECEIPT_BYTES_MAX, "a receipt");
   if (!saved.ok) return saved;
   // The answer to a submission also says whether it was a duplicate.

@@ -7,9 +7,9 @@ import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/test
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, ClientOptions } from "@/lib/sdk/api";
 import { createClient } from "@/lib/sdk/client";
-import type { Answer } from "@/lib/sdk/testing/answers";
 import { codeOf, textsOf } from "@/lib/sdk/testing/calls";
 import { createTestGateway } from "@/lib/sdk/testing/gateway";
+import type { TestResponse } from "@/lib/sdk/testing/responses";
 import { addAnswered, answersOf, envelopeOf, sealingChain } from "@/lib/sdk/testing/sealingChain";
 import type { Block } from "@/lib/sdk/values";
 
@@ -99,7 +99,7 @@ test("a flood of unanswered envelopes delays only its own namespace, and by at m
   expect(block?.voided).toHaveLength(3);
 });
 
-test.each<[string, (body: Answer[]) => Answer[]]>([
+test.each<[string, (body: TestResponse[]) => TestResponse[]]>([
   ["omits", (body) => body.slice(1)],
   ["reorders", (body) => body.toReversed()],
   ["forges", (body) => body.map((tx) => ({ ...tx, payload: `${tx.payload}00` }))],
@@ -107,7 +107,7 @@ test.each<[string, (body: Answer[]) => Answer[]]>([
   const chain = await sealingChain();
   await addAnswered(chain, [envelopeOf(chain, "a", 7)]);
   const { client, gateway } = serve(chain);
-  const changed = (block: Answer) =>
+  const changed = (block: TestResponse) =>
     block.body?.[0]?.namespace === ANSWERS_NAMESPACE ? { ...block, body: change(block.body) } : block;
   gateway.change = (_path, answer) =>
     answer.blocks ? { ...answer, blocks: answer.blocks.map(changed) } : changed(answer);

@@ -9,9 +9,9 @@ import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, ClientOptions } from "@/lib/sdk/api";
 import { createClient } from "@/lib/sdk/client";
 import { verifyReceipt } from "@/lib/sdk/receipt";
-import { problem } from "@/lib/sdk/testing/answers";
 import { codeOf, textsOf } from "@/lib/sdk/testing/calls";
 import { createTestGateway } from "@/lib/sdk/testing/gateway";
+import { problem } from "@/lib/sdk/testing/responses";
 import { addAnswered, sealingChain } from "@/lib/sdk/testing/sealingChain";
 import type { Submitted } from "@/lib/sdk/values";
 

@@ -6,7 +6,7 @@ import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { transactionForm } from "@/lib/protocol/lightClient/chainForms";
 import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
-import { type Answer, answerTo, blockJson, blocksOf, inNamespace, type Known, provenBy } from "./answers";
+import { answerTo, blockJson, blocksOf, inNamespace, type Known, provenBy, type TestResponse } from "./responses";
 
 export interface TestGateway extends Known {
   readonly fetch: typeof globalThis.fetch;
@@ -15,7 +15,7 @@ export interface TestGateway extends Known {
   head: number | null;
   readonly uncertified: Set<number>;
   /** Called before each answer: what it returns is sent in the answer's place. */
-  change: (path: string, answer: Answer) => Answer;
+  change: (path: string, response: TestResponse) => TestResponse;
 }
 
 export function createTestGateway(chain: GrowingChain): TestGateway {
@@ -24,25 +24,25 @@ export function createTestGateway(chain: GrowingChain): TestGateway {
     pool: [],
     head: null,
     uncertified: new Set(),
-    change: (_path, answer) => answer,
+    change: (_path, response) => response,
     async fetch(input, init) {
       const url = new URL(String(input));
       const path = url.pathname === "/api/v1/ready" ? "ready" : url.pathname.split("/").slice(5).join("/");
       if (path === "stream/blocks") return streamOf(gateway, url.searchParams, init?.signal ?? undefined);
-      const answer =
+      const response =
         init?.method === "POST"
           ? accept(gateway, JSON.parse(String(init.body)))
           : answerTo(gateway, path, url.searchParams);
-      const changed = await gateway.change(path, answer);
+      const changed = await gateway.change(path, response);
       return changed instanceof Response ? changed : Response.json(changed);
     },
   };
   return gateway;
 }
 
-function accept(gateway: TestGateway, request: Answer): Answer {
+function accept(gateway: TestGateway, request: TestResponse): TestResponse {
   if (request.transactions !== undefined)
-    return { results: request.transactions.map((each: Answer) => accept(gateway, each)) };
+    return { results: request.transactions.map((each: TestResponse) => accept(gateway, each)) };
   const { networkId, params } = gateway.chain.table;
   const tx = transactionForm({ version: 1, ...request }, "", "refused");
   const fault = transactionFault(tx, params);
@@ -65,9 +65,9 @@ function streamOf(gateway: TestGateway, query: URLSearchParams, signal: AbortSig
       }
       const block = blocksOf(gateway)[next - 1] as BlockDetail;
       const given = namespace === null ? blockJson(block) : inNamespace(block, Number(namespace));
-      const answer = await gateway.change("stream/blocks", { ...given, ...provenBy(gateway, next) });
-      if (answer instanceof Response) return controller.error(new Error("the connection broke"));
-      controller.enqueue(new TextEncoder().encode(`: ping\n\nid: ${next}\ndata: ${JSON.stringify(answer)}\n\n`));
+      const response = await gateway.change("stream/blocks", { ...given, ...provenBy(gateway, next) });
+      if (response instanceof Response) return controller.error(new Error("the connection broke"));
+      controller.enqueue(new TextEncoder().encode(`: ping\n\nid: ${next}\ndata: ${JSON.stringify(response)}\n\n`));
       next++;
     },
   });

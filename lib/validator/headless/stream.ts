@@ -57,10 +57,10 @@ export const createFetchStream =
     }
 
     async function keepAlive(): Promise<void> {
-      const answer = await calls.signal(room, { stream, messages: [{ type: "alive", sessions: [session] }] });
-      const isUnknown = answer.ok ? answer.value.unknown.includes(session) : answer.error.status === 404;
+      const response = await calls.signal(room, { stream, messages: [{ type: "alive", sessions: [session] }] });
+      const isUnknown = response.ok ? response.value.unknown.includes(session) : response.error.status === 404;
       if (isUnknown) tell({ type: "unknown" });
-      else if (!answer.ok && answer.error.code === "unreachable") connection.abort();
+      else if (!response.ok && response.error.code === "unreachable") connection.abort();
       if (!closed) stopKeepAlive = deps.after(KEEP_ALIVE_MS, () => void keepAlive());
     }
 

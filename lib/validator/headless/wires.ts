@@ -94,7 +94,7 @@ const CALL_FAULTS: Readonly<Record<string, string>> = {
   EHOSTUNREACH: "there is no route to the host",
   ENETUNREACH: "there is no route to the host",
 };
-const NO_ANSWER = "no peer of this table responds there (check the firewall, the link and the peer's release)";
+const NO_RESPONSE = "no peer of this table responds there (check the firewall, the link and the peer's release)";
 
 function createBook(peers: readonly Address[], file: PeersFile, isLocal: boolean, warn: Warn): Book {
   const faults = new Map<string, string>();
@@ -112,7 +112,7 @@ function createBook(peers: readonly Address[], file: PeersFile, isLocal: boolean
       remembered = read();
     },
     unreached: (address) =>
-      warn("peer-unreached", `--peer ${address}: ${faults.get(address) ?? NO_ANSWER}; this process keeps trying`),
+      warn("peer-unreached", `--peer ${address}: ${faults.get(address) ?? NO_RESPONSE}; this process keeps trying`),
   };
 }
 

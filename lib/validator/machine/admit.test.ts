@@ -105,7 +105,7 @@ describe("P23: admission of messages", () => {
     const range: WireMessage = { type: "range", from: H, blocks: [], prunedBelow: 0 };
     expect([verdict(node, range, peerOf(3)), verdict(node, range)]).toEqual(["ignore wrong-network", "deliver"]);
     // After a response without blocks, the validator asks the same peer for an outline (the blocks' transaction IDs).
-    for (let answers = 0; answers < 2; answers++) node.hear(2, range);
+    for (let responses = 0; responses < 2; responses++) node.hear(2, range);
     expect(verdict(node, range)).toBe("ignore unwanted");
     node.hear(2, of(attested(A.blockId, QUORUM, at(0))));
     expect(verdict(node, { type: "block", header: A.header, txIds: [] })).toBe("deliver");

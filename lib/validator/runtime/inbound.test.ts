@@ -31,7 +31,7 @@ test("what a runtime has not judged when it ends is judged by nobody, and the ne
   for (let sent = 0; sent < 2; sent++) inbound.send(2, vote);
   await settled();
   end(inbound.runtime);
-  await inbound.answer(false);
+  await inbound.response(false);
   const bytes = 2 * wire.encode(vote).length;
   expect([inbound.observed, inbound.delivered, inbound.blamed, inbound.consumed()]).toEqual([[], [], [], bytes]);
 });
@@ -43,7 +43,7 @@ describe("P23: messages of one neighbour", () => {
     for (const vote of votes) inbound.send(2, vote);
     await settled();
     expect([inbound.asked(), inbound.delivered.length]).toEqual([1, 0]);
-    for (let i = 0; i < 3; i++) await inbound.answer();
+    for (let i = 0; i < 3; i++) await inbound.response();
     expect(inbound.delivered.map(({ message }) => message)).toEqual(votes);
   });
 
@@ -55,7 +55,7 @@ describe("P23: messages of one neighbour", () => {
     receive(inbound.runtime, peerOf(2), "votes", first as Uint8Array);
     receive(inbound.runtime, peerOf(2), "blocks", bodies as Uint8Array);
     receive(inbound.runtime, peerOf(2), "votes", late as Uint8Array);
-    for (let i = 0; i < 3; i++) await inbound.answer();
+    for (let i = 0; i < 3; i++) await inbound.response();
     expect(inbound.delivered.map(({ message }) => (message.type === "vote" ? message.vote.round : null))).toEqual([
       0, 1, 2,
     ]);
@@ -72,7 +72,7 @@ describe("P23: messages of one neighbour", () => {
     const rounds: (number | null)[][] = [];
     for (const rest of steps) {
       rest();
-      await inbound.answer();
+      await inbound.response();
       rounds.push(inbound.delivered.map(({ message }) => (message.type === "vote" ? message.vote.round : null)));
     }
     expect(rounds).toEqual([[2], [2, 1]]);
@@ -93,7 +93,7 @@ describe("P23: messages of one neighbour", () => {
     for (const bytes of [late, vote, new Uint8Array(9)]) receive(inbound.runtime, peerOf(2), "votes", bytes);
     await settled();
     expect(inbound.consumed()).toBe(late.length);
-    await inbound.answer();
+    await inbound.response();
     expect(inbound.consumed()).toBe(late.length + vote.length + 9);
   });
 
@@ -102,7 +102,7 @@ describe("P23: messages of one neighbour", () => {
     for (const round of [0, 1, 2]) inbound.send(2, of(attestation(2, A, { round })));
     await settled();
     dropInbox(inbound.runtime, peerOf(2));
-    await inbound.answer();
+    await inbound.response();
     expect([inbound.asked(), inbound.delivered.length]).toEqual([0, 1]);
     inbound.send(2, of(attestation(2, A, { round: 5 })));
     await settled();
@@ -117,11 +117,11 @@ describe("P23: messages of one neighbour", () => {
     await settled();
     inbound.limit(null);
     inbound.send(3, of(attestation(3, A, { round: 0 })));
-    await inbound.answer();
+    await inbound.response();
     expect(inbound.delivered.map(({ from }) => from)).toEqual([peerOf(3)]);
     const consumed = inbound.consumed();
     open();
-    await inbound.answer();
+    await inbound.response();
     expect(inbound.delivered.map(({ from }) => from)).toEqual([peerOf(3), peerOf(2)]);
     expect(inbound.consumed()).toBeGreaterThan(consumed);
   });
@@ -161,7 +161,7 @@ describe("P26: a neighbour is blamed", () => {
   test("for a signature that does not hold, and the message is not delivered", async () => {
     const inbound = createTestInbound();
     inbound.send(2, of(attestation(3, A, { round: 0 })));
-    await inbound.answer(false);
+    await inbound.response(false);
     expect(inbound.blamed).toEqual([`${peerOf(2)} bad-signature`]);
     expect([inbound.delivered.length, inbound.observed, inbound.handled]).toEqual([0, ["vote false"], [1]]);
   });
@@ -170,7 +170,7 @@ describe("P26: a neighbour is blamed", () => {
     const inbound = createTestInbound();
     for (const round of [0, 2]) {
       inbound.send(2, of(commitment(inbound.node.table, 3, { round })));
-      await inbound.answer(false);
+      await inbound.response(false);
     }
     expect([inbound.blamed, inbound.delivered]).toEqual([[`${peerOf(2)} bad-signature`], []]);
   });
@@ -179,7 +179,7 @@ describe("P26: a neighbour is blamed", () => {
     const inbound = createTestInbound();
     const vote = of(attestation(2, A, { round: 0 }));
     inbound.send(2, vote);
-    await inbound.answer();
+    await inbound.response();
     inbound.node.hear(2, vote);
     for (const message of [
       vote,
@@ -206,7 +206,7 @@ describe("P26: a neighbour is blamed", () => {
       prunedBelow: 0,
     } as const;
     inbound.node.settle(inbound.node.hear(3, range));
-    await inbound.answer();
+    await inbound.response();
     expect(inbound.blamed).toEqual([]);
     expect(inbound.node.hear(2, inbound.delivered[0]?.message as WireMessage)).toEqual([]);
   });
@@ -219,21 +219,21 @@ describe("P24: an old finality certificate", () => {
   test("for another block is checked and compared, and not delivered", async () => {
     const inbound = createTestInbound({ chain });
     inbound.send(2, of(other));
-    await inbound.answer();
+    await inbound.response();
     expect([inbound.compared, inbound.delivered.length]).toEqual([[other], 0]);
   });
 
   test("as the tip of a neighbour that is behind is compared too, and its Status delivered", async () => {
     const inbound = createTestInbound({ chain });
     inbound.send(2, of(status({ height: 2, tipId: other.blockId, tipCertificate: other })));
-    await inbound.answer();
+    await inbound.response();
     expect([inbound.compared, inbound.delivered.length]).toEqual([[other], 1]);
   });
 
   test("that does not hold is blamed, not compared", async () => {
     const inbound = createTestInbound({ chain });
     inbound.send(2, of(other));
-    await inbound.answer(false);
+    await inbound.response(false);
     expect([inbound.compared, inbound.blamed]).toEqual([[], [`${peerOf(2)} bad-signature`]]);
   });
 });
@@ -252,6 +252,6 @@ test("our own mistake while judging a message stops the validator instead of jam
 test("a message that came too early is judged again without being counted as consumed", async () => {
   const inbound = createTestInbound();
   reconsider(inbound.runtime, peerOf(2), of(attestation(2, A, { round: 0 })));
-  await inbound.answer();
+  await inbound.response();
   expect([inbound.delivered.length, inbound.consumed()]).toEqual([1, 0]);
 });

@@ -81,13 +81,13 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     expect([finalHeight(host(4)), hasWindow(host(4).runner.node)]).toEqual([ANCHOR, false]);
     expect(host(4).tables.sets.map(({ from }) => from)).toEqual([4, 7]);
     // The transaction is final in the part of the window that the newcomer lacks.
-    const answer = host(4).runner.submit(txOf("29 5"));
+    const response = host(4).runner.submit(txOf("29 5"));
     for (const at of [0, 1]) {
       delete host(at).alter;
       network.cut(4, at);
       network.link(4, at);
     }
-    expect(await answer).toMatchObject({ ok: true, duplicate: true });
+    expect(await response).toMatchObject({ ok: true, duplicate: true });
     await untilVoted();
     expect([host(4).tables.kept.height, host(4).stops]).toEqual([ANCHOR, []]);
   });

@@ -66,8 +66,8 @@ describe("P22: a validator that lacks thousands of blocks", () => {
   test("takes whole blocks from a neighbour that has no outlines, and asks for ranges from then on", () => {
     const { node } = farBehind();
     const chain = chainOf(table, [["a"], ["b"]]);
-    const answer = { type: "range", from: 1, blocks: chain.map(rangeBlock), prunedBelow: 0 } as const;
-    const effects = all(node, node.hear(3, answer));
+    const response = { type: "range", from: 1, blocks: chain.map(rangeBlock), prunedBelow: 0 } as const;
+    const effects = all(node, node.hear(3, response));
     expect(node.node.core.tip.height).toBe(2);
     expect(sentTo(effects, 3)).toContainEqual({ type: "wantRange", from: 3, count: 256 });
   });

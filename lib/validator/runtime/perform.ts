@@ -119,8 +119,8 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
       return void runtime.readers.delete(effect.reader);
     case "reconsider":
       return runtime.reconsider(effect.from, effect.message);
-    case "answer":
-      return answer(runtime, effect.request, effect.answer);
+    case "respond":
+      return answer(runtime, effect.request, effect.response);
     case "blame":
       return blame(runtime, effect.peer, effect.rejection);
     case "trace":
@@ -259,8 +259,8 @@ export function blame({ deps }: ValidatorRuntime, peer: PeerId, rejection: Rejec
  * Passes the result of an asynchronous call to `use`. A rejection counts as a storage failure, and an exception in
  * `use` as an internal error.
  */
-function ask<T>(runtime: ValidatorRuntime, answer: Promise<T>, use: (value: T) => void): void {
-  answer
+function ask<T>(runtime: ValidatorRuntime, response: Promise<T>, use: (value: T) => void): void {
+  response
     .then(
       (value) => {
         if (runtime.alive) use(value);

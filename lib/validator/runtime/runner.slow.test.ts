@@ -34,9 +34,9 @@ const chainOf = ({ tables }: TestHost): string[] => tables.blocks.map(({ blockId
 
 /** Submits at a host; resolves with the id when it is accepted. */
 async function submit({ runner }: TestHost, text: string) {
-  const answer = await runner.submit(txOf(text));
-  if (!answer.ok) throw new Error(answer.rejection.detail);
-  return answer.id;
+  const response = await runner.submit(txOf(text));
+  if (!response.ok) throw new Error(response.rejection.detail);
+  return response.id;
 }
 
 describe("four validators in one process", () => {

@@ -11,7 +11,7 @@ import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
-import type { NodeEffect, SubmitAnswer } from "@/lib/validator/machine/state/effect";
+import type { NodeEffect, SubmitResponse } from "@/lib/validator/machine/state/effect";
 import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Recorder } from "@/lib/validator/recording/recorder";
@@ -54,9 +54,9 @@ export interface Runner {
   linkDown(peer: PeerId): void;
   packet(peer: PeerId, priority: Priority, bytes: Uint8Array): void;
   /** @param retryFrom for a retry of a submission that got no answer: the log size before the first attempt (P19) */
-  submit(tx: Transaction, retryFrom?: number): Promise<SubmitAnswer>;
+  submit(tx: Transaction, retryFrom?: number): Promise<SubmitResponse>;
   /** Submits in order. Transactions that still wait for room in the mempool after `withinMs` are refused. */
-  submitAll(submissions: readonly Submission[], withinMs?: number, client?: string): Promise<readonly SubmitAnswer[]>;
+  submitAll(submissions: readonly Submission[], withinMs?: number, client?: string): Promise<readonly SubmitResponse[]>;
   pause(): void;
   resume(): void;
   /** Leaves idle mode for a while: rounds follow each other without transactions (P14). */

@@ -22,13 +22,13 @@ const submitMany = ({ runner }: TestHost, count: number) =>
 test("P19: what is more than a few blocks' worth waits for its answer, and becomes final in the order it came", async () => {
   const { one, ada } = await openSmall();
   let most = 0;
-  const answers = submitMany(ada, 100);
+  const responses = submitMany(ada, 100);
   await one.until(() => {
     most = Math.max(most, ownSize(ada.runner.node.pool));
     return ada.tables.ids.length === 100;
   });
   expect(most).toBe(30);
-  expect((await Promise.all(answers)).map((answer) => answer.ok && answer.id)).toEqual(ada.tables.ids);
+  expect((await Promise.all(responses)).map((response) => response.ok && response.id)).toEqual(ada.tables.ids);
 });
 
 test("P19: seats that all submit soon have no more waiting together than one alone, but for what each may always have", {
@@ -54,13 +54,13 @@ test("P19: a table with slow rounds takes in thousands at once", async () => {
   const slow = await createTestNetwork(1, PRESETS.lecture);
   network = slow;
   const ada = slow.hosts[0] as TestHost;
-  for (const answer of submitMany(ada, 10_000)) expect(await answer).toMatchObject({ ok: true });
+  for (const response of submitMany(ada, 10_000)) expect(await response).toMatchObject({ ok: true });
   expect(ada.tables.ids.length).toBeLessThan(10_000);
 });
 
 test("P14: a pause lets nothing in, and what waited follows after it", async () => {
   const { one, ada } = await openSmall();
-  const answers = submitMany(ada, 60);
+  const responses = submitMany(ada, 60);
   await one.until(() => ada.tables.ids.length > 0);
   ada.runner.pause();
   const before = ada.runner.node.pool.laneOf.size;
@@ -68,17 +68,17 @@ test("P14: a pause lets nothing in, and what waited follows after it", async () 
   expect(ada.runner.node.pool.laneOf.size).toBe(before);
   ada.runner.resume();
   await one.until(() => ada.tables.ids.length === 60);
-  expect((await Promise.all(answers)).every(({ ok }) => ok)).toBe(true);
+  expect((await Promise.all(responses)).every(({ ok }) => ok)).toBe(true);
 });
 
 test("P23: only so many bytes wait, and a stop answers all of them", async () => {
   const { ada } = await openSmall();
   const waiting = submitMany(ada, 40);
   const large = Math.floor(LANE_LIMITS.own.bytes / 60_000);
-  const answers = Array.from({ length: large + 2 }, (_, i) => ada.runner.submit(txOf(`large ${i}`, 60_000)));
-  expect(await answers.at(-1)).toMatchObject({ ok: false, rejection: { code: "pool-full" } });
+  const responses = Array.from({ length: large + 2 }, (_, i) => ada.runner.submit(txOf(`large ${i}`, 60_000)));
+  expect(await responses.at(-1)).toMatchObject({ ok: false, rejection: { code: "pool-full" } });
   ada.runner.stop();
-  expect(await answers[0]).toMatchObject({ ok: false, rejection: { code: "not-started" } });
+  expect(await responses[0]).toMatchObject({ ok: false, rejection: { code: "not-started" } });
   expect(await Promise.all(waiting)).toHaveLength(40);
 });
 
@@ -91,10 +91,10 @@ test("P19: a submission that the own lane has no room for waits, and no smaller 
   const first = await Promise.all(Array.from({ length: LANE_LIMITS.own.bytes / maxTxBytes }, (_, i) => large(i)));
   const later = [large(99), runner.submit(txOf("small"))];
   network.link(0, 1);
-  const answers = [...first, ...(await Promise.all(later))];
-  expect(answers.filter(({ ok }) => !ok)).toEqual([]);
-  await network.until(() => tables.ids.length === answers.length);
-  expect(tables.ids).toEqual(answers.map(({ id }) => id));
+  const responses = [...first, ...(await Promise.all(later))];
+  expect(responses.filter(({ ok }) => !ok)).toEqual([]);
+  await network.until(() => tables.ids.length === responses.length);
+  expect(tables.ids).toEqual(responses.map(({ id }) => id));
 }, 120_000);
 
 test("P19: if the own lane stays full, all waiting submissions are refused, and later ones are accepted again", {

@@ -8,7 +8,7 @@ import type { Submission } from "@/lib/port/port";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import { LANE_LIMITS, ownBytes, ownSize, poolSize } from "@/lib/protocol/mempool/pool";
-import type { NodeInput, SubmitAnswer } from "@/lib/validator/machine/state/effect";
+import type { NodeInput, SubmitResponse } from "@/lib/validator/machine/state/effect";
 import { shareOf } from "@/lib/validator/machine/state/logRoom";
 import { maySubmit } from "@/lib/validator/machine/state/submitters";
 import { envelopeQuota } from "./envelopeQuota";
@@ -51,16 +51,16 @@ export function submit(
   tx: Transaction,
   retryFrom?: number,
   quota?: ReturnType<typeof envelopeQuota>,
-): Promise<SubmitAnswer> {
+): Promise<SubmitResponse> {
   const { outside, requests } = runtime;
   const rejection = refusal(runtime, tx) ?? quota?.(tx) ?? null;
   if (rejection !== null) return Promise.resolve({ ok: false, id: null, rejection });
   const request = runtime.nextRequest++;
   const input = { type: "submit", request, tx, ...(retryFrom !== undefined && { retryFrom }) } as const;
   return new Promise((resolve) => {
-    requests.set(request, (answer) => {
+    requests.set(request, (response) => {
       if (!outside.queue.has(request)) outside.admittedBytes -= encodedTxBytes(tx);
-      resolve(answer);
+      resolve(response);
     });
     if (outside.queue.size === 0 && hasRoom(runtime, tx)) return admit(runtime, input);
     outside.queue.set(request, input);
@@ -78,16 +78,16 @@ export function submitAll(
   submissions: readonly Submission[],
   withinMs?: number,
   client?: string,
-): Promise<readonly SubmitAnswer[]> {
+): Promise<readonly SubmitResponse[]> {
   const first = runtime.nextRequest;
   const quota = envelopeQuota(runtime, client);
-  const answers = submissions.map(({ namespace, salt, payload, retryFrom }) =>
+  const responses = submissions.map(({ namespace, salt, payload, retryFrom }) =>
     submit(runtime, { version: TRANSACTION_VERSION, namespace, salt, payload }, retryFrom, quota),
   );
   const end = runtime.nextRequest;
   if (withinMs !== undefined && runtime.outside.queue.size > 0)
     runtime.deps.clock.schedule(withinMs, () => withdraw(runtime, first, end));
-  return Promise.all(answers);
+  return Promise.all(responses);
 }
 
 function withdraw({ outside, requests }: ValidatorRuntime, first: number, end: number): void {

@@ -5,7 +5,7 @@ import type { Priority } from "@/lib/port/mesh";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import type { Wire } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import type { NodeEffect, NodeInput, RequestId, SubmitAnswer } from "@/lib/validator/machine/state/effect";
+import type { NodeEffect, NodeInput, RequestId, SubmitResponse } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Recorder } from "@/lib/validator/recording/recorder";
 import type { Watch } from "@/lib/validator/recording/watch";
@@ -78,7 +78,7 @@ export interface ValidatorRuntime {
   /** Clients that wait for the history fetcher (wholeStore.ts), by request number. */
   readonly readers: Map<number, (blocks: readonly FinalBlock[]) => void>;
   /** The submissions that have no answer yet. */
-  readonly requests: Map<RequestId, (answer: SubmitAnswer) => void>;
+  readonly requests: Map<RequestId, (response: SubmitResponse) => void>;
   /** The submissions that wait until the mempool has room (submissions.ts). */
   readonly outside: Outside;
   nextRequest: number;
@@ -108,7 +108,7 @@ interface Pause {
   readonly end: () => void;
 }
 
-export function answer({ requests }: ValidatorRuntime, request: RequestId, said: SubmitAnswer): void {
+export function answer({ requests }: ValidatorRuntime, request: RequestId, said: SubmitResponse): void {
   requests.get(request)?.(said);
   requests.delete(request);
 }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { emptyRoom } from "@/lib/network/signaling/testing/signalingFakes";
-import type { Answer, FromNode, ToNode } from "@/lib/port/port";
+import type { FromNode, NodeResponse, ToNode } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
@@ -18,13 +18,13 @@ import { initialState, type Self, type TabState } from "./state";
 import { createTabStore } from "./store";
 
 /** A session that has joined, and whose validator answers this to every question. */
-function joined(answer: Answer, view = viewOf([])): Session {
+function joined(response: NodeResponse, view = viewOf([])): Session {
   const worker: WorkerLike = {
     onmessage: null,
     onerror: null,
     postMessage(message: ToNode) {
       if (message.type !== "ask") return;
-      const data: FromNode = { type: "answers", answers: message.asked.map(({ id }) => ({ id, answer })) };
+      const data: FromNode = { type: "responses", responses: message.asked.map(({ id }) => ({ id, response })) };
       worker.onmessage?.(new MessageEvent("message", { data }));
     },
     terminate: () => undefined,

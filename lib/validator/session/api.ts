@@ -6,7 +6,7 @@
  */
 
 import type { EthereumProvider } from "@/lib/port/ethereum";
-import { EVENTS_PER_ANSWER_MAX } from "@/lib/port/port";
+import { EVENTS_PER_RESPONSE_MAX } from "@/lib/port/port";
 import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { currentRound, type Phase, phaseOf } from "@/lib/trace/phase";
@@ -293,9 +293,9 @@ export function createApi(
       const events: TraceEvent[] = [];
       for (;;) {
         const fromSeq = (events.at(-1)?.seq ?? 0) + 1;
-        const answer = await session.node().ask({ type: "trace", fromSeq });
-        events.push(...answer.events);
-        if (answer.events.length < EVENTS_PER_ANSWER_MAX) return events;
+        const response = await session.node().ask({ type: "trace", fromSeq });
+        events.push(...response.events);
+        if (response.events.length < EVENTS_PER_RESPONSE_MAX) return events;
       }
     },
     on: (type, handler) => session.onEvent(parseEventType(type), checkHandler(handler) as (event: TraceEvent) => void),

@@ -1,14 +1,16 @@
 /** The page's client of the worker: posts commands, awaits answers, passes on reports. */
 import type { Bytes } from "@/lib/base/bytes";
 import { createCalls } from "@/lib/base/calls";
-import type { Answer, Asked, FromNode, Question, ToNode } from "@/lib/port/port";
+import type { Asked, FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
 
 export interface NodeClient {
   /** Receives the worker's reports. Those that came before it was set are delivered when it is. */
   onReport: ((report: Report) => void) | null;
   post(message: ToNode, transfer?: Transferable[]): void;
   /** @throws NodeError with the worker's code if the question has no answer. */
-  ask<T extends Question["type"]>(question: Extract<Question, { type: T }>): Promise<Extract<Answer, { type: T }>>;
+  ask<T extends Question["type"]>(
+    question: Extract<Question, { type: T }>,
+  ): Promise<Extract<NodeResponse, { type: T }>>;
   /** The seat's signature over the bytes of a presence. */
   signPresence(bytes: Bytes): Promise<Bytes>;
   close(): void;
@@ -26,7 +28,7 @@ export class NodeError extends Error {
   }
 }
 
-export type Report = Exclude<FromNode, { type: "answers" | "presenceSigned" }>;
+export type Report = Exclude<FromNode, { type: "responses" | "presenceSigned" }>;
 
 export interface WorkerLike {
   postMessage(message: ToNode, transfer: Transferable[]): void;
@@ -57,20 +59,20 @@ function createSender(worker: WorkerLike): Pick<NodeClient, "post"> & { ask(aske
 }
 
 export function createNodeClient(worker: WorkerLike): NodeClient {
-  const asked = createCalls<Answer>();
+  const asked = createCalls<NodeResponse>();
   const signing = createCalls<Bytes>();
   const { post, ask } = createSender(worker);
   let handler: NodeClient["onReport"] = null;
   let early: Report[] = [];
   const onReport = (report: Report) => (handler === null ? void early.push(report) : handler(report));
 
-  function settle(id: number, answer: Answer): void {
-    if (answer.type === "error") asked.fail(id, new NodeError(answer.code, answer.detail, answer.first));
-    else asked.settle(id, answer);
+  function settle(id: number, response: NodeResponse): void {
+    if (response.type === "error") asked.fail(id, new NodeError(response.code, response.detail, response.first));
+    else asked.settle(id, response);
   }
 
   worker.onmessage = ({ data }) => {
-    if (data.type === "answers") for (const { id, answer } of data.answers) settle(id, answer);
+    if (data.type === "responses") for (const { id, response } of data.responses) settle(id, response);
     else if (data.type === "presenceSigned") signing.settle(data.id, data.signature);
     else onReport(data);
   };
@@ -96,7 +98,7 @@ export function createNodeClient(worker: WorkerLike): NodeClient {
     ask<T extends Question["type"]>(question: Extract<Question, { type: T }>) {
       if (asked.size >= QUESTIONS_MAX)
         return Promise.reject(new NodeError("busy", `got more than ${QUESTIONS_MAX} requests at once`));
-      return asked.ask((id) => ask({ id, question })) as Promise<Extract<Answer, { type: T }>>;
+      return asked.ask((id) => ask({ id, question })) as Promise<Extract<NodeResponse, { type: T }>>;
     },
     signPresence: (bytes) => signing.ask((id) => post({ type: "signPresence", id, bytes })),
     close() {

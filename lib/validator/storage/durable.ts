@@ -8,7 +8,7 @@ import type { PoolEntry, WriteBatch, WriteResult } from "@/lib/validator/records
 import { applyBatch, type TipMark } from "./apply";
 import { type Birth, readBootImage } from "./boot";
 import type { Change, Engine } from "./engine";
-import { type Answer, answerEach, createGroupCommit } from "./groupCommit";
+import { answerEach, createGroupCommit, type JobResult } from "./groupCommit";
 import { type IdIndex, openIdIndex } from "./idIndex";
 import { unpackIds } from "./idsRecord";
 import { isInWindow, isPrunable } from "./kept";
@@ -143,19 +143,19 @@ async function commit(
   engine: Engine,
   memory: Memory,
   batches: readonly WriteBatch[],
-): Promise<readonly Answer<WriteResult>[]> {
+): Promise<readonly JobResult<WriteResult>[]> {
   const emptied = memory.pool.emptied();
   const tidied = emptied.map((key): Change => ({ type: "remove", table: "pool", range: only(key) }));
   const submitted = await lookUpSubmitted(memory, batches);
   const poolWrites = (): PoolWrites => createPoolWrites(memory.pool, submitted);
-  const { writes, answers } =
+  const { writes, responses } =
     (await commitVotes(engine, memory, poolWrites(), batches, tidied)) ??
     (await commitFully(engine, memory, poolWrites(), batches, tidied));
   memory.pool.forget(emptied);
   remember(memory, writes);
   for (const [i, { voteFloor = 0 }] of batches.entries())
-    if (answers[i]?.ok) memory.voteFloor = Math.max(memory.voteFloor, voteFloor);
-  return answers;
+    if (responses[i]?.ok) memory.voteFloor = Math.max(memory.voteFloor, voteFloor);
+  return responses;
 }
 
 /** Reads all that the batches depend on before it writes. */
@@ -169,13 +169,13 @@ const commitFully = (
   engine.write(scopeOf(batches, tidied.length > 0), "strict", async (reader) => {
     const reads = await loadReadSet(reader, batches, memory.tip?.header.height ?? 0, engine.isAlone);
     const writes = createWriteSet(reads, memory.tip, pool);
-    const answers = answerEach(batches, (batch) => {
+    const responses = answerEach(batches, (batch) => {
       if (batch.final !== undefined) refuseOvertaken(memory, reads.tipHeight);
       return applyBatch(writes.tables, batch);
     });
     const isExact = isPrunable(writes.tables.tip?.header) || batches.some(({ dropFromPool }) => dropFromPool);
     const removals = isExact ? await pool.removals(reader) : [];
-    return { changes: [...writes.changes, ...removals, ...pool.puts(), ...tidied], value: { writes, answers } };
+    return { changes: [...writes.changes, ...removals, ...pool.puts(), ...tidied], value: { writes, responses } };
   });
 
 /** Refuses blocks after another store has appended some to the same data: this store's index lacks them. */

@@ -24,9 +24,9 @@ function slowDisk(fault: (jobs: readonly number[]) => unknown = () => undefined)
   };
   /** The first job's commit is under way when the others are asked for. */
   const submitAll = async (first: number, ...others: readonly number[]): Promise<Promise<string>[]> => {
-    const answers = [group.submit(first)];
+    const responses = [group.submit(first)];
     await turn();
-    return [...answers, ...others.map((job) => group.submit(job))];
+    return [...responses, ...others.map((job) => group.submit(job))];
   };
   return { group, commits, finish, submitAll };
 }
@@ -37,21 +37,21 @@ const codes = (results: readonly PromiseSettledResult<unknown>[]) =>
 describe("group commit", () => {
   test("takes what was asked for in one turn together", async () => {
     const { group, commits, finish } = slowDisk();
-    const answers = [1, 2, 3].map((job) => group.submit(job));
+    const responses = [1, 2, 3].map((job) => group.submit(job));
     await finish();
     await finish();
-    expect(await Promise.all(answers)).toEqual(["1 done", "2 done", "3 done"]);
+    expect(await Promise.all(responses)).toEqual(["1 done", "2 done", "3 done"]);
     expect(commits).toEqual([[1, 2, 3]]);
   });
 
   test("takes what was asked for during a commit into the next, in order", async () => {
     const { group, commits, finish, submitAll } = slowDisk();
-    const answers = await submitAll(1, 2, 3);
+    const responses = await submitAll(1, 2, 3);
     await finish();
-    answers.push(...[4, 5].map((job) => group.submit(job)));
+    responses.push(...[4, 5].map((job) => group.submit(job)));
     await finish();
     await finish();
-    expect(await Promise.all(answers)).toEqual([1, 2, 3, 4, 5].map((job) => `${job} done`));
+    expect(await Promise.all(responses)).toEqual([1, 2, 3, 4, 5].map((job) => `${job} done`));
     expect(commits).toEqual([[1], [2, 3], [4, 5]]);
   });
 
@@ -59,29 +59,29 @@ describe("group commit", () => {
     const { commits, finish, submitAll } = slowDisk((jobs) =>
       jobs.includes(13) ? new StorageError("quota", "full") : undefined,
     );
-    const answers = Promise.allSettled(await submitAll(1, 2, 13, 3));
+    const responses = Promise.allSettled(await submitAll(1, 2, 13, 3));
     for (let i = 0; i < 6; i++) await finish();
-    expect(codes(await answers)).toEqual(["1 done", "2 done", "quota", "3 done"]);
+    expect(codes(await responses)).toEqual(["1 done", "2 done", "quota", "3 done"]);
     expect(commits).toEqual([[1], [2, 13, 3], [2], [13], [3]]);
   });
 
   test("tells all of a failed group, and goes on", async () => {
     const { finish, submitAll } = slowDisk((jobs) => (jobs.includes(2) ? new StorageError("failed", "?") : undefined));
-    const answers = Promise.allSettled(await submitAll(1, 2, 3));
+    const responses = Promise.allSettled(await submitAll(1, 2, 3));
     await finish();
     await finish();
     const [later] = await submitAll(4);
     await finish();
-    expect(codes(await answers)).toEqual(["1 done", "failed", "failed"]);
+    expect(codes(await responses)).toEqual(["1 done", "failed", "failed"]);
     expect(await later).toBe("4 done");
   });
 
   test("refuses after close what had not begun", async () => {
     const { group, finish, submitAll } = slowDisk();
-    const answers = Promise.allSettled(await submitAll(1, 2));
+    const responses = Promise.allSettled(await submitAll(1, 2));
     group.close();
     await finish();
-    expect(codes(await answers)).toEqual(["1 done", "lost"]);
+    expect(codes(await responses)).toEqual(["1 done", "lost"]);
   });
 
   test("does not queue without end", async () => {

@@ -11,7 +11,7 @@ const WAITING_MAX = 4_096;
 /** Writes of one transaction: enough for any burst, few enough that the first one does not wait long for the others. */
 const GROUP_MAX = 256;
 
-export type Answer<T> = Result<T, StorageError>;
+export type JobResult<T> = Result<T, StorageError>;
 
 export interface GroupCommit<Job, T> {
   /** Rejects with the job's own error, or with `lost` after close. */
@@ -23,7 +23,7 @@ export interface GroupCommit<Job, T> {
  * @param commit does all jobs in one transaction, with an answer for each; rejects if the transaction as a whole fails
  */
 export function createGroupCommit<Job, T>(
-  commit: (jobs: readonly Job[]) => Promise<readonly Answer<T>[]>,
+  commit: (jobs: readonly Job[]) => Promise<readonly JobResult<T>[]>,
 ): GroupCommit<Job, T> {
   const waiting: Waiting<Job, T>[] = [];
   let running = false;
@@ -38,15 +38,15 @@ export function createGroupCommit<Job, T>(
   }
 
   async function settle(group: readonly Waiting<Job, T>[]): Promise<void> {
-    const answers = await attempt(group.map(({ job }) => job));
+    const responses = await attempt(group.map(({ job }) => job));
     for (const [i, { resolve, reject }] of group.entries()) {
-      const answer = answers[i] as Answer<T> | { readonly ok: false; readonly error: unknown };
-      if (answer.ok) resolve(answer.value);
-      else reject(answer.error);
+      const response = responses[i] as JobResult<T> | { readonly ok: false; readonly error: unknown };
+      if (response.ok) resolve(response.value);
+      else reject(response.error);
     }
   }
 
-  async function attempt(jobs: readonly Job[]): Promise<readonly (Answer<T> | Fault)[]> {
+  async function attempt(jobs: readonly Job[]): Promise<readonly (JobResult<T> | Fault)[]> {
     if (closed) return jobs.map(() => err(CLOSED));
     try {
       return await commit(jobs);
@@ -57,10 +57,10 @@ export function createGroupCommit<Job, T>(
     }
   }
 
-  async function oneByOne(jobs: readonly Job[]): Promise<readonly (Answer<T> | Fault)[]> {
-    const answers: (Answer<T> | Fault)[] = [];
-    for (const job of jobs) answers.push(...(await attempt([job])));
-    return answers;
+  async function oneByOne(jobs: readonly Job[]): Promise<readonly (JobResult<T> | Fault)[]> {
+    const responses: (JobResult<T> | Fault)[] = [];
+    for (const job of jobs) responses.push(...(await attempt([job])));
+    return responses;
   }
 
   return {
@@ -78,7 +78,7 @@ export function createGroupCommit<Job, T>(
 }
 
 /** Runs `act` on each job. A StorageError is the answer of that job alone; any other error fails the group. */
-export function answerEach<Job, T>(jobs: readonly Job[], act: (job: Job) => T): Answer<T>[] {
+export function answerEach<Job, T>(jobs: readonly Job[], act: (job: Job) => T): JobResult<T>[] {
   return jobs.map((job) => {
     try {
       return ok(act(job));

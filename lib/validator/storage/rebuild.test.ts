@@ -68,9 +68,9 @@ async function fill(name: string, skipped: number, isBackfilled = true): Promise
   return seatName(sampleIdentity(name).roomCode, samplePublicKey(name));
 }
 
-async function answersOf(seat: string): Promise<unknown> {
+async function resultsOf(seat: string): Promise<unknown> {
   const store = await openSeat(seat, OPTIONS);
-  const answers = {
+  const responses = {
     image: await store.boot(),
     tiles: await Promise.all(TILES.map(({ tier, column }) => store.tile(tier, column))),
     places: await store.find(IDS),
@@ -79,7 +79,7 @@ async function answersOf(seat: string): Promise<unknown> {
   };
   await store.settled();
   store.close();
-  return JSON.stringify(answers);
+  return JSON.stringify(responses);
 }
 
 async function recordsOf(seat: string, tables: readonly TableName[]): Promise<(readonly [TableName, string])[]> {
@@ -91,11 +91,11 @@ async function recordsOf(seat: string, tables: readonly TableName[]): Promise<(r
 
 test.each([0, 6])("one flipped bit in the log changes no answer, where %i blocks are missing", async (skipped) => {
   const seat = await fill(`one bit ${skipped}`, skipped, false);
-  const before = await answersOf(seat);
+  const before = await resultsOf(seat);
   for (const [table, key] of await recordsOf(seat, ["ids", "tiles", "bodies", "pool", "runs", "buckets"])) {
     if (table === "bodies" && numberOf(key) > CHAIN.length) continue; // A vote rests on the body of a candidate.
     await flipBits(seat, table, key, 0b1000);
-    expect(await answersOf(seat), `${table}/${key}`).toBe(before);
+    expect(await resultsOf(seat), `${table}/${key}`).toBe(before);
   }
 });
 
@@ -113,21 +113,21 @@ test.each(["slots", "certificates", "candidates", "marks"] as const)(
 
 test.each([0, 6])("IDs and tiles are rebuilt after any damage, where %i blocks were backfilled", async (skipped) => {
   const seat = await fill(`rebuilt ${skipped}`, skipped);
-  const before = await answersOf(seat);
+  const before = await resultsOf(seat);
   const records = await recordsOf(seat, ["ids", "tiles"]);
   for (const record of records) {
     await flipBits(seat, ...record);
-    expect(await answersOf(seat), record.join("/")).toBe(before);
+    expect(await resultsOf(seat), record.join("/")).toBe(before);
   }
   for (const record of records) await flipBits(seat, ...record);
-  expect(await answersOf(seat), "all at once").toBe(before);
+  expect(await resultsOf(seat), "all at once").toBe(before);
 });
 
 test("IDs whose body is damaged too are an error, not a wrong answer", async () => {
   const seat = await fill("both", 0);
   const [ids, body] = [await recordsOf(seat, ["ids"]), await recordsOf(seat, ["bodies"])];
   for (const record of [...ids.slice(0, 1), ...body.slice(0, 1)]) await flipBits(seat, ...record);
-  await expect(answersOf(seat)).rejects.toMatchObject({ code: "failed" });
+  await expect(resultsOf(seat)).rejects.toMatchObject({ code: "failed" });
 });
 
 test("accepted transactions that are lost with their record are reported", async () => {

@@ -7,14 +7,14 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 import { applyBatch, type TipMark } from "./apply";
 import type { Change, Engine, Put } from "./engine";
-import { type Answer, answerEach } from "./groupCommit";
+import { answerEach, type JobResult } from "./groupCommit";
 import type { PoolWrites } from "./poolWrites";
 import { floorIn, type ReadSet, scopeOf } from "./readSet";
 import { createWriteSet, type WriteSet } from "./writeSet";
 
 export interface Committed {
   readonly writes: WriteSet;
-  readonly answers: readonly Answer<WriteResult>[];
+  readonly responses: readonly JobResult<WriteResult>[];
 }
 
 /** What this store knows without reading. */
@@ -39,14 +39,14 @@ export async function commitVotes(
   const areAbove = (floor: Height): boolean => votes.every(({ height }) => height >= floor);
   if (engine.add === undefined || votes.length === 0 || !areAbove(voteFloor) || !batches.every(isQuick)) return null;
   const writes = createWriteSet({ ...NOTHING, tipHeight: tip?.header.height ?? 0 }, tip, pool);
-  const answers = answerEach(batches, (batch) => applyBatch(writes.tables, batch));
+  const responses = answerEach(batches, (batch) => applyBatch(writes.tables, batch));
   const fills = (change: Change): change is Put => change.type === "put" && change.table === "slots";
   const others = writes.changes.filter((change) => !fills(change));
   const scope = scopeOf(batches, besides.length > 0);
   const added = await engine.add(scope, writes.changes.filter(fills), [...others, ...pool.puts(), ...besides], FLOOR);
   if (added === undefined) return null;
   const floor = floorIn(added.seen);
-  return floor !== "damaged" && areAbove(floor) ? { writes, answers } : null;
+  return floor !== "damaged" && areAbove(floor) ? { writes, responses } : null;
 }
 
 const FLOOR = { table: "marks", key: "floor" } as const;

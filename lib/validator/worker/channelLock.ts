@@ -6,12 +6,12 @@
 import { toHex } from "@/lib/base/bytes";
 
 /** Time to answer, enough for a worker that is busy with a block. */
-const ANSWER_MS = 500;
+const RESPONSE_MS = 500;
 /**
  * The time to answer passes in this many steps. After a stall of the asking thread, a single timeout could fire before
  * an answer that has already arrived is read.
  */
-const ANSWER_STEPS = 5;
+const RESPONSE_STEPS = 5;
 /** Pause before asking again. */
 const ASK_MS = 500;
 
@@ -39,11 +39,11 @@ function ask(name: string): Promise<(() => void) | null> {
     let isMine = false;
     let steps = 0;
     const timer = setInterval(() => {
-      if (++steps < ANSWER_STEPS) return;
+      if (++steps < RESPONSE_STEPS) return;
       clearInterval(timer);
       isMine = true;
       resolve(() => channel.close());
-    }, ANSWER_MS / ANSWER_STEPS);
+    }, RESPONSE_MS / RESPONSE_STEPS);
     const giveUp = () => {
       clearInterval(timer);
       channel.close();

@@ -45,8 +45,8 @@ describe("P17: a validator that restarts from its store while its links stay", (
     await until(() => tabs.every((tab) => tab.finalHeight() >= reached + 3));
     expect(await cai.mode()).toBe("validating");
     expect(tabs.flatMap(failuresOf)).toEqual([]);
-    const answer = await ada.ask({ type: "trace", fromSeq: 0 });
-    const accused = answer.type === "trace" && answer.events.filter(({ type }) => type === "accused");
+    const response = await ada.ask({ type: "trace", fromSeq: 0 });
+    const accused = response.type === "trace" && response.events.filter(({ type }) => type === "accused");
     expect(accused).toEqual([]);
   });
 

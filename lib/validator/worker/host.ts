@@ -19,13 +19,13 @@ import { emptyView } from "@/lib/trace/reduce";
 import { createTracer, type Tracer } from "@/lib/validator/recording/tracer";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import type { Clock } from "@/lib/validator/runtime/timers";
-import { answerTo } from "./answers";
 import { type Batches, createBatches } from "./batches";
 import { waitBeforeSigningMs } from "./founding";
 import { type Defer, gather } from "./gather";
 import { type IdentityPlatform, type Opened, openIdentity, publicKeysOf } from "./identity";
 import { createLinks, type Links, type OpenMesh } from "./links";
 import { createLobby, type Introducer, type Lobby } from "./lobby";
+import { answerTo } from "./responses";
 import { begin, close, createSupervisor, restart, type Supervisor, setPaused } from "./supervisor";
 
 export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
@@ -48,14 +48,14 @@ interface Host {
   readonly lobby: Lobby;
   readonly pinned: PinnedGenesis | undefined;
   readonly supervisor: Supervisor;
-  readonly answer: (answer: Answered) => void;
+  readonly respond: (response: Responded) => void;
   /** Resolves when every signed genesis received so far has been checked. */
   taken: Promise<void>;
   stopPulse: () => void;
   isForgotten: boolean;
 }
 
-type Answered = Extract<FromNode, { type: "answers" }>["answers"][number];
+type Responded = Extract<FromNode, { type: "responses" }>["responses"][number];
 
 /** Between attempts to open a store that is locked, or whose disk is full. */
 const OPEN_AGAIN_MS = 500;
@@ -99,7 +99,7 @@ export async function createHost(
       links,
       post,
     }),
-    answer: gather<Answered>(platform.defer, (answers) => post({ type: "answers", answers })),
+    respond: gather<Responded>(platform.defer, (responses) => post({ type: "responses", responses })),
     taken: Promise.resolve(),
     stopPulse: () => {},
     isForgotten: false,
@@ -178,10 +178,10 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
   }
 }
 
-async function answer({ supervisor, tracer, answer: send }: Host, { id, question }: Asked): Promise<void> {
+async function answer({ supervisor, tracer, respond: send }: Host, { id, question }: Asked): Promise<void> {
   const { running, injector } = supervisor;
-  const answering = running && { runner: running.runner, tracer, injector };
-  send({ id, answer: await answerTo(question, answering) });
+  const responder = running && { runner: running.runner, tracer, injector };
+  send({ id, response: await answerTo(question, responder) });
 }
 
 async function onGenesisDraft(host: Host, { genesis, attempt }: Extract<ToNode, { type: "draft" }>): Promise<void> {

@@ -1,6 +1,6 @@
 /** A whole worker alone at its table: deciding its exported recording again gives the same, whatever happened to it. */
 import { afterEach, expect, test } from "vitest";
-import type { Answer, FromNode, Question, ToNode } from "@/lib/port/port";
+import type { FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
 import { CHANGING_SET_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, PRESETS } from "@/lib/protocol/chain/params";
@@ -15,7 +15,9 @@ const ROOM = "R00MC0DE";
 
 interface Seated {
   say(message: ToNode): Promise<void>;
-  ask<T extends Question["type"]>(question: Extract<Question, { type: T }>): Promise<Extract<Answer, { type: T }>>;
+  ask<T extends Question["type"]>(
+    question: Extract<Question, { type: T }>,
+  ): Promise<Extract<NodeResponse, { type: T }>>;
   /** Resolves when so many blocks are final. */
   reach(height: number): Promise<void>;
 }
@@ -119,9 +121,9 @@ async function openSeat(): Promise<Seated> {
     async ask<T extends Question["type"]>(question: Extract<Question, { type: T }>) {
       const id = ++asked;
       await host({ type: "ask", asked: [{ id, question }] });
-      const answers = () =>
-        heard.flatMap((message) => (message.type === "answers" ? message.answers : [])).find((it) => it.id === id);
-      return (await until(answers)).answer as Extract<Answer, { type: T }>;
+      const responses = () =>
+        heard.flatMap((message) => (message.type === "responses" ? message.responses : [])).find((it) => it.id === id);
+      return (await until(responses)).response as Extract<NodeResponse, { type: T }>;
     },
     async reach(height) {
       await until(() => events().find((event) => event.type === "final" && event.block.height >= height));

@@ -45,10 +45,10 @@ function askWorker(session: CDPSession, sessionId: string, method: Method): Prom
   const id = ++questions;
   return new Promise((resolve, reject) => {
     const heard = (event: { readonly sessionId: string; readonly message: string }): void => {
-      const answer = JSON.parse(event.message) as { readonly id?: number; readonly result?: Usage };
-      if (event.sessionId !== sessionId || answer.id !== id) return;
+      const response = JSON.parse(event.message) as { readonly id?: number; readonly result?: Usage };
+      if (event.sessionId !== sessionId || response.id !== id) return;
       session.off("Target.receivedMessageFromTarget", heard);
-      resolve(answer.result ?? {});
+      resolve(response.result ?? {});
     };
     session.on("Target.receivedMessageFromTarget", heard);
     session.send("Target.sendMessageToTarget", { sessionId, message: JSON.stringify({ id, method }) }).catch(reject);

@@ -50,7 +50,7 @@ export interface Chain {
   readonly txIds: readonly string[];
 }
 
-interface Answers {
+interface Responses {
   readonly open: null;
   readonly look: Look;
   readonly load: readonly string[];
@@ -58,7 +58,7 @@ interface Answers {
 }
 
 export interface House {
-  ask<T extends Asked["type"]>(asked: Extract<Asked, { type: T }>): Promise<Answers[T]>;
+  ask<T extends Asked["type"]>(asked: Extract<Asked, { type: T }>): Promise<Responses[T]>;
   end(): void;
 }
 

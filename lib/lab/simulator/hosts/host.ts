@@ -242,7 +242,7 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
     case "wrongChain":
     case "halt":
       return stop(world, host);
-    case "answer":
+    case "respond":
     case "answerReader":
     case "standDown":
       return;

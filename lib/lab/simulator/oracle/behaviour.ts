@@ -9,7 +9,7 @@ import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect
 import { fail, hostBook } from "./state";
 
 /** A host answers at most this many Status messages per second from one peer for its current height, and as many for lower heights. */
-const ANSWERS_PER_SECOND = 2;
+const RESPONSES_PER_SECOND = 2;
 
 /** The host's state before the input, as far as the check needs it. */
 export interface Before {
@@ -34,7 +34,7 @@ function mayAnswer(world: World, host: Host, key: string): boolean {
   const { answered } = hostBook(world.oracle, host.index);
   const nowMs = Math.round(world.nowMs * host.clock.rate);
   const recent = (answered.get(key) ?? []).filter((atMs) => nowMs - atMs < 1_000);
-  if (recent.length >= ANSWERS_PER_SECOND) return false;
+  if (recent.length >= RESPONSES_PER_SECOND) return false;
   answered.set(key, [...recent, nowMs]);
   return true;
 }
@@ -53,10 +53,10 @@ export function judgeBehaviour(
   if (message.type === "hello" && !before.greeted && !says(({ type }) => type === "status"))
     fail("P13", `host ${host.index} says no Status on its new link to ${from}`);
   if (message.type !== "status" || !before.answers) return;
-  judgeAnswer(world, host, from, message.status, effects, says);
+  judgeResponse(world, host, from, message.status, effects, says);
 }
 
-function judgeAnswer(
+function judgeResponse(
   world: World,
   host: Host,
   from: PeerId,

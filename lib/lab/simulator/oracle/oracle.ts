@@ -21,7 +21,7 @@ import { judgeAccusation, judgeBlame, judgeKnowledge, judgeVigilance, noteHeard 
 import { judgeLogs, judgeSkipped } from "./history";
 import { judgeDecision, judgeEntry, judgeNullified, noteChange } from "./liveness";
 import { judgeLog } from "./log";
-import { judgeAnswer, judgePool, judgePromises, judgeUnsendable } from "./pool";
+import { judgePool, judgePromises, judgeResponse, judgeUnsendable } from "./pool";
 import { judgeExpired, judgeSizes, judgeStore, judgeWrite } from "./pruning";
 import { look, markEffect, markInput, markNote, type Seen } from "./recogniseMarks";
 import { judgeApproval, noteDecision, noteVoice } from "./seating";
@@ -121,8 +121,8 @@ export const observe = {
         return onNote(world, host, effect.note);
       case "signSeating":
         return isCorrect(host) ? judgeApproval(world, host, effect) : undefined;
-      case "answer":
-        return isCorrect(host) ? judgeAnswer(world, host, effect) : undefined;
+      case "respond":
+        return isCorrect(host) ? judgeResponse(world, host, effect) : undefined;
       case "blame":
         return judgeBlame(world, host, effect.peer, effect.rejection);
       case "halt":

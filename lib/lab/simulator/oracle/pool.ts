@@ -9,26 +9,30 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { fail, type Oracle } from "./state";
 
-export function judgeAnswer(
+export function judgeResponse(
   world: World,
   host: Host,
-  { answer, request }: Extract<NodeEffect, { type: "answer" }>,
+  { response, request }: Extract<NodeEffect, { type: "respond" }>,
 ): void {
   const { oracle } = world;
-  if (!answer.ok) {
-    if (answer.rejection.code === "storage-full") mark(world, "a full disk refused a submission");
-    if (answer.rejection.code === "not-submitter") return judgeExclusion(world, host);
-    if (answer.id !== null && oracle.accepted.get(answer.id) === host.index && answer.rejection.code !== "storage-full")
-      fail("S8", `host ${host.index} refuses ${answer.id}, which it had accepted: ${answer.rejection.detail}`);
+  if (!response.ok) {
+    if (response.rejection.code === "storage-full") mark(world, "a full disk refused a submission");
+    if (response.rejection.code === "not-submitter") return judgeExclusion(world, host);
+    if (
+      response.id !== null &&
+      oracle.accepted.get(response.id) === host.index &&
+      response.rejection.code !== "storage-full"
+    )
+      fail("S8", `host ${host.index} refuses ${response.id}, which it had accepted: ${response.rejection.detail}`);
     return;
   }
-  if (answer.duplicate) mark(world, "a submission was a duplicate");
-  noteRenewal(world, host, request, answer.id);
-  if (oracle.accepted.has(answer.id) || oracle.isOver) return;
-  if (answer.duplicate && isInUnstoredBlock(oracle, host, answer.id)) return;
-  oracle.accepted.set(answer.id, host.index);
-  if (!oracle.final.has(answer.id)) oracle.waiting++;
-  judgeKept(world, host, answer.id);
+  if (response.duplicate) mark(world, "a submission was a duplicate");
+  noteRenewal(world, host, request, response.id);
+  if (oracle.accepted.has(response.id) || oracle.isOver) return;
+  if (response.duplicate && isInUnstoredBlock(oracle, host, response.id)) return;
+  oracle.accepted.set(response.id, host.index);
+  if (!oracle.final.has(response.id)) oracle.waiting++;
+  judgeKept(world, host, response.id);
 }
 
 /**

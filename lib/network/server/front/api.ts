@@ -21,15 +21,15 @@ export async function answerApi(routes: Routes, request: IncomingMessage, respon
   // A method that Next does not route gets the handler for PATCH, which every endpoint refuses.
   const handler = methods[(method === "HEAD" ? "GET" : method) as keyof Methods] ?? methods.PATCH;
   const code = decodeURIComponent(pathname.split("/")[3] ?? "");
-  const answer = await handler(apiRequest(request), { params: Promise.resolve({ code }) });
-  const text = textOf(answer);
-  response.writeHead(answer.status, {
+  const reply = await handler(apiRequest(request), { params: Promise.resolve({ code }) });
+  const text = textOf(reply);
+  response.writeHead(reply.status, {
     ...SECURITY_HEADERS,
     "content-security-policy": DATA_POLICY,
-    ...Object.fromEntries(answer.headers),
+    ...Object.fromEntries(reply.headers),
     ...(text === undefined ? {} : { "content-length": Buffer.byteLength(text) }),
   });
-  if (text === undefined) await write(answer, response);
+  if (text === undefined) await write(reply, response);
   else response.end(text);
 }
 

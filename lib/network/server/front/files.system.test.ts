@@ -45,9 +45,9 @@ const ask = (path: string, init: RequestInit = {}): Promise<Response> =>
 
 describe("the files of the build", () => {
   test("come as they are, for good, and with the policy of files", async () => {
-    const answer = await ask("chunks/r/a~b-1.js?dpl=1");
-    expect(await answer.text()).toBe(SCRIPT);
-    expect(Object.fromEntries(answer.headers)).toMatchObject({
+    const response = await ask("chunks/r/a~b-1.js?dpl=1");
+    expect(await response.text()).toBe(SCRIPT);
+    expect(Object.fromEntries(response.headers)).toMatchObject({
       "content-type": "text/javascript; charset=utf-8",
       "content-security-policy": FILE_POLICY,
       "cache-control": "public, max-age=31536000, immutable",
@@ -86,9 +86,9 @@ describe("the files of the build", () => {
     ["font.woff2%00", 404],
   ])("are not reached by %s", async (path, status) => {
     const asked = request(`${origin}/_next/static/`, { path: `/_next/static/${path}` }).end();
-    const [answer] = (await once(asked, "response")) as [IncomingMessage];
-    answer.resume();
-    expect(answer.statusCode).toBe(status);
+    const [response] = (await once(asked, "response")) as [IncomingMessage];
+    response.resume();
+    expect(response.statusCode).toBe(status);
   });
 
   test("are only read", async () => {
@@ -98,9 +98,9 @@ describe("the files of the build", () => {
   test("come to a whole lecture hall behind one address that opens a link together", { tags: "long" }, async () => {
     const load = async (agent: Agent): Promise<number | undefined> => {
       const asked = get(`${origin}/_next/static/font.woff2`, { agent });
-      const [answer] = (await once(asked, "response")) as [IncomingMessage];
-      await buffer(answer);
-      return answer.statusCode;
+      const [response] = (await once(asked, "response")) as [IncomingMessage];
+      await buffer(response);
+      return response.statusCode;
     };
     const hall = agents(100);
     const codes = await Promise.all(hall.flatMap((agent) => Array.from({ length: 40 }, () => load(agent))));

@@ -37,9 +37,9 @@ function forward(door: GatewayDoor | null, address: string, request: IncomingMes
   const upstream = send({ agent, host, port, method: request.method ?? "GET", path: request.url ?? "/", headers });
   const stopSending = copyBody(request, upstream, (last) => upstream.end(last));
   upstream.on("continue", () => allowBody(request, response));
-  upstream.on("response", (answer) => {
+  upstream.on("response", (reply) => {
     stopSending();
-    relay(answer, request, response);
+    relay(reply, request, response);
   });
   upstream.on("error", () => {
     stopSending();
@@ -52,20 +52,20 @@ function forward(door: GatewayDoor | null, address: string, request: IncomingMes
   });
 }
 
-function relay(answer: IncomingMessage, request: IncomingMessage, response: ServerResponse): void {
-  const headers = withoutHops(answer.headers);
+function relay(reply: IncomingMessage, request: IncomingMessage, response: ServerResponse): void {
+  const headers = withoutHops(reply.headers);
   const discarded = isUnread(request) ? discardBody(request) : null;
   if (discarded === null) request.resume();
   else headers.connection = "close";
-  response.writeHead(answer.statusCode ?? 502, headers);
+  response.writeHead(reply.statusCode ?? 502, headers);
   // A stream may have nothing to send for a while. Other responses send their head with the body, in one system call.
   if (discarded !== null || headers["content-length"] === undefined) response.flushHeaders();
-  copyBody(answer, response, (last) => {
+  copyBody(reply, response, (last) => {
     if (discarded === null) return void response.end(last);
     if (last !== undefined) response.write(last);
     void discarded.then(() => response.end());
   });
-  answer.on("error", () => response.destroy());
+  reply.on("error", () => response.destroy());
 }
 
 /**

@@ -199,7 +199,7 @@ function onClientError(front: Front, fault: NodeJS.ErrnoException, socket: Duple
 
 const mayErr = ({ faults, hub }: Front, address: string): boolean => faults.take(address, 1, hub.now()) === 0;
 
-interface PendingAnswer {
+interface PendingResponse {
   readonly address: string;
   readonly socket: Duplex;
   readonly isLate: boolean;
@@ -211,7 +211,7 @@ interface PendingAnswer {
  */
 function answerInTurn(
   { waiting, responseDelay }: Front,
-  { address, socket, isLate }: PendingAnswer,
+  { address, socket, isLate }: PendingResponse,
   answer: () => void,
 ): void {
   if (waiting.has(socket)) return void socket.destroy();

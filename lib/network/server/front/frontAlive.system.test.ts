@@ -71,9 +71,9 @@ test.each([
   direct.listen(0, "127.0.0.1");
   await once(direct, "listening");
   const { port } = direct.address() as AddressInfo;
-  const read = async (answer: Response) => {
-    const told = Array.from(answer.headers).filter(([name]) => !FRAMING.includes(name));
-    return { status: answer.status, told, text: (await answer.text()).replaceAll(String(port), "PORT") };
+  const read = async (response: Response) => {
+    const told = Array.from(response.headers).filter(([name]) => !FRAMING.includes(name));
+    return { status: response.status, told, text: (await response.text()).replaceAll(String(port), "PORT") };
   };
   const init = { method: "POST", body, headers: { ...headers, "x-forwarded-for": "127.0.0.1" } };
   const behind = await read(await fetch(`http://127.0.0.1:${port}/api/alive`, init));

@@ -12,7 +12,7 @@ export interface Pace {
 
 export interface ResponseDelay {
   /** Calls `answer` after the delay. */
-  hold(address: string, answer: () => void): void;
+  hold(address: string, response: () => void): void;
 }
 
 export function createResponseDelay({ leastMs, apartMs }: Pace): ResponseDelay {

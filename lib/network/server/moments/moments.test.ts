@@ -71,13 +71,13 @@ test("one address cannot store without end, and others still can", async () => {
   const it = server();
   const put = async (from: string) =>
     (await it.ask("moments", new Uint8Array(MOMENT_BYTES_MAX), { headers: { "x-forwarded-for": from } })).status;
-  const answers: number[] = [];
+  const responses: number[] = [];
   for (let at = 0; at < 70; at++) {
-    answers.push(await put("203.0.113.7"));
+    responses.push(await put("203.0.113.7"));
     it.pass(1_000);
   }
-  expect(answers.filter((status) => status === 201).length).toBeLessThan(70);
-  expect(answers.at(-1)).toBe(429);
+  expect(responses.filter((status) => status === 201).length).toBeLessThan(70);
+  expect(responses.at(-1)).toBe(429);
   expect(await put("203.0.113.8")).toBe(201);
 });
 

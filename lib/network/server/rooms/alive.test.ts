@@ -1,7 +1,7 @@
 /** A browser says with one request that its tabs are there, at all their tables. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { type Server, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
-import type { AliveAnswer } from "@/lib/network/signaling/messages";
+import type { AliveResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 
 let server: Server;
@@ -21,7 +21,7 @@ const tables = async (): Promise<readonly [string, string]> => {
   return [made[0].code, made[1].code];
 };
 const say = (rooms: Readonly<Record<string, Person>>) =>
-  server.tell<AliveAnswer>("alive", {
+  server.tell<AliveResponse>("alive", {
     stream: ADAS,
     rooms: Object.entries(rooms).map(([room, { session }]) => ({ room, sessions: [session] })),
   });

@@ -10,7 +10,7 @@ import { ENDPOINT_COST } from "@/lib/network/server/costs";
 import { answerRefusal } from "@/lib/network/server/front/refusals";
 import { bill, type Hub } from "@/lib/network/server/hub";
 import { parse } from "@/lib/network/signaling/fields";
-import { type AliveAnswer, aliveSchema } from "@/lib/network/signaling/messages";
+import { type AliveResponse, aliveSchema } from "@/lib/network/signaling/messages";
 import type { Refusal } from "@/lib/network/signaling/problem";
 import { keyOf } from "./entry";
 import { unreached } from "./rooms";
@@ -19,7 +19,7 @@ import { unreached } from "./rooms";
  * @param said the request body
  * @param address the rate-limit key of the client's address, which has already been charged for the request
  */
-export async function hearAlive(hub: Hub, address: string, said: unknown): Promise<Result<AliveAnswer, Refusal>> {
+export async function hearAlive(hub: Hub, address: string, said: unknown): Promise<Result<AliveResponse, Refusal>> {
   const alive = parse(aliveSchema, said);
   if (!alive.ok) return alive;
   const { stream, rooms } = alive.value;
@@ -49,9 +49,9 @@ export async function answerAlive(
     headers: { get: (name) => (request.headers[name] as string | undefined) ?? null },
   });
   const said = foreign === undefined ? jsonIn(body) : err(foreign);
-  const answer = said.ok ? await hearAlive(hub, address, said.value).catch(unreached) : said;
-  if (!answer.ok) return answerRefusal(request, response, answer.error);
-  const text = JSON.stringify(answer.value);
+  const reply = said.ok ? await hearAlive(hub, address, said.value).catch(unreached) : said;
+  if (!reply.ok) return answerRefusal(request, response, reply.error);
+  const text = JSON.stringify(reply.value);
   response.writeHead(200, [...HEADERS, "content-length", String(text.length)]);
   response.end(text);
 }

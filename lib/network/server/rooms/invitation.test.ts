@@ -16,13 +16,13 @@ const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, e
 test("only the starter's secret admits a key, and a restarted server remembers the admission", async () => {
   const server = restarted();
   const { code, starter } = await server.room({ byInvitation: true });
-  const answer = await server.signal(
+  const response = await server.signal(
     code,
     streamId(1),
     { type: "admit", starter: "0".repeat(32), seatKey: seatKeyOf(1) },
     { type: "admit", starter, seatKey: seatKeyOf(2) },
   );
-  expect(await answer.json()).toMatchObject({ refused: [{ index: 0, problem: { code: "not-starter" } }] });
+  expect(await response.json()).toMatchObject({ refused: [{ index: 0, problem: { code: "not-starter" } }] });
 
   const later = restarted();
   for (const who of [1, 2])

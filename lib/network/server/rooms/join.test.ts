@@ -77,13 +77,13 @@ describe("joining", () => {
   test("is slowed down per session, whatever the address", async () => {
     const { code } = await server.room();
     const forged = { ...(await ada.presence(code)), name: "Mallory" };
-    const answers: string[] = [];
+    const responses: string[] = [];
     for (let asked = 0; asked < 301; asked++) {
       const headers = { "x-forwarded-for": `203.0.113.${asked % 250}` };
       const response = await server.ask("join", { stream: ADAS, presence: forged }, { code, headers });
-      answers.push(await codeOf(response));
+      responses.push(await codeOf(response));
     }
-    expect([answers[299], answers[300]]).toEqual(["bad-signature", "rate-limited"]);
+    expect([responses[299], responses[300]]).toEqual(["bad-signature", "rate-limited"]);
   });
 });
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type Server, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
-import type { Created, Draft, RoomSnapshot, SignalAnswer, SignalMessage } from "@/lib/network/signaling/messages";
+import type { Created, Draft, RoomSnapshot, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { createRoomFiles } from "./roomFiles";
 
@@ -24,8 +24,8 @@ const start = (port = 3000): Server =>
 const look = async (server: Server, code: string): Promise<RoomSnapshot> => server.tell("room", undefined, { code });
 const names = () => readdirSync(folder);
 
-async function say(server: Server, code: string, message: SignalMessage): Promise<SignalAnswer["refused"]> {
-  return ((await (await server.signal(code, STREAM, message)).json()) as SignalAnswer).refused;
+async function say(server: Server, code: string, message: SignalMessage): Promise<SignalResponse["refused"]> {
+  return ((await (await server.signal(code, STREAM, message)).json()) as SignalResponse).refused;
 }
 
 /** Ada and Ben sit at a table for three, and one draft of it has run out. */

@@ -10,7 +10,7 @@ import {
 } from "@/lib/network/server/testing/serverFixtures";
 import { bytesOf } from "@/lib/network/signaling/fields";
 import { REPORTS_LINKS_HEADER } from "@/lib/network/signaling/links";
-import type { Created, SignalAnswer, SignalMessage } from "@/lib/network/signaling/messages";
+import type { Created, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { keyOf } from "./entry";
 import { DIAL_MESSAGE_AGE_MAX_MS } from "./signal";
@@ -35,7 +35,7 @@ beforeEach(async () => {
 async function say(stream: typeof ADAS, ...messages: readonly SignalMessage[]): Promise<readonly (string | null)[]> {
   const response = await server.signal(room.code, stream, ...messages);
   if (!response.ok) return [(await response.json()).code];
-  const { refused } = (await response.json()) as SignalAnswer;
+  const { refused } = (await response.json()) as SignalResponse;
   return messages.map((_message, i) => refused.find(({ index }) => index === i)?.problem.code ?? null);
 }
 
@@ -257,7 +257,7 @@ describe("P25: a table starts over the API", () => {
 
 describe("links", () => {
   const about = { headers: { [REPORTS_LINKS_HEADER]: "1" } };
-  const linkageIn = async (response: Response): Promise<unknown> => ((await response.json()) as SignalAnswer).linkage;
+  const linkageIn = async (response: Response): Promise<unknown> => ((await response.json()) as SignalResponse).linkage;
 
   test("are answered with who lacks one; the table waits for a quorum of them", async () => {
     const { code } = await server.room({ seats: 2 });

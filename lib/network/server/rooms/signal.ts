@@ -9,7 +9,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { bill, chargeSession, type Hub } from "@/lib/network/server/hub";
 import type { DialMessage } from "@/lib/network/signaling/dialMessage";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
-import type { Signal, SignalAnswer, SignalMessage } from "@/lib/network/signaling/messages";
+import type { Signal, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { type ProblemCode, problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { longestSeated } from "@/lib/network/signaling/starter";
 import { linkageOf } from "@/lib/network/signaling/state";
@@ -51,11 +51,11 @@ export async function signal(
   code: RoomCode,
   { stream, messages }: Signal,
   address: string,
-): Promise<Result<SignalAnswer, Refusal>> {
+): Promise<Result<SignalResponse, Refusal>> {
   const sender: Sender = { hub, code, stream: keyOf(stream), unknown: [], dialMessages: [] };
   const isUpToDate = (entry: RoomEntry): boolean => messages.every((message) => isKnown(entry, sender, message));
   if ((await hub.rooms.find(code, isUpToDate)) === undefined) return err(unknownRoom(code));
-  const refused: SignalAnswer["refused"] = [];
+  const refused: SignalResponse["refused"] = [];
   let ended: Refusal | undefined;
   for (const [index, message] of messages.entries()) {
     const refusal = ended ?? (await take(sender, message));

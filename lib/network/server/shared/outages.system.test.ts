@@ -51,8 +51,8 @@ async function join(server: ApiClient, code: string, name: string, stream = stre
 }
 
 async function membersAt(server: ApiClient, code: string): Promise<readonly string[] | number> {
-  const answer = await server.ask("room", undefined, { code });
-  return answer.ok ? ((await answer.json()) as RoomSnapshot).members.map(({ name }) => name) : answer.status;
+  const response = await server.ask("room", undefined, { code });
+  return response.ok ? ((await response.json()) as RoomSnapshot).members.map(({ name }) => name) : response.status;
 }
 
 describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing database", () => {

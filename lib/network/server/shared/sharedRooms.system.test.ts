@@ -147,12 +147,12 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
   test("of forty who want four seats at once, four get one, and both servers say the same", async () => {
     const { code } = await one.room({ seats: 4 });
     const many = await Promise.all(Array.from({ length: 40 }, (_, at) => createPerson(`Person ${at}`)));
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       many.map(async (person, at) =>
         [one, two][at % 2]?.join(code, streamId(1_000 + at), await person.presence(code, dated)),
       ),
     );
-    expect(answers.filter((answer) => answer?.status === 200)).toHaveLength(4);
+    expect(responses.filter((response) => response?.status === 200)).toHaveLength(4);
     expect((await look(one, code)).seats).toEqual((await look(two, code)).seats);
   });
 
@@ -162,7 +162,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     if (entry === undefined) return expect.fail("the table");
     await one.hub.rooms.remove(code);
     const added = await Promise.all([one, one, two].map(({ hub }) => hub.rooms.add(entry)));
-    expect(added.filter((answer) => answer.ok && answer.value)).toHaveLength(1);
+    expect(added.filter((response) => response.ok && response.value)).toHaveLength(1);
   });
 
   test("a browser whose server has gone hears at another one what it missed", async () => {

@@ -32,8 +32,8 @@ const enter = async (person: Person, stream: StreamId, seq = 0) =>
 /** Ben says something new about himself. */
 async function speak(seq: number): Promise<void> {
   const presence = await ben.presence(code, { seq, name: `Ben ${seq}` });
-  const answer = await server.signal(code, BENS, { type: "presence", presence });
-  expect(await answer.json()).toEqual({ refused: [], unknown: [] });
+  const response = await server.signal(code, BENS, { type: "presence", presence });
+  expect(await response.json()).toEqual({ refused: [], unknown: [] });
 }
 
 describe("a stream", () => {
@@ -227,8 +227,8 @@ describe("bounds", () => {
     await enter(ada, ADAS);
     server.pass(STREAM_IDLE_MS);
     expect(server.hub.streams.byId.size).toBe(0);
-    const answer = await server.signal(code, ADAS, { type: "alive", sessions: [ada.session] });
-    expect(await answer.json()).toEqual({ refused: [], unknown: [ada.session] });
+    const response = await server.signal(code, ADAS, { type: "alive", sessions: [ada.session] });
+    expect(await response.json()).toEqual({ refused: [], unknown: [ada.session] });
   });
 
   test("a reader that takes nothing for a minute is cut off, and what waited for it is dropped", async () => {

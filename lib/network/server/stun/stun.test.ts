@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "@/lib/base/bytes";
-import { ANSWER_BYTES_MAX, answerStun, REQUEST_BYTES_MAX } from "./stun";
+import { answerStun, REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX } from "./stun";
 
 const COOKIE = "2112a442";
 /** That of the test vectors in RFC 5769. */
@@ -11,8 +11,8 @@ const u16 = (value: number): string => value.toString(16).padStart(4, "0");
 const requestOf = (attributes = "", type = "0001", cookie = COOKIE): string =>
   `${type}${u16(attributes.length / 2)}${cookie}${TRANSACTION}${attributes}`;
 const answerTo = (request: string, asker = ADA): string | undefined => {
-  const answer = answerStun(fromHex(request), asker);
-  return answer && toHex(answer as ReturnType<typeof fromHex>);
+  const response = answerStun(fromHex(request), asker);
+  return response && toHex(response as ReturnType<typeof fromHex>);
 };
 
 describe("a Binding request is told where it came from", () => {
@@ -24,7 +24,7 @@ describe("a Binding request is told where it came from", () => {
       "2001:db8:1234:5678:11:2233:4455:6677",
       `01010018${COOKIE}${TRANSACTION}002000140002a1470113a9faa5d3f179bc25f4b5bed2b9d9`,
     ],
-  ])("%s", (address, answer) => expect(answerTo(requestOf(), { ...ADA, address })).toBe(answer));
+  ])("%s", (address, response) => expect(answerTo(requestOf(), { ...ADA, address })).toBe(response));
 
   test.each([
     ["::1", "00000000000000000000000000000001"],
@@ -51,8 +51,8 @@ test("an attribute that must be understood and is not is named (RFC 8489 §6.3.1
 test("no answer has more than a few dozen bytes", () => {
   const many = "00030000".repeat((REQUEST_BYTES_MAX - 20) / 4);
   const ipv6 = { ...ADA, address: "2001:db8::1" };
-  expect(answerTo(requestOf(many))?.length).toBe(2 * ANSWER_BYTES_MAX);
-  expect(answerTo(requestOf(), ipv6)?.length).toBeLessThanOrEqual(2 * ANSWER_BYTES_MAX);
+  expect(answerTo(requestOf(many))?.length).toBe(2 * RESPONSE_BYTES_MAX);
+  expect(answerTo(requestOf(), ipv6)?.length).toBeLessThanOrEqual(2 * RESPONSE_BYTES_MAX);
 });
 
 test.each<[string, string]>([

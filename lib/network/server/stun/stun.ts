@@ -1,6 +1,6 @@
 /**
  * Responds to STUN Binding requests (RFC 8489) with the sender's address, and ignores everything else. A response has
- * at most {@link ANSWER_BYTES_MAX} bytes, which makes it useless for amplification attacks with a forged sender. The
+ * at most {@link RESPONSE_BYTES_MAX} bytes, which makes it useless for amplification attacks with a forged sender. The
  * socket is in stunSocket.ts.
  */
 import { isIPv4, isIPv6 } from "node:net";
@@ -25,7 +25,7 @@ export const REQUEST_BYTES_MAX = 548;
 /** Maximum number of unknown attributes listed in an error response. */
 const UNKNOWN_MAX = 8;
 /** The size of a response to an IPv6 address, and of an error response with eight unknown attributes. */
-export const ANSWER_BYTES_MAX = 48;
+export const RESPONSE_BYTES_MAX = 48;
 
 /** The sender of a request, as the socket reports it. */
 export interface Asker {

@@ -134,9 +134,9 @@ function createListener(): Listen {
       const nowMs = performance.now();
       const isDue = askers.take(addressKey(asker.address), 1, nowMs) === 0 && total.take("", 1, nowMs) === 0;
       // `send` throws for port 0, which a forged datagram can name as its source.
-      const answer = isDue && asker.port !== 0 ? answerStun(request, asker) : undefined;
+      const response = isDue && asker.port !== 0 ? answerStun(request, asker) : undefined;
       // Send errors are ignored: clients repeat unanswered requests.
-      if (answer !== undefined) socket.send(answer, asker.port, asker.address, () => undefined);
+      if (response !== undefined) socket.send(response, asker.port, asker.address, () => undefined);
     });
     // Network errors are temporary. `unref`: the socket must not keep a stopping process alive.
     socket.on("error", () => undefined);

@@ -22,7 +22,7 @@ export const ROOM = "ABCD2345";
 export const STREAM = "0".repeat(32) as StreamId;
 
 /** JSON, a response, or a promise of either; throws when unreachable. */
-type Answers = {
+type Responses = {
   join(body: Join): unknown;
   signal(body: Signal): unknown;
 };
@@ -37,7 +37,7 @@ export interface Surroundings {
   /** Of every request. */
   readonly headers: Headers[];
   readonly signals: Signal[];
-  readonly answers: Answers;
+  readonly responses: Responses;
   /** From the stream's worker; resolves when everything has been dealt with. */
   deliver(message: FromStream): Promise<void>;
   event(event: ServerEvent): Promise<void>;
@@ -53,7 +53,7 @@ export function createSurroundings(room: () => RoomSnapshot): Surroundings {
   const joins: Join[] = [];
   const headers: Headers[] = [];
   const signals: Signal[] = [];
-  const answers: Answers = {
+  const responses: Responses = {
     join: () => toJson(joinedSchema, { room: room(), seat: 0, iceServers: [] }),
     signal: () => ({ refused: [], unknown: [] }),
   };
@@ -65,8 +65,8 @@ export function createSurroundings(room: () => RoomSnapshot): Surroundings {
     const isJoin = String(url).endsWith("/join");
     if (isJoin) joins.push(read(parse(joinSchema, body)));
     else signals.push(read(parse(signalSchema, body)));
-    const answer = await (isJoin ? answers.join(joins.at(-1) as Join) : answers.signal(signals.at(-1) as Signal));
-    return answer instanceof Response ? answer : Response.json(answer);
+    const response = await (isJoin ? responses.join(joins.at(-1) as Join) : responses.signal(signals.at(-1) as Signal));
+    return response instanceof Response ? response : Response.json(response);
   };
   const client = createSignalingClient({
     origin: "http://table.example",
@@ -90,7 +90,7 @@ export function createSurroundings(room: () => RoomSnapshot): Surroundings {
     joins,
     headers,
     signals,
-    answers,
+    responses,
     settled,
     pass: clock.pass,
     async deliver(message) {
@@ -118,10 +118,11 @@ export const unreachable = (): never => {
 };
 
 /** The answer to a join: an observer's, in this room. */
-export const joinedAnswer = (room: RoomSnapshot): unknown => toJson(joinedSchema, { room, seat: null, iceServers: [] });
+export const joinedResponse = (room: RoomSnapshot): unknown =>
+  toJson(joinedSchema, { room, seat: null, iceServers: [] });
 
 /** What a server says no with. */
-export function problemAnswer(code: ProblemCode, retryAfterMs?: number): Response {
+export function problemResponse(code: ProblemCode, retryAfterMs?: number): Response {
   const problem = problemOf(refuse(code, "said the test", retryAfterMs === undefined ? {} : { retryAfterMs }));
   return Response.json(problem, { status: problem.status });
 }

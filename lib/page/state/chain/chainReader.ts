@@ -46,13 +46,13 @@ export function createReader({ blocks: ask }: { readonly blocks: AskBlocks }, ab
   return async (height) => {
     const piece = pieces.find(({ from, until }) => from <= height && height <= until) ?? pieceTo(height, FIRST);
     pieces = pieces.includes(piece) ? pieces : [piece];
-    const answer = await piece.read.catch(() => null);
-    if (answer === null) {
+    const response = await piece.read.catch(() => null);
+    if (response === null) {
       // One damaged record fails the whole batch, so read this block on its own.
       pieces = [];
       return (await ask(height, 1))[0] ?? null;
     }
-    const { blocks, next } = answer;
+    const { blocks, next } = response;
     if (piece === pieces.at(-1) && piece.from > above + 1) pieces = [piece, pieceTo(piece.from - 1, next)];
     const found = blocks.find(({ header }) => header.height === height);
     if (found !== undefined || piece === lacked) return found ?? null;
@@ -66,13 +66,13 @@ export function createReader({ blocks: ask }: { readonly blocks: AskBlocks }, ab
 /** If large blocks split the batch over several responses, the next batch is made smaller. */
 async function readPiece(ask: AskBlocks, from: number, until: number): Promise<Awaited<Piece["read"]>> {
   const blocks: StoredBlock[] = [];
-  let answers = 0;
-  for (let at = from; at <= until; answers++) {
+  let responses = 0;
+  for (let at = from; at <= until; responses++) {
     const some = await ask(at, until - at + 1);
     if (some.length === 0) break;
     blocks.push(...some);
     at += some.length;
   }
   const count = until - from + 1;
-  return { blocks, next: answers > 1 ? Math.ceil(count / answers) : Math.min(MOST, 2 * count) };
+  return { blocks, next: responses > 1 ? Math.ceil(count / responses) : Math.min(MOST, 2 * count) };
 }

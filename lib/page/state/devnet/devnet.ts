@@ -100,7 +100,7 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
 
 /** @throws NodeError */
 async function send(fetch: DevnetPlatform["fetch"], secret: string, order: Order): Promise<Outcome> {
-  const answer: unknown = await fetch(CONTROL_PATH, {
+  const reply: unknown = await fetch(CONTROL_PATH, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify({ secret, order }),
@@ -108,9 +108,9 @@ async function send(fetch: DevnetPlatform["fetch"], secret: string, order: Order
   })
     .then((response) => response.json())
     .catch(() => null);
-  const outcome = parse(outcomeSchema, answer);
+  const outcome = parse(outcomeSchema, reply);
   if (outcome.ok) return outcome.value;
-  const problem = parse(problemSchema, answer);
+  const problem = parse(problemSchema, reply);
   if (problem.ok) throw new NodeError(problem.value.code, problem.value.detail);
   throw new NodeError("unreachable", "the devnet does not respond");
 }

@@ -4,7 +4,7 @@ import { sign } from "ox/Secp256k1";
 import { toHex } from "ox/Signature";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import { ask, hexField, quantity, quantityField, type Requester } from "./wallet/answers";
+import { ask, hexField, quantity, quantityField, type Requester } from "./wallet/responses";
 
 /** The account fills in every field that is absent. */
 export interface TransactionRequest {

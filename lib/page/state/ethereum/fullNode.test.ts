@@ -62,7 +62,7 @@ test("a fault after a healthy minute does not count as a repetition", async () =
 test("a request waits until the node has caught up, and rejects with the node's error", async () => {
   const { provider, grow, appended, requests, say } = open();
   grow(100);
-  const answer = provider.request({ method: "eth_call" }).catch((error) => error);
+  const response = provider.request({ method: "eth_call" }).catch((error) => error);
   appended(0);
   await pass(100);
   expect(requests()).toEqual([]);
@@ -70,7 +70,7 @@ test("a request waits until the node has caught up, and rejects with the node's 
   await pass(0);
   const error = { code: 3, message: "execution reverted", data: "0x01" };
   say({ type: "response", id: requests()[0]?.id ?? 0, text: JSON.stringify({ error }) });
-  expect(await answer).toMatchObject(error);
+  expect(await response).toMatchObject(error);
 });
 
 test("a node that has fallen far behind holds requests back again, except eth_syncing", async () => {

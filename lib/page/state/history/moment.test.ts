@@ -158,8 +158,8 @@ test("what is too large for a link is shared with less time before it, and at la
 
 test("a server that is gone, or refuses, is a sentence and not an exception", async () => {
   const moment = momentOf(live(), "");
-  const failing = (answer: () => Promise<Response>) =>
-    shareMoment({ fetch: answer as typeof fetch, subtle: crypto.subtle }, moment);
+  const failing = (response: () => Promise<Response>) =>
+    shareMoment({ fetch: response as typeof fetch, subtle: crypto.subtle }, moment);
   expect(await failing(() => Promise.reject(new TypeError("no network")))).toMatchObject({
     error: { code: "unreachable", detail: "no network" },
   });

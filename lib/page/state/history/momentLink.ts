@@ -63,12 +63,12 @@ async function store(fetch: typeof globalThis.fetch, body: Bytes): Promise<Resul
       body,
       signal: AbortSignal.timeout(REQUEST_MS),
     });
-    const answer: unknown = await response.json();
+    const reply: unknown = await response.json();
     if (response.ok) {
-      const shared = parse(sharedMomentSchema, answer);
+      const shared = parse(sharedMomentSchema, reply);
       return shared.ok ? ok(shared.value) : err(unreachable(shared.error.detail));
     }
-    const problem = parse(problemSchema, answer);
+    const problem = parse(problemSchema, reply);
     return err(
       problem.ok ? momentFault(problem.value.code, problem.value.detail) : unreachable(`got status ${response.status}`),
     );

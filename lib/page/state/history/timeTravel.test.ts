@@ -120,7 +120,7 @@ describe("a sandbox", () => {
       terminate: () => undefined,
       postMessage(message: ToSandbox) {
         if (message.type === "ask")
-          post({ type: "answer", id: message.id, answer: { type: "trace", events: told, base } });
+          post({ type: "response", id: message.id, response: { type: "trace", events: told, base } });
       },
     };
     const post = (data: FromSandbox) => worker.onmessage?.({ data } as MessageEvent<FromSandbox>);

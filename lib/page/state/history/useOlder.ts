@@ -39,10 +39,10 @@ export function useOlder(terms: readonly Term[], listed: readonly TraceEvent[]):
   const events = useTraceLog();
   const session = useActiveSession();
   const table = useView((view) => view.table);
-  const [answer, setAnswer] = useState(NOTHING);
+  const [response, setResponse] = useState(NOTHING);
   const [looking, setLooking] = useState<readonly Term[] | null>(null);
   const { first } = history.range();
-  const known = answer.terms === terms && answer.session === session ? answer : NOTHING;
+  const known = response.terms === terms && response.session === session ? response : NOTHING;
   const until = Math.max(first, events[0]?.seq ?? first);
   const from = known === NOTHING ? until : known.from;
   const before = useRef(listed);
@@ -51,7 +51,7 @@ export function useOlder(terms: readonly Term[], listed: readonly TraceEvent[]):
     const forgotten = before.current.filter(({ seq }) => seq >= known.until && seq < until);
     before.current = listed;
     if (known === NOTHING || until <= known.until) return;
-    setAnswer({ ...known, until, found: [...known.found, ...forgotten].slice(-OLDER_EVENTS_MAX) });
+    setResponse({ ...known, until, found: [...known.found, ...forgotten].slice(-OLDER_EVENTS_MAX) });
   }, [known, listed, until]);
 
   async function look(): Promise<void> {
@@ -59,7 +59,7 @@ export function useOlder(terms: readonly Term[], listed: readonly TraceEvent[]):
     const more = await searchOlder(history, from, (event) => matches(terms, event, table));
     setLooking((now) => (now === terms ? null : now));
     const found = [...more.found, ...known.found].slice(-OLDER_EVENTS_MAX);
-    setAnswer({ ...more, terms, session, found, until: known === NOTHING ? until : known.until });
+    setResponse({ ...more, terms, session, found, until: known === NOTHING ? until : known.until });
   }
 
   return {

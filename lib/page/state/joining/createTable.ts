@@ -23,12 +23,12 @@ export async function createTable(
       body: JSON.stringify(requestOf(form)),
       signal: AbortSignal.timeout(REQUEST_MS),
     });
-    const answer: unknown = await response.json();
+    const reply: unknown = await response.json();
     if (!response.ok) {
-      const problem = parse(problemSchema, answer);
+      const problem = parse(problemSchema, reply);
       return err(problem.ok ? userErrorOfProblem(problem.value) : unreachable(`got status ${response.status}`));
     }
-    const created = parse(createdSchema, answer);
+    const created = parse(createdSchema, reply);
     return created.ok ? ok(created.value) : err(unreachable(created.error.detail));
   } catch (cause) {
     return err(unreachable(cause instanceof Error ? cause.message : String(cause)));

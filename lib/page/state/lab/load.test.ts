@@ -111,9 +111,9 @@ describe("the load generator", () => {
   test.each([
     ["takes", () => undefined, { accepted: 0 }],
     ["refuses", () => Promise.reject(new NodeError("left", "")), { refused: 0, code: null }],
-  ])("begun again counts nothing that the validator now %s of the run before", async (_, answer, counted) => {
+  ])("begun again counts nothing that the validator now %s of the run before", async (_, response, counted) => {
     const held: (() => void)[] = [];
-    const { load, pass } = bench(() => new Promise<void>((done) => held.push(done)).then(answer));
+    const { load, pass } = bench(() => new Promise<void>((done) => held.push(done)).then(response));
     load.start();
     await pass(2_000);
     load.start();

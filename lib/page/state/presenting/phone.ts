@@ -22,7 +22,7 @@ export interface Phone {
 }
 
 /** Timeout for the response to a tap. The screen responds immediately unless it is busy. */
-const ANSWER_MS = 5_000;
+const RESPONSE_MS = 5_000;
 /** The phone polls a screen that has been silent for this long. */
 const QUIET_MS = 10_000;
 
@@ -45,7 +45,7 @@ export function openPhone(platform: RemotePlatform, id: string, onChange: (state
 
   function tap(what: "here" | "on"): void {
     remote.say({ tap: what, count: ++count });
-    after(ANSWER_MS, () => {
+    after(RESPONSE_MS, () => {
       change({ isUnheard: true });
       after(QUIET_MS, () => tap("here"));
     });

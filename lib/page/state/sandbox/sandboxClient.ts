@@ -3,7 +3,7 @@
  * table.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
-import type { Answer, Question } from "@/lib/port/port";
+import type { NodeResponse, Question } from "@/lib/port/port";
 import type {
   Command,
   EnvelopeLook,
@@ -41,7 +41,9 @@ export interface Sandbox {
   /** What the observed seat's final blocks say of an envelope. */
   lookAt(txId: TxId): Promise<EnvelopeLook>;
   /** @throws NodeError with the worker's code if the request fails */
-  ask<T extends Question["type"]>(question: Extract<Question, { type: T }>): Promise<Extract<Answer, { type: T }>>;
+  ask<T extends Question["type"]>(
+    question: Extract<Question, { type: T }>,
+  ): Promise<Extract<NodeResponse, { type: T }>>;
   /** The table's virtual wall clock, milliseconds since the Unix epoch. */
   nowMs(): number;
   /** Virtual milliseconds per real millisecond. */
@@ -80,7 +82,7 @@ export function createSandboxClient(
   screen: Screen,
 ): Sandbox {
   const store = createStore<SandboxState>(() => ({ standing: null, failed: null, problems }));
-  const asked = createReplies<Answer>();
+  const asked = createReplies<NodeResponse>();
   const doing = createReplies<Submitted | null>();
   const looking = createReplies<EnvelopeLook>();
   let onBatch: (batch: Batch) => void = () => undefined;
@@ -102,8 +104,8 @@ export function createSandboxClient(
       case "batch":
         newestMs = screen.nowMs();
         return take(data);
-      case "answer":
-        return asked.come(data.id, data.answer);
+      case "response":
+        return asked.come(data.id, data.response);
       case "done":
         return doing.come(data.id, data.submitted);
       case "looked":
@@ -134,9 +136,9 @@ export function createSandboxClient(
     },
     lookAt: (txId) => looking.await((id) => post({ type: "look", id, txId })),
     async ask<T extends Question["type"]>(question: Extract<Question, { type: T }>) {
-      const answer = await asked.await((id) => post({ type: "ask", id, question }));
-      if (answer.type === "error") throw new NodeError(answer.code, answer.detail);
-      return answer as Extract<Answer, { type: T }>;
+      const response = await asked.await((id) => post({ type: "ask", id, question }));
+      if (response.type === "error") throw new NodeError(response.code, response.detail);
+      return response as Extract<NodeResponse, { type: T }>;
     },
     nowMs() {
       const { standing } = store.getState();

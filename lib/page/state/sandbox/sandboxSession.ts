@@ -6,7 +6,7 @@
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { EnvelopeReader } from "@/lib/port/envelopes";
-import type { Answer, Question } from "@/lib/port/port";
+import type { NodeResponse, Question } from "@/lib/port/port";
 import { isSealable } from "@/lib/port/sandbox";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { type NodeClient, NodeError } from "@/lib/validator/session/node";
@@ -93,7 +93,7 @@ const createSandboxEnvelopes = (sandbox: Sandbox, toSeal: WeakSet<Uint8Array>): 
 
 /** A sandbox handles a submission as a command, not as a request. */
 function createSandboxNode(sandbox: Sandbox, seat: () => number, toSeal: WeakSet<Uint8Array>): NodeClient {
-  async function ask(question: Question): Promise<Answer> {
+  async function ask(question: Question): Promise<NodeResponse> {
     if (question.type !== "submit") return sandbox.ask(question);
     const { namespace, payload } = question;
     const how = { ...(namespace !== 0 && { namespace }), ...(toSeal.has(payload) && { sealed: true as const }) };

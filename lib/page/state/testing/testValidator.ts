@@ -19,7 +19,7 @@ export const after: Timers["after"] = (delayMs, run) => {
   return () => clearTimeout(timer);
 };
 
-const BLOCKS_PER_ANSWER = 8;
+const BLOCKS_PER_RESPONSE = 8;
 
 export function createTestValidator() {
   const draw = seededDraw(1);
@@ -45,7 +45,7 @@ export function createTestValidator() {
     if (question.type !== "blocks") return { type: "error", code: "paused", detail: "" } as const;
     if (question.from < chain.first) return { type: "error", code: "pruned", detail: "", first: chain.first } as const;
     const blocks: StoredBlock[] = [];
-    for (let at = question.from; at <= chain.tip && !chain.missing.has(at) && blocks.length < BLOCKS_PER_ANSWER; at++)
+    for (let at = question.from; at <= chain.tip && !chain.missing.has(at) && blocks.length < BLOCKS_PER_RESPONSE; at++)
       blocks.push(blockAt(at));
     return { type: "blocks", blocks } as const;
   }
@@ -53,8 +53,8 @@ export function createTestValidator() {
   const worker: WorkerLike = {
     postMessage(message) {
       if (message.type !== "ask") return;
-      const answers = message.asked.map(({ id, question }) => ({ id, answer: answerTo(question) }));
-      worker.onmessage?.(new MessageEvent("message", { data: { type: "answers", answers } }));
+      const responses = message.asked.map(({ id, question }) => ({ id, response: answerTo(question) }));
+      worker.onmessage?.(new MessageEvent("message", { data: { type: "responses", responses } }));
     },
     onmessage: null,
     onerror: null,

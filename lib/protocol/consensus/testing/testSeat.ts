@@ -91,9 +91,9 @@ export function createTestSeat(options: TestSeatOptions = {}): TestSeat {
     fire: (kind, lateMs = 0) => fire(bench, kind, lateMs),
     pending: (kind) => bench.timers.get(kind)?.timer,
     store() {
-      const answers: Effect[] = [];
-      while (bench.disk.length > 0) answers.push(...answerDisk(bench, null));
-      return answers;
+      const responses: Effect[] = [];
+      while (bench.disk.length > 0) responses.push(...answerDisk(bench, null));
+      return responses;
     },
     storeInstead: (message) => answerDisk(bench, message),
     check: ({ blockId, header, txIds }, fault = null) =>

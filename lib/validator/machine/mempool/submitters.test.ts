@@ -60,7 +60,7 @@ const gossip = (...txs: Transaction[]): WireMessage => ({
   pendingAt: 0,
 });
 const pooled = ({ node }: TestNode) => [...node.pool.laneOf.keys()];
-const submit = (node: TestNode) => firstOf(all(node, node.dispatch({ type: "submit", request: 0, tx: TX })), "answer");
+const submit = (node: TestNode) => firstOf(all(node, node.dispatch({ type: "submit", request: 0, tx: TX })), "respond");
 const flush = (node: TestNode) => node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 });
 const REFUSED = { ok: false, rejection: { code: "not-submitter" } };
 
@@ -95,11 +95,11 @@ test("a proof counts only for a listed key, on the link of its session, with tha
 test("an observer accepts submissions only with a listed key, and proves the key after every hello", () => {
   const node = linked({ seat: null });
   const hello = () => sentTo(node.hear(0, { type: "hello", sealed: node.signedGenesis }), 0);
-  expect(submit(node).answer).toMatchObject(REFUSED);
+  expect(submit(node).response).toMatchObject(REFUSED);
   node.node.submitter = proofOf(UNLISTED);
-  expect([submit(node).answer, hello()]).toMatchObject([REFUSED, []]);
+  expect([submit(node).response, hello()]).toMatchObject([REFUSED, []]);
   node.node.submitter = proofOf(LISTED);
-  expect([submit(node).answer, hello()]).toMatchObject([{ ok: true }, [proofOf(LISTED)]]);
+  expect([submit(node).response, hello()]).toMatchObject([{ ok: true }, [proofOf(LISTED)]]);
 });
 
 test("a table without submitters never gets a proof", () => {
@@ -165,10 +165,10 @@ describe("a change of the validator set", () => {
     const node = linked({ seat: 2 });
     const ask = { ...change, before: present(founded.setHash, "the hash") };
     node.hear(0, { type: "ask", change: ask, consent: NO_CONSENT });
-    const answers = approvalsOf(GENUINE).map((approval) => {
+    const responses = approvalsOf(GENUINE).map((approval) => {
       node.hear(0, { type: "approval", id: changeIdOf(founded.networkId, ask), approval });
-      return submit(node).answer.ok;
+      return submit(node).response.ok;
     });
-    expect(answers).toEqual([true, false, false]);
+    expect(responses).toEqual([true, false, false]);
   });
 });

@@ -38,7 +38,7 @@ function linked(options: TestNodeOptions = {}): TestNode {
 const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
 const submit = (node: TestNode, tx = TX, request = 1): NodeEffect[] =>
   all(node, node.dispatch({ type: "submit", request, tx }));
-const answers = (effects: readonly NodeEffect[]) => effectsOf(effects, "answer").map(({ answer }) => answer);
+const responses = (effects: readonly NodeEffect[]) => effectsOf(effects, "respond").map(({ response }) => response);
 const idsIn = (messages: readonly WireMessage[], type: "announce" | "want"): TxId[] =>
   messages.flatMap((message) => (message.type === type ? message.ids : []));
 const bodiesIn = (messages: readonly WireMessage[]) =>
@@ -58,27 +58,27 @@ describe("P19: a submission", () => {
     const asked = node.dispatch({ type: "submit", request: 7, tx: TX });
     const { purpose } = firstOf(asked, "lookUp");
     const looked = node.dispatch({ type: "lookedUp", purpose, ids: [ID], places: [null] });
-    expect(answers(looked)).toEqual([]);
+    expect(responses(looked)).toEqual([]);
     expect(effectsOf(looked, "write")).toMatchObject([{ batch: { pool: [{ id: ID, tx: TX }] }, vote: null }]);
-    expect(effectsOf(node.settle(looked), "answer")).toEqual([
-      { type: "answer", request: 7, answer: { ok: true, id: ID, duplicate: false } },
+    expect(effectsOf(node.settle(looked), "respond")).toEqual([
+      { type: "respond", request: 7, response: { ok: true, id: ID, duplicate: false } },
     ]);
   });
 
   test("of identical bytes is a duplicate, whether the original is pending or final", () => {
     const node = linked();
     submit(node);
-    expect(answers(submit(node, TX, 2))).toEqual([{ ok: true, id: ID, duplicate: true }]);
+    expect(responses(submit(node, TX, 2))).toEqual([{ ok: true, id: ID, duplicate: true }]);
     expect(poolSize(node.node.pool)).toBe(1);
     const later = linked({ chain: chainOf(table, [["pay ada"]]) });
-    expect(answers(submit(later))).toEqual([{ ok: true, id: ID, duplicate: true }]);
+    expect(responses(submit(later))).toEqual([{ ok: true, id: ID, duplicate: true }]);
     expect(poolSize(later.node.pool)).toBe(0);
   });
 
   test("that a peer has already delivered is accepted and stored", () => {
     const node = linked();
     all(node, node.hear(2, { type: "transactions", txs: [TX] }));
-    expect(answers(submit(node))).toEqual([{ ok: true, id: ID, duplicate: false }]);
+    expect(responses(submit(node))).toEqual([{ ok: true, id: ID, duplicate: false }]);
     expect([...node.tables.pool.keys()]).toEqual([ID]);
   });
 
@@ -93,13 +93,13 @@ describe("P19: a submission", () => {
       "storage-full",
     ],
   ])("that is %s is refused with a code", (_, happen, code) => {
-    expect(answers(happen(linked()))).toMatchObject([{ ok: false, rejection: { code } }]);
+    expect(responses(happen(linked()))).toMatchObject([{ ok: false, rejection: { code } }]);
   });
 
   test("to a full log is refused", () => {
     const params = { maxLogSize: 1 };
     const made = createTestNode({ params }).table;
-    expect(answers(submit(linked({ params, chain: chainOf(made, [["pay ada"]]) }), txOf("more")))).toMatchObject([
+    expect(responses(submit(linked({ params, chain: chainOf(made, [["pay ada"]]) }), txOf("more")))).toMatchObject([
       { ok: false, rejection: { code: "log-full" } },
     ]);
   });
@@ -107,7 +107,7 @@ describe("P19: a submission", () => {
   test("is limited to a share of the log's remaining space, unless it is already pending or final", () => {
     const params = { maxLogSize: 12 };
     const node = linked({ params, chain: chainOf(createTestNode({ params }).table, [["first"]]) });
-    const told = ["b", "c", "d", "b", "first"].flatMap((text, i) => answers(submit(node, txOf(text), i)));
+    const told = ["b", "c", "d", "b", "first"].flatMap((text, i) => responses(submit(node, txOf(text), i)));
     expect(told).toMatchObject([
       { ok: true, duplicate: false },
       { ok: true, duplicate: false },
@@ -116,7 +116,7 @@ describe("P19: a submission", () => {
       { ok: true, duplicate: true },
     ]);
     all(node, node.hear(2, { type: "transactions", txs: [..."uvwxyz"].map((text) => txOf(text)) }));
-    expect(answers(submit(node, txOf("d")))).toMatchObject([{ ok: false, rejection: { code: "log-full" } }]);
+    expect(responses(submit(node, txOf("d")))).toMatchObject([{ ok: false, rejection: { code: "log-full" } }]);
   });
 
   test("P7: counts as proposable only if the log has room for it", () => {
@@ -216,7 +216,7 @@ describe("P19: gossip", () => {
     const heard = all(node, node.hear(2, { type: "transactions", txs: [TX, txOf("final"), TX] }));
     expect(poolSize(node.node.pool)).toBe(1);
     expect(notesOf(heard, "pooled")).toEqual([{ type: "pooled", ids: [ID], own: false }]);
-    expect(answers(heard)).toEqual([]);
+    expect(responses(heard)).toEqual([]);
   });
 
   test("forwards an observer's transactions, but not a validator's, because validators broadcast their own", () => {
@@ -263,7 +263,7 @@ describe("P19: a transaction that became final during its store lookup", () => {
   test("is reported as final if it was submitted to this node", () => {
     const node = linked();
     const effects = answeredLate(node, node.dispatch({ type: "submit", request: 1, tx: TX }));
-    expect(answers(effects)).toEqual([{ ok: true, id: ID, duplicate: true }]);
+    expect(responses(effects)).toEqual([{ ok: true, id: ID, duplicate: true }]);
     expect(poolSize(node.node.pool)).toBe(0);
   });
 });
@@ -288,8 +288,8 @@ describe("P23: a request for transactions", () => {
 
   test("is answered in messages of moderate size, up to the size of the largest block in total", () => {
     const { node, ids } = filled(100);
-    const answer = sentTo(node.hear(2, { type: "want", ids }), 2);
-    const sizes = answer.map((message) => bodiesIn([message]).reduce((sum, tx) => sum + encodedTxBytes(tx), 0));
+    const response = sentTo(node.hear(2, { type: "want", ids }), 2);
+    const sizes = response.map((message) => bodiesIn([message]).reduce((sum, tx) => sum + encodedTxBytes(tx), 0));
     expect(Math.max(...sizes)).toBeLessThanOrEqual(BODIES_PER_MESSAGE_BYTES);
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(PARAM_RANGES.maxBlockBytes[1]);
   });

@@ -26,7 +26,7 @@ import { forgetExpired, isInStoredWindow, isStale, withinWindow } from "./window
  * The maximum size of a response to a `want` message, equal to the largest possible block. Without a limit, a small
  * request could cause hundreds of megabytes of traffic (P23).
  */
-const ANSWER_BYTES_MAX = PARAM_RANGES.maxBlockBytes[1];
+const RESPONSE_BYTES_MAX = PARAM_RANGES.maxBlockBytes[1];
 
 /**
  * A placeholder request ID for the validator set changes that this node submits itself, where no client awaits a
@@ -71,7 +71,7 @@ export function answerSubmissions(context: Context): void {
     // A store ignores a submission that is final within the store's own window, so the store must catch up first.
     if (!isLookedUp || (!isFinal && isInStoredWindow(context.node, oldIndex))) return;
     submitting.delete(next);
-    if (isFinal) context.out.push({ type: "answer", request: next, answer: { ok: true, id, duplicate: true } });
+    if (isFinal) context.out.push({ type: "respond", request: next, response: { ok: true, id, duplicate: true } });
     else if (isLateRetry(context.node, id, retryFrom)) answer(context, next, id, LATE_RETRY);
     else storeSubmission(context, next, id, tx);
   }
@@ -143,7 +143,7 @@ function logRefusal(node: NodeState, request: RequestId, id: TxId): Rejection | 
 
 export function onSubmitted(context: Context, request: RequestId, id: TxId, duplicate: boolean): void {
   const { node, out } = context;
-  out.push({ type: "answer", request, answer: { ok: true, id, duplicate } });
+  out.push({ type: "respond", request, response: { ok: true, id, duplicate } });
   // The transaction became final before this write finished, so the store may have missed the reason to remove it. After
   // the window has passed, a restart could no longer find out that the transaction is final (P20).
   if (!node.pool.laneOf.has(id) && node.table.params.dedupWindow !== undefined)
@@ -169,7 +169,7 @@ export function onSubmissionNotWritten(context: Context, request: RequestId, id:
 }
 
 const answer = ({ out }: Context, request: RequestId, id: TxId | null, rejection: Rejection): void => {
-  out.push({ type: "answer", request, answer: { ok: false, id, rejection } });
+  out.push({ type: "respond", request, response: { ok: false, id, rejection } });
 };
 
 export function poolChanged(context: Context): void {
@@ -193,7 +193,7 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = pooledTx(node.pool, id) ?? bodyIn(node.assembly, id) ?? final.get(id);
     if (tx === undefined) continue;
     bytes += encodedTxBytes(tx);
-    if (bytes > ANSWER_BYTES_MAX) break;
+    if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
   sendBodies(context, [from], bodies);

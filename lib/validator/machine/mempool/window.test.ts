@@ -112,15 +112,15 @@ describe("P20: a block", () => {
 describe("a submission", () => {
   test("is a duplicate inside the window, and a new transaction below the window, also after a restart", () => {
     const node = linked();
-    expect(firstOf(submit(node, EDGE), "answer").answer).toMatchObject({ ok: true, duplicate: true });
-    expect(firstOf(submit(node, BELOW), "answer").answer).toMatchObject({ ok: true, duplicate: false });
+    expect(firstOf(submit(node, EDGE), "respond").response).toMatchObject({ ok: true, duplicate: true });
+    expect(firstOf(submit(node, BELOW), "respond").response).toMatchObject({ ok: true, duplicate: false });
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, BELOW)]);
   });
 
   test("that is a retry from before the window is refused, unless the transaction is known", () => {
     const node = linked();
     const retry = (tx: Transaction, retryFrom: number) =>
-      firstOf(all(node, node.dispatch({ type: "submit", request: 0, tx, retryFrom })), "answer").answer;
+      firstOf(all(node, node.dispatch({ type: "submit", request: 0, tx, retryFrom })), "respond").response;
     expect(retry(BELOW, 0)).toMatchObject({ ok: false, rejection: { code: "expired" } });
     expect(retry(EDGE, 0)).toMatchObject({ ok: true, duplicate: true });
     expect(retry(A, 1)).toMatchObject({ ok: true, duplicate: false });
@@ -131,15 +131,15 @@ describe("a submission", () => {
     const node = linked();
     const asked = node.dispatch({ type: "submit", request: 0, tx: A });
     node.settle(decide(node, largeBlock(A)));
-    expect(firstOf(node.settle(asked), "answer").answer).toMatchObject({ ok: true, duplicate: true });
+    expect(firstOf(node.settle(asked), "respond").response).toMatchObject({ ok: true, duplicate: true });
     expect(pooled(node)).toEqual([]);
   });
 
   test("that has left the window only by an unstored block is accepted after that block is stored, and durably", () => {
     const node = linked();
     const unstored = decide(node, childOf(TIP, [A]));
-    expect(effectsOf(submit(node, EDGE), "answer")).toEqual([]);
-    expect(firstOf(node.settle(unstored), "answer").answer).toMatchObject({ ok: true, duplicate: false });
+    expect(effectsOf(submit(node, EDGE), "respond")).toEqual([]);
+    expect(firstOf(node.settle(unstored), "respond").response).toMatchObject({ ok: true, duplicate: false });
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, EDGE)]);
   });
 
@@ -158,7 +158,7 @@ describe("a submission", () => {
     const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, tx: A }), "lookUp");
     const write = node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result"));
     node.settle(decide(node, largeBlock(A)));
-    expect(firstOf(node.settle(write), "answer").answer.ok).toBe(true);
+    expect(firstOf(node.settle(write), "respond").response.ok).toBe(true);
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([]);
   });
 });
@@ -216,8 +216,8 @@ describe("gossip", () => {
     submit(node, B);
     node.settle(decide(node, largeBlock(A)));
     submit(node, A);
-    const answer = sentTo(node.hear(0, { type: "want", ids: [idIn(table, B), idIn(table, A)] }), 0);
-    expect(answer).toEqual([gossip([B, A], 2 * SIZE)]);
+    const response = sentTo(node.hear(0, { type: "want", ids: [idIn(table, B), idIn(table, A)] }), 0);
+    expect(response).toEqual([gossip([B, A], 2 * SIZE)]);
   });
 });
 
@@ -279,20 +279,20 @@ describe("at an anchor", () => {
     submit(before, A);
     const node = linked({ tables: before.tables, restarted: true }, false);
     hearHeight(node, 900);
-    expect(effectsOf(submit(node, B), "answer")).toEqual([]);
+    expect(effectsOf(submit(node, B), "respond")).toEqual([]);
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
-    expect(firstOf(all(node, hearHeight(node, 2)), "answer").answer).toMatchObject({ ok: true, duplicate: false });
+    expect(firstOf(all(node, hearHeight(node, 2)), "respond").response).toMatchObject({ ok: true, duplicate: false });
     expect(ownIds(node.node.pool)).toEqual([idIn(table, B)]);
   });
 
   test("a node that meets no peer accepts a submission when its hold ends, and the submission can then expire", () => {
     const node = createTestNode({ seat: 2, params, chain: CHAIN });
     const effects = submit(node, A);
-    expect(effectsOf(effects, "answer")).toEqual([]);
+    expect(effectsOf(effects, "respond")).toEqual([]);
     expect(effectsOf(effects, "schedule")).toMatchObject([{ timer: { type: "retry" } }]);
     const now = { monotonicMs: present(node.node.holdUntilMs, "the end of the hold"), wallMs: 0 };
     const due = handle(node.node, { type: "timer", timer: { type: "retry" }, lateMs: 0 }, now);
-    expect(firstOf(node.settle(due), "answer").answer.ok).toBe(true);
+    expect(firstOf(node.settle(due), "respond").response.ok).toBe(true);
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
   });
 });

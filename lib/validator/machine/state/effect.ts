@@ -71,7 +71,7 @@ export type NodeEffect =
   | { readonly type: "historyIo"; readonly io: HistoryIo }
   /** Answer a client that is waiting for old blocks to be downloaded. `blocks` is empty if nothing was downloaded. */
   | { readonly type: "answerReader"; readonly reader: number; readonly blocks: readonly FinalBlock[] }
-  | { readonly type: "answer"; readonly request: RequestId; readonly answer: SubmitAnswer }
+  | { readonly type: "respond"; readonly request: RequestId; readonly response: SubmitResponse }
   | { readonly type: "blame"; readonly peer: PeerId; readonly rejection: Rejection }
   | { readonly type: "trace"; readonly note: NodeNote }
   | { readonly type: "standDown"; readonly reason: StandDownReason }
@@ -89,7 +89,7 @@ export type RequestId = number;
  * The response to a submission. `ok` means that the transaction is stored durably on this node. It does not mean that
  * the transaction is final (P19).
  */
-export type SubmitAnswer =
+export type SubmitResponse =
   | { readonly ok: true; readonly id: TxId; readonly duplicate: boolean }
   | { readonly ok: false; readonly id: TxId | null; readonly rejection: Rejection };
 

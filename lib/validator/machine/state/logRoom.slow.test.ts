@@ -26,11 +26,11 @@ function warningAt({ tracer }: TestHost): string | undefined {
 test("all seats fill the log at once: each submission is final, or refused as log-full", async () => {
   network = await createTestNetwork(4, { awayMs: 0, maxLogSize: 100 });
   const { hosts, until } = network;
-  const answers = await Promise.all(hosts.flatMap((host) => submitMany(host, 100)));
-  const accepted = answers.flatMap((answer) => (answer.ok ? [answer.id] : []));
+  const responses = await Promise.all(hosts.flatMap((host) => submitMany(host, 100)));
+  const accepted = responses.flatMap((response) => (response.ok ? [response.id] : []));
   await until(() => hosts.every(({ tables }) => accepted.every((id) => tables.places.has(id))));
   expect(accepted.length).toBeGreaterThan(80);
-  expect(new Set(answers.flatMap((answer) => (answer.ok ? [] : [answer.rejection.code])))).toEqual(
+  expect(new Set(responses.flatMap((response) => (response.ok ? [] : [response.rejection.code])))).toEqual(
     new Set(["log-full"]),
   );
   expect(hosts.map(warningAt)).toEqual(Array(4).fill("log-full"));

@@ -27,8 +27,8 @@ function decide(node: TestNode, block: TestBlock): NodeEffect[] {
   const settle = (effects: readonly NodeEffect[]): void => {
     for (const effect of effects) {
       if (effect.type === "write") writes.push(effect);
-      const answer = effect.type === "write" ? null : answerTo(effect, table, node.tables);
-      if (answer !== null) settle(node.dispatch(answer));
+      const response = effect.type === "write" ? null : answerTo(effect, table, node.tables);
+      if (response !== null) settle(node.dispatch(response));
     }
   };
   settle(node.hear(PROPOSER, { type: "transactions", txs: block.body }));
@@ -62,7 +62,7 @@ describe("P12: a block decided by votes", () => {
     const [first] = CHAIN as [TestBlock];
     decide(node, first);
     const submitted = node.dispatch({ type: "submit", request: 7, tx: txOf("a") });
-    expect(firstOf(node.dispatch(notFound(submitted)), "answer").answer).toEqual({
+    expect(firstOf(node.dispatch(notFound(submitted)), "respond").response).toEqual({
       ok: true,
       id: first.txIds[0],
       duplicate: true,

@@ -126,9 +126,9 @@ describe("P22: a validator that is behind", () => {
   test("changes nothing until the signature check and the lookup have finished", () => {
     const node = behind(2);
     const heard = node.hear(2, RANGE);
-    const answers = heard.flatMap((effect) => answerTo(effect, table, node.tables) ?? []);
-    expect(answers).toHaveLength(2);
-    const written = answers.map((answer) => effectsOf(node.dispatch(answer), "write").length);
+    const responses = heard.flatMap((effect) => answerTo(effect, table, node.tables) ?? []);
+    expect(responses).toHaveLength(2);
+    const written = responses.map((response) => effectsOf(node.dispatch(response), "write").length);
     expect(written).toEqual([0, 1]);
   });
 

@@ -65,7 +65,7 @@ export function createTestInbound(options: TestNodeOptions = {}) {
     },
     send: (from: number, message: WireMessage) => receive(runtime, peerOf(from), "votes", runtime.wire.encode(message)),
     /** Completes the verifier's oldest check, and waits for all consequences. */
-    async answer(holds = true) {
+    async response(holds = true) {
       await settled();
       const question = open.shift();
       if (question === undefined) throw new Error("the verifier was not asked");

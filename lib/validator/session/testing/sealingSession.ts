@@ -2,7 +2,7 @@
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
-import type { Answer, Question } from "@/lib/port/port";
+import type { NodeResponse, Question } from "@/lib/port/port";
 import { configOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
@@ -52,7 +52,7 @@ export function createChain(sealedMax = 256, preset: keyof typeof PRESETS = "liv
   });
   const idOf = (tx: Transaction) => txIdOf(table.networkId, tx);
 
-  function respond(question: Question): Answer {
+  function respond(question: Question): NodeResponse {
     state.asked++;
     if (question.type === "seatSteps")
       return { type: "seatSteps", steps: steps.filter(({ header }) => header.height >= question.from) };
@@ -115,12 +115,12 @@ export function createChain(sealedMax = 256, preset: keyof typeof PRESETS = "liv
   return { session, networkId: table.networkId, state, finals, idOf, add, answer, addSeat };
 }
 
-function workerOf(respond: (question: Question) => Answer): WorkerLike {
+function workerOf(respond: (question: Question) => NodeResponse): WorkerLike {
   const worker: WorkerLike = {
     postMessage(message) {
       if (message.type !== "ask") return;
-      const answers = message.asked.map(({ id, question }) => ({ id, answer: respond(question) }));
-      worker.onmessage?.(new MessageEvent("message", { data: { type: "answers", answers } }));
+      const responses = message.asked.map(({ id, question }) => ({ id, response: respond(question) }));
+      worker.onmessage?.(new MessageEvent("message", { data: { type: "responses", responses } }));
     },
     onmessage: null,
     onerror: null,

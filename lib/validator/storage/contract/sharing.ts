@@ -9,9 +9,9 @@ const RACES = 1_000;
 export const sharingChecks = [
   check("answers writes that were asked for at once in their order, each with its own", async ({ store }) => {
     const asked = Array.from({ length: 60 }, (_, i) => attestation(1 + (i % 20), 0, `${i}`));
-    const answers = await Promise.all(asked.map((message) => store.write({ slots: [message] })));
+    const responses = await Promise.all(asked.map((message) => store.write({ slots: [message] })));
     same(
-      answers.map(({ slots }) => slots[0]),
+      responses.map(({ slots }) => slots[0]),
       asked.map((_, i) => asked[i % 20]),
       "the first of each slot",
     );
@@ -45,8 +45,8 @@ export const sharingChecks = [
     const race = (name: string, rival: (typeof rivals)[number] | undefined): Promise<(SlotMessage | null)[]> =>
       Promise.all(
         Array.from({ length: RACES }, async (_, i) => {
-          const answer = await rival?.write({ slots: [attestation(1 + i, 0, `${name}/${i}`)] });
-          return answer?.slots[0] ?? null;
+          const response = await rival?.write({ slots: [attestation(1 + i, 0, `${name}/${i}`)] });
+          return response?.slots[0] ?? null;
         }),
       );
     const [one, other] = await Promise.all([race("one", rivals[0]), race("other", rivals[1])]);

@@ -68,8 +68,8 @@ export const votingChecks = [
 
   check("says nothing below the vote floor, and drops what was said there", async ({ store, crash }) => {
     await store.write({ slots: [1, 2, 3].map((height) => attestation(height, 0, "a")) });
-    const answer = await store.write({ voteFloor: 3, slots: [attestation(2, 5, "b"), attestation(3, 5, "b")] });
-    same(answer.slots, [null, attestation(3, 5, "b")], "a batch that raises the floor is judged by the new one");
+    const response = await store.write({ voteFloor: 3, slots: [attestation(2, 5, "b"), attestation(3, 5, "b")] });
+    same(response.slots, [null, attestation(3, 5, "b")], "a batch that raises the floor is judged by the new one");
     same((await store.write({ slots: [attestation(1, 0, "a")] })).slots, [null], "a slot that was dropped");
     const image = await (await crash()).boot();
     same(image.voteFloor, 3, "the floor after a crash");

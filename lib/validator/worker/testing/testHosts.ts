@@ -6,7 +6,7 @@ import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { MeshPort } from "@/lib/port/mesh";
-import type { Answer, FromNode, Question, ToNode } from "@/lib/port/port";
+import type { FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
 import { CHANGING_SET_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, type Params, PRESETS } from "@/lib/protocol/chain/params";
@@ -29,7 +29,7 @@ export interface TestTab {
   /** Every write finds its disk full. */
   setFull(isFull: boolean): void;
   post(message: ToNode): Promise<void>;
-  ask(question: Question): Promise<Answer>;
+  ask(question: Question): Promise<NodeResponse>;
   finalHeight(): number;
   mode(): Promise<string>;
 }
@@ -141,8 +141,8 @@ async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise
     },
     finalHeight: () => disk.tables?.blocks.length ?? 0,
     async mode() {
-      const answer = await ask({ type: "trace", fromSeq: 0 });
-      const events: readonly TraceEvent[] = answer.type === "trace" ? answer.events : [];
+      const response = await ask({ type: "trace", fromSeq: 0 });
+      const events: readonly TraceEvent[] = response.type === "trace" ? response.events : [];
       return events.reduce((mode, event) => (event.type === "mode" ? event.mode.type : mode), "none");
     },
   };
@@ -154,8 +154,8 @@ function createAsk(post: Tab["post"], said: readonly FromNode[]): Tab["ask"] {
     const id = asked++;
     await post({ type: "ask", asked: [{ id, question }] });
     await settled();
-    const answers = said.filter(isOf("answers")).flatMap((it) => it.answers);
-    return present(answers.find((it) => it.id === id)?.answer, "the answer");
+    const responses = said.filter(isOf("responses")).flatMap((it) => it.responses);
+    return present(responses.find((it) => it.id === id)?.response, "the answer");
   };
 }
 

@@ -1,7 +1,7 @@
 /** Finds the wallets that are installed in the browser, and the gateway through which they can reach the chain. */
 import * as z from "zod/mini";
 import { isWalletUrl, type WalletChain } from "@/lib/page/selectors/walletChain";
-import { failureOf, type Requester } from "./answers";
+import { failureOf, type Requester } from "./responses";
 
 export interface ExternalWallet {
   readonly id: string;
@@ -68,7 +68,7 @@ export type Gateway =
 /** A gateway holds a request for up to 10 s while its chain starts. */
 const PROBE_MS = 15_000;
 
-const answerSchema = z.object({
+const responseSchema = z.object({
   result: z.optional(z.string()),
   error: z.optional(z.object({ message: z.string() })),
   /** Of an HTTP problem. */
@@ -94,7 +94,7 @@ export async function probeGateway(
     });
     if (response.status === 404) return { type: "absent" };
     if (response.status === 401) return { type: "needs-key" };
-    const { result, error, detail } = answerSchema.parse(await response.json());
+    const { result, error, detail } = responseSchema.parse(await response.json());
     if (result === chainId) return { type: "serving" };
     return { type: "failing", reason: error?.message ?? detail ?? `got chain ID ${result}, want ${chainId}` };
   } catch {

@@ -7,7 +7,7 @@ import type { Hex } from "ox/Hex";
 import { getPublicKey, randomPrivateKey } from "ox/Secp256k1";
 import * as z from "zod/mini";
 import { itemsWith, keyPrefix, type LockRequests } from "@/lib/page/state/ethereum/storedKeys";
-import { hexField, wordField } from "./answers";
+import { hexField, wordField } from "./responses";
 
 const keptSchema = z.object({
   privateKey: wordField,

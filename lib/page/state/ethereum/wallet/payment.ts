@@ -3,7 +3,7 @@ import { checksum } from "ox/Address";
 import type { Hex } from "ox/Hex";
 import { format, from } from "ox/Value";
 import { err, ok, type Result } from "@/lib/base/result";
-import { failureOf } from "./answers";
+import { failureOf } from "./responses";
 
 /** Ether or a token. */
 export interface Asset {

@@ -5,7 +5,7 @@ import * as z from "zod/mini";
 import type { Account } from "@/lib/page/state/ethereum/account";
 import type { Signer } from "@/lib/page/state/ethereum/node";
 import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
-import { addressField, hexField, quantityField } from "./answers";
+import { addressField, hexField, quantityField } from "./responses";
 import { typedDataHash, typedDataSchema } from "./typedData";
 
 const optional = <T>(field: z.ZodMiniType<T>) =>

@@ -3,7 +3,7 @@ import type { Hex } from "ox/Hex";
 import * as z from "zod/mini";
 import type { Opening, VoidReason } from "@/lib/protocol/envelope/opener";
 import type { TxStatus } from "@/lib/trace/traceParts";
-import { ask, quantityField, type Requester } from "./answers";
+import { ask, quantityField, type Requester } from "./responses";
 
 export interface Sent {
   readonly hash: Hex;

@@ -4,7 +4,7 @@ import { checksum } from "ox/Address";
 import { concat, type Hex, padLeft } from "ox/Hex";
 import * as z from "zod/mini";
 import type { TransactionRequest } from "@/lib/page/state/ethereum/account";
-import { addressField, ask, failureOf, hexField, quantity, type Requester } from "./answers";
+import { addressField, ask, failureOf, hexField, quantity, type Requester } from "./responses";
 import SAMPLE from "./sampleToken.json";
 
 export interface Token {

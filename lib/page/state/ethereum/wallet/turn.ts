@@ -4,7 +4,7 @@
  * has none of the account's: if the envelope overtook one of those, its transaction would be skipped, and yet be public.
  */
 import type { Hex } from "ox/Hex";
-import { ask, quantityField, type Requester } from "./answers";
+import { ask, quantityField, type Requester } from "./responses";
 import type { Sent, Stage } from "./stages";
 
 interface TurnDeps {

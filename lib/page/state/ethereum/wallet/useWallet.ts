@@ -5,9 +5,9 @@ import { useStore } from "zustand";
 import { type WalletChain, walletChain } from "@/lib/page/selectors/walletChain";
 import type { EthereumNode, EthereumState } from "@/lib/page/state/ethereum/node";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { failureOf } from "./answers";
 import { type ExternalWallet, type Gateway, probeGateway, watchWallets, withKey } from "./externalWallets";
 import { refusalWords } from "./payment";
+import { failureOf } from "./responses";
 import type { Wallet, WalletState } from "./wallet";
 
 export const useNodeState = ({ store }: EthereumNode): EthereumState => useStore(store);

@@ -9,7 +9,7 @@ import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
 import { createTestNetwork, finalHeight, type TestHost } from "@/lib/validator/runtime/testing/testNetwork";
 import { StorageError } from "@/lib/validator/storage/store";
 import { emptyTables, writeTo } from "@/lib/validator/storage/tables";
-import { answerTo } from "./answers";
+import { answerTo } from "./responses";
 
 const NO_FAULTS = { inject: () => err({ code: "no-seat", detail: "" } as const), heal: () => 0 };
 
@@ -22,9 +22,9 @@ test("a damaged record fails the answer, and the validator goes on", async () =>
     block: () => Promise.reject(new StorageError("failed", "record blocks/1 is damaged")),
   }));
   const { runner, tracer } = host;
-  const answer = await answerTo({ type: "block", height: 1 }, { runner, tracer, injector: NO_FAULTS });
+  const response = await answerTo({ type: "block", height: 1 }, { runner, tracer, injector: NO_FAULTS });
   network.stop();
-  expect(answer).toEqual({ type: "error", code: "storage-failed", detail: expect.stringContaining("is damaged") });
+  expect(response).toEqual({ type: "error", code: "storage-failed", detail: expect.stringContaining("is damaged") });
   expect(host.stops).toEqual([]);
 });
 
@@ -38,9 +38,9 @@ test("P19: a transaction is unknown while only its ID has arrived, in a proposal
   const txId = present((await sender.runner.submit(txOf("on one disk"))).id, "the id");
   const [{ runner, tracer }] = others;
   await network.until(() => runner.node.assembly.missing.has(txId));
-  const answer = await answerTo({ type: "transaction", txId }, { runner, tracer, injector: NO_FAULTS });
+  const response = await answerTo({ type: "transaction", txId }, { runner, tracer, injector: NO_FAULTS });
   network.stop();
-  expect(answer).toEqual({ type: "transaction", status: { type: "unknown" } });
+  expect(response).toEqual({ type: "transaction", status: { type: "unknown" } });
 });
 
 test("P22: a pruned block or proof is the error `pruned`, with the first height that is kept", async () => {

@@ -12,7 +12,7 @@ import { referenceConsistency } from "@/lib/protocol/merkle/testing/reference";
 
 /** JSON, of which a test may change any part. */
 // biome-ignore lint/suspicious/noExplicitAny: Its form is what the client has to check.
-export type Answer = any;
+export type TestResponse = any;
 
 export interface Known {
   readonly chain: GrowingChain;
@@ -27,7 +27,7 @@ export const problem = (status: number, code: string, retryable = false): Respon
 
 export const blocksOf = ({ chain, head }: Known): readonly BlockDetail[] => chain.blocks.slice(0, head ?? undefined);
 
-export function answerTo(known: Known, path: string, query: URLSearchParams): Answer {
+export function answerTo(known: Known, path: string, query: URLSearchParams): TestResponse {
   const [what = "", which = "", more] = path.split("/");
   const number = (name: string): number => Number(query.get(name));
   const [from, count] = [number("from"), number("count")];
@@ -58,7 +58,7 @@ export function answerTo(known: Known, path: string, query: URLSearchParams): An
 }
 
 /** The headers and the certificate that prove a height. */
-export function provenBy(known: Known, height: number | undefined): Answer {
+export function provenBy(known: Known, height: number | undefined): TestResponse {
   if (height === undefined) return { descent: [], certificate: null };
   const later = blocksOf(known).slice(height - 1);
   const at = later.findIndex(({ header }) => !known.uncertified.has(header.height));
@@ -66,27 +66,27 @@ export function provenBy(known: Known, height: number | undefined): Answer {
   return { descent, certificate: toJson(later[at]?.certificate) };
 }
 
-function headOf(known: Known, height: number): Answer {
+function headOf(known: Known, height: number): TestResponse {
   const block = blocksOf(known)[height - 1];
   if (block === undefined) return problem(409, "not-final", true);
   return { header: toJson(block.header), blockId: block.blockId, ...provenBy(known, height) };
 }
 
-export const blockJson = ({ header, blockId, txIds, body }: BlockDetail): Answer => ({
+export const blockJson = ({ header, blockId, txIds, body }: BlockDetail): TestResponse => ({
   header: toJson(header),
   blockId,
   txIds,
   body: toJson(body),
 });
 
-function wholeBlock(known: Known, height: number): Answer {
+function wholeBlock(known: Known, height: number): TestResponse {
   const block = blocksOf(known)[height - 1];
   if (block === undefined) return problem(409, "not-final", true);
   return { ...blockJson(block), ...provenBy(known, height), rangeBefore: toJson(block.rangeBefore) };
 }
 
 /** @param isWhole as for tables of the first version */
-export function inNamespace(block: BlockDetail, namespace: number, isWhole = false): Answer {
+export function inNamespace(block: BlockDetail, namespace: number, isWhole = false): TestResponse {
   const body = block.body ?? [];
   const isIn = (_: unknown, at: number): boolean => body[at]?.namespace === namespace;
   return {
@@ -97,13 +97,13 @@ export function inNamespace(block: BlockDetail, namespace: number, isWhole = fal
   };
 }
 
-function consistency(known: Known, first: number, second: number): Answer {
+function consistency(known: Known, first: number, second: number): TestResponse {
   const size = blocksOf(known)[first - 1]?.header.logSize ?? 0;
   const proof = size === 0 ? [] : referenceConsistency(size, leavesOf(blocksOf(known).slice(0, second)));
   return { older: headOf(known, first), newer: headOf(known, second), proof: toJson(proof) };
 }
 
-function transaction(known: Known, id: string, isReceipt: boolean): Answer {
+function transaction(known: Known, id: string, isReceipt: boolean): TestResponse {
   const block = blocksOf(known).find(({ txIds }) => txIds.some((txId) => txId === id));
   if (block === undefined) return { id, type: "pooled", own: true };
   const { height, logSize, txCount } = block.header;

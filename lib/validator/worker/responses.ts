@@ -1,7 +1,7 @@
 /** Answers the page's questions from the store and the running validator. */
 
 import { unreachable } from "@/lib/base/assert";
-import { type Answer, EVENTS_PER_ANSWER_MAX, type Question } from "@/lib/port/port";
+import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/port/port";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
@@ -26,33 +26,33 @@ import { isUnreadable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
 import { dutiesOf } from "./duties";
 
-export interface Answering {
+export interface Responder {
   readonly runner: Runner;
   readonly tracer: Pick<Tracer, "events" | "base" | "view">;
   readonly injector: Pick<FaultInjector, "inject" | "heal">;
 }
 
-const error = (code: string, detail: string): Answer => ({ type: "error", code, detail });
+const error = (code: string, detail: string): NodeResponse => ({ type: "error", code, detail });
 
-/** @param answering null before the table has started */
-export async function answerTo(question: Question, answering: Answering | null): Promise<Answer> {
-  if (answering === null) return error("not-started", "this call is not available before the table has started");
-  const { node } = answering.runner;
+/** @param responder null before the table has started */
+export async function answerTo(question: Question, responder: Responder | null): Promise<NodeResponse> {
+  if (responder === null) return error("not-started", "this call is not available before the table has started");
+  const { node } = responder.runner;
   const { kept } = node;
   try {
     if (lowestHeightOf(question) < kept.height) return pruned(node);
-    const answer = await answerFrom(question, answering);
-    return isLost(node, question, answer) ? pruned(node) : answer;
+    const response = await answerFrom(question, responder);
+    return isLost(node, question, response) ? pruned(node) : response;
   } catch (fault) {
     // P22: the validator may have pruned a record between two reads for this answer.
-    if (node.kept !== kept) return answerTo(question, answering);
+    if (node.kept !== kept) return answerTo(question, responder);
     // A damaged record fails this answer only; the validator goes on.
     if (isUnreadable(fault)) return error("storage-failed", String(fault));
     throw fault;
   }
 }
 
-const pruned = ({ kept: { height } }: NodeState): Answer => ({
+const pruned = ({ kept: { height } }: NodeState): NodeResponse => ({
   type: "error",
   code: "pruned",
   detail: `this validator has only the blocks from height ${height} on: ask a gateway with a full archive`,
@@ -68,20 +68,20 @@ function lowestHeightOf(question: Question): number {
 }
 
 /** True if the validator has no proof of a transaction that is not pending, and so may be in a pruned block. */
-function isLost({ kept, pool }: NodeState, question: Question, answer: Answer): boolean {
-  const isEmpty = (answer.type === "proof" && !answer.proof) || (answer.type === "receipt" && !answer.receipt);
+function isLost({ kept, pool }: NodeState, question: Question, response: NodeResponse): boolean {
+  const isEmpty = (response.type === "proof" && !response.proof) || (response.type === "receipt" && !response.receipt);
   return isEmpty && kept.logIndex > 0 && "txId" in question && pooledTx(pool, question.txId) === undefined;
 }
 
-async function answerFrom(question: Question, answering: Answering): Promise<Answer> {
-  const { runner, tracer, injector } = answering;
+async function answerFrom(question: Question, responder: Responder): Promise<NodeResponse> {
+  const { runner, tracer, injector } = responder;
   const { whole: store } = runner;
   switch (question.type) {
     case "submit": {
       const { namespace, salt, payload, retryFrom } = question;
-      const answer = await runner.submit({ version: TRANSACTION_VERSION, namespace, salt, payload }, retryFrom);
-      if (!answer.ok) return error(answer.rejection.code, answer.rejection.detail);
-      return { type: "submit", txId: answer.id, duplicate: answer.duplicate };
+      const response = await runner.submit({ version: TRANSACTION_VERSION, namespace, salt, payload }, retryFrom);
+      if (!response.ok) return error(response.rejection.code, response.rejection.detail);
+      return { type: "submit", txId: response.id, duplicate: response.duplicate };
     }
     case "submitAll":
       return { type: "submitAll", results: await runner.submitAll(question.txs, question.withinMs, question.client) };
@@ -125,7 +125,7 @@ async function answerFrom(question: Question, answering: Answering): Promise<Ans
     case "trace":
       return {
         type: "trace",
-        events: tracer.events.filter(({ seq }) => seq >= question.fromSeq).slice(0, EVENTS_PER_ANSWER_MAX),
+        events: tracer.events.filter(({ seq }) => seq >= question.fromSeq).slice(0, EVENTS_PER_RESPONSE_MAX),
         base: tracer.base,
       };
     case "recording": {

@@ -21,7 +21,7 @@ import type { TableArchive } from "./archive/archive";
 import type { ArchivedBlock } from "./archive/reads";
 import { type ApiRefusal, refuse } from "./problems";
 
-type Answer<T> = Promise<Result<T, ApiRefusal>>;
+type Reply<T> = Promise<Result<T, ApiRefusal>>;
 
 /** Headers after the one that is asked for, until a certificate proves them all. */
 export const DESCENT_MAX = 15;
@@ -58,7 +58,7 @@ interface ProvenHead {
 }
 
 /** The block of a height and what proves it. */
-export async function provenHeads(archive: TableArchive, height: Height): Answer<ProvenHead> {
+export async function provenHeads(archive: TableArchive, height: Height): Reply<ProvenHead> {
   const fault = heightFault(archive, height);
   if (fault !== undefined) return err(fault);
   const heads = await archive.heads(height, 1 + DESCENT_MAX);

@@ -26,9 +26,9 @@ import { signedGenesisForm, stepsForm } from "@/lib/protocol/lightClient/receipt
 import { notProven } from "./refusals";
 
 /** @throws RoundtableError `not-proven` if the answer has another form */
-export function read<T>(form: Form<T>, answer: unknown): T {
+export function read<T>(form: Form<T>, response: unknown): T {
   try {
-    return form(answer, "", "ignored");
+    return form(response, "", "ignored");
   } catch (fault) {
     if (fault instanceof Misformed) throw notProven(fault.message);
     throw fault;
