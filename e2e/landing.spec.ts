@@ -44,7 +44,7 @@ test("an address that leads nowhere says so, in the house's own style, and leads
     await page.goto(address);
     await expect(page.getByRole("heading", { level: 1 })).toHaveText("There is no page at this address");
   }
-  // A browser reports the answer; the page's own rules on styles have nothing to complain of.
+  // A browser reports the response; the page's own rules on styles have nothing to complain of.
   expect(complaints.filter((text) => !text.includes("404"))).toEqual([]);
   await page.getByRole("link", { name: "To the start page" }).click();
   await expect(page).toHaveURL("/");

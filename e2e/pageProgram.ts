@@ -7,7 +7,7 @@ export async function runInPage(page: Page, entry: string): Promise<void> {
   await page.evaluate(await bundleForPage(entry));
 }
 
-/** Asks a program of ours that runs in a worker of the page, where the validator runs too, and waits for its answer. */
+/** Asks a program of ours that runs in a worker of the page, where the validator runs too, and waits for its response. */
 export async function askWorker<Question, Reply>(page: Page, entry: string, question: Question): Promise<Reply> {
   const script = await bundleForPage(entry);
   return page.evaluate(

@@ -117,7 +117,7 @@ test("no other site may frame a page of ours", async ({ page, baseURL }) => {
   await expect.poll(() => ours?.url()).toBe("chrome-error://chromewebdata/");
 });
 
-test("every answer carries the headers that make it safe: pages, data, files, errors", async ({ request }) => {
+test("every response carries the headers that make it safe: pages, data, files, errors", async ({ request }) => {
   for (const path of ["/", "/api/health", "/stream.js", "/icon.svg", "/api/rooms/NOWHERE0", "/nowhere", "/%ff"]) {
     const headers = (await request.get(path)).headers();
     expect(headers, path).toMatchObject({

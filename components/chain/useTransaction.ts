@@ -63,7 +63,7 @@ function useStatus(id: Submission["id"]): TxStatus | null {
       const { status } = await session.node().ask({ type: "transaction", txId: id });
       if (isAsked) setResponse({ id, status });
     };
-    // A tab that has left has no worker to ask; the last answer stays.
+    // A tab that has left has no worker to ask; the last response stays.
     ask().catch(() => undefined);
     return () => {
       isAsked = false;

@@ -13,7 +13,7 @@ import type { UserError } from "@/lib/validator/session/state";
 import { ParamsFields } from "./paramsFields";
 import { SeatsField } from "./seatsField";
 
-/** Apart from the page's first scripts, because it includes the parser of the answer. */
+/** Apart from the page's first scripts, because it includes the parser of the response. */
 const loadCreateTable = () => import("@/lib/page/state/joining/createTable");
 /** It is loaded this long after the page, while the server still has it: after an upgrade it may have others. */
 const SETTLED_MS = 5_000;

@@ -1,7 +1,7 @@
 "use client";
 import { useSyncExternalStore } from "react";
 /**
- * Toasts: short answers to an action. Lasting states are displayed elsewhere. No page needs a toast for its first paint,
+ * Toasts: short feedback on an action. Lasting states are displayed elsewhere. No page needs a toast for its first paint,
  * so the library is loaded afterwards. Only toastList.tsx may import its code.
  */
 import type { ExternalToast } from "sonner";

@@ -59,7 +59,7 @@ test("whoever was told that a transaction is accepted finds it final once, thoug
 
   const accepted: string[] = [];
   for (let part = 0; part < PARTS; part++) {
-    // Killed in the middle of a batch, whose answer is lost then: it is submitted again, as a program would.
+    // Killed in the middle of a batch, whose response is lost then: it is submitted again, as a program would.
     const killed = part === 3 || part === 7 ? gateway.kill().then(gateway.start) : undefined;
     accepted.push(...(await submitAll(gateway.table, part)));
     await killed;
@@ -120,7 +120,7 @@ async function idsOf(table: string): Promise<readonly string[]> {
   }
 }
 
-/** The JSON of an answer; null for a refusal, or if nobody answers. */
+/** The JSON of a response; null for a refusal, or if nobody answers. */
 async function ask(url: string, body?: string): Promise<unknown> {
   try {
     const response = await fetch(url, body === undefined ? {} : { method: "POST", body });

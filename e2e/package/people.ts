@@ -67,7 +67,7 @@ export function openShell(folder: string, commands: readonly string[] = []): She
       for (const untilMs = Date.now() + READY_MS; !(await answers(origin)); ) {
         if (child.exitCode === null && Date.now() > untilMs) end();
         if (child.exitCode !== null || child.signalCode !== null)
-          throw new Error(`${command} ended without an answer: ${(await said).join("")}`);
+          throw new Error(`${command} ended without a response: ${(await said).join("")}`);
         await pause(LOOK_MS);
       }
       return {

@@ -116,7 +116,7 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
   const found = named(state, name);
   if (found === undefined) return undefined;
   const { table, roomCode } = found;
-  // If the directory gives no answer, the table answers from what it has.
+  // If the directory gives no response, the table answers from what it has.
   if (needsDirectory(table)) {
     const updated = update(state, roomCode);
     if (table.networkId === null || need.observer) await updated;
@@ -138,7 +138,7 @@ async function catchUp({ table, observe }: ServedTable): Promise<void> {
   if (table.archive?.isRefilling) void observe();
 }
 
-/** Resolves to false if the directory gave no answer. @throws where the archive can't be read */
+/** Resolves to false if the directory gave no response. @throws where the archive can't be read */
 async function findNetwork(state: State, networkId: NetworkId): Promise<boolean> {
   const mayBeFounding = state.isShared || allOf(state).some(({ table }) => table.networkId === null);
   for (let tries = mayBeFounding ? FOUNDING_GRACE.tries : 0; named(state, networkId) === undefined; tries--) {
@@ -156,7 +156,7 @@ async function findNetwork(state: State, networkId: NetworkId): Promise<boolean>
   return true;
 }
 
-/** Resolves to null if the directory or the archive gave no answer. */
+/** Resolves to null if the directory or the archive gave no response. */
 async function update(state: State, room: string): Promise<readonly ListedTable[] | null> {
   const listed = await state.directory(room);
   if (listed === null) return null;

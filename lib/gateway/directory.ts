@@ -10,7 +10,7 @@ export type Directory = (room: string) => Promise<readonly ListedTable[] | null>
 
 const REQUEST_MS = 3_000;
 
-/** For a standalone gateway. It does not trust the server, so it takes neither tables nor records from the answer. */
+/** For a standalone gateway. It does not trust the server, so it takes neither tables nor records from the response. */
 export const directoryAt =
   (origin: string, fetch = globalThis.fetch): Directory =>
   async (room) => {

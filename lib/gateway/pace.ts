@@ -18,7 +18,7 @@ export const CATCH_UP_MS = 10_000;
 const LOOK_MS = 10;
 
 /**
- * The heights are read only when a caller asks, so the first answer after a pause may be false until the next block is copied.
+ * The heights are read only when a caller asks, so the first response after a pause may be false until the next block is copied.
  * @param newest the height of the table's newest block; null while it is unknown
  * @param copied null while the copy does not exist
  */

@@ -55,7 +55,7 @@ export const isApiCode = (code: string): code is ApiCode => Object.hasOwn(PROBLE
 export const codesWith = (status: number): readonly string[] =>
   Object.entries(PROBLEMS).flatMap(([code, [own]]) => (own === status ? [code] : []));
 
-/** The body of an `application/problem+json` answer. */
+/** The body of an `application/problem+json` response. */
 export const problemOf = (refusal: ApiRefusal) => ({
   ...describeProblem(PROBLEMS[refusal.code], refusal),
   ...(refusal.deserted && { deserted: true }),

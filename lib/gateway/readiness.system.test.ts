@@ -29,7 +29,7 @@ test("a gateway that joins or restarts gives no old head, nonce or state of a tr
   const first = await site.gateway();
   await expect.poll(async () => (await first.ask(`/ready?table=${room}`)).http, WAIT).toBe(200);
   const chainId = Number((await rpc(first, "eth_chainId")).result);
-  /** The first answer that is no refusal to try again. */
+  /** The first response that is no refusal to try again. */
   const responseOf = (ask: () => ReturnType<SiteGateway["ask"]>) =>
     vi.waitFor(async () => {
       const response = await ask();

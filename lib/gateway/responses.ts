@@ -1,5 +1,5 @@
 /**
- * Answers about final blocks, from the archive. Each contains what proves it or leads there: the certificate of the last
+ * Responses about final blocks, from the archive. Each contains what proves it or leads there: the certificate of the last
  * block given, or up to 15 later headers (`descent`) that end at a block with a certificate.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";

@@ -38,7 +38,7 @@ async function observedState(table: GatewayTable, archive: TableArchive, id: TxI
       // P19: the observer has skipped blocks. An archive that has all of them can tell that the transaction is in none.
       const { height } = table.observer.view().tip;
       await table.archived(height);
-      // The view lags behind answers. A gateway's observer skips blocks only at height 0 or before its session starts, so
+      // The view lags behind responses. A gateway's observer skips blocks only at height 0 or before its session starts, so
       // every view above height 0 includes the skipped blocks.
       const isWhole = height > 0 && archive.first === 1 && archive.tip.height >= height;
       return (await finalState(table, archive, id)) ?? ok(isWhole ? { id, type: "unknown" } : { id, ...status });

@@ -35,7 +35,7 @@ export type ToEthereum =
   /** The first message. The page sends no other before `opened`. `slot` is the store that this tab had before. */
   | { readonly type: "open"; readonly genesis: EthereumGenesis; readonly mode: StoreMode; readonly slot: number | null }
   | { readonly type: "append"; readonly blocks: readonly WholeBlock[]; readonly tableTip: number }
-  /** Unless `isCurrent`, the worker gives no answer that could be out of date. */
+  /** Unless `isCurrent`, the worker gives no response that could be out of date. */
   | { readonly type: "request"; readonly id: number; readonly text: string; readonly isCurrent: boolean }
   | { readonly type: "getHeads"; readonly id: number; readonly numbers: readonly number[] }
   | { readonly type: "submitted"; readonly id: number; readonly reasons: readonly (string | null)[] }

@@ -140,7 +140,7 @@ export type FromNode =
   /** A snapshot at first and after a gap, else the events since the last batch. */
   | { readonly type: "batch"; readonly snapshot: View | null; readonly events: readonly TraceEvent[] }
   | { readonly type: "events"; readonly events: readonly TraceEvent[] }
-  /** Answers that are ready in the same task, in one message: a page may submit thousands of transactions. */
+  /** Responses that are ready in the same task, in one message: a page may submit thousands of transactions. */
   | {
       readonly type: "responses";
       readonly responses: readonly { readonly id: number; readonly response: NodeResponse }[];
@@ -154,14 +154,14 @@ export interface StorageWarning {
 
 export type FailureCode = "storage" | "seat-lost" | "crash" | "no-worker";
 
-/** Events in one `trace` answer; after a full answer there may be more to ask for. */
+/** Events in one `trace` response; after a full response there may be more to ask for. */
 export const EVENTS_PER_RESPONSE_MAX = 5_000;
 
 export interface Submission {
   readonly payload: Bytes;
   readonly namespace: number;
   readonly salt: Bytes;
-  /** For a retry of a submission that got no answer: the log size before the first attempt (P19). */
+  /** For a retry of a submission that got no response: the log size before the first attempt (P19). */
   readonly retryFrom?: number | undefined;
 }
 
@@ -170,7 +170,7 @@ export type SubmitResponse =
   | { readonly ok: true; readonly id: TxId; readonly duplicate: boolean }
   | { readonly ok: false; readonly id: TxId | null; readonly rejection: Rejection };
 
-/** Requests of the page; each is answered by the Answer of the same type, or by `error`. */
+/** Requests of the page; each is answered by the response of the same type, or by `error`. */
 export type Question =
   | ({ readonly type: "submit" } & Submission)
   /**

@@ -1,4 +1,4 @@
-/** Blocks out of answers and streams, once they are proven. */
+/** Blocks out of responses and streams, once they are proven. */
 import type { Bytes } from "@/lib/base/bytes";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";

@@ -292,7 +292,7 @@ describe("watching", () => {
     expect((await watched(5, 1, 7)).blocks.map(textsOf)).toEqual([["a0"], [], ["c2", "e2"], ["f3"], ["g4"]]);
   });
 
-  test("ends at an answer that proves nothing, and at an error of the program", async () => {
+  test("ends at a response that proves nothing, and at an error of the program", async () => {
     gateway.change = (path, response) => (path === "stream/blocks" ? { ...response, body: [] } : response);
     const first = await new Promise((onError) => open().watchBlocks({ onBlock: () => expect.unreachable(), onError }));
     expect(first).toMatchObject({ code: "not-proven" });

@@ -121,7 +121,7 @@ export async function jsonOf(response: Response, address: string): Promise<unkno
   }
 }
 
-/** The error for a successful response that is not the gateway's, such as a login page or half an answer. */
+/** The error for a successful response that is not the gateway's, such as a login page or half a response. */
 export function foreign(missing: string, { redirected, url }: Response, address: string): RoundtableError {
   const moved = redirected ? `; the server redirects to ${url.slice(0, 200)}` : "";
   const said = `got no ${missing} from ${address}, want a response from a Roundtable gateway${moved}`;

@@ -1,4 +1,4 @@
-/** The answers of the gateway as values: their form is checked here, what they claim in chain.ts. Unknown fields pass. */
+/** The responses of the gateway as values: their form is checked here, what they claim in chain.ts. Unknown fields pass. */
 
 import type { Bytes } from "@/lib/base/bytes";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
@@ -25,7 +25,7 @@ import {
 import { signedGenesisForm, stepsForm } from "@/lib/protocol/lightClient/receipt";
 import { notProven } from "./refusals";
 
-/** @throws RoundtableError `not-proven` if the answer has another form */
+/** @throws RoundtableError `not-proven` if the response has another form */
 export function read<T>(form: Form<T>, response: unknown): T {
   try {
     return form(response, "", "ignored");

@@ -3,7 +3,7 @@ import { RoundtableError } from "./error";
 
 /**
  * Tries again while the error says that this may help and there is time. `not-final` goes to the caller at once, because
- * it is the answer to a question about a future height.
+ * it is the response to a question about a future height.
  */
 export async function persist<T>(
   timeoutMs: number,

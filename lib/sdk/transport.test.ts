@@ -16,9 +16,9 @@ test("a computer that slept through the time of a call tells what was wrong befo
     setTimeout(() => {
       nowMs = 3_600_000;
     });
-    throw new RoundtableError("unreachable", "got no answer", true);
+    throw new RoundtableError("unreachable", "got no response", true);
   });
-  await expect(persist(60_000, ask)).rejects.toMatchObject({ code: "unreachable", detail: "got no answer" });
+  await expect(persist(60_000, ask)).rejects.toMatchObject({ code: "unreachable", detail: "got no response" });
   expect(ask).toHaveBeenCalledTimes(1);
 });
 

@@ -1,4 +1,4 @@
-/** Requests to the routes of one table, each with a time limit. Nothing here trusts or checks an answer. */
+/** Requests to the routes of one table, each with a time limit. Nothing here trusts or checks a response. */
 import { readEvents } from "@/lib/base/sse";
 import type { Readiness } from "./api";
 import { RoundtableError } from "./error";
@@ -29,7 +29,7 @@ export interface TransportOptions {
   readonly onRetry: ((error: Error) => void) | undefined;
 }
 
-/** An answer that takes longer counts as lost. A batch over a slow line takes half a minute. */
+/** A response that takes longer counts as lost. A batch over a slow line takes half a minute. */
 const RESPONSE_MS = 60_000;
 /** The gateway sends a ping every 15 s. A stream that has missed two is stalled. */
 const SILENT_MS = 35_000;

@@ -16,7 +16,7 @@ export interface Backfill {
   restart(): void;
 }
 
-/** The worker's answer: events from the number asked on, and the view before the first one it keeps at all. */
+/** The worker's response: events from the number asked on, and the view before the first one it keeps at all. */
 export interface Kept {
   readonly events: readonly TraceEvent[];
   readonly base: View;

@@ -128,7 +128,7 @@ describe("what the page was not sent", () => {
     expect(history.stateAt(60)).toEqual(folded(60));
   });
 
-  test("an answer to an earlier life is not taken", async () => {
+  test("a response to an earlier life is not taken", async () => {
     const { history, backfill } = stage();
     backfill.reach(60);
     backfill.restart();

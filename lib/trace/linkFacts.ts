@@ -24,7 +24,7 @@ export type LinkDownCode =
 /** Totals are since the link came up. */
 export interface LinkStats {
   readonly peer: PeerId;
-  /** Of the last ping; null before the first answer. */
+  /** Of the last ping; null before the first response. */
   readonly rttMs: number | null;
   readonly bytesIn: number;
   readonly bytesOut: number;

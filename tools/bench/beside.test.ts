@@ -58,7 +58,7 @@ test("an override of a CometBFT setting is a name and a value, and the name incl
   expect(settingNamesIn('c = "x"\n# d = 1\n[a]\nb = 2\n')).toEqual(["c", "a.b"]);
 });
 
-test("a node's report of a block names the transactions in it, its answers name none", () => {
+test("a node's report of a block names the transactions in it, its responses name none", () => {
   const tx = Buffer.from("000000000000000a=xxxx").toString("base64");
   const report = { result: { data: { type: "NewBlock", value: { block: { data: { txs: [tx] } } } } } };
   expect(keysIn(JSON.stringify(report))).toEqual(["000000000000000a"]);

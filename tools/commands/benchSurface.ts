@@ -128,7 +128,7 @@ function createClient(port: number): Client {
       const asked: Promise<void>[] = [];
       const startedMs = performance.now();
       for (let i = 0; i < seconds * HONEST_PER_SECOND; i++) {
-        // At fixed times, so that a slow answer does not lower the rate of requests.
+        // At fixed times, so that a slow response does not lower the rate of requests.
         await pause(Math.max(0, startedMs + (1_000 * i) / HONEST_PER_SECOND - performance.now()));
         const atMs = performance.now();
         asked.push(

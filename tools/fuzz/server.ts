@@ -126,7 +126,7 @@ const raw: Target = {
     socket.on("data", (chunk: Buffer) => {
       text += chunk.toString("latin1");
     });
-    socket.on("error", () => undefined); // A closed connection is a valid answer.
+    socket.on("error", () => undefined); // A closed connection is a valid response.
     const sent = mutate(Buffer.from(pick(RAW_REQUESTS, draw).bytes, "latin1"), draw);
     socket.end(sent);
     await new Promise<void>((done) => socket.once("close", () => done()));

@@ -11,7 +11,7 @@ import { VALIDATOR_LAYERS } from "./validatorLayers";
 export const LAYERS = {
   ...PROTOCOL_LAYERS,
   "lib/sdk": {
-    what: "the package for programs outside: a table over HTTP, every answer verified",
+    what: "the package for programs outside: a table over HTTP, every response verified",
     program: "page",
     folders: [
       "base",

@@ -23,7 +23,7 @@ afterEach(async () => {
 
 const say = (body: string) => post({ port: portOf(), path: "/api/alive", address: ADDRESS }, body);
 
-test("each of many requests has its own answer, in one piece or in a chunk, over few connections", async () => {
+test("each of many requests has its own response, in one piece or in a chunk, over few connections", async () => {
   let connections = 0;
   server.on("connection", () => {
     connections += 1;

@@ -46,10 +46,10 @@ test("backpressure is explained once, is no outage, and ends one", () => {
   expect(told).toEqual(["Waiting for the server: got no response from http://x", "The server is responding again."]);
 });
 
-test("a slow answer is named although no request has failed", async () => {
+test("a slow response is named although no request has failed", async () => {
   const told: string[] = [];
   const patience = createPatience((line) => told.push(line));
-  expect(await patience.during("a quick answer", Promise.resolve(1))).toBe(1);
+  expect(await patience.during("a quick response", Promise.resolve(1))).toBe(1);
   void patience.during("a silent server", new Promise(() => {}));
   vi.advanceTimersByTime(60_000);
   expect(told).toEqual(["Waiting for a silent server."]);

@@ -94,7 +94,7 @@ test("a short line does not overtake a long one that the validator has no bytes 
   expect(taken).toEqual(lines.map(({ length }) => length));
 });
 
-test("a line that got no answer is retried with the log size from before that attempt", async () => {
+test("a line that got no response is retried with the log size from before that attempt", async () => {
   const attempts: (number | undefined)[] = [];
   const faults = ["pool-full", "not-started", "not-started", "expired"];
   const told: HeadlessEvent[] = [];

@@ -14,7 +14,7 @@ export interface Accepted {
 }
 
 export interface LineDeps {
-  /** @param retryFrom for a line whose earlier attempt got no answer: the log size before that attempt (P19) */
+  /** @param retryFrom for a line whose earlier attempt got no response: the log size before that attempt (P19) */
   readonly submit: (payload: Uint8Array, retryFrom?: number) => Promise<Accepted>;
   /** The last log size that the validator has reported; undefined before it has started. */
   readonly logSize?: () => number | undefined;

@@ -1,6 +1,6 @@
 /**
  * A chain's storage in SQLite, with a database table for each `StorageTable`. Each value has a checksum that also covers its
- * table and key, so that damage stops the node instead of changing an answer or a state root.
+ * table and key, so that damage stops the node instead of changing a response or a state root.
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { EVM_STORAGE_VERSION, MARK, NUMBER } from "@/lib/evm/chain/records";

@@ -52,7 +52,7 @@ export function parseLogQuery(chain: EvmChain, value: unknown): LogQuery {
 export function getLogs(chain: EvmChain, query: LogQuery) {
   const head = chain.head().number;
   const [from, to] = [query.from ?? head, query.to ?? head];
-  // A poller that has seen every block asks from the next block to `latest`, and no log is missing from an empty answer.
+  // A poller that has seen every block asks from the next block to `latest`, and no log is missing from an empty response.
   if (from > to && !(query.to === null && from === head + 1)) throw invalidParams("invalid block range params");
   if (to > head) throw invalidParams("block range extends beyond current head block");
   const { logs, next } = scanLogs(chain, query, from, to);

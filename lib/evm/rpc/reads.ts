@@ -34,7 +34,7 @@ export function nodeMethods(chain: EvmChain, table: TableReader): Methods {
     web3_clientVersion: () => `Roundtable/v${VERSION}`,
     net_version: () => String(chain.chainId),
     net_listening: () => true,
-    // Without this answer, Hardhat Ignition waits for five more blocks, which an idle chain never makes.
+    // Without this response, Hardhat Ignition waits for five more blocks, which an idle chain never makes.
     hardhat_getAutomine: () => true,
     eth_chainId: () => quantity(chain.chainId),
     eth_accounts: () => [],

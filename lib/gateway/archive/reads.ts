@@ -35,7 +35,7 @@ export interface Reads extends TileSource {
   blocks(from: Height, count: number, withBodies: boolean): Promise<readonly ArchivedBlock[]>;
   /** As {@link blocks}, with the transactions of one namespace. Those of others are not read. */
   namespaceBlocks(namespace: number, from: Height, count: number): Promise<readonly NamespaceBlock[]>;
-  /** The first entry with this ID, so that the answer stays the same if the ID is ordered again. */
+  /** The first entry with this ID, so that the response stays the same if the ID is ordered again. */
   find(id: TxId): Promise<TxPlace | null>;
   /** Those of the IDs that the archive has. */
   among(ids: readonly TxId[]): Promise<ReadonlySet<string>>;

@@ -27,7 +27,7 @@ export interface Salted {
 
 export type ToWorker =
   | { readonly type: "append"; readonly blocks: readonly FedBlock[]; readonly tableTip: number }
-  /** `socket` is null for a request over HTTP. Unless `isCurrent`, the worker gives no answer that could be out of date. */
+  /** `socket` is null for a request over HTTP. Unless `isCurrent`, the worker gives no response that could be out of date. */
   | {
       readonly type: "request";
       readonly id: number;

@@ -44,7 +44,7 @@ afterAll(async () => {
   await gateway.close();
 });
 
-test("answers, refusals and streams come through as they are", async () => {
+test("responses, refusals and streams come through as they are", async () => {
   const table = `${at}/tables/${gateway.table.room}`;
   const transactions = Array.from({ length: 20 }, (_, i) => ({ text: `${i} ${"x".repeat(10_000)}` }));
   const batch = await fetch(`${table}/transactions/batch`, { method: "POST", body: JSON.stringify({ transactions }) });

@@ -1,5 +1,5 @@
 /**
- * What every endpoint has: a path, the parameters it takes, the form of its answer. From the same declaration requests
+ * What every endpoint has: a path, the parameters it takes, the form of its response. From the same declaration requests
  * are parsed and the interface is described (describe.ts).
  */
 import { type OpenAPIHono, z } from "@hono/zod-openapi";

@@ -32,7 +32,7 @@ import { boundedRead } from "./responses";
 interface FinalRoute<T extends z.ZodRawShape, A extends z.ZodType> extends Omit<Description<T, A>, "method"> {
   /** Below the table's own path. */
   readonly path: string;
-  /** Whether the answer says where the chain ends. An archive that is behind must not give it. */
+  /** Whether the response says where the chain ends. An archive that is behind must not give it. */
   readonly needsNewest?: (archive: TableArchive, asked: z.output<z.ZodObject<T>>) => boolean;
   readonly read: (
     archive: TableArchive,

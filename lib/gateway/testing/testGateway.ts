@@ -40,7 +40,7 @@ export interface TestGateway {
   ask(path: string, body?: unknown, headers?: Record<string, string>): Promise<Response>;
   /** Asks for the headers alone. */
   head(path: string): Promise<Response>;
-  /** The answer's JSON of a table's own path. @throws if it is a problem */
+  /** The response's JSON of a table's own path. @throws if it is a problem */
   tell<T>(path: string, body?: unknown): Promise<T>;
   /** Resolves when the archive has a transaction. */
   archived(id: string): Promise<void>;

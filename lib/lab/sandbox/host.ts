@@ -145,7 +145,7 @@ function stepRound({ timeline: { sandbox }, host }: PageFeed): Seen[] {
   return seen;
 }
 
-/** The limits of one answer with blocks. */
+/** The limits of one response with blocks. */
 const BLOCKS_MAX = 256;
 const BLOCKS_BYTES = 2 ** 20;
 

@@ -65,7 +65,7 @@ test("answers measure the round trip but are no sign of life: a page answers for
   expect(health(heart, SILENT_MS)).toBe("silent");
 });
 
-test("an answer to an earlier ping measures nothing", () => {
+test("a response to an earlier ping measures nothing", () => {
   const heart = createHeartbeat(0);
   const first = beat(heart, 0) ?? -1;
   beat(heart, PING_MS);

@@ -88,7 +88,7 @@ export function beat(heart: Heartbeat, nowMs: number, slowness = heart.slowness)
   return heart.pingId;
 }
 
-/** Measures the round trip. Only the answer to the last ping counts. */
+/** Measures the round trip. Only the response to the last ping counts. */
 export function answered(heart: Heartbeat, id: number, nowMs: number): void {
   if (id !== heart.pingId) return;
   heart.rttMs = nowMs - heart.pingedAtMs;

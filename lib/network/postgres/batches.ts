@@ -9,7 +9,7 @@ interface Call<Q, A> {
 }
 
 /**
- * @param run resolves to one answer per question, in the same order
+ * @param run resolves to one result per question, in the same order
  * @param sizeMax maximum number of questions per query
  */
 export function createBatches<Q, A>(

@@ -108,7 +108,7 @@ export async function connect(config: ClientConfig): Promise<Connection> {
   return { client, destroy: () => void socket.destroy() };
 }
 
-/** False on a standby, and with default_transaction_read_only. @throws if there is no answer in time */
+/** False on a standby, and with default_transaction_read_only. @throws if there is no response in time */
 export async function isWritable({ client }: Connection, limitMs: number): Promise<boolean> {
   const { rows } = await inTime(client.query("show transaction_read_only"), limitMs);
   return rows[0]?.transaction_read_only === "off";
@@ -118,7 +118,7 @@ export async function isWritable({ client }: Connection, limitMs: number): Promi
 export function inTime<T>(work: Promise<T>, limitMs: number): Promise<T> {
   return new Promise((resolve, reject) => {
     const giveUp = (): void => reject(new DatabaseFault("unreachable", `got no response within ${limitMs / 1_000} s`));
-    // If this process was stalled, the answer may be waiting in the socket: setImmediate lets Node read it first.
+    // If this process was stalled, the response may be waiting in the socket: setImmediate lets Node read it first.
     const timer = setTimeout(() => setImmediate(giveUp), limitMs);
     work.then(resolve, reject).finally(() => clearTimeout(timer));
   });

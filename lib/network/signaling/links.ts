@@ -16,7 +16,7 @@ const seatKeys = z.array(keyField).check(z.maxLength(ROOM_SEATS_MAX));
 /** A session's report: the signing keys of the other seats that it has links with. 63 of them are 4 KiB. */
 export const linksSchema = z.strictObject({ type: z.literal("links"), session: sessionField, seats: seatKeys });
 
-/** The answer to a report: which seats lack a link. */
+/** The response to a report: which seats lack a link. */
 export const linkageSchema = z.strictObject({
   /** Signing keys in seat order. */
   seats: seatKeys,

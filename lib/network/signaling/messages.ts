@@ -1,5 +1,5 @@
 /**
- * Schemas of the signaling API's request bodies and answers. Both ends validate with them, the client because it does
+ * Schemas of the signaling API's request bodies and responses. Both ends validate with them, the client because it does
  * not trust the server. What a message does is defined in room.ts. `parse(schema, json)` reads, `toJson(schema, value)`
  * writes.
  */
@@ -86,7 +86,7 @@ export const createRoomSchema = z.strictObject({
 });
 export type CreateRoom = z.output<typeof createRoomSchema>;
 
-/** Its answer. The secret `starter` allows its holder to start before all seats are taken, and to admit joiners. */
+/** Its response. The secret `starter` allows its holder to start before all seats are taken, and to admit joiners. */
 export const createdSchema = z.strictObject({ code: roomField, url: z.string(), starter: starterField });
 export type Created = z.output<typeof createdSchema>;
 
@@ -140,7 +140,7 @@ export const joinSchema = z.strictObject({
 });
 export type Join = z.output<typeof joinSchema>;
 
-/** Its answer. `seat`: the presence's seat in the lobby or in its network; null for an observer. */
+/** Its response. `seat`: the presence's seat in the lobby or in its network; null for an observer. */
 export const joinedSchema = z.strictObject({
   room: snapshotSchema,
   seat: z.nullable(seatField),
@@ -172,7 +172,7 @@ export const signalSchema = z.strictObject({
 });
 export type Signal = z.output<typeof signalSchema>;
 
-/** Its answer: the refused messages, and those sessions of `alive` messages that are not in the room. */
+/** Its response: the refused messages, and those sessions of `alive` messages that are not in the room. */
 export const signalResponseSchema = z.strictObject({
   refused: z.array(z.strictObject({ index: countField, problem: problemSchema })).check(z.maxLength(BATCH_MAX)),
   unknown: z.array(sessionField).check(z.maxLength(BATCH_MAX * STREAM_SESSIONS_MAX)),
@@ -197,7 +197,7 @@ export const aliveSchema = z.strictObject({
     .check(z.minLength(1), z.maxLength(ALIVE_ROOMS_MAX)),
 });
 
-/** Its answer: those of the sessions that are not in their room. */
+/** Its response: those of the sessions that are not in their room. */
 export interface AliveResponse {
   readonly unknown: readonly SessionId[];
 }

@@ -13,7 +13,7 @@ export const MOMENT_KEPT_MS = 30 * 24 * 3_600_000;
 const MOMENT_ID = /^[0-9a-z]{16}$/;
 const momentIdField = z.string().check(z.regex(MOMENT_ID));
 
-/** The answer to `POST /api/moments`. */
+/** The response to `POST /api/moments`. */
 export const sharedMomentSchema = z.strictObject({
   id: momentIdField,
   /** Milliseconds since the Unix epoch. */

@@ -69,7 +69,7 @@ export const refuse = (
 
 const codes = Object.keys(PROBLEMS) as ProblemCode[];
 
-/** The body of an `application/problem+json` answer. */
+/** The body of an `application/problem+json` response. */
 export const problemSchema = z.strictObject({
   type: z.string().check(z.maxLength(100)),
   title: z.string().check(z.maxLength(100)),

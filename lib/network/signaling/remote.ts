@@ -16,7 +16,7 @@ export type Side = z.output<typeof sideField>;
 /** `POST /api/remotes/:id`. `word`: JSON of a screen or a tap. */
 export const saySchema = z.strictObject({ side: sideField, word: textField(WORD_BYTES_MAX) });
 
-/** The answer to `GET /api/remotes/:id?side=…&after=…`: what the other side said last; null if that is not new. */
+/** The response to `GET /api/remotes/:id?side=…&after=…`: what the other side said last; null if that is not new. */
 export const heardSchema = z.strictObject({ number: countField, word: z.nullable(textField(WORD_BYTES_MAX)) });
 export type Heard = z.output<typeof heardSchema>;
 

@@ -47,7 +47,7 @@ describe("joining", () => {
     expect(types()).toEqual(["problem", "joined"]);
   });
 
-  test("P25: tells of the open draft and the started networks as events, since they ask for an answer", async () => {
+  test("P25: tells of the open draft and the started networks as events, since they ask for a response", async () => {
     const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     const draft = { attempt: 1, genesis: record.genesis, deadlineMs: 15_000 };
     room = { ...emptyRoom(), draft, records: [record, { ...record, attempt: 1 }] };
@@ -112,7 +112,7 @@ describe("joining", () => {
 
   test.each([
     ["no JSON", () => new Response("<html>", { status: 200 })],
-    ["an answer of another form", () => ({ room: 1 })],
+    ["a response of another form", () => ({ room: 1 })],
     ["a status without a reason", () => new Response("{}", { status: 500 })],
   ])("takes %s for an unreachable server", async (_what, response) => {
     here.responses.join = response;
@@ -126,7 +126,7 @@ describe("events", () => {
     here.told.length = 0;
   });
 
-  test("count from the revision of the join's answer, in order", async () => {
+  test("count from the revision of the join's response, in order", async () => {
     const late = await ben.presence(ROOM, { seq: 1 });
     await here.event({ type: "presence", room: ROOM, revision: 3, presence: bens, seats });
     expect(types()).toEqual([]);
@@ -230,8 +230,8 @@ describe("events", () => {
   });
 });
 
-describe("the answer to a join and the stream", () => {
-  test("may race: what the answer contains is not told again, what came after it is", async () => {
+describe("the response to a join and the stream", () => {
+  test("may race: what the response contains is not told again, what came after it is", async () => {
     const held = here.client.join(adas);
     await here.event({ type: "presence", room: ROOM, revision: 3, presence: adas, seats });
     await held;

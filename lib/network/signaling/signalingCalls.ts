@@ -1,5 +1,5 @@
 /**
- * The HTTP requests of the signaling client. Answers are validated like requests are on the server. A request without a
+ * The HTTP requests of the signaling client. Responses are validated like requests are on the server. A request without a
  * valid answer results in the problem `unreachable`, which is retryable.
  */
 import { err, ok, type Result } from "@/lib/base/result";
@@ -24,7 +24,7 @@ export interface SignalingCalls {
   /** @param reportsLinks whether the session will report its links */
   join(room: RoomCode, body: Join, reportsLinks: boolean): Promise<Result<Joined, Problem>>;
   signal(room: RoomCode, body: Signal): Promise<Result<SignalResponse, Problem>>;
-  /** Sends a last request that completes even if the page is unloaded; its answer is ignored. */
+  /** Sends a last request that completes even if the page is unloaded; its response is ignored. */
   sendLast(room: RoomCode, body: Signal): void;
 }
 

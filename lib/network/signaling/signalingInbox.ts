@@ -1,6 +1,6 @@
 /**
- * Turns incoming events into verified ones, in order and without duplicates. The answer to a join and the event stream
- * can overtake each other, so the server's events are held until the answer says from which revision on they apply. An
+ * Turns incoming events into verified ones, in order and without duplicates. The response to a join and the event stream
+ * can overtake each other, so the server's events are held until the response says from which revision on they apply. An
  * event that fails verification is dropped and reported as a `problem`.
  */
 import { createSerialQueue } from "@/lib/base/serialQueue";
@@ -29,7 +29,7 @@ export interface InboxDeps {
 
 export interface Inbox {
   take(path: Path, event: unknown): void;
-  /** Verifies the room in a join's answer and emits it as an event. The server's events apply from that revision on. */
+  /** Verifies the room in a join's response and emits it as an event. The server's events apply from that revision on. */
   adopt<E extends SignalingEvent>(snapshot: RoomSnapshot, eventOf: (room: RoomView) => E): Promise<E>;
   /** Holds the server's events until the next `adopt`. */
   hold(): void;
@@ -39,14 +39,14 @@ export interface Inbox {
   isLocal(session: SessionId): boolean;
 }
 
-/** Events that wait to be verified or for the answer to a join; a check takes about 0.3 ms. */
+/** Events that wait to be verified or for the response to a join; a check takes about 0.3 ms. */
 export const WAITING_MAX = 512;
 
 interface State extends InboxDeps {
   /** The last revision emitted; null until a join is answered. */
   revision: number | null;
   readonly held: ServerEvent[];
-  /** Whether held events were emitted after the last answer. */
+  /** Whether held events were emitted after the last response. */
   hasToldHeld: boolean;
   /** The server process of the last `hello`; null before the first. */
   boot: string | null;

@@ -36,7 +36,7 @@ async function enter(state: State): Promise<Result<Joined, Problem>> {
     return response;
   }
   const { room, ...rest } = response.value;
-  // Emitted in order, before every event that came after the answer.
+  // Emitted in order, before every event that came after the response.
   const joined = await state.inbox.adopt(room, (view) => ({
     type: "joined",
     joined: { room: view, ...rest, tookMs: state.deps.now() - askedMs },
@@ -73,7 +73,7 @@ export function loseTrack(state: State): void {
 /** The stream is connected. @param isKnown whether the server has this session bound to it */
 export function hear(state: State, isKnown: boolean): void {
   show(state, { isStreaming: true, isReached: true });
-  // A `hello` from before the join may arrive after its answer. If the session is unknown indeed, the keep-alive finds
+  // A `hello` from before the join may arrive after its response. If the session is unknown indeed, the keep-alive finds
   // out.
   if (state.isJoined && (isKnown || isRecent(state))) state.outbox.resume();
   else if (state.isJoined) loseTrack(state);

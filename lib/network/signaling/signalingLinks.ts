@@ -1,6 +1,6 @@
 /**
  * Reports this seat's links to the server until the table has started, which requires a quorum of linked seats
- * (links.ts). The answer lists the seats without a link, so the report is repeated while there are any. Servers of the
+ * (links.ts). The response lists the seats without a link, so the report is repeated while there are any. Servers of the
  * first releases refuse a request with such a message, so it is sent alone, and not again after a refusal.
  */
 import type { Result } from "@/lib/base/result";

@@ -149,7 +149,7 @@ describe("a server that lost us", () => {
     expect(types()).toEqual(["joined", "presence", "seats"]);
   });
 
-  test("and comes back in a new life is joined once more if what was told after its answer was of the former one", async () => {
+  test("and comes back in a new life is joined once more if what was told after its response was of the former one", async () => {
     let answer = (): void => {};
     const restarted = new Promise<void>((resolve) => {
       answer = resolve;
@@ -193,7 +193,7 @@ describe("a server that lost us", () => {
     expect(problems()).toEqual([["join", "replaced"]]);
   });
 
-  test("goes offline and online with its stream and its answers", async () => {
+  test("goes offline and online with its stream and its responses", async () => {
     await here.deliver({ type: "offline" });
     await here.deliver({ type: "offline" });
     await hello(ada.session);

@@ -127,7 +127,7 @@ interface Outcome {
   readonly leastMs?: number;
 }
 
-/** What an answer means for the messages of its request. */
+/** What a response means for the messages of its request. */
 function outcomeOf(batch: readonly QueuedSignal[], response: Result<SignalResponse, Problem>): Outcome {
   if (!response.ok) {
     const { code, retryable, retryAfterMs = 0 } = response.error;

@@ -82,7 +82,7 @@ interface Line extends StreamPort {
 }
 
 /**
- * The connection to a worker. Messages are kept until its first answer and sent again if another worker has to be used.
+ * The connection to a worker. Messages are kept until its first response and sent again if another worker has to be used.
  * After that, the last message of each type that a new worker needs (`lasting`) is kept.
  */
 function createLine(platform: StreamPlatform, onMessage: (message: FromStream) => void): Line {

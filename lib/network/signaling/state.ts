@@ -147,7 +147,7 @@ export function seatLinks({ seats, members }: Room): readonly SeatLinks[] {
   return seats.map((seatKey) => ({ seatKey, links: speakers.get(seatKey) ?? null }));
 }
 
-/** The answer to a link report; undefined once the table has started. */
+/** The response to a link report; undefined once the table has started. */
 export const linkageOf = (room: Room): Linkage | undefined =>
   room.phase.type === "open" || room.phase.type === "sealing"
     ? { seats: [...room.seats], unlinked: unlinkedPairs(seatLinks(room)), starting: room.starting }

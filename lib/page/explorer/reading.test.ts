@@ -77,7 +77,7 @@ test("finds the reason of a failure, also one that an earlier transaction of the
   expect(await failureOf(custom)).toMatchObject({ message: "execution reverted", data: "0xab" });
 });
 
-test.each(["eth_getBalance", "eth_call"])("a node that stops at %s is not taken for the chain's answer", async (at) => {
+test.each(["eth_getBalance", "eth_call"])("a node that stops at %s is not taken for the chain's response", async (at) => {
   const { provider, execute, deploy, outcomeOf } = await setUp();
   const token = await deploy(TOKEN_CODE);
   const { transaction, receipt } = await outcomeOf((await execute({ to: token, data: transfer(101n) }))[0]);

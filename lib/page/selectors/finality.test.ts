@@ -55,7 +55,7 @@ describe("what is unknown", () => {
     expect(linkOf(alone, 2, { members: [], online })).toBe("unknown");
   });
 
-  test("is no vote, no head and no answer time", () => {
+  test("is no vote, no head and no response time", () => {
     const pictures = seatSummaries(viewOf([entered(), peerUp(1)]), { members: [], online: null });
     for (const { attested, votedFinal, hasCommitted, hasProposed, head, rttMs } of pictures)
       expect([attested, votedFinal, hasCommitted, hasProposed, head, rttMs]).toEqual([

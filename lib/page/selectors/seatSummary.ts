@@ -138,7 +138,7 @@ export const onlineOf = (links: readonly SeatLink[], view: Pick<View, "mode">): 
 
 /**
  * Whether fewer than `q` seats are online, even if those arrive whose links are being made. A validator links to every
- * other seat and knows this from its links. An observer depends on the server, and without it the answer is false.
+ * other seat and knows this from its links. An observer depends on the server, and without it the result is false.
  */
 export function isShort(links: readonly SeatLink[], q: number): boolean {
   const here = links.filter((link) => isHere(link) || link === "linking").length;

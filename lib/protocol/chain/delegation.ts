@@ -27,7 +27,7 @@ export function proposerOf({ params, n }: ChainConfig, beta: Bytes): Seat {
   return last.seat;
 }
 
-/** The last answer, since a round asks for its proposer with nearly every step. The bytes of a random value never change. */
+/** The last result, since a round asks for its proposer with nearly every step. The bytes of a random value never change. */
 let last: { readonly beta: Bytes | null; readonly modulus: number; readonly seat: Seat } = {
   beta: null,
   modulus: 0,

@@ -18,7 +18,7 @@ export interface Status {
   readonly voteFloor: Height;
   /** The first height at which idle mode is possible, as far as the sender knows (P14). */
   readonly restFrom: Height;
-  /** What the sender has seen of its current round, so that the answer contains only what is missing. */
+  /** What the sender has seen of its current round, so that the response contains only what is missing. */
   readonly seen: SeenOfRound;
 }
 

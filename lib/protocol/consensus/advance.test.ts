@@ -204,7 +204,7 @@ describe("P12: a block is final", () => {
     expect(seat.state.current.height).toBe(10);
   });
 
-  test("and a verdict or an answer of the disk from the old height changes nothing", () => {
+  test("and a verdict or a response of the disk from the old height changes nothing", () => {
     const seat = withBlock();
     seat.fire("deadline");
     const certificate = finalized(made.blockId, QUORUM, { round: 0 });

@@ -1,6 +1,6 @@
 /**
- * All effects of the core, which the host carries out in the order given (step.ts lists its duties). Answers come back
- * as inputs. The validator may crash between an effect and its answer; the simulator makes it do so.
+ * All effects of the core, which the host carries out in the order given (step.ts lists its duties). Responses come back
+ * as inputs. The validator may crash between an effect and its response; the simulator makes it do so.
  */
 
 import type { PeerId } from "@/lib/base/peer";

@@ -1,4 +1,4 @@
-/** Answers of the host to effects: a slot was stored, a commitment proved, a block built. */
+/** Responses of the host to effects: a slot was stored, a commitment proved, a block built. */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
 import { type SlotMessage, sameValue, type Unsigned } from "@/lib/protocol/chain/votes";

@@ -1,5 +1,5 @@
 /**
- * All inputs of the core: verified messages, timers, and the answers to its effects. Recordings contain them, so their
+ * All inputs of the core: verified messages, timers, and the responses to its effects. Recordings contain them, so their
  * names stay as they are.
  */
 
@@ -49,7 +49,7 @@ export type Input =
   | { readonly type: "answered"; readonly blockId: BlockId }
   /** P31: this node asks for a seat, so the validators must learn how far it has followed the chain. */
   | { readonly type: "tellHeight" }
-  /** This block is final and stored: the answer to `decide`, or the result of a sync. */
+  /** This block is final and stored: the response to `decide`, or the result of a sync. */
   | {
       readonly type: "decided";
       readonly tip: Tip;

@@ -40,7 +40,7 @@ interface Life {
   /** Blocks by id: whatever was made so far. */
   readonly made: Map<string, BuiltBlock>;
   seat: TestSeat;
-  /** Effects whose answers are out. */
+  /** Effects whose responses are out. */
   readonly waiting: Effect[];
   readonly counts: Map<string, number>;
 }

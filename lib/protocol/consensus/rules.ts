@@ -137,7 +137,7 @@ function attest(context: StepContext, seat: Seat, { proposal: received, mine, at
   if (!isJustified(context, proposal.carriedFrom, proposal.blockId)) {
     if (asked || from === null || !context.state.peers.has(from)) return false;
     draftRound(context, round).proposal = { proposal, from, asked: true };
-    sendStatus(context, from); // The answer brings the missing certificates (P13).
+    sendStatus(context, from); // The response brings the missing certificates (P13).
     return true;
   }
   if (!isValid(context, proposal.blockId) || (proposal.carriedFrom === null && !isTimely(context, proposal.blockId)))

@@ -88,7 +88,7 @@ describe("P13: Status", () => {
   });
 });
 
-describe("P13: the answer to a Status", () => {
+describe("P13: the response to a Status", () => {
   /** Seat 1 in round 2: round 0 attested, round 1 nullified, and something of everything seen in round 2. */
   function inRoundTwo(): TestSeat {
     const seat = createTestSeat({ seat: 1 });
@@ -246,7 +246,7 @@ describe("P13: across heights", () => {
     expect(effects).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);
   });
 
-  test("P23: a peer that used up its answers while it was behind is still answered once it has caught up", () => {
+  test("P23: a peer that used up its responses while it was behind is still answered once it has caught up", () => {
     const seat = decided(createTestSeat({ seat: 1 }));
     seat.hear(3, nullified(QUORUM, { height: 2, round: 0 }));
     expect([0, 1, 2].map(() => seat.hear(2, status({ height: 1 })).length)).toEqual([1, 1, 0]);

@@ -8,9 +8,9 @@
  * 2. It passes in only messages whose signatures and proofs it has checked (lib/protocol/chain/checks.ts).
  * 3. It carries out the effects in the order given. For `persist` it signs the vote, writes it and everything listed
  *    with it in one transaction, and answers `stored` with the message that the slot now holds. The core sends a vote
- *    only after that answer (P16).
+ *    only after that response (P16).
  * 4. It answers `prove`, `build`, `checkBlock`, `decide` and `raiseFloor` with `proved`, `built`, `blockChecked`,
- *    `decided` and `floorRaised`. An answer may be late, and after a crash it may never come.
+ *    `decided` and `floorRaised`. A response may be late, and after a crash it may never come.
  * 5. It returns every scheduled timer after its delay and says how late it is. It need not cancel any: the core ignores
  *    timers of rounds it has left (P14).
  *

@@ -7,7 +7,7 @@ import { type Bytes, fromHex, isHex } from "@/lib/base/bytes";
 /** @param at where the value stands, e.g. `headers[2].round` */
 export type Form<T> = (value: unknown, at: string, unknownFields: UnknownFields) => T;
 
-/** In a file that proves something an unknown field may mislead its reader; an answer of a newer gateway may have more. */
+/** In a file that proves something an unknown field may mislead its reader; a response of a newer gateway may have more. */
 export type UnknownFields = "refused" | "ignored";
 
 /** What is wrong with a value: "got X, want Y". */

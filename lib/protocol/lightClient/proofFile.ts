@@ -14,7 +14,7 @@ export type ProofFile = Receipt | OpenedReceipt | InclusionBundle;
 const isReceipt = (proof: ProofFile): proof is Receipt => "headers" in proof;
 
 /**
- * Reads either format, and the gateway's answer about a final transaction, which has the receipt in it. An error says
+ * Reads either format, and the gateway's response about a final transaction, which has the receipt in it. An error says
  * what is wrong with the file.
  */
 export function proofFromText(file: string): Result<ProofFile, string> {
@@ -35,11 +35,11 @@ function fieldsOf(file: string): Readonly<Record<string, unknown>> {
   }
 }
 
-/** What the answer says beside the receipt must be what the receipt proves, since a reader of the file may believe it. */
+/** What the response says beside the receipt must be what the receipt proves, since a reader of the file may believe it. */
 function receiptInResponse(file: string): Result<Receipt, string> {
   const saved = parseSaved(file, RECEIPT_BYTES_MAX, "a receipt");
   if (!saved.ok) return saved;
-  // The answer to a submission also says whether it was a duplicate.
+  // The response to a submission also says whether it was a duplicate.
   const { receipt, duplicate: _, ...said } = saved.value as Readonly<Record<string, unknown>>;
   const read = receiptFromJson(receipt);
   if (!read.ok) return err(`in its receipt: ${read.error}`);

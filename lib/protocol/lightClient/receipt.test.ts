@@ -29,7 +29,7 @@ async function check(given: Receipt): Promise<readonly [boolean, CheckStep | und
   return [holds, steps.at(-1)];
 }
 
-test("the gateway's answer about a final transaction is read as its receipt, if it says nothing else", () => {
+test("the gateway's response about a final transaction is read as its receipt, if it says nothing else", () => {
   const { txId: id, height, index } = receipt;
   const saved = (more: object) =>
     proofFromText(JSON.stringify({ id, type: "final", height, index, receipt: JSON.parse(file), ...more }));

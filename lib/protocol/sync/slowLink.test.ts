@@ -1,5 +1,5 @@
 /**
- * Catching up where the way here is slow: ranges take longer than an answer usually may. Time passes when it is told
+ * Catching up where the way here is slow: ranges take longer than a response usually may. Time passes when it is told
  * to.
  */
 import { expect, test } from "vitest";
@@ -14,7 +14,7 @@ const TARGET = 1_000;
 /** So large are the blocks that no more of them make a range. */
 const RANGE_BLOCKS = 100;
 const LACKING_BYTES = (TARGET / RANGE_BLOCKS) * RANGE_BYTES;
-/** What a link keeps of answers that wait, as in lib/network/links/lanes. */
+/** What a link keeps of responses that wait, as in lib/network/links/lanes. */
 const QUEUE_BYTES = 9 * 1024 * 1024;
 const STEP_MS = 250;
 

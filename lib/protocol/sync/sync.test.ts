@@ -140,7 +140,7 @@ describe("P22: a validator that is behind", () => {
     expect(due(sync, 0, TIMEOUT_MS)).toEqual(["b 1+256"]);
   });
 
-  test("takes a late answer all the same, once", () => {
+  test("takes a late response all the same, once", () => {
     const sync = syncWith({ a: 100, b: 100 });
     due(sync, 0);
     due(sync, 0, TIMEOUT_MS);

@@ -1,5 +1,5 @@
 /**
- * Test support: a gateway to a made chain, as a `fetch`. Its answers can be changed on their way, as a server that lies
+ * Test support: a gateway to a made chain, as a `fetch`. Its responses can be changed on their way, as a server that lies
  * would.
  */
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
@@ -14,7 +14,7 @@ export interface TestGateway extends Known {
   readonly pool: Transaction[];
   head: number | null;
   readonly uncertified: Set<number>;
-  /** Called before each answer: what it returns is sent in the answer's place. */
+  /** Called before each response: what it returns is sent in the response's place. */
   change: (path: string, response: TestResponse) => TestResponse;
 }
 
@@ -53,7 +53,7 @@ function accept(gateway: TestGateway, request: TestResponse): TestResponse {
   return { id, duplicate };
 }
 
-/** Gives what there is and what comes. A `Response` in an answer's place breaks the connection. */
+/** Gives what there is and what comes. A `Response` in a response's place breaks the connection. */
 function streamOf(gateway: TestGateway, query: URLSearchParams, signal: AbortSignal | undefined): Response {
   let next = Number(query.get("from"));
   const namespace = query.get("namespace");

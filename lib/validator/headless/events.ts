@@ -43,7 +43,7 @@ export type HeadlessEvent =
       /** The height from which a recovering validator votes again. */
       readonly votesFrom?: Height | undefined;
     }
-  /** The answer of `/ready` has changed. `reason` is null if the validator is ready. */
+  /** The response of `/ready` has changed. `reason` is null if the validator is ready. */
   | {
       readonly event: "readiness";
       readonly reason: string | null;

@@ -213,7 +213,7 @@ test("the address that a validator announces is called only while it has a seat,
   expect([again.called.length, again.introduced, elsewhere.introduced]).toEqual([1, [], []]);
 });
 
-test("a peer of another network gets no answer, and its operator gets one warning", async () => {
+test("a peer of another network gets no response, and its operator gets one warning", async () => {
   const ada = await start(ADA);
   const { greeting } = await identify(BEN, "22".repeat(32) as NetworkId);
   for (const message of [greeting, { ...greeting, networkId: NETWORK }, { networkId: NETWORK }]) {

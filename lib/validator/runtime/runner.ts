@@ -53,7 +53,7 @@ export interface Runner {
   linkNear(peer: PeerId): void;
   linkDown(peer: PeerId): void;
   packet(peer: PeerId, priority: Priority, bytes: Uint8Array): void;
-  /** @param retryFrom for a retry of a submission that got no answer: the log size before the first attempt (P19) */
+  /** @param retryFrom for a retry of a submission that got no response: the log size before the first attempt (P19) */
   submit(tx: Transaction, retryFrom?: number): Promise<SubmitResponse>;
   /** Submits in order. Transactions that still wait for room in the mempool after `withinMs` are refused. */
   submitAll(submissions: readonly Submission[], withinMs?: number, client?: string): Promise<readonly SubmitResponse[]>;

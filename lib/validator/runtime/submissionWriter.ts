@@ -39,7 +39,7 @@ export function createSubmissionWriter({
   onWritten,
   onFailed,
 }: SubmissionWriterDeps): SubmissionWriter {
-  /** Bounded by the submissions that may wait for an answer (submissions.ts). */
+  /** Bounded by the submissions that may wait for a response (submissions.ts). */
   let waiting: Write[] = [];
   /** Only one write of submissions runs at a time, however slow the disk is (P23). */
   let isFlushing = false;

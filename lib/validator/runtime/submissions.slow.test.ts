@@ -19,7 +19,7 @@ async function openSmall(): Promise<{ readonly one: TestNetwork; readonly ada: T
 const submitMany = ({ runner }: TestHost, count: number) =>
   Array.from({ length: count }, (_, i) => runner.submit(txOf(`${i}`)));
 
-test("P19: what is more than a few blocks' worth waits for its answer, and becomes final in the order it came", async () => {
+test("P19: what is more than a few blocks' worth waits for its response, and becomes final in the order it came", async () => {
   const { one, ada } = await openSmall();
   let most = 0;
   const responses = submitMany(ada, 100);

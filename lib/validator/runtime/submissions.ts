@@ -1,7 +1,7 @@
 /**
  * Backpressure for local submissions (P19). A transaction costs every validator work as soon as it is in a mempool, so
  * a table that accepts far more than it can finalize has less and less time for consensus. If several blocks' worth of
- * transactions are already pending, further submissions wait in a queue, and the client waits for its answer.
+ * transactions are already pending, further submissions wait in a queue, and the client waits for its response.
  */
 
 import type { Submission } from "@/lib/port/port";

@@ -77,7 +77,7 @@ export interface ValidatorRuntime {
   readonly serving: Map<PeerId, ServeRange[]>;
   /** Clients that wait for the history fetcher (wholeStore.ts), by request number. */
   readonly readers: Map<number, (blocks: readonly FinalBlock[]) => void>;
-  /** The submissions that have no answer yet. */
+  /** The submissions that have no response yet. */
   readonly requests: Map<RequestId, (response: SubmitResponse) => void>;
   /** The submissions that wait until the mempool has room (submissions.ts). */
   readonly outside: Outside;
@@ -90,7 +90,7 @@ export interface Outside {
   /** In order of arrival. */
   readonly queue: Map<RequestId, Extract<NodeInput, { type: "submit" }>>;
   bytes: number;
-  /** The size of the submissions that have left the queue and have no answer yet. */
+  /** The size of the submissions that have left the queue and have no response yet. */
   admittedBytes: number;
 }
 

@@ -1,6 +1,6 @@
 /**
  * P22: the store as clients read it. If a block is missing, or no stored certificate proves the block, the read asks the
- * history fetcher (machine/sync/history.ts) and waits for the answer.
+ * history fetcher (machine/sync/history.ts) and waits for the response.
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { HistoryInput } from "@/lib/validator/machine/state/historyState";

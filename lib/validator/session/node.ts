@@ -1,4 +1,4 @@
-/** The page's client of the worker: posts commands, awaits answers, passes on reports. */
+/** The page's client of the worker: posts commands, awaits responses, passes on reports. */
 import type { Bytes } from "@/lib/base/bytes";
 import { createCalls } from "@/lib/base/calls";
 import type { Asked, FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
@@ -7,7 +7,7 @@ export interface NodeClient {
   /** Receives the worker's reports. Those that came before it was set are delivered when it is. */
   onReport: ((report: Report) => void) | null;
   post(message: ToNode, transfer?: Transferable[]): void;
-  /** @throws NodeError with the worker's code if the question has no answer. */
+  /** @throws NodeError with the worker's code if the question has no response. */
   ask<T extends Question["type"]>(
     question: Extract<Question, { type: T }>,
   ): Promise<Extract<NodeResponse, { type: T }>>;
@@ -37,7 +37,7 @@ export interface WorkerLike {
   terminate(): void;
 }
 
-/** Questions without an answer at one time; more are refused with `busy`. */
+/** Questions without a response at one time; more are refused with `busy`. */
 const QUESTIONS_MAX = 20_000;
 
 /** Sends what is asked in one task together: at its end, or before the next command, so that all keep their order. */

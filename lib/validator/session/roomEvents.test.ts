@@ -37,7 +37,7 @@ const freed = (seatKeys: readonly PublicKey[]): SignalingEvent => ({
   seats: keys.filter((key) => !seatKeys.includes(key)),
 });
 
-test("an answer that came late makes no clock wrong", async () => {
+test("a response that came late makes no clock wrong", async () => {
   const { active, store } = tabOf(bens);
   const room = { nowMs: Date.now() - 8_000, members, seats: keys, draft: null, networks: [] } as unknown as RoomView;
   const joined = { room, seat: 1, iceServers: [], tookMs: 9_000 };
@@ -68,7 +68,7 @@ describe("P25: an attempt that is over", () => {
   test("does not bring back a tab that refused the draft, whatever error came later, nor an observer", async () => {
     const [refusing, watching] = [tabOf(adas), tabOf(null)];
     refusing.active.hasRefused = true;
-    refusing.store.setState({ trouble: userErrorOf("no-route", "got no answer") });
+    refusing.store.setState({ trouble: userErrorOf("no-route", "got no response") });
     for (const { active } of [refusing, watching]) await onSignaling(active, freed([adas]));
     expect([refusing, watching].map(({ said }) => said.presences)).toEqual([0, 0]);
   });

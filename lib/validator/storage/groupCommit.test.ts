@@ -92,7 +92,7 @@ describe("group commit", () => {
   });
 });
 
-test("only a StorageError is one job's own answer", () => {
+test("only a StorageError is one job's own result", () => {
   const act = (fault: unknown) => () => {
     throw fault;
   };

@@ -20,7 +20,7 @@ export interface GroupCommit<Job, T> {
 }
 
 /**
- * @param commit does all jobs in one transaction, with an answer for each; rejects if the transaction as a whole fails
+ * @param commit does all jobs in one transaction, with a result for each; rejects if the transaction as a whole fails
  */
 export function createGroupCommit<Job, T>(
   commit: (jobs: readonly Job[]) => Promise<readonly JobResult<T>[]>,
@@ -77,7 +77,7 @@ export function createGroupCommit<Job, T>(
   };
 }
 
-/** Runs `act` on each job. A StorageError is the answer of that job alone; any other error fails the group. */
+/** Runs `act` on each job. A StorageError is the result of that job alone; any other error fails the group. */
 export function answerEach<Job, T>(jobs: readonly Job[], act: (job: Job) => T): JobResult<T>[] {
   return jobs.map((job) => {
     try {

@@ -1,6 +1,6 @@
 /**
  * The index from transaction ids to log positions, a log-structured merge tree. Nearly every id that is looked up is
- * not in the log, and that answer comes from memory: a map for the end of the log, a Bloom filter for each run before
+ * not in the log, and that result comes from memory: a map for the end of the log, a Bloom filter for each run before
  * it. A possible hit costs one read of a bucket, and is confirmed by the block's own ids. There is no record per
  * transaction.
  */

@@ -89,7 +89,7 @@ async function recordsOf(seat: string, tables: readonly TableName[]): Promise<(r
   return tables.flatMap((table, i) => (keys[i] ?? []).map((key) => [table, String(key)] as const));
 }
 
-test.each([0, 6])("one flipped bit in the log changes no answer, where %i blocks are missing", async (skipped) => {
+test.each([0, 6])("one flipped bit in the log changes no result, where %i blocks are missing", async (skipped) => {
   const seat = await fill(`one bit ${skipped}`, skipped, false);
   const before = await resultsOf(seat);
   for (const [table, key] of await recordsOf(seat, ["ids", "tiles", "bodies", "pool", "runs", "buckets"])) {
@@ -123,7 +123,7 @@ test.each([0, 6])("IDs and tiles are rebuilt after any damage, where %i blocks w
   expect(await resultsOf(seat), "all at once").toBe(before);
 });
 
-test("IDs whose body is damaged too are an error, not a wrong answer", async () => {
+test("IDs whose body is damaged too are an error, not a wrong result", async () => {
   const seat = await fill("both", 0);
   const [ids, body] = [await recordsOf(seat, ["ids"]), await recordsOf(seat, ["bodies"])];
   for (const record of [...ids.slice(0, 1), ...body.slice(0, 1)]) await flipBits(seat, ...record);

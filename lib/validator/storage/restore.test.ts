@@ -44,7 +44,7 @@ describe("a damaged record of ids", () => {
     });
   });
 
-  test("is no answer until then", async () => {
+  test("is no result until then", async () => {
     await store.restore(FINAL[0] as (typeof FINAL)[0]);
     expect(await store.find(IDS.slice(0, 8))).toEqual(places.slice(0, 8));
     await expect(store.find(IDS.slice(8, 9))).rejects.toMatchObject({ code: "failed" });

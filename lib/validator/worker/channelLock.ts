@@ -9,7 +9,7 @@ import { toHex } from "@/lib/base/bytes";
 const RESPONSE_MS = 500;
 /**
  * The time to answer passes in this many steps. After a stall of the asking thread, a single timeout could fire before
- * an answer that has already arrived is read.
+ * a response that has already arrived is read.
  */
 const RESPONSE_STEPS = 5;
 /** Pause before asking again. */

@@ -65,7 +65,7 @@ test("of a large disk a part is kept free that does not grow with it", async () 
   expect(disk.told).toEqual([false, true]);
 });
 
-test("without a quota, or without an answer, only a failed write can say so", async () => {
+test("without a quota, or without a response, only a failed write can say so", async () => {
   const disk = watched([
     { usedBytes: 10 ** 12, quotaBytes: null },
     new Error("denied"),

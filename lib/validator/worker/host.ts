@@ -242,7 +242,7 @@ function announce({ supervisor: { running }, platform }: Host): void {
 
 const PRESENCE_TAG = ascii("rt/presence/v1");
 
-/** Signs a presence with the seat's key. Other bytes get no answer, so that the page cannot have a vote signed. */
+/** Signs a presence with the seat's key. Other bytes get no response, so that the page cannot have a vote signed. */
 async function signPresence(
   { opened: { keys }, platform }: Host,
   { id, bytes }: Extract<ToNode, { type: "signPresence" }>,

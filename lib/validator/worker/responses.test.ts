@@ -13,7 +13,7 @@ import { answerTo } from "./responses";
 
 const NO_FAULTS = { inject: () => err({ code: "no-seat", detail: "" } as const), heal: () => 0 };
 
-test("a damaged record fails the answer, and the validator goes on", async () => {
+test("a damaged record fails the response, and the validator goes on", async () => {
   const network = await createTestNetwork(1);
   const [host] = network.hosts as [TestHost];
   await network.until(() => finalHeight(host) >= 1);

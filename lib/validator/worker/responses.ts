@@ -44,9 +44,9 @@ export async function answerTo(question: Question, responder: Responder | null):
     const response = await answerFrom(question, responder);
     return isLost(node, question, response) ? pruned(node) : response;
   } catch (fault) {
-    // P22: the validator may have pruned a record between two reads for this answer.
+    // P22: the validator may have pruned a record between two reads for this response.
     if (node.kept !== kept) return answerTo(question, responder);
-    // A damaged record fails this answer only; the validator goes on.
+    // A damaged record fails this response only; the validator goes on.
     if (isUnreadable(fault)) return error("storage-failed", String(fault));
     throw fault;
   }

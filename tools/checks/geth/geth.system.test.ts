@@ -29,7 +29,7 @@ const OPTIONS = { tags: "long", timeout: 30 * 60_000 };
 /** Each server's estimate is at most 1.5 % too high. */
 const ESTIMATE_ERROR = 0.015;
 
-test("geth accepts every block of random transactions, and gives the same answers", OPTIONS, async ({ skip }) => {
+test("geth accepts every block of random transactions, and gives the same responses", OPTIONS, async ({ skip }) => {
   const program = await findGeth();
   if (program === null) return skip("This test needs Go on the PATH, or the path of a geth executable in GETH.");
   const server = await createTestServer({ blockSeconds: 1 });

@@ -27,7 +27,7 @@ interface Running {
   readonly port: number;
   /** Requests that came through to the routes. */
   readonly passed: readonly string[];
-  /** Endless answers that were broken off. */
+  /** Endless responses that were broken off. */
   readonly cutOff: number;
   /** Writes into a connection; what comes back until it is closed. */
   say(bytes: string): Promise<string>;
@@ -105,7 +105,7 @@ async function answer(
   response.end(await said.text());
 }
 
-/** Everything until the connection is closed; a kept-alive one is closed when a whole answer is here. */
+/** Everything until the connection is closed; a kept-alive one is closed when a whole response is here. */
 async function heard(socket: Socket): Promise<string> {
   let text = "";
   socket.on("data", (chunk: Buffer) => {
@@ -125,7 +125,7 @@ const closed = (socket: Socket): Promise<void> =>
     else socket.once("close", () => done());
   });
 
-/** The code of the problem document in an answer, whose status it repeats. */
+/** The code of the problem document in a response, whose status it repeats. */
 function codeIn(answered: string): string {
   expect(answered).toMatch(/\r\ncontent-type: application\/problem\+json\r\n/i);
   const problem = parse(problemSchema, JSON.parse(/\{.*\}/s.exec(answered)?.[0] ?? ""));
@@ -220,7 +220,7 @@ describe("the front refuses", () => {
     await brief.stop();
   });
 
-  test("to go on with an answer that nobody takes", async () => {
+  test("to go on with a response that nobody takes", async () => {
     const strict = await startFront({}, { stuckMs: 200 });
     // The connection's timeout starts with the request, because on a busy machine the request can take longer than that.
     strict.server.once("connection", (accepted) => {

@@ -27,7 +27,7 @@ beforeEach(async () => {
   server = createServer(FRONT_OPTIONS);
   [passed, table] = [[], startServer()];
   const receive = createFront(server, { hub: table.hub, trustsProxy: true })(async ({ url = "" }) => {
-    // No answer, and so it holds its place.
+    // No response, and so it holds its place.
     passed.push(url);
   });
   server.on("request", (request, response) => void receive(request, response));

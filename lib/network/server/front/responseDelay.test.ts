@@ -1,4 +1,4 @@
-/** Answers held back: each for a while, those of one address one by one, and none for the sake of another address. */
+/** Responses held back: each for a while, those of one address one by one, and none for the sake of another address. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createResponseDelay, type ResponseDelay } from "./responseDelay";
 
@@ -17,7 +17,7 @@ afterEach(() => {
 
 const hold = (address: string, name: string): void => responseDelay.hold(address, () => answered.push(name));
 
-test("an answer comes a while later, and not before", () => {
+test("a response comes a while later, and not before", () => {
   hold("a", "a1");
   vi.advanceTimersByTime(PACE.leastMs - 1);
   expect(answered).toEqual([]);

@@ -50,7 +50,7 @@ test("of one address so many are read at once, and a neighbour's before the othe
   await open(600_000);
   await Promise.all(Array.from({ length: 2 * NEW_AT_ONCE }, () => ask(HOST)));
   await expect.poll(() => heard.length).toBeGreaterThanOrEqual(NEW_AT_ONCE);
-  // Whoever else could be read would be, before its answer has come.
+  // Whoever else could be read would be, before its response has come.
   await ask(NEIGHBOUR);
   await expect.poll(() => heard.includes(NEIGHBOUR)).toBe(true);
   expect(heard).toHaveLength(NEW_AT_ONCE + 1);

@@ -20,7 +20,7 @@ import { unknownRoom } from "./rooms";
 /**
  * Refuses with `bad-parameter` if the parameters do not make a valid table, and with `server-full` if there are too many
  * rooms and none is empty.
- * @param origin the server's origin as the client sees it, for the room's URL in the answer
+ * @param origin the server's origin as the client sees it, for the room's URL in the response
  */
 export async function createRoom(hub: Hub, asked: CreateRoom, origin: string): Promise<Result<Created, Refusal>> {
   const params = paramsOf(asked);

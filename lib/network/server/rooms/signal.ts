@@ -34,7 +34,7 @@ interface Sender {
 }
 
 /**
- * Refuses the request with `unknown-room` only. Each message is accepted or refused by itself; the answer lists the
+ * Refuses the request with `unknown-room` only. Each message is accepted or refused by itself; the response lists the
  * refusals:
  * - all but `alive`, `start` and `admit`: `unknown-session` if the sender has not joined the room, `rate-limited` per session;
  * - `presence`, `leave`, `links`, `envelope`: `foreign-session` if another stream has joined with the session;

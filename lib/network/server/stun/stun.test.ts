@@ -48,7 +48,7 @@ test("an attribute that must be understood and is not is named (RFC 8489 §6.3.1
   expect(answerTo(requestOf(changeRequest))).toBe(`01110010${COOKIE}${TRANSACTION}0009000400000414000a000200030000`);
 });
 
-test("no answer has more than a few dozen bytes", () => {
+test("no response has more than a few dozen bytes", () => {
   const many = "00030000".repeat((REQUEST_BYTES_MAX - 20) / 4);
   const ipv6 = { ...ADA, address: "2001:db8::1" };
   expect(answerTo(requestOf(many))?.length).toBe(2 * RESPONSE_BYTES_MAX);
@@ -58,7 +58,7 @@ test("no answer has more than a few dozen bytes", () => {
 test.each<[string, string]>([
   ["nothing", ""],
   ["half a header", requestOf().slice(0, 20)],
-  ["an answer", requestOf("", "0101")],
+  ["a response", requestOf("", "0101")],
   ["an indication", requestOf("", "0011")],
   ["TURN's Allocate", requestOf("", "0003")],
   ["a request of RFC 3489, without the cookie", requestOf("", "0001", "00000000")],

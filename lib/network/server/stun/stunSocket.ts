@@ -21,7 +21,7 @@ const PORT_MAX = 65_535;
  * every ten seconds while the link is up.
  */
 const ASKER_BUCKET: BucketSize = { burst: 4_000, perSecond: 400, keysMax: 10_000 };
-/** For all addresses together, because senders can be forged: at most 240 KB of answers a second. */
+/** For all addresses together, because senders can be forged: at most 240 KB of responses a second. */
 const TOTAL_BUCKET: BucketSize = { burst: 10_000, perSecond: 5_000, keysMax: 1 };
 
 /** Where the STUN server listens. */

@@ -7,7 +7,7 @@ import type { ProblemCode } from "@/lib/network/signaling/problem";
 export interface RawRequest {
   readonly what: string;
   readonly bytes: string;
-  /** The problem code of the answer; null if the connection is closed without one. */
+  /** The problem code of the response; null if the connection is closed without one. */
   readonly code: ProblemCode | null;
 }
 

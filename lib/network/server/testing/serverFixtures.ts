@@ -29,7 +29,7 @@ type Ask = { readonly code?: RoomCode; readonly headers?: Record<string, string>
 export interface ApiClient {
   /** A request to an endpoint: a body makes it a POST; text is sent as it is. */
   ask(endpoint: Endpoint, body?: unknown, about?: Ask): Promise<Response>;
-  /** The answer's JSON. @throws if it is a problem. */
+  /** The response's JSON. @throws if it is a problem. */
   tell<T>(endpoint: Endpoint, body: unknown, about?: Ask): Promise<T>;
   room(about?: object): Promise<Created>;
   join(code: RoomCode, stream: StreamId, presence: Presence, record?: SignedGenesis): Promise<Response>;

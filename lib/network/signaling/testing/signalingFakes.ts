@@ -117,7 +117,7 @@ export const unreachable = (): never => {
   throw new TypeError("Failed to fetch");
 };
 
-/** The answer to a join: an observer's, in this room. */
+/** The response to a join: an observer's, in this room. */
 export const joinedResponse = (room: RoomSnapshot): unknown =>
   toJson(joinedSchema, { room, seat: null, iceServers: [] });
 

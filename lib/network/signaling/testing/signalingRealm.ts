@@ -143,7 +143,7 @@ function createClock() {
         if (next.everyMs === null) timers.delete(next);
         else next.atMs += next.everyMs;
         next.callback();
-        // A request, its answer, and the answer's body.
+        // A request, its response, and the response's body.
         for (let turn = 0; turn < 3; turn++) await new Promise((done) => setImmediate(done));
       }
       nowMs = untilMs;

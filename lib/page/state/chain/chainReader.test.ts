@@ -53,7 +53,7 @@ describe("reading a chain from its end", () => {
     expect(questions).toHaveLength(2);
   });
 
-  test("asks for no more large blocks than an answer holds, or hardly", async () => {
+  test("asks for no more large blocks than a response holds, or hardly", async () => {
     const { questions, read } = chain(1_000, 3);
     expect(await heightsRead(read, 1_000)).toEqual(fallingTo(1_000));
     expect(questions.slice(6).every((question) => Number(question.split("+")[1]) <= 6)).toBe(true);

@@ -60,9 +60,9 @@ describe("asking for a table", () => {
       }),
       "server-full",
     ],
-    ["another form of answer", answering(201, { code: "short" }), "unreachable"],
+    ["another form of response", answering(201, { code: "short" }), "unreachable"],
     ["an error page", answering(500, "sorry"), "unreachable"],
-    ["no answer", (() => Promise.reject(new TypeError("failed to fetch"))) as typeof fetch, "unreachable"],
+    ["no response", (() => Promise.reject(new TypeError("failed to fetch"))) as typeof fetch, "unreachable"],
   ])("%s is trouble in words", async (_what, fetch, code) => {
     const created = await createTable(fetch, emptyForm);
     expect(created.ok ? created.value : created.error.code).toBe(code);

@@ -125,7 +125,7 @@ async function createRecords(database: Connection): Promise<Records> {
     database.prepare(`delete from records ${WITHIN}`),
     database.prepare("begin"),
   ]);
-  /** Two questions at once would share one statement, and mix their answers. */
+  /** Two questions at once would share one statement, and mix their results. */
   const inTurn = createSerialQueue();
   const rows = (statement: Statement, ...parameters: readonly Value[]) => inTurn(() => statement.all(parameters));
   return {

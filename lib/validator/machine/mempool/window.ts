@@ -48,7 +48,7 @@ export const expiredAtAnchor = ({ expired, pool }: NodeState): TxId[] =>
 /**
  * Empties the mempool after the node has stored an anchor, because any pending transaction may be among the skipped log
  * entries. Transactions from peers are dropped: their origins announce them again. Own transactions become `expired`,
- * except the submissions that are still being written, and so have no answer yet. Those are stored again.
+ * except the submissions that are still being written, and so have no response yet. Those are stored again.
  */
 export function expirePending(context: Context): void {
   const { node, out } = context;

@@ -175,7 +175,7 @@ export type NodeInput =
    */
   | { readonly type: "message"; readonly from: PeerId; readonly message: Verified<WireMessage> }
   | { readonly type: "timer"; readonly timer: NodeTimer; readonly lateMs: number }
-  /** `retryFrom` marks a retry of a submission that got no answer. It is the log size before the first attempt (P19). */
+  /** `retryFrom` marks a retry of a submission that got no response. It is the log size before the first attempt (P19). */
   | { readonly type: "submit"; readonly request: RequestId; readonly tx: Transaction; readonly retryFrom?: number }
   | { readonly type: "written"; readonly purpose: WritePurpose; readonly slot: SlotMessage | null }
   /** A submission could not be written, because the disk is full. */

@@ -154,7 +154,7 @@ export type Build = Extract<Effect, { type: "build" }>;
 interface Submission {
   readonly id: TxId;
   readonly tx: Transaction;
-  /** For a retry of a submission that got no answer: the log size before the first attempt. */
+  /** For a retry of a submission that got no response: the log size before the first attempt. */
   readonly retryFrom: number | undefined;
   isLookedUp: boolean;
   /** The position of the transaction's newest log entry if that entry is below the window; otherwise -1. */

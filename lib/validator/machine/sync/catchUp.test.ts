@@ -273,7 +273,7 @@ describe("P22: the result of checking one range", () => {
     const { node, verdict } = refused("repetition");
     const heard = node.hear(3, RANGE);
     node.dispatch(verdict(true));
-    const found = present(answerTo(firstOf(heard, "lookUp"), table, node.tables), "the answer to a look-up");
+    const found = present(answerTo(firstOf(heard, "lookUp"), table, node.tables), "the response to a look-up");
     const answered = node.dispatch(found);
     expect(effectsOf(answered, "write")).toEqual([]);
     expect(

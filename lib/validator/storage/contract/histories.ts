@@ -57,7 +57,7 @@ export async function follow(subject: Subject, name: string, steps: readonly Ste
         tip = tipOf(naive);
         return { want, got: store.write(batch).catch(codeOf) };
       });
-      for (const { want, got } of asked) same(await got, want, "the answer to a write");
+      for (const { want, got } of asked) same(await got, want, "the response to a write");
       if (step.crash) store = await place.crash();
       await compare(store, naive);
     }

@@ -63,7 +63,7 @@ export const votingChecks = [
 
   check("gives a slot to the first of two in one batch", async ({ store }) => {
     const [first, second] = [attestation(1, 0, "a"), attestation(1, 0, "b")];
-    same(await store.write({ slots: [first, second] }), { slots: [first, first] }, "the answers");
+    same(await store.write({ slots: [first, second] }), { slots: [first, first] }, "the responses");
   }),
 
   check("says nothing below the vote floor, and drops what was said there", async ({ store, crash }) => {

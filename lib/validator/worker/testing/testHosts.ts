@@ -155,7 +155,7 @@ function createAsk(post: Tab["post"], said: readonly FromNode[]): Tab["ask"] {
     await post({ type: "ask", asked: [{ id, question }] });
     await settled();
     const responses = said.filter(isOf("responses")).flatMap((it) => it.responses);
-    return present(responses.find((it) => it.id === id)?.response, "the answer");
+    return present(responses.find((it) => it.id === id)?.response, "the response");
   };
 }
 

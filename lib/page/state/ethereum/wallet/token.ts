@@ -47,7 +47,7 @@ export async function tokensReceived(node: Requester, owner: Hex, from: number, 
   try {
     return await searchTransfers(node, owner, from, to);
   } catch (cause) {
-    // Any contract can log more transfers than one answer may have. The limit does not apply to a single block.
+    // Any contract can log more transfers than one response may have. The limit does not apply to a single block.
     if (from === to || failureOf(cause).code !== LIMIT_EXCEEDED) throw cause;
     const middle = Math.floor((from + to) / 2);
     return [
