@@ -3,6 +3,7 @@
  * fingerprint in the SDP to the session key. Whoever forwards a dial message (the server, a neighbour in the mesh, another
  * tab of this browser) can only drop, delay or repeat it. Receivers detect repetitions by `seq` and `connectionId`
  * (lib/network/links). (P26)
+ * On the wire, its type and its field are named `envelope`.
  */
 import * as z from "zod/mini";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";

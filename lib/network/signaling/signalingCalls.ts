@@ -1,6 +1,6 @@
 /**
  * The HTTP requests of the signaling client. Responses are validated like requests are on the server. A request without a
- * valid answer results in the problem `unreachable`, which is retryable.
+ * valid response results in the problem `unreachable`, which is retryable.
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";

@@ -77,17 +77,20 @@ test("finds the reason of a failure, also one that an earlier transaction of the
   expect(await failureOf(custom)).toMatchObject({ message: "execution reverted", data: "0xab" });
 });
 
-test.each(["eth_getBalance", "eth_call"])("a node that stops at %s is not taken for the chain's response", async (at) => {
-  const { provider, execute, deploy, outcomeOf } = await setUp();
-  const token = await deploy(TOKEN_CODE);
-  const { transaction, receipt } = await outcomeOf((await execute({ to: token, data: transfer(101n) }))[0]);
-  const stopped = new ProviderError(PROVIDER_CODES.disconnected, "The Ethereum node has stopped.");
-  const stopping: Provider = {
-    request: (args) => (args.method === at ? Promise.reject(stopped) : provider.request(args)),
-  };
-  await expect(readFailure(stopping, transaction, receipt)).rejects.toBe(stopped);
-  await expect(readAccount(stopping, token)).rejects.toBe(stopped);
-});
+test.each(["eth_getBalance", "eth_call"])(
+  "a node that stops at %s is not taken for the chain's response",
+  async (at) => {
+    const { provider, execute, deploy, outcomeOf } = await setUp();
+    const token = await deploy(TOKEN_CODE);
+    const { transaction, receipt } = await outcomeOf((await execute({ to: token, data: transfer(101n) }))[0]);
+    const stopped = new ProviderError(PROVIDER_CODES.disconnected, "The Ethereum node has stopped.");
+    const stopping: Provider = {
+      request: (args) => (args.method === at ? Promise.reject(stopped) : provider.request(args)),
+    };
+    await expect(readFailure(stopping, transaction, receipt)).rejects.toBe(stopped);
+    await expect(readAccount(stopping, token)).rejects.toBe(stopped);
+  },
+);
 
 test("tells a token from another contract, and searches an account's history in bounded ranges", async () => {
   const { provider, execute, deploy } = await setUp();

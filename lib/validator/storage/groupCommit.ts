@@ -1,6 +1,6 @@
 /**
  * Group commit: writes that arrive during a transaction share the next one. A durable commit takes milliseconds
- * whatever its size, so under load many writes cost one. Their order is kept, and each gets its own answer.
+ * whatever its size, so under load many writes cost one. Their order is kept, and each gets its own result.
  */
 import { assert } from "@/lib/base/assert";
 import { err, ok, type Result } from "@/lib/base/result";
