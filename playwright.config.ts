@@ -39,7 +39,7 @@ export default defineConfig({
   webServer: {
     command: "npm start --silent",
     url: baseURL,
-    env: { PORT: port, HOSTNAME: "127.0.0.1", STUN_PORT: "0" },
+    env: { PORT: port, HOSTNAME: "127.0.0.1", STUN_PORT: "0", GATEWAY_DATA: `.data/tests/${port}` },
     timeout: START_TIMEOUT_MS,
     gracefulShutdown: { signal: "SIGTERM", timeout: 5_000 },
   },

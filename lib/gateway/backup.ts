@@ -59,7 +59,7 @@ function isOfGateway(table: string): boolean {
 }
 
 const notOfGateway = (folder: string): string =>
-  `${folder} holds no table of a gateway. The web server's gateway uses .data/gateway/<port>. A validator's folder must never be backed up`;
+  `${folder} holds no table of a gateway. The web server's gateway uses a folder inside .data/gateway. A validator's folder must never be backed up`;
 
 /** Derived data comes first: the Ethereum chains follow the archive, and the archive follows the observers. */
 function filesOf(folder: string, tables: readonly string[]): readonly string[] {

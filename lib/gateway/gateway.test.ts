@@ -28,8 +28,13 @@ async function staysAfterUse(folder: string, isFolderOwn: boolean): Promise<bool
   return existsSync(join(folder, "archive.db"));
 }
 
-test("the folder of a web server's port goes if it has no table", async () => {
+test("the folder of a web server's gateway goes if it has no table, but other files in it stay", async () => {
   expect(await staysAfterUse(join(home, "3000"), true)).toBe(false);
+  expect(existsSync(join(home, "3000"))).toBe(false);
+  const other = join(home, "shared", "other");
+  mkdirSync(other, { recursive: true });
+  expect(await staysAfterUse(join(home, "shared"), true)).toBe(false);
+  expect(existsSync(other)).toBe(true);
 });
 
 test("a folder that somebody has chosen stays", async () => {

@@ -1,14 +1,14 @@
 /** A gateway: the archive, the tables that it serves (catalog.ts), and the HTTP server that answers for them. */
 
-import { accessSync, constants, rmSync } from "node:fs";
-import { resolve } from "node:path";
+import { accessSync, constants, rmdirSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
-import { type Archive, openArchive } from "./archive/archive";
+import { ARCHIVE_FILE, type Archive, openArchive } from "./archive/archive";
 import { createAttendance, OBSERVERS_MAX } from "./attendance";
 import { type Catalog, createCatalog } from "./catalog";
 import { type Directory, directoryAt } from "./directory";
@@ -106,7 +106,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
       await tables.close();
       const isUnused = directory !== null && (await holdsNothing(folder, archive));
       await archive.close();
-      if (isUnused) removeIfPossible(folder);
+      if (isUnused) removeIfPossible(folder, settings.databaseUrl === undefined);
     },
   };
 }
@@ -119,10 +119,13 @@ async function holdsNothing(folder: string, archive: Archive): Promise<boolean> 
   }
 }
 
-function removeIfPossible(folder: string): void {
+/** The folder may be one that the operator has chosen, so other files in it stay. */
+function removeIfPossible(folder: string, hasArchiveFile: boolean): void {
   try {
-    rmSync(folder, { recursive: true, force: true });
+    for (const ending of hasArchiveFile ? ["", "-wal", "-shm"] : [])
+      rmSync(join(folder, ARCHIVE_FILE + ending), { force: true });
+    rmdirSync(folder);
   } catch {
-    // On Windows SQLite keeps its file open until the process ends. The empty archive stays then.
+    // The folder is not empty. On Windows, SQLite also keeps its file open until the process ends.
   }
 }

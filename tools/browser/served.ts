@@ -31,7 +31,9 @@ export async function serveBundle(
 ): Promise<Served> {
   const chosen = port ?? (await freePort());
   const url = `http://localhost:${chosen}`;
-  const env = { ...QUIET_ENV, ...more, PORT: String(chosen), HOSTNAME: "127.0.0.1" };
+  // Servers of tests share the checkout, and must not inherit each other's tables. Earlier releases ignore the variable.
+  const data = resolve(checkout, checkout === ROOT ? ".data/tests" : ".data/gateway", String(chosen));
+  const env = { ...QUIET_ENV, GATEWAY_DATA: data, ...more, PORT: String(chosen), HOSTNAME: "127.0.0.1" };
   // Earlier releases can be started only in this way.
   const earlier = ["--import", "tsx", resolve(checkout, "lib/cli/start.ts")];
   const program = checkout === ROOT ? programArgs("lib/cli/commands/start.ts") : earlier;
@@ -52,8 +54,7 @@ export async function serveBundle(
     child.kill(signal);
     await gone;
     // The port was chosen at random, so the gateway data for this port will never be used again.
-    if (port === undefined)
-      rmSync(resolve(checkout, ".data/gateway", String(chosen)), { recursive: true, force: true });
+    if (port === undefined) rmSync(data, { recursive: true, force: true });
   };
   return { url, process: child, stop: () => end("SIGTERM"), kill: () => end("SIGKILL") };
 }

@@ -9,6 +9,7 @@ import { resolve } from "node:path";
 import { ok } from "@/lib/base/result";
 import { addressLines, parsePort } from "@/lib/cli/address";
 import { runCommand } from "@/lib/cli/command";
+import { type GatewayFolder, takeGatewayFolder } from "@/lib/cli/gateway/gatewayFolder";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
 import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
 import { helpText } from "@/lib/cli/help";
@@ -40,6 +41,7 @@ const USAGE = helpText(
     ["ICE_SERVERS", 'STUN and TURN servers as JSON: [{"urls":"turn:…","username":"…","credential":"…"}]'],
     ["DATABASE_URL", "postgres://… URL; servers that use the same database share their tables"],
     ["STUN_PORT", "UDP port of the built-in STUN server, which runs unless ICE_SERVERS is set (default 3478)"],
+    ["GATEWAY_DATA", "data folder of the built-in gateway (default .data/gateway/server)"],
     ...LOG_VARIABLES,
   ],
   `These are environment variables. Example: PORT=8080 ${TYPED}\nThe variables listed by \`${typed("gateway", "--help")}\` also apply.`,
@@ -127,12 +129,9 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
   const [hub, trustsProxy] = [theHub(database), process.env.TRUST_PROXY === "1"];
   const stun = stunPort === null ? null : await listenStun(stunPort, hostname, trustsProxy);
   if (stun?.ok) hub.stun = stun.value;
-  // The folder includes the port, because servers started in the same folder on other ports have other tables.
-  const gateway = served.hasGateway
-    ? keepGateway(origin, resolve(".data", "gateway", String(port)), settings, async (room) =>
-        listTables(await hub.rooms.find(room)),
-      )
-    : null;
+  const folder = served.hasGateway ? await gatewayFolder(port, log) : null;
+  const gateway =
+    folder && keepGateway(origin, folder.path, settings, async (room) => listTables(await hub.rooms.find(room)));
   hub.gateway = gateway;
   const stop = serve(listening, { hub, trustsProxy, hsts, pages: pages.handle });
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
@@ -145,6 +144,13 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
   const ended = gateway?.end();
   stop();
   await Promise.all([pages.close(), ended]);
+  await folder?.release();
+}
+
+async function gatewayFolder(port: number, log: Log): Promise<GatewayFolder> {
+  const chosen = process.env.GATEWAY_DATA;
+  if (chosen) return { path: resolve(chosen), release: async () => undefined };
+  return takeGatewayFolder(resolve(".data", "gateway"), port, (text) => log("warn", text));
 }
 
 function giveUp(reason: string): number {

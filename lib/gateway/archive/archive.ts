@@ -16,6 +16,8 @@ import { type ArchivableBlock, Contradiction } from "./writes";
 
 export { type ArchivableBlock, Contradiction, Gap, type TableArchive };
 
+export const ARCHIVE_FILE = "archive.db";
+
 /** While the database fails, every call except `close` rejects with a DatabaseFault. */
 export interface Archive {
   /** The signed geneses of a room code or a network id, the newest first. No table is opened. */
@@ -42,7 +44,7 @@ export async function openArchive(
   { log = (line) => console.warn(line), timing = TIMING }: Partial<StorageOptions> = {},
 ): Promise<Archive> {
   const storage = await (url === undefined
-    ? openSqlite(resolve(folder, "archive.db"), { log, timing })
+    ? openSqlite(resolve(folder, ARCHIVE_FILE), { log, timing })
     : openShared(url, { log, timing }));
   const { database } = storage;
   return {

@@ -1,0 +1,80 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { acquireLock } from "@/lib/validator/headless/fileLock";
+import { takeGatewayFolder } from "./gatewayFolder";
+
+const TABLE = "7QK4MZ2X";
+
+function rootWith(...names: readonly string[]) {
+  const root = mkdtempSync(join(tmpdir(), "roundtable-folder-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  for (const name of names) mkdirSync(join(root, name, TABLE), { recursive: true });
+  const warnings: string[] = [];
+  /** Starts a server whose gateway creates its folder. */
+  async function start(port: number) {
+    const folder = await takeGatewayFolder(root, port, (text) => warnings.push(text));
+    mkdirSync(folder.path, { recursive: true });
+    return { ...folder, name: basename(folder.path) };
+  }
+  /** Starts a server and stops it. Resolves to the name of its folder. */
+  async function run(port: number): Promise<string> {
+    const { name, release } = await start(port);
+    await release();
+    return name;
+  }
+  return { root, warnings, start, run };
+}
+
+test("a server keeps its gateway's folder on another port, beside a standalone gateway's tables", async () => {
+  const { run, warnings } = rootWith(TABLE, "12345678");
+  expect([await run(3000), await run(8080), await run(3000)]).toEqual(["server", "server", "server"]);
+  expect(warnings).toEqual([]);
+});
+
+test("the folder of an earlier release is used in place, on any port", async () => {
+  const { root, run } = rootWith("3000");
+  expect(await run(3000)).toBe("3000");
+  expect(readdirSync(root)).toEqual(["3000"]);
+  expect([await run(8080), await run(3000)]).toEqual(["3000", "3000"]);
+});
+
+test("servers that run side by side have their own folders, in whichever order they restart", async () => {
+  const { start, run, warnings } = rootWith();
+  const first = await start(3000);
+  expect(await run(4000)).toBe("server-2");
+  expect(warnings).toEqual([expect.stringContaining("GATEWAY_DATA")]);
+  expect(await run(3000), "while the previous process exits").toBe("server");
+  await first.release();
+  expect([await run(4000), await run(3000)]).toEqual(["server-2", "server"]);
+});
+
+test("a server whose gateway was never needed does not take the folder of a stopped neighbour", async () => {
+  const { root, run } = rootWith();
+  const idle = await takeGatewayFolder(root, 3000, expect.fail);
+  expect(await run(4000)).toBe("server-2");
+  await idle.release();
+  expect(await run(3000)).toBe("server");
+});
+
+test("a server does not guess among several folders", async () => {
+  const { run, warnings } = rootWith("3000", "4000");
+  expect([await run(4000), await run(3000), await run(5000)]).toEqual(["4000", "3000", "server"]);
+  expect(warnings).toHaveLength(1);
+});
+
+test("a running server of an earlier release keeps its folder", async () => {
+  const { root, run } = rootWith("3000");
+  const observer = await acquireLock(join(root, "3000", TABLE, "lock"));
+  expect(await run(4000)).toBe("server");
+  await observer.release();
+});
+
+test("a damaged note or a folder that cannot be created stops no server", async () => {
+  const { root, run } = rootWith("server");
+  writeFileSync(join(root, "server.port"), "\0?");
+  expect(await run(3000)).toBe("server");
+  const belowFile = join(root, "server.port", "gateway");
+  expect(await takeGatewayFolder(belowFile, 3000, expect.fail)).toMatchObject({ path: join(belowFile, "server") });
+});

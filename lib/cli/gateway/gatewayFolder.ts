@@ -1,0 +1,93 @@
+/**
+ * Chooses the data folder of a web server's gateway, so that the data follows the server to another port. Several servers
+ * may run in one working folder. Beside each data folder, a lock therefore says whether its server runs, and a note has
+ * that server's last port. Earlier releases named the folder after the port. No folder is ever renamed, so that an earlier
+ * release and an operator's scripts still find it.
+ */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { tablesIn } from "@/lib/gateway/tableFolder";
+import { acquireLock, type FileLock } from "@/lib/validator/headless/fileLock";
+import { makeFolder } from "@/lib/validator/headless/privateFiles";
+import { StorageError } from "@/lib/validator/storage/store";
+
+export interface GatewayFolder extends FileLock {
+  readonly path: string;
+}
+
+/** The root also holds a standalone gateway's tables, whose names are longer than a port. */
+const NAME = /^(server(-\d+)?|\d{1,5})$/;
+const NOTE = ".port";
+const NO_LOCK: FileLock = { release: async () => undefined };
+
+/**
+ * Takes the folder that was last used on this port, or else the only folder unless its server runs, or else a new folder.
+ * @param warn called if the server starts with a new folder although other folders exist
+ */
+export async function takeGatewayFolder(
+  root: string,
+  port: number,
+  warn: (text: string) => void,
+): Promise<GatewayFolder> {
+  const names = namesIn(root);
+  const folders = names.flatMap((name) => (NAME.test(name) ? [join(root, name)] : []));
+  // A server whose gateway has never been needed has only a note.
+  const noted = names.flatMap((name) => (name.endsWith(NOTE) ? [join(root, basename(name, NOTE))] : []));
+  const own = [...folders, ...noted].find((path) => lastPortOf(path) === port);
+  // The previous server on this port may still be exiting.
+  if (own !== undefined) return (await take(root, own, port)) ?? { path: own, ...NO_LOCK };
+  const [only] = folders;
+  const moved =
+    only !== undefined && folders.length === 1 && !(await isObserved(only)) && (await take(root, only, port));
+  if (moved) return moved;
+  for (let count = 1; ; count++) {
+    const path = join(root, count === 1 ? "server" : `server-${count}`);
+    const taken = folders.includes(path) ? null : await take(root, path, port);
+    if (taken === null) continue;
+    if (only !== undefined)
+      warn(`The gateway uses the new folder ${path}. To use another folder in ${root}, set GATEWAY_DATA.`);
+    return taken;
+  }
+}
+
+function namesIn(root: string): readonly string[] {
+  try {
+    return readdirSync(root);
+  } catch {
+    return [];
+  }
+}
+
+function lastPortOf(path: string): number {
+  try {
+    return Number(readFileSync(path + NOTE, "utf8"));
+  } catch {
+    return Number(basename(path));
+  }
+}
+
+/** Null if another server has the folder. */
+async function take(root: string, path: string, port: number): Promise<GatewayFolder | null> {
+  try {
+    makeFolder(root);
+    const lock = await acquireLock(`${path}.lock`);
+    if (lastPortOf(path) !== port) writeFileSync(path + NOTE, String(port));
+    return { path, ...lock };
+  } catch (fault) {
+    // A server must start on a disk that it cannot write to. Its gateway reports the fault when it is needed.
+    return fault instanceof StorageError ? null : { path, ...NO_LOCK };
+  }
+}
+
+/** A server of an earlier release has no lock, but its gateway's observers do. */
+async function isObserved(path: string): Promise<boolean> {
+  try {
+    for (const table of tablesIn(path)) {
+      const lock = join(path, table, "lock");
+      if (existsSync(lock)) await (await acquireLock(lock)).release();
+    }
+    return false;
+  } catch {
+    return true;
+  }
+}
