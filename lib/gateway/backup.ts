@@ -61,7 +61,7 @@ function isOfGateway(table: string): boolean {
 const notOfGateway = (folder: string): string =>
   `${folder} holds no table of a gateway. The web server's gateway uses a folder inside .data/gateway. A validator's folder must never be backed up`;
 
-/** Derived data comes first: the Ethereum chains follow the archive, and the archive follows the observers. */
+/** The archive comes last: the Ethereum chains follow it, and the observers drop the bodies that it has. */
 function filesOf(folder: string, tables: readonly string[]): readonly string[] {
   const inTables = (isWanted: (name: string) => boolean): string[] =>
     tables.flatMap((table) =>
@@ -71,8 +71,8 @@ function filesOf(folder: string, tables: readonly string[]): readonly string[] {
     );
   return [
     ...inTables((name) => /^evm-\w+\.db$/.test(name)),
-    ...["archive.db"].filter((name) => existsSync(join(folder, name))),
     ...inTables((name) => /^[0-9A-Z]{8}-\w+\.db$/.test(name) || NOTES.includes(name)),
+    ...["archive.db"].filter((name) => existsSync(join(folder, name))),
   ];
 }
 

@@ -132,7 +132,7 @@ async function reach(state: State, name: string, need: Need): Promise<ApiRefusal
 const needsDirectory = ({ networkId, observer }: GatewayTable): boolean =>
   networkId === null || !observer.isInRoom() || observer.fault() !== null;
 
-/** If the archive has lost blocks of a table without validators, the store of the table's observer still has them. */
+/** If the archive has lost blocks of a table without validators, the table's observer may still have them. */
 async function catchUp({ table, observe }: ServedTable): Promise<void> {
   await table.catchUp().catch(() => undefined);
   if (table.archive?.isRefilling) void observe();

@@ -1,6 +1,6 @@
 /** A gateway: the archive, the tables that it serves (catalog.ts), and the HTTP server that answers for them. */
 
-import { accessSync, constants, rmdirSync, rmSync } from "node:fs";
+import { accessSync, constants, existsSync, rmdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
@@ -67,11 +67,16 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   // SQLite would only say that it cannot open its file.
   accessSync(folder, constants.W_OK);
   const archive = await openArchive(folder, settings.databaseUrl);
+  const hasMoved = settings.databaseUrl !== undefined && existsSync(join(folder, ARCHIVE_FILE));
+  // If that file is damaged, the observers download the bodies that they lack.
+  const formerArchive = hasMoved ? await openArchive(folder, undefined).catch(() => undefined) : undefined;
+  const closeArchives = () => Promise.all([archive.close(), formerArchive?.close()]);
   const attendance = createAttendance(() => performance.now());
   const tables: Catalog = createCatalog({
     origin,
     folder,
     archive,
+    formerArchive,
     attendance,
     tell,
     isShared: settings.databaseUrl !== undefined,
@@ -86,7 +91,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const limits = createLimits(settings, () => performance.now());
   const metrics = createMetrics(tables, () => limits.open, settings.restarts);
   const server = await listen({ tables, settings, limits, metrics, report }).catch(async (fault) => {
-    await archive.close();
+    await closeArchives();
     throw fault;
   });
   const looking = setInterval(() => void tables.look(), LOOK_MS);
@@ -105,7 +110,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
       server.close();
       await tables.close();
       const isUnused = directory !== null && (await holdsNothing(folder, archive));
-      await archive.close();
+      await closeArchives();
       if (isUnused) removeIfPossible(folder, settings.databaseUrl === undefined);
     },
   };

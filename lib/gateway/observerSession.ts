@@ -25,7 +25,7 @@ export interface SessionHandlers {
 
 export type SessionOptions = Pick<
   HeadlessOptions,
-  "roomCode" | "networkId" | "checkpoint" | "origin" | "folder" | "fetch" | "addresses" | "identity"
+  "roomCode" | "networkId" | "checkpoint" | "origin" | "folder" | "fetch" | "addresses" | "identity" | "wrapStore"
 >;
 
 /** Resolves to a sentence where the session can't be opened. */

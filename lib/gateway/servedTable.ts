@@ -5,6 +5,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Archive } from "./archive/archive";
+import { createArchivedBodies } from "./archivedBodies";
 import type { Attendance, Attendee } from "./attendance";
 import type { Capacity } from "./evm/capacity";
 import { type KeptObserver, keepObserver } from "./observer";
@@ -38,6 +39,8 @@ export interface ServedTableDeps {
   /** The gateway's folder. */
   readonly folder: string;
   readonly archive: Archive;
+  /** The SQLite archive of a gateway that has moved to Postgres. It has the bodies that the observers dropped until then. */
+  readonly formerArchive?: Archive | undefined;
   /** Whether other gateways write into the same archive. */
   readonly isShared: boolean;
   readonly evmCapacity: Capacity;
@@ -56,17 +59,23 @@ export interface TableName {
 
 /** Requests wait this long at most for an observer to start. */
 const START_MS = 10_000;
+/** Each pruning costs a checkpoint of the archive. */
+const PRUNE_MS = 5_000;
 
 export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable {
   const { archive, isShared, attendance } = deps;
   const warn = (code: string, detail: string) => deps.tell(about.name, { event: "warning", code, detail });
   const folder = tableFolder(deps.folder, about.name, (detail) => warn("folder", detail));
+  const bodies = createArchivedBodies(() => table.archive, deps.formerArchive);
   const observer = keepObserver({
     open(handlers) {
       const { roomCode, link } = about;
       // With its network id a table is found again after the server has forgotten it (P25).
       const identity = link ?? { networkId: table.networkId, checkpoint: null };
-      return deps.openSession({ ...identity, roomCode, origin: deps.origin, folder: folder.path }, handlers);
+      return deps.openSession(
+        { ...identity, roomCode, origin: deps.origin, folder: folder.path, wrapStore: bodies.wrap },
+        handlers,
+      );
     },
     tell(event) {
       if (event.event === "failed") turn.endStart();
@@ -96,7 +105,11 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
     turn.endStart();
   });
 
+  // The observer of a halted table keeps its blocks, which may be the other branch of a fork.
+  const pruning = setInterval(() => void (table.faults().halted || bodies.prune()), PRUNE_MS).unref();
+
   async function close(): Promise<void> {
+    clearInterval(pruning);
     attendance.release(turn);
     await table.close();
   }

@@ -72,6 +72,8 @@ export interface Storage {
   readonly health: DatabaseHealth;
   /** True for a SQLite file. No other gateway answers from it, so blocks may wait before they are written. */
   readonly isPrivate: boolean;
+  /** Resolves to true if no failure of the machine can undo the commits so far. */
+  persist(): Promise<boolean>;
   close(): Promise<void>;
 }
 
@@ -118,7 +120,14 @@ export async function openSqlite(path: string, { log, timing }: StorageOptions):
     throw fault;
   });
   isOpen = true;
-  return { database, slow: database, health, isPrivate: true, close };
+  /** A commit does not wait for the disk, but a checkpoint does. A reader, such as a backup, can keep it incomplete. */
+  async function persist(): Promise<boolean> {
+    const { rows } = await sql<Record<"busy" | "log" | "checkpointed", number>>`pragma wal_checkpoint`.execute(
+      database,
+    );
+    return rows.some(({ busy, log, checkpointed }) => busy === 0 && log === checkpointed);
+  }
+  return { database, slow: database, health, isPrivate: true, persist, close };
 }
 
 const SQLITE_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
@@ -227,6 +236,7 @@ const SCHEMA: Schema<ArchiveTables> = {
 export const openShared = async (url: string, options: StorageOptions): Promise<Storage> => ({
   ...(await openPostgres({ ...options, url, schema: SCHEMA, connectionsMax: CONNECTIONS_MAX })),
   isPrivate: false,
+  persist: async () => false,
 });
 
 async function createTables({ schema }: Database, bytes: ColumnDataType): Promise<void> {

@@ -49,6 +49,11 @@ export interface TableArchive extends Reads, Certificates {
   /** Writes the backlog. Never rejects: if the write fails, the tip moves back. */
   flush(): Promise<void>;
   /**
+   * Resolves to a height up to which the blocks survive a power cut; 0 if that is unknown. It is always unknown in Postgres,
+   * where a failover can lose committed blocks.
+   */
+  persist(): Promise<Height>;
+  /**
    * Starts an empty archive at a later block than the table's first. Does nothing if the archive has started meanwhile.
    * @throws Gap if the archive has older blocks
    * @throws Contradiction if the log is not the header's
@@ -135,6 +140,7 @@ export async function openTable(storage: Storage, signedGenesis: SignedGenesis):
     append: (block) => inTurn(() => append(state, block, false)),
     stage: (block) => inTurn(() => append(state, block, storage.isPrivate)),
     flush: () => inTurn(() => flush(state)),
+    persist: () => inTurn(async () => ((await storage.persist()) ? writtenHeight(state) : 0)),
     startAt: (anchor) => inTurn(() => startAt(state, anchor)),
     async check() {
       const mayHaveAnchor = state.chain.head === null && config.params.dedupWindow !== undefined;

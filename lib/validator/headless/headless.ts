@@ -11,7 +11,7 @@ import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { createApi, type RoundtableApi } from "@/lib/validator/session/api";
 import { createSession, type Session } from "@/lib/validator/session/session";
-import { StorageError } from "@/lib/validator/storage/store";
+import { StorageError, type Store } from "@/lib/validator/storage/store";
 import { openFolder, type SeatFolder } from "./folder";
 import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
@@ -33,6 +33,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly folder: string;
   /** Lets another process copy the store of an observer that never takes a seat. */
   readonly allowsBackup?: boolean;
+  /** Replaces each store of the folder when it is opened. */
+  readonly wrapStore?: (store: Store) => Store;
   readonly name: string;
   /** Never take a seat. */
   readonly watch: boolean;
@@ -155,9 +157,17 @@ const ENDING_MS = 3_000;
 const LOOK_MS = 200;
 
 async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS): Promise<Result<SeatFolder, string>> {
-  const { folder: path, allowsBackup } = options;
+  const { folder: path, allowsBackup, wrapStore } = options;
   try {
-    return ok(await openFolder(path, { allowsBackup }));
+    const folder = await openFolder(path, { allowsBackup });
+    if (wrapStore === undefined) return ok(folder);
+    const { open, create } = folder.seats;
+    const seats: SeatFolder["seats"] = {
+      ...folder.seats,
+      open: (name) => open(name).then(wrapStore),
+      create: (identity, publicKey) => create(identity, publicKey).then(wrapStore),
+    };
+    return ok({ ...folder, seats });
   } catch (fault) {
     if (fault instanceof StorageError && fault.code === "blocked" && Date.now() < untilMs) {
       await new Promise((look) => setTimeout(look, LOOK_MS));

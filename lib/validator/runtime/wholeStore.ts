@@ -4,6 +4,7 @@
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { HistoryInput } from "@/lib/validator/machine/state/historyState";
+import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import { proofSpan } from "@/lib/validator/machine/sync/proof";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { runAsync } from "@/lib/validator/storage/procedure";
@@ -24,11 +25,19 @@ export function wholeStore(
   async function fetchMissing(from: Height, count: number, bytesMax: number): Promise<readonly FinalBlock[]> {
     const missing = await store.missing();
     const isMissing = missing !== null && from >= missing.from && from < missing.until;
-    const fetched = isMissing
-      ? await ask((reader) => ({ type: "read", reader, from, count, until: missing.until }))
-      : [];
+    const until = isMissing ? missing.until : await endOfBodiless(from);
+    const fetched = until === null ? [] : await ask((reader) => ({ type: "read", reader, from, count, until }));
     // Backfill or another read may have stored the blocks in the meantime.
     return fetched.length > 0 ? fetched.slice(0, count) : store.blocks(from, count, bytesMax);
+  }
+
+  /**
+   * A gateway's store lacks the bodies that its archive has lost. If the block at `from` is such a block, returns the height
+   * below which a download may replace blocks.
+   */
+  async function endOfBodiless(from: Height): Promise<Height | null> {
+    const stored = from < 1 || from > node.core.tip.height ? null : await store.block(from);
+    return stored?.body === null ? Math.max(from + 1, node.core.tip.height - UNSTORED_MAX) : null;
   }
 
   async function withProof(block: FinalBlock): Promise<FinalBlock> {
@@ -45,8 +54,9 @@ export function wholeStore(
   return {
     ...store,
     async block(height) {
-      const block = (await store.block(height)) ?? (await fetchMissing(height, 1, 0))[0];
-      return block === undefined ? null : withProof(block);
+      const stored = await store.block(height);
+      const block = stored?.body ? stored : ((await fetchMissing(height, 1, 0))[0] ?? stored);
+      return block === null ? null : withProof(block);
     },
     async blocks(from, countMax, bytesMax) {
       const stored = await store.blocks(from, countMax, bytesMax);
