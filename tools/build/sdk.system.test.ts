@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { serveGateway } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
@@ -28,25 +28,24 @@ gateway.change = async (path, response) => {
   return response;
 };
 
-// A second table takes sealed transactions, and answers each at once.
-const sealing = createTestGateway(await sealingChain());
-sealing.change = async (path, response) => {
-  if (path === "transactions") await addAnswered(sealing.chain, sealing.pool.splice(0));
-  return response;
-};
+/** Serves a table that opens each sealed transaction at once, and returns its link. The SDK seals only for a recent head. */
+async function newSealingTable(): Promise<string> {
+  const sealing = createTestGateway(await sealingChain());
+  sealing.change = async (path, response) => {
+    if (path === "transactions") await addAnswered(sealing.chain, sealing.pool.splice(0));
+    return response;
+  };
+  const served = await serveGateway(sealing);
+  onTestFinished(() => void served.stop());
+  return `${served.url}/r/7QK4MZ2X#${sealing.chain.table.networkId}`;
+}
 
 let link: string;
-let sealingLink: string;
 let stop = (): void => {};
 beforeAll(async () => {
   await chain.add([txOf("no transfer", 7), txOf("{}", 7)]);
   const served = await serveGateway(gateway);
-  const second = await serveGateway(sealing);
-  stop = () => {
-    served.stop();
-    second.stop();
-  };
-  sealingLink = `${second.url}/r/7QK4MZ2X#${sealing.chain.table.networkId}`;
+  stop = served.stop;
   link = `${served.url}/r/7QK4MZ2X#${chain.table.networkId}`;
   await run(process.execPath, [...programArgs("tools/commands/sdk.ts"), "--out", home], { cwd: ROOT });
   // The example looks for the package two folders up, where `npm run sdk` puts it in a checkout.
@@ -55,7 +54,7 @@ beforeAll(async () => {
     const args = ["install", "--no-audit", "--no-fund", "--prefix", join(home, name, "ledger")];
     await run("npm", args, { cwd: join(home, name, "ledger"), shell: process.platform === "win32" });
   }
-}, 60_000);
+}, 240_000);
 afterAll(() => {
   stop();
   rmSync(home, { recursive: true });
@@ -130,7 +129,7 @@ test("every program of the SDK's reference runs as it is printed", async () => {
     const id = "${txIdOf(chain.table.networkId, txOf("pay ada 5", 7))}";`;
   for (const [heading, code] of programs) {
     writeFileSync(join(cwd, "program.mjs"), code.startsWith("import ") ? code : `${prelude}\n{\n${code}}`);
-    const table = code.includes("submitSealed") ? sealingLink : link;
+    const table = code.includes("submitSealed") ? await newSealingTable() : link;
     const { stdout } = await run(process.execPath, ["program.mjs", table], { cwd });
     expect(stdout, heading).toMatch(PRINTS[heading] ?? "");
   }
@@ -159,6 +158,7 @@ test("the program of the first transaction saves a receipt that the command veri
 });
 
 test("the program for sealed transactions saves a receipt that proves the opened payload", async () => {
+  const sealingLink = await newSealingTable();
   expect(await programOf("docs/guides/sealed-transactions.md", sealingLink)()).toBe("opened buy 5 at 101\n");
   const receipt = join(home, "ben", "ledger", "receipt.json");
   const verify = [...programArgs("lib/cli/commands/verify.ts"), receipt, "--network", sealingLink];
