@@ -1,4 +1,4 @@
-/** Helpers for running a command in a child process and restarting it, because WebRTC's native code can crash. */
+/** The arguments of a child process, and the pauses between its runs (keepChild.ts). WebRTC's native code can crash. */
 import { resolve } from "node:path";
 import { IS_PACKAGE, programArgs, ROOT } from "./tools";
 

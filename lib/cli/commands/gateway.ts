@@ -15,6 +15,7 @@ import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
 import type { FromGateway, ToGateway } from "@/lib/cli/gateway/messages";
 import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGateway";
 import { helpText } from "@/lib/cli/help";
+import { joinParent, type ParentLink } from "@/lib/cli/keepChild";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
 import { PEER_OPTIONS, readPeerAddresses, WEBRTC_VARIABLE } from "@/lib/cli/peerOptions";
@@ -152,28 +153,22 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
 /** Resolves to the exit code. */
 async function serve({ table, authorization, keyFile, ...options }: Wanted, log: Log): Promise<number> {
   const { ended, end } = untilEnd();
-  const supervisor =
-    EARLIER_RUNS === null
-      ? null
-      : joinSupervisor<Listening, never>(
-          () => end(0),
-          () => undefined,
-        );
+  const supervisor = EARLIER_RUNS === null ? null : joinSupervisor<Listening, never>(() => end(0));
+  const server = IS_OF_SERVER ? joinParent<FromGateway, ToGateway>(() => end(0)) : null;
   const keys = await readGatewayKey(keyFile);
   if (!keys.ok) return giveUp(keys.error);
   const tell = (room: string, event: HeadlessEvent): void => {
-    if (event.event === "block") supervisor?.progressed();
+    if (event.event === "block") (supervisor ?? server)?.progressed();
     const level = TOLD.includes(event.event) ? levelOf(event) : "debug";
     log(level, `${table === null ? `${room}: ` : ""}${lineOf(event)}`, { table: room, ...event });
     if (table !== null && event.event === "failed" && REFUSED.includes(event.code)) end(1);
   };
-  const directory = IS_OF_SERVER ? parentDirectory() : null;
+  const directory = server && parentDirectory(server);
   // A proxy's refusal is not fatal after a restart, because the URL is then known to be correct.
   const onRefused = IS_OF_SERVER || EARLIER_RUNS ? undefined : (detail: string) => end(giveUp(`failed: ${detail}`));
   const fetch = createServerFetch({ origin: options.origin, authorization, onRefused });
   // The web server may have been killed while this process was loading.
   if (IS_OF_SERVER && !process.connected) return 0;
-  if (IS_OF_SERVER) process.once("disconnect", () => end(0));
   // Opening waits for as long as the database is down.
   const opening = open({
     ...options,
@@ -195,7 +190,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
     console.error(`No table has been served from ${options.folder} before. Specify one with --room.`);
     return EXIT_USAGE;
   }
-  if (IS_OF_SERVER) serveParent(gateway, options.settings.host);
+  if (server !== null) serveParent(server, gateway, options.settings.host);
   else if (process.env.ROUNDTABLE_GATEWAY_ANNOUNCED === undefined)
     console.log(`The gateway is ready: ${gateway.url}${table === null ? "" : `/tables/${table.roomCode}`}`);
   log.started(`listens at ${gateway.url}`);
@@ -209,27 +204,23 @@ function identityOf({ networkId, checkpoint }: TableWanted): LinkIdentity | null
   return networkId === null ? null : { networkId, checkpoint };
 }
 
-/** Passing a callback keeps `send` from raising an error if the channel has just closed. */
-function say(message: FromGateway): void {
-  process.send?.(message, () => undefined);
-}
+type WebServer = ParentLink<FromGateway, ToGateway>;
 
 /** Looks up tables by asking the web server that started this process. */
-function parentDirectory(): Directory {
+function parentDirectory(server: WebServer): Directory {
   const requests = createTimedCalls<Awaited<ReturnType<Directory>>>(LISTED_MS, null);
-  process.on("message", (message: ToGateway) => {
+  server.onMessage((message) => {
     if (message.type === "listed") requests.settle(message.id, message.tables);
   });
-  return (room) => requests.ask((id) => say({ type: "list", id, room }));
+  return (room) => requests.ask((id) => server.send({ type: "list", id, room }));
 }
 
 /** Serves the tables that the parent web server requests. */
-function serveParent(gateway: Gateway, host: string): void {
-  process.on("message", async (message: ToGateway) => {
-    if (message.type === "serve")
-      say({ type: "served", id: message.id, refusal: (await gateway.serve(message.room)) ?? null });
-  });
-  say({ type: "ready", host, port: gateway.port });
+function serveParent(server: WebServer, gateway: Gateway, host: string): void {
+  const serveRoom = async (id: number, room: string): Promise<void> =>
+    server.send({ type: "served", id, refusal: (await gateway.serve(room)) ?? null });
+  server.onMessage((message) => void (message.type === "serve" && serveRoom(message.id, message.room)));
+  void server.send({ type: "ready", host, port: gateway.port });
 }
 
 async function open(options: GatewayOptions, tries = TRIES): Promise<Result<Gateway, string>> {

@@ -105,7 +105,7 @@ async function run(devnet: Devnet): Promise<number> {
     if (!ready.ok) return giveUp(ready.error);
     await announce(devnet, ready.value);
     devnet.log.started(`listens at ${origin}`);
-    return await stopped;
+    return await Promise.race([stopped, validators.failed.then(giveUp)]);
   } finally {
     // The children leave their room first, which needs the server.
     await Promise.all([validators.end(), gateway.end()]);

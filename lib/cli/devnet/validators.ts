@@ -4,6 +4,7 @@
  */
 import { setTimeout } from "node:timers/promises";
 import { onUnread } from "@/lib/cli/command";
+import { joinParent } from "@/lib/cli/keepChild";
 import type { Log } from "@/lib/cli/log";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
@@ -24,9 +25,13 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
   const stopping = new AbortController();
   const end = (code: number): void => stopping.abort(code);
   const ended = new Promise((resolve) => stopping.signal.addEventListener("abort", resolve));
-  for (const event of ["SIGINT", "SIGTERM", "SIGHUP", "disconnect"]) process.on(event, () => end(0));
-  if (!process.connected) end(0);
+  const parent = joinParent<FromValidators, ToValidators>(() => end(0));
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => end(0));
   onUnread(() => end(0));
+  /** Orders wait until all validators are open. */
+  const early: ToValidators[] = [];
+  let takeOrder = (message: ToValidators): void => void early.push(message);
+  parent.onMessage((message) => takeOrder(message));
 
   const validators: Headless[] = [];
   const unfinalized = new Set(NAMES.slice(0, plan.seats));
@@ -38,8 +43,10 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
     log(isRoutine ? "debug" : level, `${name}: ${lineOf(event)}`, { validator: name, ...event });
     if (event.event === "failed") end(1);
     const { networkId } = session.store.getState();
-    if (event.event === "block" && networkId !== null && unfinalized.delete(name) && unfinalized.size === 0)
-      say({ type: "final", networkId });
+    if (event.event === "block" && networkId !== null && unfinalized.delete(name) && unfinalized.size === 0) {
+      parent.progressed();
+      void parent.send({ type: "final", networkId });
+    }
   }
 
   // One after another, so that the seats have the order of the names.
@@ -68,19 +75,13 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
     await Promise.race([session.start(), ended]);
   }
   const obey = createOrders(validators.map(({ session }) => session));
-  process.on("message", async ({ id, order }: ToValidators) =>
-    say({ type: "outcome", id, outcome: await obey(order) }),
-  );
+  takeOrder = ({ id, order }) => void obey(order).then((outcome) => parent.send({ type: "outcome", id, outcome }));
+  for (const message of early.splice(0)) takeOrder(message);
 
   await ended;
   await Promise.all(validators.map(({ close }) => close()));
   if (!process.connected && plan.isTemporary) await removeLeftovers(plan);
   return Number(stopping.signal.reason);
-}
-
-/** Passing a callback keeps `send` from raising an error if the channel has just closed. */
-function say(message: FromValidators): void {
-  process.send?.(message, () => undefined);
 }
 
 const GATEWAY_END = { tries: 100, pauseMs: 50 };

@@ -1,12 +1,12 @@
 /**
  * Keeps the web server's gateway running. The gateway is a separate process because WebRTC's native code can crash.
- * After a crash it is restarted with exponential backoff, starting at one second. It first starts when a table or a
- * request needs it, or immediately if it has served a table before.
+ * It first starts when a table or a request needs it, or immediately if it has served a table before. If it keeps
+ * crashing, it again waits for a request, so that it recovers from a full disk without a restart of the server.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { stopChild } from "@/lib/cli/children";
-import { commandArgs, createRestarts } from "@/lib/cli/restarts";
+import { CRASHES_MAX, keepChild } from "@/lib/cli/keepChild";
+import { commandArgs } from "@/lib/cli/restarts";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
 import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
@@ -48,66 +48,61 @@ export function keepGateway(
   const serving = createTimedCalls<Refusal | null>(RESPONSE_MS, NO_RESPONSE);
   /** Callers that are waiting for the gateway to listen. They get a refusal if it does not. */
   const waiting = createTimedCalls<Refusal | null>(RESPONSE_MS, NO_RESPONSE);
-  let child: ChildProcess | null = null;
   let place: GatewayPlace | null = null;
-  const restarts = createRestarts();
-  let hasEnded = false;
-
-  function start(): void {
-    if (child !== null || hasEnded) return;
-    restarts.started();
-    const started = spawnGateway(origin, folder, pass, restarts.count, launch);
-    child = started;
-    started.on("message", (message) => take(message as FromGateway));
-    started.once("error", () => undefined);
-    started.once("close", (code, signal) => {
+  let isFirstRun = true;
+  let hasGivenUp = false;
+  const child = keepChild<FromGateway, ToGateway>({
+    spawn: (earlierRuns) => spawnGateway(origin, folder, pass, earlierRuns, launch),
+    onMessage: take,
+    onExit({ code }) {
       // The gateway failed to start and will fail again, so callers need not wait for the restart.
       if (place === null && code === 1) waiting.settleAll(CANNOT_START);
       serving.settleAll(NO_RESPONSE);
-      [child, place] = [null, null];
-      if (hasEnded) return;
-      const pauseMs = restarts.ended();
-      console.error(`The gateway has ended (${signal ?? `code ${code}`}). Restarting it in ${pauseMs / 1_000} s.`);
-      setTimeout(start, pauseMs).unref();
-    });
-  }
+      [place, isFirstRun] = [null, false];
+      return true;
+    },
+    onCrash({ code, signal }, pauseMs) {
+      const ended = `The gateway has ended (${signal ?? `code ${code}`})`;
+      hasGivenUp = pauseMs === null;
+      if (pauseMs !== null) return console.error(`${ended}. Restarting it in ${pauseMs / 1_000} s.`);
+      console.error(`${ended} at least ${CRASHES_MAX} times in a row. It restarts only when a request needs it.`);
+      waiting.settleAll(CANNOT_START);
+    },
+  });
 
   function take(message: FromGateway): void {
     if (message.type === "served") return serving.settle(message.id, message.refusal);
     if (message.type === "list") {
       const { id, room } = message;
       const listed = directory(room).catch(() => null);
-      return void listed.then((tables) => tell({ type: "listed", id, tables }));
+      return void listed.then((tables) => child.send({ type: "listed", id, tables }));
     }
     place = { host: message.host, port: message.port, pass };
     waiting.settleAll(null);
   }
 
-  /** Passing a callback keeps `send` from raising an error if the channel has just closed. */
-  const tell = (message: ToGateway): void => void child?.send(message, () => undefined);
-
   /** A gateway that has exited restarts only after its backoff, however many requests need it in the meantime. */
-  const listening = async (): Promise<Refusal | null> =>
-    place === null ? waiting.ask(() => (restarts.count === 0 ? start() : undefined)) : null;
+  async function listening(): Promise<Refusal | null> {
+    if (place !== null) return null;
+    child.start();
+    return hasGivenUp && child.pid === null ? CANNOT_START : waiting.ask(() => undefined);
+  }
 
-  if (existsSync(folder)) start();
+  if (existsSync(folder)) child.start();
   return {
     get pid() {
-      return child?.pid ?? null;
+      return child.pid;
     },
     get place() {
       return place;
     },
     knows: (authorization) => holderOf(settings, authorization) !== null,
     async start() {
-      if (restarts.count === 0) await listening();
+      if (child.start() || isFirstRun) await listening();
     },
     serve: async (room) =>
-      (await listening()) ?? (await serving.ask((id) => tell({ type: "serve", id, room }))) ?? undefined,
-    end() {
-      hasEnded = true;
-      return stopChild(child);
-    },
+      (await listening()) ?? (await serving.ask((id) => child.send({ type: "serve", id, room }))) ?? undefined,
+    end: child.stop,
   };
 }
 

@@ -94,10 +94,8 @@ export async function serveSupervisor(
   const ended = new Promise<number>((resolve) => {
     end = resolve;
   });
-  const link = joinSupervisor<FromSeat, ToSeat>(
-    () => (seat === null ? end(0) : seat.stop()),
-    (message) => ("identity" in message ? start(message.identity) : submitAll(message)),
-  );
+  const link = joinSupervisor<FromSeat, ToSeat>(() => (seat === null ? end(0) : seat.stop()));
+  link.onMessage((message) => ("identity" in message ? start(message.identity) : submitAll(message)));
 
   function start(identity: KeyPair | undefined): void {
     const restart = EARLIER_RUNS === 0 ? null : { height: height === "" ? null : Number(height) };

@@ -10,7 +10,7 @@ export interface GatewayDoor {
   readonly place: GatewayPlace | null;
   /** Whether the gateway knows this API key. If so, the request is not charged to its address. */
   knows(authorization: string | undefined): boolean;
-  /** Starts the gateway if it has never run, and resolves when that start has succeeded or failed. */
+  /** Starts the gateway if it waits for a request, and resolves when that start has succeeded or failed. */
   start?(): Promise<void>;
   /**
    * Notifies the gateway of a new table, or that a validator has joined one. Resolves to a refusal if the gateway

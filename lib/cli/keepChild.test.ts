@@ -1,0 +1,85 @@
+import { EventEmitter } from "node:events";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { type KeepOptions, keepChild } from "./keepChild";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+const createChild = () => Object.assign(new EventEmitter(), { pid: 7, send: vi.fn(), kill: vi.fn() });
+
+function keep(isNeeded = true) {
+  const runs: number[] = [];
+  const pauses: (number | null)[] = [];
+  let child = createChild();
+  const kept = keepChild<string, string>({
+    spawn(earlierRuns) {
+      runs.push(earlierRuns);
+      child = createChild();
+      return child as unknown as ReturnType<KeepOptions<string>["spawn"]>;
+    },
+    onMessage: () => undefined,
+    onExit: () => isNeeded,
+    onCrash: (_, pauseMs) => pauses.push(pauseMs),
+  });
+  kept.start();
+  // Windows reports an access violation with this code, and without a signal.
+  const crash = () => child.emit("close", 0xc0000005, null);
+  function crashAndWait(times: number): void {
+    for (let i = 0; i < times; i++) {
+      crash();
+      vi.advanceTimersToNextTimer();
+    }
+  }
+  return { kept, runs, pauses, crash, crashAndWait, child: () => child };
+}
+
+test("gives up after five crashes in a row", () => {
+  const { kept, runs, pauses, crashAndWait } = keep();
+  crashAndWait(5);
+  expect(pauses).toEqual([1_000, 2_000, 4_000, 8_000, null]);
+  expect([runs, kept.pid, kept.send("lost"), vi.getTimerCount()]).toEqual([[0, 1, 2, 3, 4], null, false, 0]);
+});
+
+test("does not give up on a child that makes progress", () => {
+  const { pauses, crashAndWait, child } = keep();
+  crashAndWait(4);
+  child().emit("message", { type: "progress" });
+  crashAndWait(2);
+  expect(pauses.slice(4)).toEqual([1_000, 2_000]);
+});
+
+test("after giving up, starts one run on demand, but never during a pause", () => {
+  const { kept, runs, pauses, crash, crashAndWait } = keep();
+  crashAndWait(5);
+  expect([kept.start(), kept.start()]).toEqual([true, false]);
+  crash();
+  vi.advanceTimersByTime(29_999);
+  expect([kept.start(), runs.length, pauses.at(-1)]).toEqual([false, 6, null]);
+  vi.advanceTimersByTime(1);
+  expect([kept.pid, kept.start()]).toEqual([null, true]);
+});
+
+test("does not restart a child that is no longer needed", () => {
+  const { runs, pauses, crashAndWait } = keep(false);
+  crashAndWait(1);
+  expect([runs, pauses]).toEqual([[0], []]);
+});
+
+test("stops a child with a message, and kills it only if it does not exit", async () => {
+  const { kept, pauses, child } = keep();
+  const stopped = kept.stop();
+  vi.advanceTimersByTime(9_999);
+  expect([child().send.mock.calls[0]?.[0], child().kill.mock.calls]).toEqual([{ type: "stop" }, []]);
+  vi.advanceTimersByTime(1);
+  expect(child().kill.mock.calls).toEqual([["SIGKILL"]]);
+  child().emit("close", null, "SIGKILL");
+  await stopped;
+  expect([pauses, kept.start()]).toEqual([[], false]);
+});
+
+test("a stop during a pause cancels the restart", async () => {
+  const { kept, runs, crash } = keep();
+  crash();
+  await kept.stop();
+  expect([runs, vi.getTimerCount()]).toEqual([[0], 0]);
+});
