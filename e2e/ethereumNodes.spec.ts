@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, type Page } from "@playwright/test";
-import type { FromEthereum } from "@/lib/port/ethereum";
+import type { FromEthereum } from "@/lib/evm/browser/messages";
 import { type Actor, createNetwork, expectGuest, expectRole, JOIN_MS, test } from "./actors";
 import { EVM, headOf, paymentsOn, type Rpc, rpcOf } from "./ethereumNodes";
 import { startGateway } from "./gatewayProcess";

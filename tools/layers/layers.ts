@@ -146,17 +146,7 @@ export const LAYERS = {
   "lib/evm/browser": {
     what: "the Web Worker of a tab's Ethereum node, and its stores",
     program: "worker",
-    folders: [
-      "base",
-      "protocol/chain",
-      "protocol/envelope",
-      "port",
-      "validator/worker",
-      "evm/engine",
-      "evm/chain",
-      "evm/rpc",
-      "evm/host",
-    ],
+    folders: ["base", "validator/worker", "evm/engine", "evm/chain", "evm/host"],
     packages: ["@sqlite.org/sqlite-wasm"],
   },
   "lib/gateway": {
@@ -225,6 +215,8 @@ export const LAYERS = {
       "validator/session",
       "lab/scenarios",
       "evm/chain",
+      "evm/host",
+      "evm/browser",
       "page/selectors",
     ],
     // Only the folder `ethereum`, which other tables do not load, uses ox and zod.

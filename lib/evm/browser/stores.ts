@@ -5,8 +5,8 @@
 import type { Sqlite3Static } from "@sqlite.org/sqlite-wasm";
 import type { Storage } from "@/lib/evm/chain/types";
 import { type OnFault, openSqlStorage } from "@/lib/evm/host/sqlStorage";
-import { type StoreMode, storeName } from "@/lib/port/ethereum";
 import { holdLock } from "@/lib/validator/worker/browserSeats";
+import { type StoreMode, storeName } from "./messages";
 import { sqlDatabaseOf } from "./sqlite";
 
 export interface Slot {

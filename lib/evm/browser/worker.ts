@@ -6,8 +6,8 @@ import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
 import { loadOpening } from "@/lib/evm/chain/opening";
 import { Damage } from "@/lib/evm/engine/damage";
 import { loadEngine } from "@/lib/evm/engine/engine";
-import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/port/ethereum";
-import { type Served, serveChain } from "./serve";
+import { type Served, serveChain } from "@/lib/evm/host/serve";
+import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
 import { loadSqlite } from "./sqlite";
 import { openStore, takeSlot } from "./stores";
 
@@ -35,7 +35,15 @@ async function open({ genesis, mode, slot: before }: ToEthereum & { type: "open"
   const storage =
     slot && sqlite ? await openStore(sqlite, slot, (fault) => fail("store", fault)) : createMemoryStorage();
   cause = "crash";
-  served = serveChain({ engine, storage, genesis, openBlocks, say });
+  served = serveChain({
+    engine,
+    storage,
+    genesis,
+    openBlocks,
+    say,
+    connect: (rpc, socket) => rpc.connect((text) => say({ type: "notification", socket, text })),
+    onDamage: (damage) => fail("store", damage),
+  });
 }
 
 self.onmessage = ({ data }: MessageEvent<ToEthereum>) => {

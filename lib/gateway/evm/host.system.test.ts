@@ -5,12 +5,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { createListeners } from "@/lib/base/listeners";
+import { createFeed } from "@/lib/evm/host/feed";
 import type { ArchivableBlock } from "@/lib/gateway/archive/archive";
 import { startLateGateway } from "@/lib/gateway/testing/lateGateway";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { createFeed } from "./feed";
+import { archiveSource } from "./archiveSource";
 
 /** A gateway whose archive has the blocks from `first` to 2. */
 async function serve(first: number) {
@@ -55,13 +56,14 @@ test("the feed holds a block back until a certificate proves it, and until the w
   const archive = present(table.archive, "an archive");
   const grown = createListeners<ArchivableBlock>((fault) => expect.fail(String(fault)));
   const seen: unknown[] = [];
-  const feed = createFeed({
+  const source = archiveSource({
     grown,
     archive,
     genesis: { params: { ...defaultEvm(), namespace: 0 } },
-    append: (blocks) => seen.push(blocks.map(({ height }) => height)),
+    tip: () => archive.tip.height,
     onFault: (fault) => seen.push(fault),
   });
+  const feed = createFeed(source, (blocks) => seen.push(blocks.map(({ height }) => height)));
   onTestFinished(feed.close);
   async function grow(isCertified: boolean): Promise<void> {
     const made = await chain.add([]);

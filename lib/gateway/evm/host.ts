@@ -183,7 +183,7 @@ function start(state: State, isRequested = false): void {
     archive,
     plan,
     heapMib: capacity.heapMib,
-    notify: (socket, text) => clients.get(socket)?.send(text),
+    notify: (text, socket) => clients.get(socket)?.send(text),
     drop: (socket) => clients.get(socket)?.drop(),
     warn: (fault) => warnOnce(state, fault),
   });

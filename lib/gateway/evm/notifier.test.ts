@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { FromWorker } from "./messages";
+import type { FromThread } from "./messages";
 import { createNotifier } from "./notifier";
 
 test("a socket over its share, or over the total, overflows once and for good, and the others go on", () => {
-  const said: FromWorker[] = [];
+  const said: FromThread[] = [];
   const notifier = createNotifier((message) => said.push(message), { socket: 4, total: 6 });
   const [greedy, modest, late] = [notifier.senderFor(1), notifier.senderFor(2), notifier.senderFor(3)];
   greedy("1234");

@@ -2,12 +2,12 @@
  * Bounds the notifications on their way from the worker to the gateway's main thread. A port queues without a limit, and
  * one block can cause a notification for each of its logs and each subscription.
  */
-import type { FromWorker } from "./messages";
+import type { FromThread } from "./messages";
 
 const MIB = 1024 * 1024;
 const BYTES_MAX = { socket: 16 * MIB, total: 64 * MIB };
 
-export function createNotifier(say: (message: FromWorker) => void, bytesMax = BYTES_MAX) {
+export function createNotifier(say: (message: FromThread) => void, bytesMax = BYTES_MAX) {
   const sent = new Map<number, number>();
   let total = 0;
   return {

@@ -1,14 +1,15 @@
-/** One run of a table's EVM worker: starts the thread, feeds it, and serves what it asks of the table. */
+/** One run of a table's EVM worker: starts the thread, connects it to the table, and tells why it has ended. */
 import type { Worker } from "node:worker_threads";
-import { createCalls } from "@/lib/base/calls";
 import { DAMAGE_CODE } from "@/lib/evm/engine/damage";
+import { createWorkerClient, type WorkerClient } from "@/lib/evm/host/client";
+import type { Submitted } from "@/lib/evm/host/messages";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { receiptOf } from "@/lib/gateway/receipt";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { createFeed } from "./feed";
+import { archiveSource } from "./archiveSource";
 import type { HostedTable } from "./hostedTable";
 import { createInterlock, terminate } from "./interlock";
-import { EXIT_FULL, type FromWorker, type Salted, type ToWorker, type WorkerData, type WorkerPlan } from "./messages";
+import { EXIT_FULL, type FromThread, type ToThread, type WorkerData, type WorkerPlan } from "./messages";
 import { spawnWorker } from "./spawn";
 
 export interface ThreadDeps {
@@ -16,7 +17,7 @@ export interface ThreadDeps {
   readonly archive: TableArchive;
   readonly plan: WorkerPlan;
   readonly heapMib: number | undefined;
-  notify(socket: number, text: string): void;
+  notify(text: string, socket: number): void;
   drop(socket: number): void;
   warn(fault: unknown): void;
 }
@@ -24,18 +25,12 @@ export interface ThreadDeps {
 /** Why a thread has ended. `failed` has a cause outside the file, such as a lock, a full disk or a trap of the engine. */
 export type Ending = "closed" | "file-limit" | "heap-limit" | "failed" | "damaged";
 
-export interface Thread {
+export interface Thread extends Pick<WorkerClient, "height" | "request"> {
   readonly ended: Promise<Ending>;
-  /** The last height of the table that the worker has taken; null until the worker has opened its chain. */
-  height(): number | null;
-  /** Resolves to null if the thread ends first. */
-  request(text: string, socket: number | null, isCurrent: boolean): Promise<string | null>;
   disconnect(socket: number): void;
   close(): Promise<unknown>;
 }
 
-/** How long a transaction may wait for room in the mempool. */
-const SUBMIT_MS = 20_000;
 /** A worker that has not closed its file after this time is terminated. */
 const CLOSE_MS = 2_000;
 
@@ -46,49 +41,29 @@ export function startThread(deps: ThreadDeps): Thread {
     workerData: { ...plan, interlock } satisfies WorkerData,
     resourceLimits: { ...(heapMib && { maxOldGenerationSizeMb: heapMib }) },
   });
-  const tell = (message: ToWorker): void => worker.postMessage(message);
-  const requests = createCalls<string | null>();
-  let height: number | null = null;
-  let hasEnded = false;
-  const feed = createFeed({
-    grown: table.grown,
-    archive,
-    genesis: plan.genesis,
-    append: (blocks) => tell({ type: "append", blocks, tableTip: tipOf(deps) }),
-    onFault: warn,
+  const tell = (message: ToThread): void => worker.postMessage(message);
+  const client = createWorkerClient({
+    source: archiveSource({
+      grown: table.grown,
+      archive,
+      genesis: plan.genesis,
+      tip: () => tipOf(deps),
+      onFault: warn,
+    }),
+    tell,
+    submit: (txs, withinMs) => submit(deps, txs, withinMs),
+    receipt: (tableId) => receipt(deps, tableId),
+    notify: deps.notify,
   });
-
-  async function take(message: FromWorker): Promise<void> {
-    switch (message.type) {
-      case "appended":
-        height = message.tableHeight;
-        return feed.appended(message.tableHeight);
-      case "response":
-        return requests.settle(message.id, message.text);
-      case "notification":
-        return deps.notify(message.socket, message.text);
-      case "overflow":
-        return deps.drop(message.socket);
-      case "submit":
-        return tell({ type: "submitted", id: message.id, reasons: await submit(deps, message.txs) });
-      case "getReceipt":
-        return tell({ type: "receipt", id: message.id, receipt: await receipt(deps, message.tableId) });
-    }
-  }
-  worker.on("message", take);
-  const ended = endingOf(worker, warn).finally(() => {
-    hasEnded = true;
-    feed.close();
-    requests.settleAll(null);
-  });
+  worker.on("message", (it: FromThread) => (it.type === "overflow" ? deps.drop(it.socket) : client.take(it)));
+  const ended = endingOf(worker, warn).finally(client.close);
   return {
     ended,
-    height: () => height,
-    request: async (text, socket, isCurrent) =>
-      hasEnded ? null : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent })),
+    height: client.height,
+    request: client.request,
     disconnect: (socket) => tell({ type: "disconnect", socket }),
     close() {
-      feed.close();
+      client.stopFeeding();
       tell({ type: "close" });
       const timer = setTimeout(() => void terminate(worker, interlock), CLOSE_MS);
       return ended.finally(() => clearTimeout(timer));
@@ -116,10 +91,9 @@ function tipOf({ table, archive }: ThreadDeps): number {
   return Math.max(archive.tip.height, tip.height + behindBy);
 }
 
-async function submit({ table, plan, warn }: ThreadDeps, txs: readonly Salted[]): Promise<readonly (string | null)[]> {
-  const given = txs.map(({ payload, salt }) => ({ payload, salt, namespace: plan.genesis.params.namespace }));
+async function submit({ table, warn }: ThreadDeps, txs: readonly Submitted[], withinMs: number) {
   try {
-    const outcomes = await table.submit(given, performance.now() + SUBMIT_MS);
+    const outcomes = await table.submit(txs, performance.now() + withinMs);
     return outcomes.map((outcome) => (outcome.ok ? null : `${outcome.error.code}: ${outcome.error.detail}`));
   } catch (fault) {
     warn(fault);

@@ -18,9 +18,9 @@ test("a block with an envelope gets the set that decided it, for one request per
   const { session } = createTestValidator();
   session.store.setState({ record: chain.signedGenesis });
   const ask = vi.spyOn(session.node(), "ask").mockResolvedValue({ type: "seatSteps", steps: chain.steps });
-  const withItsSet = createSetFinder(session);
+  const setOf = createSetFinder(session);
   const hashes = [];
-  for (const block of chain.blocks) hashes.push((await withItsSet({ ...block, certified: true })).set?.setHash);
+  for (const block of chain.blocks) hashes.push((await setOf(block.header, block.body))?.setHash);
   const [first, second] = [chain.table.setHash, chain.steps[0]?.header.seatsAfter];
   expect(hashes).toEqual([first, first, undefined, second, second, undefined]);
   expect(ask).toHaveBeenCalledTimes(2);

@@ -1,14 +1,14 @@
-/** Adds to each block with an envelope the set that decided the block, which the worker needs to open the envelope (E10). */
+/** Finds the set that decided a block with an envelope, which the worker needs to open the envelope (E10). */
 import { present } from "@/lib/base/assert";
-import type { WholeBlock } from "@/lib/port/ethereum";
+import type { DecidingSet } from "@/lib/evm/chain/tableBlock";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { configOf, withSet } from "@/lib/protocol/chain/genesis";
+import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Session } from "@/lib/validator/session/session";
 
-type DecidingSet = NonNullable<WholeBlock["set"]>;
-
 /** The returned function rejects if the validator cannot tell a set at present. */
-export function createSetFinder(session: Pick<Session, "store" | "node">): (block: WholeBlock) => Promise<WholeBlock> {
+export function createSetFinder(session: Pick<Session, "store" | "node">) {
   let last: DecidingSet | undefined;
 
   async function readSet(height: number): Promise<DecidingSet> {
@@ -21,12 +21,12 @@ export function createSetFinder(session: Pick<Session, "store" | "node">): (bloc
     return { networkId, setHash, validators };
   }
 
-  return async (block) => {
+  return async (header: StoredBlock["header"], body: readonly Transaction[]): Promise<DecidingSet | undefined> => {
     const params = session.store.getState().record?.genesis.params;
-    if (!params?.sealedMax || !block.body.some((tx) => isEnvelope(params, tx))) return block;
+    if (!params?.sealedMax || !body.some((tx) => isEnvelope(params, tx))) return undefined;
     // P20: a block with an envelope does not change the set, so its header names the set that decided it.
-    const set = last?.setHash === block.header.seatsAfter ? last : await readSet(block.header.height);
+    const set = last?.setHash === header.seatsAfter ? last : await readSet(header.height);
     last = set;
-    return { ...block, set };
+    return set;
   };
 }

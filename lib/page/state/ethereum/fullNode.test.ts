@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/evm/browser/messages";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
-import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/port/ethereum";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { showStorageWarning } from "@/lib/validator/session/storageWarning";
@@ -109,7 +109,7 @@ test("the provider asks the signer first, and tells its listeners until they are
   provider.removeListener("accountsChanged", listener);
   setSigner(null);
   const data = { subscription: "0x1", result: 7 };
-  say({ type: "notification", text: JSON.stringify({ params: data }) });
+  say({ type: "notification", socket: 0, text: JSON.stringify({ params: data }) });
   expect(listener.mock.calls).toEqual([[["0x0a"]], [{ type: "eth_subscription", data }]]);
 });
 

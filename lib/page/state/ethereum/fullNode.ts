@@ -1,16 +1,18 @@
 /** Keeps a tab's Ethereum worker running, publishes its state, and holds requests back until the chain is up to date. */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import type { EthereumFault } from "@/lib/evm/browser/messages";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
-import type { EthereumFault, EthereumGenesis } from "@/lib/port/ethereum";
+import type { EvmGenesis } from "@/lib/evm/chain/types";
+import type { Timers } from "@/lib/page/state/browser/timers";
 import type { TabMemory } from "@/lib/validator/session/platform";
-import { LEFT, type Progress } from "./feed";
 import type { EthereumNode, EthereumState } from "./node";
 import { createProvider, PROVIDER_CODES, type Provider, ProviderError } from "./provider";
 import { FIRST_START, type Recovery, recoveryAfter } from "./recovery";
+import { LEFT, type Progress } from "./validatorSource";
 import { type EthereumWorker, type RunDeps, startRun, type WorkerRun } from "./workerRun";
 
-export interface FullNodeDeps extends Pick<RunDeps, "session" | "after"> {
-  readonly genesis: EthereumGenesis;
+export interface FullNodeDeps extends Pick<RunDeps, "session">, Timers {
+  readonly genesis: EvmGenesis;
   /** Remembers the tab's store across a reload. */
   readonly memory: TabMemory | null;
   spawn(): EthereumWorker;
@@ -36,6 +38,8 @@ interface Running {
   hasYieldedDisk: boolean;
 }
 
+/** The whole page is one connection. */
+const SOCKET = 0;
 /** A request waits this long for a node that is starting. */
 const START_MS = 30_000;
 /** A fault this long after the node has caught up is not counted as a repetition of the one before. */
@@ -96,7 +100,7 @@ function start(node: Running): void {
     { type: "open", genesis: deps.genesis, mode: node.hasYieldedDisk ? "memory" : recovery.mode, slot },
     {
       session: deps.session,
-      after: deps.after,
+      genesis: deps.genesis,
       onOpened(opened) {
         if (opened !== null) rememberSlot(node, opened);
         store.setState({ durable: opened !== null });
@@ -105,7 +109,7 @@ function start(node: Running): void {
         if (head.hash !== store.getState().head?.hash) store.setState({ head });
       },
       onProgress: (progress) => onProgress(node, progress),
-      onNotification: front.notify,
+      notify: front.notify,
       onFault: (fault) => onFault(node, fault),
     },
   );
@@ -145,7 +149,7 @@ function stop(node: Running, progress: Progress & { readonly detail: string }): 
 }
 
 async function send(node: Running, text: string, method: string): Promise<string> {
-  const isReady = (): boolean => node.isServing || (method === "eth_syncing" && node.run?.isOpen() === true);
+  const isReady = (): boolean => node.isServing || (method === "eth_syncing" && typeof node.run?.height() === "number");
   const hasFailed = (): boolean => node.store.getState().status === "failed";
   if (!isReady() && !hasFailed()) await until(node, () => isReady() || hasFailed());
   if (!isReady() && !hasFailed())
@@ -153,7 +157,7 @@ async function send(node: Running, text: string, method: string): Promise<string
       PROVIDER_CODES.unavailable,
       "the Ethereum node is starting or catching up; try again later",
     );
-  const response = hasFailed() ? null : await node.run?.request(text, node.isServing);
+  const response = hasFailed() ? null : await node.run?.request(text, SOCKET, node.isServing);
   if (typeof response === "string") return response;
   throw new ProviderError(
     PROVIDER_CODES.disconnected,

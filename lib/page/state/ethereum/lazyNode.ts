@@ -1,7 +1,8 @@
 /** Loads the Ethereum node when the genesis turns out to have `evm`. Pages of other tables load only this file. */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import type { EvmGenesis } from "@/lib/evm/chain/types";
 import { pageTimers } from "@/lib/page/state/browser/timers";
-import type { EthereumGenesis, EthereumProvider } from "@/lib/port/ethereum";
+import type { EthereumProvider } from "@/lib/port/ethereum";
 import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 import type { EthereumNode } from "./node";
@@ -21,7 +22,7 @@ export function watchForEthereum(page: Window & typeof globalThis, session: Sess
   /** Ends whatever is running: the wait for the genesis, the pause before another attempt, or the node. */
   let stop = (): void => {};
 
-  async function load(genesis: EthereumGenesis | null): Promise<EthereumNode | string> {
+  async function load(genesis: EvmGenesis | null): Promise<EthereumNode | string> {
     if (genesis === null) return "this table has no Ethereum chain";
     const module = await import("./pageNode").catch(() => null);
     if (isClosed) return "this tab has left the table";
@@ -41,7 +42,7 @@ export function watchForEthereum(page: Window & typeof globalThis, session: Sess
     return node;
   }
 
-  let loading = new Promise<EthereumGenesis | null>((resolve) => {
+  let loading = new Promise<EvmGenesis | null>((resolve) => {
     stop = session.store.subscribe(({ record, networkId }) => {
       if (record === null || networkId === null) return;
       stop();

@@ -1,6 +1,7 @@
 /** A tab's full node of the table's Ethereum chain, as components see it. This file has only types. */
 import type { StoreApi } from "zustand/vanilla";
-import type { EthereumHead, EthereumProvider } from "@/lib/port/ethereum";
+import type { EthereumHead } from "@/lib/evm/host/messages";
+import type { EthereumProvider } from "@/lib/port/ethereum";
 import type { Wallet } from "./wallet/wallet";
 
 type Hex = `0x${string}`;

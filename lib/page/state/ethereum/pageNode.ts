@@ -1,8 +1,9 @@
 /** Connects the Ethereum node to the real page: its worker, its storage, its account, other tabs, and wallet discovery. */
+
+import type { EvmGenesis } from "@/lib/evm/chain/types";
 import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import { recentTables } from "@/lib/page/state/joining/recentTables";
-import type { EthereumGenesis } from "@/lib/port/ethereum";
 import type { Session } from "@/lib/validator/session/session";
 import { announceProvider } from "./announce";
 import { openFullNode } from "./fullNode";
@@ -17,7 +18,7 @@ import { createWallet } from "./wallet/wallet";
 export async function openPageNode(
   page: Window & typeof globalThis,
   session: Session,
-  genesis: EthereumGenesis,
+  genesis: EvmGenesis,
 ): Promise<EthereumNode & { close(): void }> {
   const { after } = pageTimers;
   const name = () => session.store.getState().name;

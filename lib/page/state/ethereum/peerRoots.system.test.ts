@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createStore } from "zustand/vanilla";
+import type { EthereumHead } from "@/lib/evm/host/messages";
 import type { PageMessages, Received } from "@/lib/network/links/pageMessages";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
-import type { EthereumHead } from "@/lib/port/ethereum";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { EthereumState } from "./node";

@@ -4,11 +4,11 @@
  */
 import type { StoreApi } from "zustand/vanilla";
 import { remember } from "@/lib/base/recent";
+import type { EthereumHead } from "@/lib/evm/host/messages";
 import type { PageMessages, Received } from "@/lib/network/links/pageMessages";
 import { ROOM_SESSIONS_MAX, type SessionId } from "@/lib/network/signaling/fields";
 import type { Timers } from "@/lib/page/state/browser/timers";
 import { shared } from "@/lib/page/state/display/sharing";
-import type { EthereumHead } from "@/lib/port/ethereum";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
 import type { EthereumPeer, EthereumState } from "./node";

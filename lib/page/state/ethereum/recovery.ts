@@ -1,5 +1,5 @@
 /** Decides how a tab's Ethereum worker is restarted after a fault. */
-import type { EthereumFault, StoreMode } from "@/lib/port/ethereum";
+import type { EthereumFault, StoreMode } from "@/lib/evm/browser/messages";
 
 /** The steps for consecutive faults of the store: execute again into an empty store, and then in memory. */
 const AFTER_STORE_FAULTS: readonly StoreMode[] = ["fresh", "memory"];

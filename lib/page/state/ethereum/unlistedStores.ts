@@ -1,5 +1,5 @@
 /** Deletes the stored Ethereum chains of tables that this browser no longer lists. A tab can execute such a chain again. */
-import { networkOfStore } from "@/lib/port/ethereum";
+import { networkOfStore } from "@/lib/evm/browser/messages";
 
 /** Leaves the stores that an open tab is using. Never rejects: the next call deletes what this call could not. */
 export async function removeUnlistedStores(

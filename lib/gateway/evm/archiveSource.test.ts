@@ -2,13 +2,14 @@ import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { createListeners } from "@/lib/base/listeners";
 import type { FedBlock } from "@/lib/evm/chain/tableBlock";
+import { createFeed } from "@/lib/evm/host/feed";
 import type { ArchivableBlock } from "@/lib/gateway/archive/archive";
 import { startLateGateway } from "@/lib/gateway/testing/lateGateway";
 import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { createFeed } from "./feed";
+import { archiveSource } from "./archiveSource";
 
 test("the feed reads each block's answers and deciding set from the archive, however long the answers are", async () => {
   const chain = await lateChain(0, 0);
@@ -25,15 +26,16 @@ test("the feed reads each block's answers and deciding set from the archive, how
   const gateway = await startLateGateway(chain, 1);
   onTestFinished(gateway.close);
   const lists: (readonly FedBlock[])[] = [];
-  const feed = createFeed({
+  const source = archiveSource({
     grown: createListeners<ArchivableBlock>((fault) => expect.fail(String(fault))),
     archive: present(gateway.table.archive, "an archive"),
     genesis: { params: { ...defaultEvm(), namespace: 0 }, sealing: { ...chain.table.params, sealedMax: 1 } },
-    append(blocks) {
-      lists.push(blocks);
-      feed.appended(lists.flat().length);
-    },
+    tip: () => 4,
     onFault: (fault) => expect.fail(String(fault)),
+  });
+  const feed = createFeed(source, (blocks) => {
+    lists.push(blocks);
+    feed.appended(lists.flat().length);
   });
   onTestFinished(feed.close);
   feed.appended(0);

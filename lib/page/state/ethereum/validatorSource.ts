@@ -1,11 +1,12 @@
 /**
- * Gives the table's final blocks to the Ethereum worker: in order, and one list at a time. The blocks come from this tab's
- * validator, which has verified them, and which fetches blocks that it has not backfilled yet when they are read.
+ * A tab's blocks for its Ethereum worker, and how far the worker has come. The blocks come from this tab's validator, which
+ * has verified them, and which fetches blocks that it has not backfilled yet when they are read.
  */
+import { present } from "@/lib/base/assert";
+import { type FedBlock, tableBlockOf } from "@/lib/evm/chain/tableBlock";
+import type { EvmGenesis } from "@/lib/evm/chain/types";
+import type { BlockSource, Supply } from "@/lib/evm/host/feed";
 import type { Presence } from "@/lib/network/signaling/presence";
-import type { Timers } from "@/lib/page/state/browser/timers";
-import type { WholeBlock } from "@/lib/port/ethereum";
-import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
@@ -14,33 +15,21 @@ import type { EthereumState } from "./node";
 
 export type Progress = Pick<EthereumState, "status" | "detail">;
 
-export interface FeedDeps {
+export interface SourceDeps {
   readonly session: Pick<Session, "store" | "node" | "onEvent">;
-  readonly after: Timers["after"];
-  append(blocks: readonly WholeBlock[], tableTip: number): void;
+  readonly genesis: Pick<EvmGenesis, "params" | "sealing">;
   onProgress(progress: Progress): void;
 }
 
-export interface Feed {
-  /** The worker is ready for the blocks after this height. */
-  appended(tableHeight: number): void;
-  close(): void;
-}
-
-/** A block may become readable without an event: after backfill, a repair, or the end of a pause. */
-const RETRY_MS = 1_000;
 /** A node that has been level with the table stays live while it trails by at most this many blocks. */
 const LIVE_BLOCKS = 16;
 
-export function createFeed({ session, after, append, onProgress }: FeedDeps): Feed {
-  /** The height that the worker waits for; null while the worker or the validator is busy. */
-  let wanted: number | null = null;
+export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource {
+  const { session, onProgress } = deps;
   /** The newest final height that an event has announced. The view of a hidden tab is updated later than that. */
   let announced = 0;
-  let cancelRetry = (): void => {};
-  let isClosed = false;
   let isLevel = false;
-  const withItsSet = createSetFinder(session);
+  const setOf = createSetFinder(session);
   const tip = (): number => Math.max(announced, session.store.getState().view.tip.height);
 
   /** @param height the last block that the worker has or is about to get */
@@ -51,30 +40,22 @@ export function createFeed({ session, after, append, onProgress }: FeedDeps): Fe
     return isLevel ? LIVE : syncing(null);
   }
 
-  function wait(from: number, progress: Progress): void {
-    wanted = from;
-    if (progress.status !== "live") cancelRetry = after(RETRY_MS, wake);
-    onProgress(progress);
-  }
+  const waiting = (progress: Progress): Supply => ({
+    blocks: [],
+    willWake: progress.status === "live",
+    onSent: () => onProgress(progress),
+  });
 
-  async function supply(from: number): Promise<void> {
-    wanted = null;
-    cancelRetry();
+  function read(from: number): Supply | Promise<Supply> {
     const { view, left, record } = session.store.getState();
-    if (left) return wait(from, LEFT);
-    if (record === null || view.table === null) return wait(from, syncing(null));
+    if (left) return waiting(LEFT);
+    if (record === null || view.table === null) return waiting(syncing(null));
     // A tab that joins late must not present the genesis as the current state.
-    if (tip() === 0 && view.seat === null) return wait(from, syncing(null));
-    if (from > tip()) return wait(from, progressAt(from - 1));
-    const read = await readBlocks(session, from, withItsSet);
-    if (isClosed) return;
-    if ("status" in read) return wait(from, read);
-    append(read, tip() + view.behindBy);
-    onProgress(progressAt(from - 1 + read.length));
-  }
-
-  function wake(): void {
-    if (wanted !== null) void supply(wanted);
+    if (tip() === 0 && view.seat === null) return waiting(syncing(null));
+    if (from > tip()) return waiting(progressAt(from - 1));
+    return readBlocks(deps, from, setOf).then((blocks) =>
+      "status" in blocks ? waiting(blocks) : { blocks, onSent: () => onProgress(progressAt(from - 1 + blocks.length)) },
+    );
   }
 
   const stops = [
@@ -90,10 +71,9 @@ export function createFeed({ session, after, append, onProgress }: FeedDeps): Fe
     }),
   ];
   return {
-    appended: (tableHeight) => void (isClosed || supply(tableHeight + 1)),
+    read,
+    tip: () => tip() + session.store.getState().view.behindBy,
     close() {
-      isClosed = true;
-      cancelRetry();
       for (const stop of stops) stop();
     },
   };
@@ -110,16 +90,17 @@ function awaitsPeers({ view, room, members, online, self, networkId }: TabState)
 
 /** At least one block, or the reason why the validator has none. */
 async function readBlocks(
-  session: FeedDeps["session"],
+  { session, genesis }: SourceDeps,
   from: number,
-  withItsSet: (block: WholeBlock) => Promise<WholeBlock>,
-): Promise<readonly WholeBlock[] | Progress> {
+  setOf: ReturnType<typeof createSetFinder>,
+): Promise<readonly FedBlock[] | Progress> {
   try {
     const { blocks } = await session.node().ask({ type: "blocks", from });
-    const usable: WholeBlock[] = [];
-    for (const block of blocks) {
-      if (block.header.height !== from + usable.length || !isWhole(block)) break;
-      usable.push(await withItsSet(block));
+    const usable: FedBlock[] = [];
+    for (const { body, ...block } of blocks) {
+      if (block.header.height !== from + usable.length || body === null) break;
+      const set = await setOf(block.header, body);
+      usable.push(tableBlockOf({ ...block, body }, genesis, () => present(set, "the set of a block with an envelope")));
     }
     return usable.length > 0 ? usable : syncing(`This tab is waiting for block ${from} of the table.`);
   } catch (fault) {
@@ -127,8 +108,6 @@ async function readBlocks(
     return syncing(`This tab's validator cannot read block ${from} of the table at present.`);
   }
 }
-
-const isWhole = (block: StoredBlock): block is WholeBlock => block.body !== null;
 
 const LIVE: Progress = { status: "live", detail: null };
 const syncing = (detail: string | null): Progress => ({ status: "syncing", detail });

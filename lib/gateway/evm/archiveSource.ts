@@ -1,66 +1,52 @@
 /**
- * Gives a table's blocks to its EVM worker: in order, one list at a time, and only blocks that a certificate proves. A
- * new block is passed on directly if the worker is waiting for it. All other blocks are read from the archive.
+ * A gateway's blocks for its EVM worker: only blocks that a certificate proves. A new block is passed on directly if the
+ * worker is waiting for it. All other blocks are read from the archive.
  */
 import { type DecidingSet, type FedBlock, tableBlockOf } from "@/lib/evm/chain/tableBlock";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
+import type { OpenSource } from "@/lib/evm/host/feed";
 import type { ArchivableBlock, TableArchive } from "@/lib/gateway/archive/archive";
 import { setsFrom } from "@/lib/gateway/archive/sets";
 import { provenHeads } from "@/lib/gateway/responses";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { HostedTable } from "./hostedTable";
 
-export interface FeedDeps {
+interface SourceDeps {
   readonly grown: HostedTable["grown"];
   readonly archive: TableArchive;
   readonly genesis: Pick<EvmGenesis, "params" | "sealing">;
-  append(blocks: readonly FedBlock[]): void;
+  tip(): number;
   /** The archive cannot be read. The feed tries again. */
   onFault(fault: unknown): void;
 }
 
-export interface Feed {
-  /** The worker is ready for the blocks after this height. */
-  appended(tableHeight: number): void;
-  close(): void;
-}
-
 const BLOCKS_MAX = 256;
-/** A certificate may arrive, or the database may recover, without a new block. */
-const RETRY_MS = 1_000;
 
-export function createFeed(deps: FeedDeps): Feed {
-  const { archive, genesis } = deps;
-  /** The height that the worker waits for; null while the worker or the archive is busy. */
-  let wanted: number | null = null;
-  let retry: NodeJS.Timeout | undefined;
-  let isClosed = false;
-
-  async function supply(from: number, newest?: ArchivableBlock): Promise<void> {
-    wanted = null;
-    clearTimeout(retry);
-    if (newest?.header.height === from && newest.certificate !== null)
-      return deps.append([tableBlockOf(newest, genesis, () => setAt(archive, from))]);
-    const blocks = from > archive.tip.height ? [] : await provenFrom(deps, from).catch(deps.onFault);
-    if (isClosed) return;
-    if (blocks && blocks.length > 0) return deps.append(blocks);
-    wanted = from;
-    if (from <= archive.tip.height) retry = setTimeout(() => void supply(from), RETRY_MS).unref();
-  }
-
-  const stop = deps.grown.add((block) => void (wanted === null || supply(wanted, block)));
-  return {
-    appended: (tableHeight) => void (isClosed || supply(tableHeight + 1)),
-    close() {
-      isClosed = true;
-      clearTimeout(retry);
-      stop();
-    },
+export const archiveSource =
+  (deps: SourceDeps): OpenSource =>
+  (wake) => {
+    const { archive, genesis } = deps;
+    let newest: ArchivableBlock | undefined;
+    return {
+      read(from) {
+        if (newest?.header.height === from && newest.certificate !== null)
+          return { blocks: [tableBlockOf(newest, genesis, () => setAt(archive, from))] };
+        if (from > archive.tip.height) return { blocks: [], willWake: true };
+        return provenFrom(deps, from)
+          .catch(deps.onFault)
+          .then((blocks) => ({ blocks: blocks ?? [] }));
+      },
+      tip: deps.tip,
+      close: deps.grown.add((block) => {
+        newest = block;
+        wake();
+        newest = undefined;
+      }),
+    };
   };
-}
 
 /** A certificate proves its own block and all earlier blocks. */
-async function provenFrom({ archive, genesis }: FeedDeps, from: number): Promise<readonly FedBlock[]> {
+async function provenFrom({ archive, genesis }: SourceDeps, from: number): Promise<readonly FedBlock[]> {
   if (from < archive.first) throw new Error(`the archive starts at height ${archive.first}, and lacks block ${from}`);
   const count = Math.min(BLOCKS_MAX, archive.tip.height + 1 - from);
   const blocks = await archive.namespaceBlocks(genesis.params.namespace, from, count);

@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { createFeed } from "@/lib/evm/host/feed";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
-import { createFeed, type Progress } from "./feed";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import { type Progress, validatorSource } from "./validatorSource";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -13,15 +15,14 @@ function open() {
   const validator = createTestValidator();
   const heights: number[] = [];
   const reports: Progress[] = [];
-  const feed = createFeed({
-    session: validator.session,
-    after,
-    append(blocks) {
-      heights.push(...blocks.map(({ header }) => header.height));
+  const onProgress = (progress: Progress) => void reports.push(progress);
+  const feed = createFeed(
+    (wake) => validatorSource({ session: validator.session, genesis: { params: defaultEvm() }, onProgress }, wake),
+    (blocks) => {
+      heights.push(...blocks.map(({ height }) => height));
       after(1, () => feed.appended(heights.at(-1) ?? 0));
     },
-    onProgress: (progress) => reports.push(progress),
-  });
+  );
   return { ...validator, feed, heights, reports };
 }
 

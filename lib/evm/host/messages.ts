@@ -1,0 +1,36 @@
+/** What the worker of a chain (serve.ts) and its client (client.ts) tell each other. A response has its request's `id`. */
+import type { Bytes } from "@/lib/base/bytes";
+import type { FedBlock } from "@/lib/evm/chain/tableBlock";
+import type { EvmHeader } from "@/lib/evm/chain/types";
+
+export type EthereumHead = Pick<EvmHeader, "number" | "hash" | "stateRoot" | "tableHeight">;
+
+export interface Submitted {
+  readonly payload: Bytes;
+  readonly salt: Bytes;
+  readonly namespace: number;
+}
+
+export type ToWorker =
+  | { readonly type: "append"; readonly blocks: readonly FedBlock[]; readonly tableTip: number }
+  /** `socket` is null for a request over HTTP. Unless `isCurrent`, the worker gives no response that could be out of date. */
+  | {
+      readonly type: "request";
+      readonly id: number;
+      readonly socket: number | null;
+      readonly text: string;
+      readonly isCurrent: boolean;
+    }
+  | { readonly type: "disconnect"; readonly socket: number }
+  | { readonly type: "getHeads"; readonly id: number; readonly numbers: readonly number[] }
+  | { readonly type: "submitted"; readonly id: number; readonly reasons: readonly (string | null)[] }
+  | { readonly type: "receipt"; readonly id: number; readonly receipt: unknown };
+
+export type FromWorker =
+  /** Sent after the start and after each `append`: the worker can take the blocks after `tableHeight`. */
+  | { readonly type: "appended"; readonly tableHeight: number; readonly head: EthereumHead }
+  | { readonly type: "response"; readonly id: number; readonly text: string }
+  | { readonly type: "notification"; readonly socket: number; readonly text: string }
+  | { readonly type: "heads"; readonly id: number; readonly heads: readonly EthereumHead[] }
+  | { readonly type: "submit"; readonly id: number; readonly txs: readonly Submitted[] }
+  | { readonly type: "getReceipt"; readonly id: number; readonly tableId: string };

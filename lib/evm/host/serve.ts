@@ -1,0 +1,107 @@
+/** The loop of a chain's worker: executes the blocks that its client sends, and serves JSON-RPC from the chain. */
+import { unreachable } from "@/lib/base/assert";
+import { createCalls } from "@/lib/base/calls";
+import { openChain } from "@/lib/evm/chain/chain";
+import type { OpenBlocks } from "@/lib/evm/chain/opening";
+import type { FedBlock } from "@/lib/evm/chain/tableBlock";
+import type { EvmGenesis, EvmHeader, Storage } from "@/lib/evm/chain/types";
+import type { Engine } from "@/lib/evm/engine/types";
+import { createRpc, type Rpc, type RpcDeps } from "@/lib/evm/rpc/rpc";
+import type { EthereumHead, FromWorker, ToWorker } from "./messages";
+
+type Connection = ReturnType<Rpc["connect"]>;
+
+export interface ServeDeps extends Pick<RpcDeps, "onDamage"> {
+  readonly engine: Engine;
+  readonly storage: Storage;
+  readonly genesis: EvmGenesis;
+  readonly openBlocks: OpenBlocks;
+  say(message: FromWorker): void;
+  /** Called for the first request of each socket. */
+  connect(rpc: Rpc, socket: number): Connection;
+  /** The chain has stored new blocks. */
+  onGrown?(): void;
+}
+
+export interface Served {
+  /** @throws if a block cannot be executed or stored */
+  take(message: ToWorker): void;
+  close(): void;
+}
+
+/** @throws as `openChain` */
+export function serveChain(deps: ServeDeps): Served {
+  const { engine, storage, genesis, say } = deps;
+  const { namespace } = genesis.params;
+  const chain = openChain(engine, storage, genesis);
+  const submissions = createCalls<readonly (string | null)[]>();
+  const receipts = createCalls<unknown>();
+  const sockets = new Map<number, Connection>();
+  let tableTip = chain.tableHeight();
+  let isCurrent = false;
+  /** Ahead of the chain while an envelope waits. */
+  let fedHeight = chain.tableHeight();
+  const rpc = createRpc({
+    chain,
+    storage,
+    submit: (txs) =>
+      submissions.ask((id) =>
+        say({ type: "submit", id, txs: txs.map(({ payload, salt }) => ({ payload, salt, namespace })) }),
+      ),
+    tableReceipt: (tableId) => receipts.ask((id) => say({ type: "getReceipt", id, tableId })),
+    tableTip: () => tableTip,
+    isCurrent: () => isCurrent,
+    onDamage: deps.onDamage,
+  });
+
+  function append(blocks: readonly FedBlock[]): void {
+    for (const block of blocks) {
+      // One at a time, because an append holds all of its results in memory.
+      for (const opened of deps.openBlocks(block)) {
+        const derived = chain.append([opened]);
+        rpc.onDerived(derived);
+        if (derived.blocks.length > 0) deps.onGrown?.();
+      }
+      fedHeight = block.height;
+    }
+    say({ type: "appended", tableHeight: fedHeight, head: headOf(chain.head()) });
+  }
+
+  function take(message: ToWorker): void {
+    switch (message.type) {
+      case "append":
+        tableTip = message.tableTip;
+        return append(message.blocks);
+      case "request": {
+        const { id, socket } = message;
+        isCurrent = message.isCurrent;
+        if (socket !== null && !sockets.has(socket)) sockets.set(socket, deps.connect(rpc, socket));
+        const handler = (socket !== null && sockets.get(socket)) || rpc;
+        return void handler.handle(message.text).then((text) => say({ type: "response", id, text }));
+      }
+      case "disconnect":
+        sockets.get(message.socket)?.close();
+        return void sockets.delete(message.socket);
+      case "getHeads": {
+        const heads = message.numbers.flatMap((number) => chain.header(number) ?? []).map(headOf);
+        return say({ type: "heads", id: message.id, heads });
+      }
+      case "submitted":
+        return submissions.settle(message.id, message.reasons);
+      case "receipt":
+        return receipts.settle(message.id, message.receipt);
+      default:
+        return unreachable(message);
+    }
+  }
+
+  append([]);
+  return { take, close: rpc.close };
+}
+
+const headOf = ({ number, hash, stateRoot, tableHeight }: EvmHeader): EthereumHead => ({
+  number,
+  hash,
+  stateRoot,
+  tableHeight,
+});
