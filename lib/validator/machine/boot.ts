@@ -12,7 +12,7 @@ import type { Instant } from "@/lib/protocol/consensus/input";
 import { restore } from "@/lib/protocol/consensus/restore";
 import { begin } from "@/lib/protocol/gossip/assembly";
 import { confirm, submitToPool } from "@/lib/protocol/mempool/pool";
-import { restoreAnswering } from "@/lib/validator/machine/mempool/answering";
+import { oweBelowAnchor, restoreAnswering } from "@/lib/validator/machine/mempool/answering";
 import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import { restoreExpired } from "@/lib/validator/machine/mempool/window";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
@@ -131,6 +131,7 @@ export function bootNode(
   restoreExpired(context, image.expired ?? [], reserved);
   reportUnsendable(context);
   restoreAnswering(context);
+  if (image.anchor !== undefined) oweBelowAnchor(context, image.anchor, node.core.tip.height);
   if (!image.intact) context.queue.push({ type: "forgot" });
   context.queue.push({ type: "pool", waiting: proposable(node) });
   drive(context);

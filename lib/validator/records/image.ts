@@ -19,6 +19,8 @@ export interface ChainImage {
   /** The last final block without its body; null at height 0. */
   readonly tip: FinalBlock | null;
   readonly kept: Kept;
+  /** The height of the newest adopted anchor (P22). Absent if there is none, or if release 1.1.0 adopted it. */
+  readonly anchor?: Height;
   readonly slots: readonly SlotMessage[];
   readonly certificates: readonly Certificate[];
   readonly candidates: readonly Candidate[];

@@ -26,6 +26,7 @@ import {
   certificateRecord,
   evidenceRecord,
   expiredRecord,
+  heightRecord,
   open,
   openBody,
   poolRecord,
@@ -70,7 +71,8 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     const candidates = await readCandidates(reader, decided);
     const records = { voteFloor, forgot, promise, promised, signedGenesis, sets, tip, kept: await readKept(reader) };
     const expired = open("marks", "expired", expiredRecord, await reader.get("marks", "expired"));
-    return { ...records, expired, slots, certificates, candidates, evidence, submitted, decided };
+    const anchor = open("marks", "anchor", heightRecord, await reader.get("marks", "anchor"));
+    return { ...records, anchor, expired, slots, certificates, candidates, evidence, submitted, decided };
   });
   const { voteFloor, promise, promised, slots, certificates, candidates, evidence, decided } = image;
   return {
@@ -87,6 +89,8 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     voteFloor: voteFloor === "damaged" ? 0 : voteFloor,
     tip: image.tip,
     kept: image.kept,
+    // The anchor is never above the first kept block.
+    ...(image.anchor !== undefined && { anchor: image.anchor === "damaged" ? image.kept.height : image.anchor }),
     slots: slots.values,
     certificates: certificates.values.filter(({ height }) => height > decided),
     candidates: candidates.values,

@@ -46,6 +46,7 @@ export interface MemoryTables {
   readonly blocks: FinalBlock[];
   missing: Span | null;
   kept: Kept;
+  anchor?: Height;
   /** ids[i] is the ID at log position `kept.logIndex` + i. */
   readonly ids: TxId[];
   /** The blocks of these transactions. */
@@ -120,6 +121,7 @@ export const bootImageOf = (tables: MemoryTables): BootImage => ({
   voteFloor: tables.voteFloor,
   tip: withoutBody(tables.blocks.at(-1)),
   kept: tables.kept,
+  ...(tables.anchor !== undefined && { anchor: tables.anchor }),
   slots: byKey(tables.slots),
   certificates: byKey(tables.certificates),
   candidates: byKey(tables.candidates),
@@ -274,6 +276,7 @@ function actOn(tables: MemoryTables): Tables {
     },
     restart(kept, part) {
       keepFrom(tables, kept);
+      tables.anchor = kept.height;
       pool.clear();
       enterSkipped(tables, part, kept.height);
     },

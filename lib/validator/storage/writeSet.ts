@@ -211,6 +211,7 @@ function skip(writes: OpenWriteSet, part: LogPart, until: Height): void {
 function restart(writes: OpenWriteSet, kept: Kept, part: LogPart): void {
   const { changes, setChanges, missing } = writes;
   changes.push(...removals(ALL_KEPT, kept, { from: 0, until: kept.logIndex }, setChanges), ...marksOf(kept, missing));
+  changes.push(put("marks", "anchor", heightRecord, kept.height));
   writes.missing = null;
   writes.anchors.push(kept);
   writes.pool.clear();

@@ -6,11 +6,11 @@
  * a quorum are final.
  */
 import { toHex } from "@/lib/base/bytes";
-import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
+import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { OpenerBlock } from "@/lib/protocol/envelope/opener";
-import { ANSWER_HEIGHTS, ANSWERS, hasEnvelopeTag, isBelowAnchor, sharesOf } from "./envelopes";
+import { ANSWER_HEIGHTS, ANSWERS, hasEnvelopeTag, sharesOf } from "./envelopes";
 import { quorumOf } from "./ownCodec";
 import { keyAt, seatAt, sizeAt } from "./setBooks";
 import { fail } from "./state";
@@ -26,6 +26,28 @@ export function noteSigned(world: World, host: Host, height: Height, txs: readon
   const { answers } = world.oracle.envelopes;
   for (const id of txIdsOf(world.table.networkId, txs))
     answers.set(id, { key: host.key, height, batch, isAgain: answers.has(id) });
+}
+
+export function notePooled({ oracle: { envelopes } }: World, host: Host, ids: readonly TxId[]): void {
+  for (const id of ids) if (envelopes.answers.has(id)) envelopes.pooled.add(`${host.index}/${host.incarnation}/${id}`);
+}
+
+/**
+ * S19: whether the host has no reason to keep a block for its envelopes, and has had none since the height `since`. It has
+ * verified all answers of a quorum of correct validators, its own among them, and these are final.
+ */
+export function hasSeenAnswers(world: World, host: Host, height: Height, since: Height): boolean {
+  const { envelopes, final } = world.oracle;
+  const isSeen = (id: TxId): boolean =>
+    envelopes.pooled.has(`${host.index}/${host.incarnation}/${id}`) && (final.get(id) ?? since + 1) <= since;
+  const answers = [...envelopes.answers].filter(([, answer]) => answer.height === height);
+  const whole = world.hosts.filter((signer) => {
+    const own = answers.filter(([, { key }]) => key === signer.key);
+    return isCorrect(signer) && own.length > 0 && own.every(([id]) => isSeen(id));
+  });
+  // A restart loses the count of the answers that each validator signs for an earlier block.
+  if (height <= host.startHeight || !whole.includes(host)) return false;
+  return new Set(whole.map(({ key }) => key)).size >= quorumOf(sizeAt(world, height));
 }
 
 /** S19: a correct host is about to adopt an anchor. */
@@ -95,6 +117,12 @@ export function judgePruned(world: World, host: Host, firstKept: Height): void {
   }
 }
 
+/** Whether the host has adopted an anchor above this height, and so cannot get the block (P22). */
+function isBelowAnchor({ oracle }: World, { index }: Host, height: Height): boolean {
+  const position = oracle.log.anchored.get(index)?.position ?? 0;
+  return position > 0 && (oracle.chain.get(height)?.logSize ?? 0) <= position;
+}
+
 /**
  * Whether a correct validator may not attest a block with these transactions that changes the set: it is working on
  * answers, it has signed one that is neither final nor in that block, or it lacks a block that may need one.
@@ -104,10 +132,13 @@ export function owesAnswer(world: World, host: Host, at: Height, proposed: reado
   const isRecent = (height: Height): boolean => height >= at - ANSWER_HEIGHTS && seatAt(world, height, host) >= 0;
   if ((envelopes.workingUntilMs.get(host.index) ?? -1) >= world.nowMs) return true;
   const { from, until } = host.disk.missing ?? { from: 0, until: 0 };
-  const lacking = [...host.unreadable, ...Array.from({ length: until - from }, (_, i) => from + i)];
+  const belowAnchor = heightsIn(Math.max(1, at - ANSWER_HEIGHTS), host.disk.anchor ?? 0);
+  const lacking = [...host.unreadable, ...heightsIn(from, until), ...belowAnchor];
   const isPending = (id: TxId): boolean => (final.get(id) ?? at) >= at && !proposed.includes(id);
   return (
     lacking.some(isRecent) ||
     [...envelopes.answers].some(([id, { key, height }]) => key === host.key && isRecent(height) && isPending(id))
   );
 }
+
+const heightsIn = (from: Height, until: Height): Height[] => Array.from({ length: until - from }, (_, i) => from + i);

@@ -10,7 +10,7 @@
 import { type Bytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { identityOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
-import type { Height, SetHash, TxId } from "@/lib/protocol/chain/ids";
+import type { SetHash, TxId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import type { SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";
 import type { OpenerBlock } from "@/lib/protocol/envelope/opener";
@@ -97,7 +97,7 @@ export function judgeAnswered(world: World, host: Host, vote: Unsigned<SlotMessa
   const answers = [...recent, proposed].flatMap(({ body }) => body.filter(({ namespace }) => namespace === ANSWERS));
   const published = answers.map(({ payload }) => toHex(payload)).join(" ");
   for (const block of recent)
-    for (const { id, share } of isBelowAnchor(world, host, block.header.height) ? [] : sharesOf(world, host, block)) {
+    for (const { id, share } of sharesOf(world, host, block)) {
       if (!published.includes(toHex(share)))
         fail(
           "S3",
@@ -114,11 +114,5 @@ export const sharesOf = (world: World, host: Host, { header, txIds }: OpenerBloc
     const share = envelope?.shares[seatAt(world, header.height, host)];
     return share === undefined || envelope?.setHash !== header.seatsAfter ? [] : [{ id, share }];
   });
-
-/** Whether the host has adopted an anchor above this height, and so cannot get the block (P22). */
-export function isBelowAnchor({ oracle }: World, { index }: Host, height: Height): boolean {
-  const position = oracle.log.anchored.get(index)?.position ?? 0;
-  return position > 0 && (oracle.chain.get(height)?.logSize ?? 0) <= position;
-}
 
 const isPending = ({ oracle }: World, id: TxId): boolean => oracle.accepted.has(id) && !oracle.final.has(id);

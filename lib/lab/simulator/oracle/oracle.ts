@@ -11,7 +11,7 @@ import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { StandDownReason } from "@/lib/protocol/consensus/effect";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
-import { judgePruned, markAnswered } from "./answers";
+import { judgePruned, markAnswered, notePooled } from "./answers";
 import { type Before, judgeBehaviour, lookBefore, markForwarding } from "./behaviour";
 import { judgeBounds } from "./bounds";
 import { judgeCertificate } from "./certificates";
@@ -173,6 +173,7 @@ function onNote(world: World, host: Host, note: NodeNote): void {
   markNote(world, host, note);
   if (note.type === "entered") judgeEntry(world, host, note);
   else if (note.type === "proposed") hostBook(world.oracle, host.index).proposed.add(note.round);
+  else if (note.type === "pooled") notePooled(world, host, note.ids);
   else if (note.type === "refused") judgeRefusal(world, host, note);
   else if (note.type === "expired" && isCorrect(host)) judgeExpired(world, host, note.ids);
   else if (note.type === "unsendable" && isCorrect(host)) judgeUnsendable(world, host, note.ids);

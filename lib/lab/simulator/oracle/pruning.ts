@@ -8,7 +8,7 @@ import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/worl
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { Retention } from "@/lib/validator/machine/state/joinState";
-import { judgeAnchor } from "./answers";
+import { hasSeenAnswers, judgeAnchor } from "./answers";
 import { ANSWER_HEIGHTS, hasEnvelopeTag } from "./envelopes";
 import { idOfHeader } from "./ownCodec";
 import { releasePromise } from "./pool";
@@ -142,13 +142,14 @@ export function judgeSizes(world: World): void {
 function heldFor(world: World, host: Host): number {
   const tip = host.node?.core.tip.height ?? 0;
   const first = world.oracle.envelopes.blocks
-    .slice(Math.max(0, tip - HELD_HEIGHTS), tip)
-    .find(({ header, body }) => body.some(hasEnvelopeTag) && seatAt(world, header.height, host) >= 0);
+    .slice(Math.max(0, tip - ANSWER_HEIGHTS - RETRY_HEIGHTS, host.disk.kept.height - 1), tip)
+    .filter(({ header, body }) => body.some(hasEnvelopeTag) && seatAt(world, header.height, host) >= 0)
+    .find(({ header }) => !hasSeenAnswers(world, host, header.height, tip - RETRY_HEIGHTS));
   return first === undefined ? 0 : logSizeAt(world, tip) - logSizeAt(world, first.header.height - 1);
 }
 
-/** The heights in which answers count, and those until the host next tries to prune. */
-const HELD_HEIGHTS = ANSWER_HEIGHTS + 16;
+/** The heights until a host that has kept a block for its envelopes next tries to prune. */
+const RETRY_HEIGHTS = 16;
 
 /** S20: a correct host reports own transactions as expired, so they need not become final. */
 export function judgeExpired(world: World, host: Host, ids: readonly TxId[]): void {

@@ -93,6 +93,8 @@ export interface EnvelopeBook {
   readonly ordered: Map<string, Set<TxId>>;
   /** "host/height" of the blocks that correct hosts have backfilled or repaired. */
   readonly fetched: Set<string>;
+  /** "host/incarnation/ID" of the answers that a host has added to its mempool, and so has verified. */
+  readonly pooled: Set<string>;
   /** By host: when its latest work on answers ends. */
   readonly workingUntilMs: Map<number, number>;
   /** "height/round" → a fresh proposal that changes the set, and the hosts that owed an answer when it was made. */
@@ -246,6 +248,7 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
     workingUntilMs: new Map(),
     changes: new Map(),
     fetched: new Set(),
+    pooled: new Set(),
   },
   accepted: new Map(),
   submitted: new Map(),

@@ -2,9 +2,21 @@
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
-import { changeFault, changeIdOf, changeIn, type SeatChange } from "@/lib/protocol/chain/seatChange";
+import {
+  changedSet,
+  changeFault,
+  changeIdOf,
+  changeIn,
+  changeTransaction,
+  type SeatChange,
+} from "@/lib/protocol/chain/seatChange";
+import { setHashOf } from "@/lib/protocol/chain/validatorSet";
+import { genesisTip } from "@/lib/protocol/chain/validity";
 import { attested, carrying, nullified, proposal } from "@/lib/protocol/consensus/testing/testMessages";
 import { ownSize } from "@/lib/protocol/mempool/pool";
+import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
+import { writeFinal } from "@/lib/validator/machine/sync/finalize";
 import {
   ADDITION,
   all,
@@ -26,10 +38,19 @@ import {
   SEAT,
   sign,
   table,
+  validatorOf,
   votes,
 } from "@/lib/validator/machine/testing/sealingNode";
-import { idIn, PROPOSER, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, effectsOf, firstOf, notesOf, sentTo } from "@/lib/validator/machine/testing/testNode";
+import { idIn, nextBlock, PROPOSER, txOf } from "@/lib/validator/machine/testing/testChain";
+import {
+  createTestNode,
+  effectsOf,
+  firstOf,
+  notesOf,
+  sentTo,
+  type TestNode,
+  type TestNodeOptions,
+} from "@/lib/validator/machine/testing/testNode";
 
 describe("P38: a validator", () => {
   test("decrypts when the block is final, and not at its attestation or its finality vote", () => {
@@ -220,6 +241,54 @@ describe("P8, P38: a block that changes the set", () => {
     const bundle = proposal(table, PROPOSER, block, { height: 2, round: 1 });
     const carried = { ...bundle, proposal: { ...bundle.proposal, carriedFrom: 0 }, attestation };
     expect(votes(all(node, node.hear(PROPOSER, carrying(carried))))).toEqual(["attest"]);
+  });
+});
+
+describe("P22, P38: after an anchor at height 3, a validator", () => {
+  // The log is empty, so the validator has its window at once.
+  const ANCHOR = child(child(nextBlock(table, { tip: genesisTip(table), log: EMPTY_LOG }, []), []), []);
+
+  /** @param seatedFrom the first height at which the validator has its seat */
+  function anchored(seatedFrom: number): TestNode {
+    const node = linked();
+    const founders = { from: 1, seats: [0, 1, 4, 3].map(validatorOf) };
+    const sets = [founders, { from: seatedFrom, seats: table.validators }];
+    Object.assign(node.node, { sets, table: { ...table, from: seatedFrom } });
+    const out: NodeEffect[] = [];
+    const writing = { skipped: null, steps: [], blocks: [ANCHOR], grown: ANCHOR.grown, synced: true, set: null };
+    const context = { node: node.node, now: { monotonicMs: 1_000, wallMs: 0 }, out, queue: [] };
+    writeFinal(context, writing, { ...ANCHOR.certificate, signers: [0, 1, 3] }, new Map());
+    all(node, out);
+    return node;
+  }
+
+  test.each([
+    [2, 2 + ANSWER_HEIGHTS_MAX, []],
+    [2, 3 + ANSWER_HEIGHTS_MAX, ["attest"]],
+    [3, 4, ["attest"]],
+  ])("with a seat from height %i votes on a change at height %i with %j", (seatedFrom, height, expected) => {
+    const node = anchored(seatedFrom);
+    let block = ANCHOR;
+    while (block.tip.height < height - 1) {
+      block = child(block, []);
+      expect(votes(decide(node, block))).toContain("attest");
+    }
+    const change = { ...ADDITION, until: height };
+    const tx = changeTransaction({ ...present(changeIn(CHANGE), "the change"), change });
+    const seatsAfter = setHashOf(table.networkId, changedSet(table, change, height));
+    expect(votes(propose(node, child(block, [tx], { seatsAfter })))).toEqual(expected);
+  });
+
+  test("still waits after a restart, but not without sealing, and not for blocks that it has pruned", () => {
+    const { tables } = anchored(1);
+    const { anchor: _, ...pruned } = tables;
+    const lost = (options: TestNodeOptions) =>
+      createTestNode({ seat: SEAT, params, tables, restarted: true, ...options }).node.answering.lostHeight;
+    expect([lost({}), lost({ params: { ...params, sealedMax: 0 } }), lost({ tables: pruned })]).toEqual([
+      2,
+      null,
+      null,
+    ]);
   });
 });
 

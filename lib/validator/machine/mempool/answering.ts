@@ -43,6 +43,13 @@ export function restoreAnswering({ node, out }: Context): void {
   if (seats.length > 0) out.push({ type: "findUnanswered", seats, tip });
 }
 
+/** Notes the answers that this validator may owe below an anchor. Call after the node has entered the sets up to the anchor. */
+export function oweBelowAnchor({ node }: Context, anchor: Height, tip: Height): void {
+  if (!mayAnswer(node)) return;
+  for (let height = firstAnswerable(tip); height < anchor; height++)
+    if (seatAt(node, node.signingKey, height) !== null) node.answering.lostHeight = height;
+}
+
 function markUnseen(node: NodeState, from: Height, until: Height) {
   const seats = [];
   for (let height = Math.max(from, node.kept.height); height < until; height++) {
@@ -188,6 +195,7 @@ function age(context: Context): void {
   const from = firstAnswerable(tip);
   for (const height of owed.keys()) if (height < from) owed.delete(height);
   for (const height of unseen) if (height < Math.max(from, node.kept.height)) unseen.delete(height);
+  if ((node.answering.lostHeight ?? from) < from) node.answering.lostHeight = null;
   // `oweFinal` may have dropped answers.
   poolChanged(context);
   const late: TxId[] = [];

@@ -9,6 +9,8 @@ export interface Answering {
   readonly signed: Map<TxId, Signed>;
   /** The heights for which this validator may owe answers, because it has not seen their blocks since its start. */
   readonly unseen: Set<Height>;
+  /** The newest height below its anchor for which this validator may owe answers. It can never get that block (P22). */
+  lostHeight: Height | null;
   /** What this node knows about the blocks whose answers it takes (answerLanes.ts). */
   readonly recent: Map<Height, RecentBlock>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
@@ -77,6 +79,7 @@ export const createAnswering = (): Answering => ({
   owed: new Map(),
   signed: new Map(),
   unseen: new Set(),
+  lostHeight: null,
   recent: new Map(),
   isWorking: false,
   isAwaited: false,
@@ -84,8 +87,11 @@ export const createAnswering = (): Answering => ({
 });
 
 /** True if this validator knows that all its answers are final, or are among the transactions of a proposed block. */
-export const hasAnswered = ({ owed, signed, unseen }: Answering, proposed: readonly TxId[] = []): boolean =>
-  owed.size === 0 && unseen.size === 0 && [...signed.keys()].every((id) => proposed.includes(id));
+export const hasAnswered = ({ owed, signed, unseen, lostHeight }: Answering, proposed: readonly TxId[] = []): boolean =>
+  owed.size === 0 &&
+  unseen.size === 0 &&
+  lostHeight === null &&
+  [...signed.keys()].every((id) => proposed.includes(id));
 
 /**
  * The lowest height whose block this validator may still have to read; infinite if there is none. A signed answer is only in

@@ -22,7 +22,7 @@ import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import { ageGoal } from "@/lib/protocol/sync/sync";
 import { noteVoter } from "@/lib/validator/machine/membership/absence";
 import { renewSeating } from "@/lib/validator/machine/membership/seating";
-import { oweFinal, settleAnswers } from "@/lib/validator/machine/mempool/answering";
+import { oweBelowAnchor, oweFinal, settleAnswers } from "@/lib/validator/machine/mempool/answering";
 import { releaseEarly } from "@/lib/validator/machine/mempool/arrivals";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/transactions";
 import { expiredAtAnchor, expirePending, forgetExpired } from "@/lib/validator/machine/mempool/window";
@@ -203,6 +203,7 @@ function settleFinal(
     if (node.table.params.dedupWindow !== undefined) trace(context, { type: "checkpoint", height, blockId });
   }
   oweFinal(context, blocks);
+  if (steps !== undefined) oweBelowAnchor(context, tip.height, tip.height);
   reconsider(context);
 }
 

@@ -42,6 +42,7 @@ function grow(model: PrunedModel, draw: Draw, entries: number | null): WriteBatc
   if (entries !== null) {
     const { header } = present(blocks[left.length], "the first whole block");
     model.kept = { height: header.height, logIndex: firstPosition(present(blocks[0], "a block")) };
+    model.anchor = header.height;
     model.pool = [];
   }
   appendTo(model, blocks);

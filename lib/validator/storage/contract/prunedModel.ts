@@ -18,6 +18,7 @@ export interface PrunedModel {
   readonly changes: Set<number>;
   readonly tiles: TileWrite[];
   kept: Kept;
+  anchor?: number;
   pool: PoolEntry[];
 }
 
@@ -57,6 +58,7 @@ export async function comparePruned(store: Store, model: PrunedModel): Promise<v
   const { chain, kept, skipped, changes } = model;
   const image = await store.boot();
   same([image.kept, await store.kept()], [kept, kept], "the start of the history");
+  same(image.anchor ?? null, model.anchor ?? null, "the newest anchor");
   same([image.pool, image.tip?.blockId], [model.pool, chain.at(-1)?.blockId], "the pool and the tip");
   for (const block of chain) {
     const { height } = block.header;
