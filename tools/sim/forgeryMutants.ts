@@ -34,8 +34,9 @@ export const FORGERY_MUTANTS: readonly Mutant[] = [
   ),
   bug(
     "an anchor above it is adopted under any validator set",
-    inSync("anchorCheck", "head.height <= height || ", "head.height > 0 || "),
+    inSync("anchorCheck", "steps.some(({ header }) => header.height === height)", "head.height > height"),
   ),
+  bug("the set change before it is not compared with the headers", inSync("join", " || needsHeaders")),
   bug(
     "a skipped block is fetched on the certificate of former validators",
     inSync("historyCheck", "!isAuthentic(node, lastOf(blocks))", "false"),

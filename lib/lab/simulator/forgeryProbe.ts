@@ -12,7 +12,7 @@ import { fail } from "@/lib/lab/simulator/oracle/state";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { chance, integer, pick } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
-import { mark, type World } from "@/lib/lab/simulator/world/world";
+import { isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 
 const STEP_MS = 250;
 /** The forger can prolong one trial of an anchor by 160 seconds, and can waste its own turns. */
@@ -34,11 +34,16 @@ export function* probeForgery(world: World): Generator<number> {
   const set = pick(random, sets);
   const from = integer(random, set.from, present(oracle.sets[oracle.sets.indexOf(set) + 1], "a later set").from - 1);
   const [changed, goal] = [latestSet(oracle).from - 1, oracle.chain.size];
-  // The links of genesis version 3 name the newest change, and earlier links name any later block.
-  const height = world.dials.window === undefined && chance(random, 0.5) ? integer(random, changed, goal) : changed;
+  const isFalseChange = world.dials.forgery?.tactic === "false change";
+  // Only the headers between the change and the checkpoint expose a false change, so a correct host must have them.
+  const hasHeaders = hosts.some((host) => host.node !== null && isCorrect(host) && host.disk.kept.height <= changed);
+  if (isFalseChange && !hasHeaders) return;
+  // The page's links of genesis version 3 name the newest change. Other links name any later block.
+  const isOrdinary = isFalseChange || (world.dials.window === undefined && chance(random, 0.5));
+  const height = isOrdinary ? integer(random, changed, goal) : changed;
   joiner.checkpoint = { height, blockId: present(oracle.chain.get(height), "the checkpoint").blockId };
   joiner.disk = realDisk(world, chance(random, 0.3) ? integer(random, 0, from - 1) : 0);
-  forger.disk = forgedDisk(world, random, from);
+  forger.disk = isFalseChange ? realDisk(world, goal) : forgedDisk(world, random, from);
   for (const host of [forger, joiner]) {
     host.gone = false;
     put(world.heap, world.nowMs, { type: "arrive", host: host.index });

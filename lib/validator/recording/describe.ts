@@ -205,10 +205,11 @@ export async function historyOf(store: Store, tipHeight: Height): Promise<BlockS
 }
 
 /** Genesis version 3: where the stored history begins, and the checkpoint for links. */
-export async function keptFacts(store: Store, { tip, kept, sets }: ChainImage): Promise<TraceFact[]> {
+export async function keptFacts(store: Store, { tip, kept, sets, unconfirmed = 0 }: ChainImage): Promise<TraceFact[]> {
   if (tip?.header.version !== 3) return [];
   const facts: TraceFact[] = kept.height > 1 ? [{ type: "kept", height: kept.height }] : [];
-  const set = sets.at(-1);
+  // P34: without this fact, links name the tip.
+  const set = sets.findLast(({ from }) => from - 1 > unconfirmed);
   // A damaged record must not prevent the validator from starting.
   const change = set && (await store.block(set.from - 1).catch(() => null));
   return change ? [...facts, { type: "checkpoint", height: change.header.height, blockId: change.blockId }] : facts;

@@ -21,6 +21,8 @@ export interface ChainImage {
   readonly kept: Kept;
   /** The height of the newest adopted anchor (P22). Absent if there is none, or if release 1.1.0 adopted it. */
   readonly anchor?: Height;
+  /** The set changes up to this height may be forged, so no link names them (P34). Absent if no anchor has set it. */
+  readonly unconfirmed?: Height;
   readonly slots: readonly SlotMessage[];
   readonly certificates: readonly Certificate[];
   readonly candidates: readonly Candidate[];

@@ -46,6 +46,8 @@ export interface WriteBatch {
      * good, and `block` returns each without its IDs and body.
      */
     readonly steps?: readonly SeatStep[];
+    /** With `anchor`: the height of the newest set change, if former validators may have forged that block (P34). */
+    readonly unconfirmed?: Height;
     /** The log of the blocks between the tip and the first of `blocks`, which are missing from then on (P22). */
     readonly skipped?: LogPart;
     readonly blocks: readonly FinalBlock[];

@@ -8,8 +8,10 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { wireOf } from "@/lib/protocol/wire/codec";
-import type { WireMessage } from "@/lib/protocol/wire/message";
+import type { CertifiedHeader, WireMessage } from "@/lib/protocol/wire/message";
+import { keptFacts } from "@/lib/validator/recording/describe";
 import type { WriteBatch } from "@/lib/validator/records/writes";
+import { createMemoryStore } from "@/lib/validator/storage/memory";
 import { blockIn, emptyTables, held, writeTo } from "@/lib/validator/storage/tables";
 import { type AgedChain, createAgedChain } from "./testing/agedChain";
 import { ANCHOR, aged, CHANGING, MAY_SKIP, PARAMS, prolongHold, TIMEOUT, TIP, WINDOW } from "./testing/agedTable";
@@ -137,6 +139,31 @@ describe.concurrent("P34: a node with a checkpoint", TIMEOUT, () => {
   });
 });
 
+/** The joiner's checkpoint is block 10. Its only peer serves other blocks that seat the same validators at heights 3 and 6. */
+async function besideFalseChanges(context: TestContext) {
+  const { network, host, fill } = await aged(context);
+  const [forger, joiner] = [host(3), host(7)];
+  const keys = network.hosts.map((each) => each.keys);
+  const forged = createAgedChain(network.table, keys);
+  const steps = new Map<number, CertifiedHeader>();
+  for (const newcomer of [5, 4]) {
+    await times(2, () => forged.add(1));
+    const { header, certificate } = present((await forged.replace(3, host(newcomer).keys)).final?.blocks[0], "a block");
+    steps.set(header.height, { header, certificate: present(certificate, "its certificate") });
+  }
+  fill(3, TIP);
+  forger.alter = (message) => {
+    if (message.type === "headers")
+      return { ...message, headers: message.headers.filter(({ height }) => height === 10) };
+    if (message.type !== "anchor") return message;
+    return { ...message, steps: message.steps.map((step) => ({ ...step, ...steps.get(step.header.height) })) };
+  };
+  for (const at of [0, 1]) host(at).runner.stop();
+  joiner.options = { checkpoint: checkpointOf(host(0), 10), retention: MAY_SKIP };
+  for (const at of [3, 7]) network.restart(at);
+  return { network, host, joiner };
+}
+
 describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
   test.for([
     ["a set change below it", 6],
@@ -149,6 +176,33 @@ describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
     network.restart(4);
     await untilVoted();
     context.expect([host(4).tables.kept.height, host(4).blamed]).toEqual([ANCHOR, []]);
+  });
+
+  test("only after it has tried to confirm the set change before its checkpoint", async (context) => {
+    const { network, host, joiner } = await besideFalseChanges(context);
+    await context.expect.poll(() => joiner.runner.node.joining.trial, TIMEOUT).not.toBeNull();
+    context.expect(joiner.tables.kept.height).toBe(1);
+    network.restart(0);
+    await network.until(() => finalHeight(joiner) >= TIP);
+    const changes = (of: TestHost) => [3, 6, 30].map((height) => checkpointOf(of, height));
+    context.expect([changes(joiner), joiner.tables.unconfirmed]).toEqual([changes(host(0)), undefined]);
+  });
+
+  test("if no peer has the headers to that change, but names the change in no link", async (context) => {
+    const { network, host, joiner } = await besideFalseChanges(context);
+    // The anchor's change stays the newest one.
+    const { alter } = host(3);
+    host(3).alter = (message) => (["range", "outline"].includes(message.type) ? null : (alter?.(message) ?? null));
+    const { joining } = joiner.runner.node;
+    await context.expect.poll(() => joining.trial, TIMEOUT).not.toBeNull();
+    Object.assign(present(joining.trial, "the trial"), { untilMs: Number.NEGATIVE_INFINITY });
+    await network.until(() => finalHeight(joiner) >= ANCHOR);
+    context.expect(joiner.tracer.view.checkpoint).toEqual(checkpointOf(host(0), 10));
+    const store = createMemoryStore(joiner.tables);
+    const image = await store.boot();
+    const named = async (unconfirmed = 0) =>
+      (await keptFacts(store, { ...image, unconfirmed })).map(({ type }) => type);
+    context.expect([await named(image.unconfirmed), await named(3)]).toEqual([["kept"], ["kept", "checkpoint"]]);
   });
 
   test("from pruning peers of an older release", async (context) => {

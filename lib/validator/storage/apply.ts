@@ -66,6 +66,7 @@ export interface Tables {
   keepInPool(entries: readonly PoolEntry[]): void;
   dropFromPool(ids: readonly TxId[]): void;
   markExpired(ids: readonly TxId[]): void;
+  markUnconfirmed(height: Height): void;
   accuse(evidence: Evidence): void;
   /** Keeps a change that an anchor skipped, and the set that follows it. */
   keepStep(step: SeatStep): void;
@@ -94,6 +95,7 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
     if (final.anchor && first !== undefined) tables.restart(anchorOf(first, final.skipped), final.skipped ?? NO_IDS);
     else if (final.skipped !== undefined && first !== undefined) tables.skip(final.skipped, first.header.height);
     for (const step of final.steps ?? []) tables.keepStep(step);
+    if (final.unconfirmed !== undefined) tables.markUnconfirmed(final.unconfirmed);
     for (const block of final.blocks) tables.append(block);
     for (const tile of final.tiles) tables.putTile(tile);
     if (final.set !== undefined) tables.keepSet(final.set);

@@ -71,8 +71,8 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     const candidates = await readCandidates(reader, decided);
     const records = { voteFloor, forgot, promise, promised, signedGenesis, sets, tip, kept: await readKept(reader) };
     const expired = open("marks", "expired", expiredRecord, await reader.get("marks", "expired"));
-    const anchor = open("marks", "anchor", heightRecord, await reader.get("marks", "anchor"));
-    return { ...records, anchor, expired, slots, certificates, candidates, evidence, submitted, decided };
+    const heights = await readAnchorMarks(reader, records.kept);
+    return { ...records, heights, expired, slots, certificates, candidates, evidence, submitted, decided };
   });
   const { voteFloor, promise, promised, slots, certificates, candidates, evidence, decided } = image;
   return {
@@ -89,8 +89,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     voteFloor: voteFloor === "damaged" ? 0 : voteFloor,
     tip: image.tip,
     kept: image.kept,
-    // The anchor is never above the first kept block.
-    ...(image.anchor !== undefined && { anchor: image.anchor === "damaged" ? image.kept.height : image.anchor }),
+    ...image.heights,
     slots: slots.values,
     certificates: certificates.values.filter(({ height }) => height > decided),
     candidates: candidates.values,
@@ -136,4 +135,14 @@ async function withBody(reader: Reader, { blockId, header, ids }: CandidateRecor
     if (fault instanceof StorageError) return undefined;
     throw fault;
   }
+}
+
+/** Neither height is above the first kept block, so that block's height is a safe value for a damaged record. */
+async function readAnchorMarks(reader: Reader, kept: BootImage["kept"]) {
+  const marks: { anchor?: Height; unconfirmed?: Height } = {};
+  for (const key of ["anchor", "unconfirmed"] as const) {
+    const height = open("marks", key, heightRecord, await reader.get("marks", key));
+    if (height !== undefined) marks[key] = height === "damaged" ? kept.height : height;
+  }
+  return marks;
 }

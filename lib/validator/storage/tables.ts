@@ -47,6 +47,7 @@ export interface MemoryTables {
   missing: Span | null;
   kept: Kept;
   anchor?: Height;
+  unconfirmed?: Height;
   /** ids[i] is the ID at log position `kept.logIndex` + i. */
   readonly ids: TxId[];
   /** The blocks of these transactions. */
@@ -122,6 +123,7 @@ export const bootImageOf = (tables: MemoryTables): BootImage => ({
   tip: withoutBody(tables.blocks.at(-1)),
   kept: tables.kept,
   ...(tables.anchor !== undefined && { anchor: tables.anchor }),
+  ...(tables.unconfirmed !== undefined && { unconfirmed: tables.unconfirmed }),
   slots: byKey(tables.slots),
   certificates: byKey(tables.certificates),
   candidates: byKey(tables.candidates),
@@ -293,6 +295,9 @@ function actOn(tables: MemoryTables): Tables {
     },
     dropFromPool(ids) {
       for (const id of ids) pool.delete(id);
+    },
+    markUnconfirmed(height) {
+      tables.unconfirmed = height;
     },
     markExpired(ids) {
       tables.expired = ids;

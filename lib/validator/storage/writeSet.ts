@@ -168,6 +168,7 @@ function tablesOf(writes: OpenWriteSet): Tables {
     keepInPool: (entries) => writes.pool.keep(entries, writes.tip?.header),
     dropFromPool: writes.pool.drop,
     markExpired: (ids) => changes.push(put("marks", "expired", expiredRecord, ids)),
+    markUnconfirmed: (height) => changes.push(put("marks", "unconfirmed", heightRecord, height)),
     accuse(evidence) {
       const { seat, height } = evidence.first;
       accused.set(seat, [...(accused.get(seat) ?? []), height]);

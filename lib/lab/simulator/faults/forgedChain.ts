@@ -77,6 +77,13 @@ export function forgedDisk(world: World, random: Random, from: Height): MemoryTa
   return chain.disk;
 }
 
+/** Another block that makes the change of the real block at this height. */
+export function forgedChange(world: World, height: Height): FinalBlock {
+  const chain = realChain(world, height - 1);
+  forge(world, chain, present(world.oracle.archive[height - 1]?.body, "the body of a change"));
+  return present(chain.disk.blocks.at(-1), "the forged change");
+}
+
 function forge(world: World, chain: Chain, body: readonly Transaction[]): void {
   const { table, disk } = chain;
   const height = disk.blocks.length + 1;

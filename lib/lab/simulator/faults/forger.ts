@@ -2,8 +2,10 @@
  * P34: the forger is an observer whose disk has a forged chain (forgedChain.ts). It talks only to the host that joins from a
  * checkpoint. It answers late, and mixes its chain with the real one, which is public.
  */
+import { present } from "@/lib/base/assert";
 import { type Response, serve } from "@/lib/lab/simulator/hosts/history";
 import { indexOfPeer, peerOf, send } from "@/lib/lab/simulator/network/network";
+import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { chance, integer, pick, type Random } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
@@ -14,6 +16,7 @@ import { lastBefore } from "@/lib/validator/machine/sync/proof";
 import type { ServeRange } from "@/lib/validator/runtime/validatorRuntime";
 import { blockIn, logIn, tileIn } from "@/lib/validator/storage/tables";
 import { injectFault } from "./draws";
+import { forgedChange } from "./forgedChain";
 
 /** Just below the time that a peer has for an anchor. */
 const DELAY_MS_MAX = 4_900;
@@ -42,6 +45,8 @@ export function forgedResponse(
       // A longer response would reach a block that the host has stored.
       return [isAboveTip || own.type !== "range" ? outlineOf(honest) : { ...own, blocks: own.blocks.slice(0, 1) }, 0];
     }
+    case "false change":
+      return [withFalseChange(world, own), 0];
     case "mixed": {
       const real = serve(world, honest, request);
       const other = real.type === "anchor" ? withForgedBlock(world, host, random, real) : outlineOf(host);
@@ -51,6 +56,16 @@ export function forgedResponse(
     default:
       return [own, 0];
   }
+}
+
+/** The real chain, except for its last set change and the headers that would expose the forgery. */
+function withFalseChange(world: World, real: Response): Response {
+  const height = latestSet(world.oracle).from - 1;
+  if (real.type === "headers") return { ...real, headers: real.headers.filter((it) => it.height > height + 1) };
+  if (real.type !== "anchor") return real;
+  const { header, certificate } = forgedChange(world, height);
+  const forged = { header, certificate: present(certificate, "a forged certificate") };
+  return { ...real, steps: real.steps.map((step) => (step.header.height === height ? { ...step, ...forged } : step)) };
 }
 
 /** The real set changes and the real tip, around a forged block. */

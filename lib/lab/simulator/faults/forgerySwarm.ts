@@ -6,7 +6,22 @@ import { windowDials } from "./windowSwarm";
 
 const SIZES = [1, 1, 1, 2, 2, 3, 4] as const;
 
-export function forgeriesOf(seed: number, seats?: number): Dials {
+export const forgeriesOf = (seed: number, seats?: number): Dials =>
+  seed % 8 === 7 && seats === undefined ? withFalseChange(forgeryDials(seed, 1)) : forgeryDials(seed, seats);
+
+/** Only in a table of one seat have a quorum's keys left with the last change. Only the joining host prunes. */
+function withFalseChange(dials: Dials): Dials {
+  const { window, forgery, seating, seats } = dials;
+  if (window === undefined || forgery === undefined) return dials;
+  const keep = [...Array<null>(seats + (seating?.newcomers ?? 0)).fill(null), 1, null, null];
+  return {
+    ...dials,
+    window: { ...window, keep, keepForMs: 0 },
+    forgery: { ...forgery, tactic: "false change", olderPeers: false },
+  };
+}
+
+function forgeryDials(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "forgeries");
   const size = pick(random, SIZES);
   const { window, ...dials } = windowDials(seed, seats ?? size);

@@ -118,8 +118,9 @@ export interface ForgeryDials {
   /**
    * `own chain`: the forger serves only its chain. `mixed`: it also serves parts of the real chain. `late anchor`: it sends
    * its anchor after the host has synced the real chain. `true outline`: it lets the host skip blocks, and then forges them.
+   * `false change`: the checkpoint is an ordinary block, and the forger's anchor has another block for the last set change.
    */
-  readonly tactic: "own chain" | "mixed" | "late anchor" | "true outline";
+  readonly tactic: "own chain" | "mixed" | "late anchor" | "true outline" | "false change";
   /** As in {@link HistoryDials}. */
   readonly farBehind: number;
   /** No host announces its wire level, so the joining host reads the headers from ranges, as from release 1.1.0. */

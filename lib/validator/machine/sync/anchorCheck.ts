@@ -107,13 +107,14 @@ export function checkAnchor(
 /**
  * P34: decides whether an anchor whose signatures are valid is on the node's chain. The signatures do not show that, because
  * former validators can sign a chain of their own.
- * @returns `unknown` while the node lacks the headers that would tell
+ * @returns `unknown` while the node lacks the headers that would tell; `unconfirmed` if the anchor is on the chain, but the
+ * node lacks the headers that lead to the last set change before the checkpoint
  */
 export function judgeAnchor(
   node: NodeState,
   steps: readonly SeatStep[],
   { certificate, head }: OpenedAnchor,
-): "ours" | "unknown" | Rejection {
+): "ours" | "unconfirmed" | "unknown" | Rejection {
   const { ancestry, core } = node;
   // The attempt began under the node's present set, which has not changed up to the tip.
   const first = steps[0]?.header.height ?? Number.POSITIVE_INFINITY;
@@ -125,13 +126,23 @@ export function judgeAnchor(
   }
   const { height } = ancestry.checkpoint;
   if (certificate.height <= height && ancestorAt(ancestry, certificate.height) === null) return "unknown";
-  if (head.height <= height || steps.some(({ header }) => header.height === height)) return "ours";
+  if (steps.some(({ header }) => header.height === height)) return "ours";
   // The blocks above the checkpoint must be certified by the set that follows the checkpoint, or by its successors.
   if (ancestry.seatsAfter === null) return "unknown";
-  return ancestry.seatsAfter === tableWith(node, steps, height + 1).setHash
-    ? "ours"
-    : reject("wrong-chain", `got validators that do not follow the checkpoint at height ${height}`);
+  if (ancestry.seatsAfter !== tableWith(node, steps, height + 1).setHash)
+    return head.height <= height
+      ? "ours"
+      : reject("wrong-chain", `got validators that do not follow the checkpoint at height ${height}`);
+  const seating = steps.findLast(({ header }) => header.height < height);
+  return seating === undefined || isConfirmed(node, seating) ? "ours" : "unconfirmed";
 }
+
+/**
+ * P34: true if a set change of an anchor that is on the node's chain is the final block of its height. Below the checkpoint,
+ * former validators can sign another block that seats the same set.
+ */
+export const isConfirmed = ({ checkpoint, ancestry }: NodeState, { certificate }: SeatStep): boolean =>
+  certificate.height >= (checkpoint?.height ?? 0) || ancestorAt(ancestry, certificate.height) === certificate.blockId;
 
 function certifiedFault({ header, certificate }: CertifiedHeader, table: ChainConfig): Rejection | undefined {
   if (headerVersionOf(header) !== table.genesis.version)

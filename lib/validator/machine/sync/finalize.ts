@@ -34,7 +34,7 @@ import { enterSet, setAfter } from "@/lib/validator/machine/state/sets";
 import { type NodeState, proposable, RECENT_IDS_MAX, type Writing } from "@/lib/validator/machine/state/state";
 import { noteUnstored, UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
-import { setOf } from "./anchorCheck";
+import { isConfirmed, setOf } from "./anchorCheck";
 import { readMissing } from "./backfill";
 import { PROOF_BLOCKS_MAX } from "./proof";
 import { reviewLater } from "./review";
@@ -103,6 +103,7 @@ function push(
   const earlier = steps?.filter(({ header }) => header.height < last.header.height);
   // P34: former validators may have forged a skipped change below the checkpoint.
   const proven = steps?.filter(({ header }) => header.height >= (node.checkpoint?.height ?? 0)) ?? [];
+  const newest = steps?.at(-1);
   const isReplacedByAny = [set, ...proven].some((next) => isReplaced(node, next));
   out.push({
     type: "write",
@@ -112,6 +113,7 @@ function push(
         blocks,
         tiles: grown.tiles,
         ...(earlier === undefined ? {} : { anchor: true, steps: earlier }),
+        ...(newest !== undefined && !isConfirmed(node, newest) ? { unconfirmed: newest.header.height } : {}),
         ...(set?.from === last.header.height + 1 ? { set } : {}),
       },
       ...(steps === undefined ? {} : { expired: expiredAtAnchor(node) }),
@@ -199,7 +201,10 @@ function settleFinal(
     renewSeating(node, before, context.now.monotonicMs);
     node.answering.retry = null;
     trace(context, { type: "seated", from: set.from });
-    const { height, blockId } = steps?.at(-1)?.certificate ?? certificate;
+    const step = steps?.at(-1);
+    // P34: links must not name a change that former validators may have forged.
+    const given = step !== undefined && !isConfirmed(node, step) ? node.checkpoint : null;
+    const { height, blockId } = given ?? step?.certificate ?? certificate;
     if (node.table.params.dedupWindow !== undefined) trace(context, { type: "checkpoint", height, blockId });
   }
   oweFinal(context, blocks);

@@ -66,8 +66,8 @@ function pumpAttempt(context: Context, attempt: Attempt): void {
   if (attempt.setFrom !== node.table.from) return endAttempt(context, attempt, false);
   if (stage.type === "verified") {
     const verdict = judgeAnchor(node, attempt.steps, stage.opened);
-    if (verdict === "ours") return adopt(context, attempt, stage.opened);
-    if (verdict !== "unknown") return refuse(context, attempt, verdict);
+    if (typeof verdict === "object") return refuse(context, attempt, verdict);
+    if (verdict !== "unknown") return adopt(context, attempt, stage.opened, verdict === "unconfirmed");
   }
   if (now.monotonicMs >= attempt.deadlineMs || !node.peers.has(peer)) endAttempt(context, attempt, true);
 }
@@ -170,15 +170,20 @@ export function onAnchorVerified(context: Context, valid: boolean): void {
   sendTo(context, [attempt.peer], { type: "wantAnchor", from: attempt.from, logSizeMin });
 }
 
-/** Restarts the log at the anchor, if the node still wants that. */
-function adopt(context: Context, attempt: Attempt, { block, certificate, grown, head }: OpenedAnchor): void {
+/**
+ * Restarts the log at the anchor, if the node still wants that.
+ * @param needsHeaders true if further headers could expose a forged set change (P34), so that the node first tries to get them
+ */
+function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHeaders: boolean): void {
+  const { block, certificate, grown, head } = opened;
   const { node, now } = context;
   endAttempt(context, attempt, false);
   const { height, logSize, timestampMs } = block.header;
   const { tip } = node.core;
   if (needsEveryBlock(node) || height <= tip.height + 1 || logSize - block.txIds.length < tip.logSize) return;
   // The node's own clock may be wrong, so only a certified timestamp can make its history old enough to drop.
-  if (logSize < (eagerFrom(node, timestampMs) ?? Number.POSITIVE_INFINITY) || mayOweAnswers(node, head.height)) {
+  const isEager = logSize >= (eagerFrom(node, timestampMs) ?? Number.POSITIVE_INFINITY);
+  if (!isEager || needsHeaders || mayOweAnswers(node, head.height)) {
     const untilMs = now.monotonicMs + 2 * node.sync.timeoutMs;
     node.joining.trial ??= { tip, anchorHeight: height, untilMs, bytes: 0, headers: 0 };
     const { trial } = node.joining;

@@ -146,6 +146,15 @@ export const prunedChecks = [
     same([await store.block(1), (await store.boot()).pool], [tip, [samplePoolEntry("c")]], "what is stored");
   }),
 
+  check("keeps the heights of an anchor and of an unconfirmed change over a crash", async ({ store, crash }) => {
+    const tip = unboundedBlock(undefined, ["a"]);
+    await store.write({ final: final(tip) });
+    const block = unboundedBlock(tip, [], { heights: 5, entries: 0 });
+    await store.write({ final: { ...final(block), anchor: true, unconfirmed: 3 } });
+    const { anchor, unconfirmed } = await (await crash()).boot();
+    same([anchor, unconfirmed], [block.header.height, 3], "the heights");
+  }),
+
   check("keeps the newest list of expired transactions over a crash", async ({ store, crash }) => {
     const [a, b] = [samplePoolEntry("a").id, samplePoolEntry("b").id];
     await store.write({ expired: [a] });
