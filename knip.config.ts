@@ -11,7 +11,7 @@ const config: KnipConfig = {
     "lib/cli/devnet/testing/{withoutPages,metamaskWallet}.ts",
     "lib/gateway/{evm/worker,testing/busyReaders}.ts",
     "lib/sdk/{index,viem}.ts",
-    "tools/{bench/surfaceFlood,bench/least/least.page,bench/least/least.worker,bench/long/store.page,bench/seats/residents,bench/seats/server,servers/program,servers/visitors,sim/worker}.ts",
+    "tools/{bench/surfaceFlood,bench/least/least.page,bench/least/least.worker,bench/long/store.page,bench/seats/residents,harness/apiServer.program,servers/program,servers/visitors,sim/worker}.ts",
     "tools/testing/{inProcess,ownGlobals,seed,vitestRemarks}.ts",
     "public/stream.js",
   ],

@@ -1,8 +1,7 @@
 /** Real tabs in a real Chromium, against the production build on a port of its own. */
-import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
 import { defineConfig } from "@playwright/test";
 import { launchOptions } from "@/e2e/launch";
+import { freePort } from "@/tools/harness/ports";
 
 // Every worker process reads this file again and must find the port that the first reading chose.
 process.env.ROUNDTABLE_E2E_PORT ??= String(await freePort());
@@ -44,11 +43,3 @@ export default defineConfig({
     gracefulShutdown: { signal: "SIGTERM", timeout: 5_000 },
   },
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  return port;
-}

@@ -79,6 +79,36 @@ test.describe("at a table of one", () => {
     await expect(page.getByRole("complementary", { name: "Details" })).toBeFocused();
   });
 
+  test("what a control has to say besides is shown to pointer and keyboard, one at a time, and goes on Escape", async () => {
+    const [{ page }] = (await table.begin()).actors as [Actor];
+    const tip = page.getByRole("tooltip");
+    const share = page.getByRole("button", { name: "Share this table" });
+    // The bar moves while the table begins, and a pointer that rests does not follow.
+    await expect(async () => {
+      await page.mouse.move(0, 0);
+      await share.hover();
+      await expect(tip).toHaveText("Share (s)", { timeout: 2_000 });
+    }).toPass();
+    await expect(share).toHaveAccessibleDescription("Share (s)");
+    await page.keyboard.press("Escape");
+    await expect(tip).toHaveCount(0);
+    await expect(share).toHaveAccessibleDescription("");
+
+    await page.getByRole("button", { name: "Freeze the view" }).first().hover();
+    await expect(tip).toHaveText(/^Freeze the view; the validator keeps running/);
+    // Keys go before the pointer that rests.
+    await share.focus();
+    await page.keyboard.press("Shift+Tab");
+    await page.keyboard.press("Tab");
+    await expect(share).toBeFocused();
+    await expect(tip).toHaveText("Share (s)");
+    await page.keyboard.press("Enter");
+    await expect(page.getByRole("dialog", { name: "Share this table" })).toBeVisible();
+    await expect(tip).toHaveCount(0);
+    await page.keyboard.press("Escape");
+    await expect(page.getByRole("dialog")).toHaveCount(0);
+  });
+
   test("a phone, and what opens on it", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     await page.setViewportSize({ width: 390, height: 844 });
@@ -145,36 +175,6 @@ test("what goes by what is done in it leaves the focus on what comes, not at the
   await page.goto("/");
   await page.getByRole("button", { name: /^Forget / }).press("Enter");
   await expect(page.getByRole("main")).toBeFocused();
-});
-
-test("what a control has to say besides is shown to pointer and keyboard, one at a time, and goes on Escape", async ({
-  network,
-}) => {
-  const [{ page }] = (await network.open(1, { preset: "live" })) as [Actor];
-  const tip = page.getByRole("tooltip");
-  const share = page.getByRole("button", { name: "Share this table" });
-  // The bar moves while the table begins, and a pointer that rests does not follow.
-  await expect(async () => {
-    await page.mouse.move(0, 0);
-    await share.hover();
-    await expect(tip).toHaveText("Share (s)", { timeout: 2_000 });
-  }).toPass();
-  await expect(share).toHaveAccessibleDescription("Share (s)");
-  await page.keyboard.press("Escape");
-  await expect(tip).toHaveCount(0);
-  await expect(share).toHaveAccessibleDescription("");
-
-  await page.getByRole("button", { name: "Freeze the view" }).first().hover();
-  await expect(tip).toHaveText(/^Freeze the view; the validator keeps running/);
-  // Keys go before the pointer that rests.
-  await share.focus();
-  await page.keyboard.press("Shift+Tab");
-  await page.keyboard.press("Tab");
-  await expect(share).toBeFocused();
-  await expect(tip).toHaveText("Share (s)");
-  await page.keyboard.press("Enter");
-  await expect(page.getByRole("dialog", { name: "Share this table" })).toBeVisible();
-  await expect(tip).toHaveCount(0);
 });
 
 test("a sentence that changes does not hold up who goes on by keyboard", async ({ page }) => {

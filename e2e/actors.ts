@@ -2,9 +2,12 @@
  * Tabs as actors: `const [ada, ben, cai, dee] = await network.open(4)`, and then a test reads as a story. An actor is a
  * real tab with a real validator; what it does and knows goes through `window.roundtable` or what a person sees.
  */
+
 import { type BrowserContext, test as base, expect, type Page } from "@playwright/test";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { RoundtableApi, Status } from "@/lib/validator/session/api";
+import { createTable } from "@/tools/harness/tables";
+import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 import { keepBehind } from "./behind";
 
 export interface RoomOptions {
@@ -62,7 +65,9 @@ export const BACK_ONLINE_MS = 60_000;
 /** Messages of a browser that say nothing about us. */
 const HARMLESS = /favicon|net::ERR_|Failed to load resource/;
 
-export const test = base.extend<{ network: Network }>({
+export const test = base.extend<{ network: Network; workspace: Workspace }>({
+  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.
+  workspace: ({}, use) => withWorkspace("e2e", use),
   async network({ context, baseURL }, use) {
     const network = createNetwork(context, baseURL ?? "");
     await use(network);
@@ -80,20 +85,11 @@ export function createNetwork(context: BrowserContext, origin: string, isWindow 
   const network: Network = {
     context,
     mishaps,
-    async room(options = {}) {
-      const response = await fetch(`${origin}/api/rooms`, {
-        method: "POST",
-        headers: { "content-type": "application/json" },
-        body: JSON.stringify(
-          options.preset === undefined
-            ? { ...options, preset: "fast", params: { ...CALM, ...options.params } }
-            : options,
-        ),
-      });
-      const body = (await response.json()) as { code: string };
-      expect(response.status, JSON.stringify(body)).toBe(201);
-      return body.code;
-    },
+    room: (options = {}) =>
+      createTable(
+        origin,
+        options.preset === undefined ? { ...options, preset: "fast", params: { ...CALM, ...options.params } } : options,
+      ),
     async open(seats, options = {}) {
       const code = await network.room({ ...options, seats });
       const actors: Actor[] = [];

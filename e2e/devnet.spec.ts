@@ -1,72 +1,45 @@
 /** `roundtable devnet`, as a developer uses it: from a terminal, with curl, and in a tab. */
-import { execFileSync, execSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { execFileSync, execSync } from "node:child_process";
+import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
 import type { Announcement } from "@/lib/cli/devnet/announcement";
 import { programArgs } from "@/lib/cli/tools";
 import { PROCESSES } from "@/lib/validator/headless/processes";
+import type { Started } from "@/tools/harness/process";
 import { test as base, expectBlocks, expectGuest, JOIN_MS, openView } from "./actors";
 
-interface Devnet {
-  readonly output: { stdout: string; stderr: string };
-  readonly exited: Promise<unknown[]>;
+interface Devnet extends Started {
   /** Resolves to the standard output once the devnet is ready. */
   ready(): Promise<string>;
-  /** Resolves to the exit code when the devnet and both of its children have ended. */
-  end(signal: NodeJS.Signals): Promise<unknown>;
 }
 
-/** `home` is the working directory of the devnets and their folder for temporary files. */
-const test = base.extend<{ home: string; start: (args: readonly string[], env?: object) => Devnet }>({
-  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.
-  async home({}, use) {
-    const home = mkdtempSync(join(tmpdir(), "roundtable-devnet-test-"));
-    await use(home);
-    rmSync(home, { recursive: true });
-  },
-  async start({ home }, use) {
-    const stops: (() => Promise<unknown>)[] = [];
-    await use((args, env = {}) => {
-      const child = spawn(process.execPath, [...programArgs("lib/cli/commands/devnet.ts"), ...args], {
-        cwd: home,
-        env: { ...process.env, PORT: "0", TMPDIR: home, ...env },
-      });
-      const output = { stdout: "", stderr: "" };
-      for (const name of ["stdout", "stderr"] as const)
-        child[name].on("data", (text) => {
-          output[name] += text;
-        });
-      const exited = once(child, "close");
-      stops.push(() => {
-        child.kill();
-        return exited;
+/** The workspace is the working directory of the devnets and their folder for temporary files. */
+const test = base.extend<{ start: (args: readonly string[], env?: object) => Devnet }>({
+  start: ({ workspace: { start, folder } }, use) =>
+    use((args, env = {}) => {
+      const devnet = start(process.execPath, [...programArgs("lib/cli/commands/devnet.ts"), ...args], {
+        cwd: folder,
+        env: { PORT: "0", TMPDIR: folder, ...env },
+        stderr: "keep",
       });
       return {
-        output,
-        exited,
-        async ready() {
-          await expect
-            .poll(() => output, { timeout: JOIN_MS })
-            .toMatchObject({ stdout: expect.stringContaining("/control=") });
-          return output.stdout;
-        },
+        ...devnet,
+        ready: () => devnet.line(/\/control=/).then(() => devnet.out.join("\n")),
+        /** Also waits for both children of the devnet. */
         async end(signal) {
-          const children = childrenOf(child.pid);
+          const children = childrenOf(devnet.pid);
           expect(children).toHaveLength(2);
-          child.kill(signal);
+          const ended = devnet.end(signal);
           await expect.poll(() => children.filter(PROCESSES.isRunning)).toEqual([]);
-          return (await exited)[0];
+          return ended;
         },
       };
-    });
-    await Promise.all(stops.map((stop) => stop()));
-  },
+    }),
 });
 
-const childrenOf = (pid: number | undefined): number[] =>
+const childrenOf = (pid: number): number[] =>
   execFileSync("ps", ["-A", "-o", "pid=,ppid=,comm="], { encoding: "utf8" })
     .split("\n")
     .map((line) => line.trim().split(/\s+/))
@@ -77,7 +50,7 @@ const childrenOf = (pid: number | undefined): number[] =>
 
 test("the printed curl line works, a tab pauses a validator, and Ctrl+C leaves nothing", async ({
   start,
-  home,
+  workspace: { folder: home },
   network,
   page,
 }) => {
@@ -128,25 +101,25 @@ test("the printed curl line works, a tab pauses a validator, and Ctrl+C leaves n
 
 test("--data resumes the same table after a kill, and refuses a second devnet and other options", {
   tag: "@long",
-}, async ({ start, home }) => {
+}, async ({ start, workspace: { folder: home } }) => {
   const submit = async ({ api }: Announcement, text: string): Promise<unknown> =>
     (await fetch(`${api}/transactions?wait=final`, { method: "POST", body: JSON.stringify({ text }) })).json();
-  const refusalOf = async ({ exited, output }: Devnet) => [(await exited)[0], output.stdout, output.stderr];
+  const refusalOf = async ({ ended, out, err }: Devnet) => [await ended, out, err.join("\n")];
   const options = ["--json", "--data", "kept"];
 
   const first = start([...options, "--seats", "2", "--preset", "fast"]);
   const before: Announcement = JSON.parse(await first.ready());
   expect(await submit(before, "one")).toMatchObject({ index: 0, duplicate: false });
-  expect(await refusalOf(start(options))).toEqual([1, "", expect.stringContaining("in use by another devnet")]);
+  expect(await refusalOf(start(options))).toEqual([1, [], expect.stringContaining("in use by another devnet")]);
   expect(await refusalOf(start([], { PORT: new URL(before.url).port }))).toEqual([
     1,
-    "",
+    [],
     expect.stringContaining("already in use"),
   ]);
   await first.end("SIGKILL");
   expect(await refusalOf(start([...options, "--seats", "4"]))).toEqual([
     1,
-    "",
+    [],
     expect.stringContaining("made with --seats 2"),
   ]);
 
@@ -160,5 +133,5 @@ test("--data resumes the same table after a kill, and refuses a second devnet an
   await beside.end("SIGKILL");
   expect(readdirSync(join(home, "tmp"))).toEqual([]);
   expect(await second.end("SIGTERM")).toBe(0);
-  expect(second.output.stdout).toBe(`${JSON.stringify(after)}\n`);
+  expect(second.out).toEqual([JSON.stringify(after)]);
 });

@@ -1,15 +1,12 @@
 /** On a table with `evm`, every tab executes the Ethereum chain itself. On other tables no tab loads that code. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, type Page } from "@playwright/test";
 import type { FromEthereum } from "@/lib/evm/browser/messages";
 import { type Actor, createNetwork, expectGuest, expectRole, JOIN_MS, test } from "./actors";
 import { EVM, headOf, paymentsOn, type Rpc, rpcOf } from "./ethereumNodes";
-import { startGateway } from "./gatewayProcess";
 import { test as withBrowsers } from "./ownBrowsers";
 import { plainOf, SWITCHES } from "./plainHttp";
+import { startGateway } from "./processes";
 
 type Four = [Actor, Actor, Actor, Actor];
 
@@ -79,42 +76,37 @@ test("only the page of a table with an Ethereum chain loads that code", { tag: "
 test("tabs and a gateway agree through reloads, a late join and a killed gateway", { tag: "@long" }, async ({
   network,
   baseURL,
+  workspace,
 }) => {
   await network.context.addInitScript(recordStarts);
   const tabs = await network.open(4, { params: EVM, api: true });
   const [ada, ben, cai] = tabs as Four;
   const { room } = await ada.status();
-  const folder = await mkdtemp(join(tmpdir(), "roundtable-gateway-"));
-  const gateway = await startGateway(baseURL ?? "", room, folder);
-  try {
-    const gate = overHttp(`${gateway.table}/rpc`);
-    const nodes = [...tabs.map(rpcOf), gate, overHttp(`${baseURL}/api/v1/tables/${room}/rpc`)];
-    const payments = await paymentsOn(ada);
-    for (const tab of tabs) await payments.send(rpcOf(tab), 0);
-    await payments.expectExecuted(nodes);
+  const gateway = await startGateway(workspace, baseURL ?? "", room);
+  const gate = overHttp(`${gateway.table}/rpc`);
+  const nodes = [...tabs.map(rpcOf), gate, overHttp(`${baseURL}/api/v1/tables/${room}/rpc`)];
+  const payments = await paymentsOn(ada);
+  for (const tab of tabs) await payments.send(rpcOf(tab), 0);
+  await payments.expectExecuted(nodes);
 
-    const { number } = await headOf(gate);
-    await payments.send(rpcOf(ben), 1);
-    await Promise.all([ben.reload(), cai.reload()]);
-    await payments.send(gate, 2);
-    await gateway.kill();
-    await payments.send(rpcOf(cai), 0);
-    gateway.start();
-    await payments.expectExecuted(nodes);
-    for (const tab of [ben, cai]) expect((await startsOf(tab)).at(0)).toBeGreaterThanOrEqual(number);
+  const { number } = await headOf(gate);
+  await payments.send(rpcOf(ben), 1);
+  await Promise.all([ben.reload(), cai.reload()]);
+  await payments.send(gate, 2);
+  await gateway.kill();
+  await payments.send(rpcOf(cai), 0);
+  gateway.start();
+  await payments.expectExecuted(nodes);
+  for (const tab of [ben, cai]) expect((await startsOf(tab)).at(0)).toBeGreaterThanOrEqual(number);
 
-    const eve = await network.tab(room, "?watch");
-    await expectGuest(eve);
-    await ada.page.evaluate(() => window.roundtable?.leave());
-    await payments.send(rpcOf(ada), 1);
-    await payments.send(rpcOf(eve), 2);
-    await ada.page.evaluate(() => window.roundtable?.rejoin());
-    await payments.expectExecuted([...nodes, rpcOf(eve)]);
-    expect(await startsOf(eve)).toEqual([0]);
-  } finally {
-    await gateway.kill();
-    await rm(folder, { recursive: true });
-  }
+  const eve = await network.tab(room, "?watch");
+  await expectGuest(eve);
+  await ada.page.evaluate(() => window.roundtable?.leave());
+  await payments.send(rpcOf(ada), 1);
+  await payments.send(rpcOf(eve), 2);
+  await ada.page.evaluate(() => window.roundtable?.rejoin());
+  await payments.expectExecuted([...nodes, rpcOf(eve)]);
+  expect(await startsOf(eve)).toEqual([0]);
 });
 
 test("a tab recovers from a crash and from a damaged store, and deletes a forgotten store", { tag: "@long" }, async ({

@@ -1,7 +1,4 @@
 /** Validators without a browser: among themselves, and beside tabs. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { expectBlocks, expectFinal, expectRole, test as network } from "./actors";
 import {
@@ -14,19 +11,8 @@ import {
   startHeadless,
 } from "./processes";
 
-/** Processes of one test: whatever happens, none is left behind. */
 const test = network.extend<{ start: (room: string, name: string) => HeadlessActor }>({
-  async start({ baseURL }, use) {
-    const folder = await mkdtemp(join(tmpdir(), "roundtable-headless-"));
-    const started: HeadlessActor[] = [];
-    await use((room, name) => {
-      const actor = startHeadless(baseURL ?? "", room, join(folder, name), name);
-      started.push(actor);
-      return actor;
-    });
-    await Promise.all(started.map((actor) => actor.end("SIGKILL")));
-    await rm(folder, { recursive: true });
-  },
+  start: ({ workspace, baseURL }, use) => use((room, name) => startHeadless(workspace, baseURL ?? "", room, name)),
 });
 
 test("four processes finalise typed transactions, and one that is killed comes back to its seat", {
@@ -53,9 +39,9 @@ test("four processes finalise typed transactions, and one that is killed comes b
 
   const all = [ada, ben, cai, back];
   expect(await Promise.all(all.map((actor) => actor.end("SIGTERM")))).toEqual([0, 0, 0, 0]);
-  for (const { told, complaints } of all) {
-    expect(told.at(-1)?.event).toBe("stopped");
-    expect(complaints).toEqual([]);
+  for (const { told, err } of all) {
+    expect(told().at(-1)?.event).toBe("stopped");
+    expect(err).toEqual([]);
   }
 });
 
@@ -83,16 +69,16 @@ test("a folder belongs to one process, a room that is not there is said, and a r
   const ada = start(code, "ada");
   await expectValidating(ada);
   const second = start(code, "ada");
-  await expect.poll(() => second.complaints.join(), { timeout: READY_MS }).toContain("is in use by another validator");
+  await expect.poll(() => second.err.join(), { timeout: READY_MS }).toContain("is in use by another validator");
   const lost = start("ZZZZZZZZ", "eve");
-  await expect.poll(() => lost.told.at(-1), { timeout: READY_MS }).toMatchObject({ event: "stopped" });
+  await expect.poll(() => lost.told().at(-1), { timeout: READY_MS }).toMatchObject({ event: "stopped" });
   expect(lost.of("failed")).toMatchObject([{ code: "unknown-room" }]);
   await expectSequenced(ada, [await ada.submit("still here")]);
 
   ada.say("");
   await expect.poll(() => ada.of("refused")).toMatchObject([{ code: "malformed" }]);
   await expectSequenced(ada, [await ada.submit("after a line that was refused")]);
-  ada.endInput();
+  ada.child.stdin?.end();
   const blocks = ada.of("block").length;
   await expect.poll(() => ada.of("block").length, { timeout: READY_MS }).toBeGreaterThan(blocks + 1);
 });
@@ -112,7 +98,7 @@ test("a tab and a process warn before they abandon pending transactions, and whe
   await ada.pause();
   const ids = [await process.submit("pending at the process")];
   expect(await process.end("SIGTERM")).toBe(0);
-  expect(process.told.slice(-2)).toMatchObject([{ code: "not-final" }, { event: "stopped" }]);
+  expect(process.told().slice(-2)).toMatchObject([{ code: "not-final" }, { event: "stopped" }]);
   await ada.resume();
   ids.push((await ada.submit("pending at the tab")).id);
   await expect.poll(asksBeforeUnload).toBe(true);

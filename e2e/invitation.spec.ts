@@ -1,7 +1,4 @@
 /** A table by invitation: its creator admits tabs and processes to seats, and the server seats no other joiner. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { expectBlocks, expectGuest, expectRole, JOIN_MS, test } from "./actors";
 import { expectAccessible } from "./axe";
@@ -12,6 +9,7 @@ test("the creator admits a tab and a process by fingerprint, and a third joiner 
   page,
   browser,
   baseURL,
+  workspace,
 }) => {
   const creator = network.adopt(page);
   await page.goto("/");
@@ -22,8 +20,7 @@ test("the creator admits a tab and a process by fingerprint, and a third joiner 
 
   const elsewhere = await browser.newContext();
   const [guest, stranger] = [await network.tab(room, "?new", elsewhere), await network.tab(room, "?new", elsewhere)];
-  const folder = await mkdtemp(join(tmpdir(), "roundtable-invitation-"));
-  const headless = startHeadless(baseURL ?? "", room, folder, "rack");
+  const headless = startHeadless(workspace, baseURL ?? "", room, "rack");
   try {
     await expect(guest.page.getByText("Waiting for its creator to admit you")).toBeVisible({ timeout: JOIN_MS });
     const shown = await guest.page
@@ -57,8 +54,6 @@ test("the creator admits a tab and a process by fingerprint, and a third joiner 
     await expectBlocks(stranger, 1);
     expect(await page.evaluate(() => window.roundtable?.view().table?.params.dedupWindow)).toBe(2 ** 22);
   } finally {
-    await headless.end("SIGKILL");
     await elsewhere.close();
-    await rm(folder, { recursive: true });
   }
 });

@@ -2,15 +2,15 @@
  * A real nginx with the configuration that docs/operating/deploy.md prints. Only the addresses and the certificate are
  * replaced. It listens on loopback, and writes only into its own folder.
  */
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
-import { tmpdir } from "node:os";
+
+import { execFileSync } from "node:child_process";
+import { chmodSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect } from "@playwright/test";
 import { ROOT } from "@/lib/cli/tools";
+import { freePorts } from "@/lib/network/testing/freePorts";
 import { blocksIn } from "@/tools/checks/markdown";
+import { openWorkspace } from "@/tools/harness/workspace";
 
 /** Undefined where nginx is not installed. */
 export const NGINX = [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin", "/usr/local/sbin"]
@@ -33,7 +33,7 @@ const HOST = "127.0.0.1";
 /** @param upstreamPort of a server on loopback */
 export async function startNginx(upstreamPort: string): Promise<Nginx> {
   if (NGINX === undefined) throw new Error("there is no nginx on this machine");
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-nginx-"));
+  const { folder, start, close } = openWorkspace("nginx");
   // Under root the workers run as another user, and buffer bodies here.
   chmodSync(folder, 0o755);
   const [certificate, key] = [join(folder, "fullchain.pem"), join(folder, "privkey.pem")];
@@ -41,7 +41,7 @@ export async function startNginx(upstreamPort: string): Promise<Nginx> {
   execFileSync("openssl", [...request, "-addext", `subjectAltName=IP:${HOST}`, "-keyout", key, "-out", certificate], {
     stdio: "ignore",
   });
-  const [secure, plain] = await Promise.all([freeAddress(), freeAddress()]);
+  const [secure, plain] = (await freePorts(2)).map((port) => `${HOST}:${port}`);
   const printed = blocksIn(readFileSync(join(ROOT, "docs/operating/deploy.md"), "utf8"), "nginx");
   const site = (printed.find((block) => block.includes("proxy_pass")) ?? "")
     .replace("127.0.0.1:3000", `${HOST}:${upstreamPort}`)
@@ -54,33 +54,15 @@ export async function startNginx(upstreamPort: string): Promise<Nginx> {
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
   const main = "daemon off; pid nginx.pid; lock_file nginx.lock; error_log stderr; events {}";
   writeFileSync(join(folder, "nginx.conf"), `${main}\nhttp { access_log off; ${temporary.join(" ")}\n${site}}\n`);
-  const child = spawn(NGINX, ["-p", folder, "-c", "nginx.conf", "-e", "stderr"], {
-    stdio: ["ignore", "ignore", "pipe"],
-  });
-  const exited = once(child, "exit");
-  let log = "";
-  child.stderr.on("data", (text) => (log += text));
-  const nginx: Nginx = {
+  const nginx = start(NGINX, ["-p", folder, "-c", "nginx.conf", "-e", "stderr"], { stderr: "keep" });
+  // nginx writes this file once it listens.
+  await nginx.until("nginx to accept the manual's configuration", () => existsSync(join(folder, "nginx.pid")));
+  return {
     origin: `https://${secure}`,
     plainOrigin: `http://${plain}`,
     certificate,
-    log: () => log,
-    async stop() {
-      child.kill();
-      await exited;
-      rmSync(folder, { recursive: true, force: true });
-    },
+    log: () => nginx.err.join("\n"),
+    // SIGKILL would leave its workers running.
+    stop: () => nginx.end().then(close),
   };
-  // nginx writes this file once it listens.
-  await expect.poll(() => existsSync(join(folder, "nginx.pid")) || child.exitCode !== null).toBe(true);
-  if (child.exitCode !== null) throw new Error(`nginx does not take the manual's configuration: ${log}`);
-  return nginx;
-}
-
-async function freeAddress(): Promise<string> {
-  const server = createServer().listen(0, HOST);
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return `${HOST}:${port}`;
 }

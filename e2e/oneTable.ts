@@ -2,7 +2,9 @@
  * One table for the tests of a group, which use it one after the other: opening it takes the processors longer than most
  * of what is done there. After a test that failed the next one gets a new table.
  */
+
 import { expect } from "@playwright/test";
+import { type OwnBrowser, startOwnBrowser } from "@/tools/browser/ownBrowser";
 import {
   type Actor,
   createNetwork,
@@ -30,17 +32,10 @@ interface Begun {
 
 /** Call in the group of tests, or at the top of their file. */
 export function openOneTable(seats: number, options: RoomOptions = {}): OneTable {
-  test.describe.configure({ mode: "default" });
-  let network: Network;
-  let actors: readonly Actor[];
-  test.beforeAll(async ({ browser, baseURL }) => {
-    network = createNetwork(await browser.newContext({ reducedMotion: "reduce" }), baseURL ?? "");
-    actors = await network.open(seats, options);
-  });
-  test.afterEach(() => expect(network.mishaps, "errors in the tabs' consoles").toEqual([]));
-  test.afterAll(() => network.context.close());
+  const table = shareTable(async ({ network }) => ({ network, actors: await network.open(seats, options) }));
   return {
     async begin() {
+      const { network, actors } = table();
       for (const actor of actors) {
         await actor.resume();
         await actor.page.evaluate(() => window.roundtable?.faults.healAll());
@@ -55,4 +50,34 @@ export function openOneTable(seats: number, options: RoomOptions = {}): OneTable
       return { network, actors, height: Math.max(...tips) };
     },
   };
+}
+
+interface Setting {
+  readonly network: Network;
+  readonly origin: string;
+  /** The browser is closed after the group's last test. */
+  readonly startBrowser: typeof startOwnBrowser;
+}
+
+/**
+ * For a table that `network.open` cannot make. Each test leaves the table as the next test needs it.
+ * @returns a function that gives a test the result of `open`
+ */
+export function shareTable<T>(open: (setting: Setting) => Promise<T>): () => T {
+  test.describe.configure({ mode: "default" });
+  const browsers: OwnBrowser[] = [];
+  let network: Network;
+  let table: T;
+  const startBrowser: Setting["startBrowser"] = async (...args) => {
+    const browser = await startOwnBrowser(...args);
+    browsers.push(browser);
+    return browser;
+  };
+  test.beforeAll(async ({ browser, baseURL: origin = "" }) => {
+    network = createNetwork(await browser.newContext({ reducedMotion: "reduce" }), origin);
+    table = await open({ network, origin, startBrowser });
+  });
+  test.afterEach(() => expect(network.mishaps, "errors in the tabs' consoles").toEqual([]));
+  test.afterAll(() => Promise.all([network.context, ...browsers.splice(0)].map((each) => each.close())));
+  return () => table;
 }

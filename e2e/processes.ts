@@ -1,66 +1,44 @@
-/** Headless validators as actors: `npm run validator` in a process each, read by its lines of JSON. */
-import { type ChildProcessByStdio, spawn } from "node:child_process";
-import { once } from "node:events";
-import { createInterface } from "node:readline";
-import type { Readable, Writable } from "node:stream";
+/** Headless validators and gateways as actors: each is a process that ends with the test's workspace. */
 import { expect } from "@playwright/test";
-import { programArgs, ROOT } from "@/lib/cli/tools";
-import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { finalIds, type Peer, startPeer } from "@/tools/harness/peers";
+import { freePort } from "@/tools/harness/ports";
+import type { Workspace } from "@/tools/harness/workspace";
 
-type Told<T extends HeadlessEvent["event"]> = Extract<HeadlessEvent, { event: T }>;
-
-export interface HeadlessActor {
-  readonly name: string;
-  /** Events of this process, oldest first. */
-  readonly told: readonly HeadlessEvent[];
-  /** What it wrote for people: nothing, if all goes well. */
-  readonly complaints: readonly string[];
-  of<T extends HeadlessEvent["event"]>(type: T): readonly Told<T>[];
+export interface HeadlessActor extends Peer {
   /** Submits a line, and resolves to the transaction's id when it is durable there. */
   submit(text: string): Promise<string>;
-  /** A line as it is typed, whatever comes of it. */
-  say(line: string): void;
-  /** Nothing more will be said to it. */
-  endInput(): void;
-  /** Ends it, and resolves to its exit code; null for one that was killed. */
-  end(signal: "SIGTERM" | "SIGINT" | "SIGKILL"): Promise<number | null>;
 }
 
-/** Starting takes a second on a busy machine, joining and founding a few more. */
+/** Starting takes a second on a busy machine, joining a few more. */
 export const READY_MS = 60_000;
 
-export function startHeadless(origin: string, room: string, folder: string, name: string): HeadlessActor {
-  const options = ["--room", room, "--server", origin, "--data", folder, "--name", name, "--stdin", "--json"];
-  const child: ChildProcessByStdio<Writable, Readable, Readable> = spawn(
-    process.execPath,
-    [...programArgs("lib/cli/commands/validator.ts"), ...options],
-    { cwd: ROOT, stdio: ["pipe", "pipe", "pipe"] },
-  );
-  const told: HeadlessEvent[] = [];
-  const complaints: string[] = [];
-  createInterface({ input: child.stdout }).on("line", (line) => told.push(JSON.parse(line) as HeadlessEvent));
-  createInterface({ input: child.stderr }).on("line", (line) => complaints.push(line));
-  const exited = once(child, "exit");
-  const actor: HeadlessActor = {
-    name,
-    told,
-    complaints,
-    of: <T extends HeadlessEvent["event"]>(type: T) => told.filter((event): event is Told<T> => event.event === type),
+export function startHeadless(workspace: Workspace, origin: string, room: string, name: string): HeadlessActor {
+  const args = ["--room", room, "--server", origin, "--name", name, "--stdin", "--json"];
+  const peer = startPeer(workspace, "validator", name, args, { stderr: "keep" });
+  return {
+    ...peer,
     async submit(text) {
-      const before = actor.of("accepted").length;
-      child.stdin.write(`${text}\n`);
-      await expect.poll(() => actor.of("accepted").length, { message: `${name} takes ${text}` }).toBe(before + 1);
-      return actor.of("accepted")[before]?.id ?? "";
-    },
-    say: (line) => void child.stdin.write(`${line}\n`),
-    endInput: () => void child.stdin.end(),
-    async end(signal) {
-      child.kill(signal);
-      const [code] = await exited;
-      return code as number | null;
+      const before = peer.of("accepted").length;
+      peer.say(text);
+      await expect.poll(() => peer.of("accepted").length, { message: `${name} takes ${text}` }).toBe(before + 1);
+      return peer.of("accepted")[before]?.id ?? "";
     },
   };
-  return actor;
+}
+
+/** A gateway whose port and folder stay the same over restarts. */
+export async function startGateway(workspace: Workspace, origin: string, room: string, link = room) {
+  const port = await freePort();
+  const launch = { env: { GATEWAY_PORT: String(port) }, stdout: "ignore", stderr: "ignore" } as const;
+  const run = () => startPeer(workspace, "gateway", `gateway-${port}`, ["--room", link, "--server", origin], launch);
+  let gateway = run();
+  return {
+    table: `http://127.0.0.1:${port}/api/v1/tables/${room}`,
+    kill: () => gateway.end("SIGKILL"),
+    start(): void {
+      gateway = run();
+    },
+  };
 }
 
 export async function expectValidating(actor: HeadlessActor): Promise<void> {
@@ -94,7 +72,7 @@ export async function expectSameHeight(actors: readonly HeadlessActor[]): Promis
 /** The transactions stand in blocks that this process told of. */
 export async function expectSequenced(actor: HeadlessActor, ids: readonly string[]): Promise<void> {
   const missing = () => {
-    const sequenced = new Set<string>(actor.of("block").flatMap(({ txIds }) => txIds));
+    const sequenced = new Set(finalIds(actor));
     return ids.filter((id) => !sequenced.has(id));
   };
   await expect.poll(missing, { message: `${actor.name} has every transaction final`, timeout: READY_MS }).toEqual([]);

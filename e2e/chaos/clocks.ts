@@ -26,12 +26,13 @@ export async function expectChainTime(actor: Actor, untilMs: number): Promise<vo
     .toBeGreaterThanOrEqual(untilMs);
 }
 
-/** That tab has given its link with the seat up. */
-export async function expectMissed(actor: Actor, seat: number): Promise<void> {
+/** How often that tab has given up its link with the seat. */
+export const timesMissed = async (actor: Actor, seat: number): Promise<number> =>
+  (await actor.trace("peerDown")).filter((event) => event.seat === seat).length;
+
+/** That tab has given up its link with the seat, more often than `before`. */
+export async function expectMissed(actor: Actor, seat: number, before = 0): Promise<void> {
   await expect
-    .poll(async () => (await actor.trace("peerDown")).some((event) => event.seat === seat), {
-      message: `${actor.name} misses seat ${seat}`,
-      timeout: MISSED_MS,
-    })
-    .toBe(true);
+    .poll(() => timesMissed(actor, seat), { message: `${actor.name} misses seat ${seat}`, timeout: MISSED_MS })
+    .toBeGreaterThan(before);
 }

@@ -2,16 +2,16 @@
  * The commands of the Compose file start a table and resume it, as plain processes. Each volume becomes a folder, and
  * each container's address becomes a port on loopback.
  */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { expect, test } from "@playwright/test";
 import { READY_MS } from "@/e2e/processes";
 import { programArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { COMPOSE_FILE, readServices } from "@/tools/checks/composeFile";
+import type { Started } from "@/tools/harness/process";
+import { openWorkspace } from "@/tools/harness/workspace";
 
 const SERVICES = readServices();
 const PEERS = ["ada", "ben", "cleo", "dan", "gateway"];
@@ -19,13 +19,13 @@ const PEERS = ["ada", "ben", "cleo", "dan", "gateway"];
 const PORTS = [3000, 3001, 7100, 9464];
 
 async function createHost() {
-  const home = mkdtempSync(join(tmpdir(), "roundtable-compose-"));
+  const workspace = openWorkspace("compose");
+  const home = workspace.folder;
   const program = [process.execPath, ...programArgs("lib/cli/commands/roundtable.ts")].map((word) => `'${word}'`);
   writeFileSync(join(home, "roundtable"), `#!/bin/sh\nexec ${program.join(" ")} "$@"\n`, { mode: 0o755 });
   const names = Object.keys(SERVICES);
   const free = await freePorts(names.length * PORTS.length);
   const portOf = (name: string, port: number) => String(free[names.indexOf(name) * PORTS.length + PORTS.indexOf(port)]);
-  const running: ChildProcess[] = [];
 
   function translate(name: string, word: string): string {
     const mounts = new Map(SERVICES[name]?.volumes.map((volume) => volume.split(":")).map(([from, to]) => [to, from]));
@@ -41,10 +41,9 @@ async function createHost() {
       });
   }
 
-  function run(name: string, command = SERVICES[name]?.command ?? []): ChildProcess {
+  function run(name: string, command = SERVICES[name]?.command ?? []): Started {
     const [file = "", ...args] = command.map((word) => translate(name, word));
     const env = {
-      ...process.env,
       ...SERVICES[name]?.environment,
       PATH: `${home}${delimiter}${process.env.PATH}`,
       HOSTNAME: "127.0.0.1",
@@ -56,29 +55,23 @@ async function createHost() {
       DATABASE_URL: "",
     };
     mkdirSync(join(home, name), { recursive: true });
-    const child = spawn(file, args, { cwd: join(home, name), env, stdio: ["ignore", "ignore", "inherit"] });
-    running.push(child);
-    return child;
+    return workspace.start(file, args, { cwd: join(home, name), env, stdout: "ignore" });
   }
 
-  const exitCode = async (child: ChildProcess): Promise<unknown> => (await once(child, "exit"))[0];
-  async function down(): Promise<void> {
-    const alive = running.splice(0).filter((child) => child.kill("SIGTERM"));
-    await Promise.all(alive.map(exitCode));
-  }
+  const down = () => workspace.endAll("SIGTERM");
   return {
     async up(...services: readonly string[]): Promise<void> {
       for (const name of services) run(name);
       for (const name of services)
-        await expect.poll(() => exitCode(run(name, ["roundtable", "health"])), { timeout: READY_MS }).toBe(0);
+        await expect.poll(() => run(name, ["roundtable", "health"]).ended, { timeout: READY_MS }).toBe(0);
     },
     async createTable(): Promise<string> {
-      expect(await exitCode(run("table"))).toBe(0);
+      expect(await run("table").ended).toBe(0);
       const code = readFileSync(join(home, "table", "code"), "utf8");
       return `http://127.0.0.1:${portOf("gateway", 3001)}/api/v1/tables/${code}`;
     },
     down,
-    remove: () => down().then(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 })),
+    remove: () => down().then(workspace.close),
   };
 }
 

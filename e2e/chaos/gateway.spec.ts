@@ -1,34 +1,17 @@
 /** Programs at a table: through the web server, and through a gateway that is killed while they submit. */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect } from "@playwright/test";
-import { test as network } from "@/e2e/actors";
-import { startGateway } from "@/e2e/gatewayProcess";
-import { expectValidating, READY_MS, startHeadless } from "@/e2e/processes";
+import { test } from "@/e2e/actors";
+import { expectValidating, READY_MS, startGateway, startHeadless } from "@/e2e/processes";
 import { batchResponseSchema, blocksSchema, transactionStateSchema } from "@/lib/gateway/schemas";
-
-/** A folder, and processes in it that end with the test. */
-const test = network.extend<{ place: { readonly folder: string; keep(end: () => Promise<unknown>): void } }>({
-  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the fixtures a fixture needs off its parameter.
-  async place({}, use) {
-    const folder = await mkdtemp(join(tmpdir(), "roundtable-gateway-"));
-    const ends: (() => Promise<unknown>)[] = [];
-    await use({ folder, keep: (end) => void ends.push(end) });
-    await Promise.all(ends.map((end) => end()));
-    await rm(folder, { recursive: true });
-  },
-});
 
 test("a table that is open to programs takes their transactions at the web server's address", async ({
   network: { room },
   baseURL,
-  place,
+  workspace,
 }) => {
   const origin = baseURL ?? "";
   const code = await room({ seats: 1, api: true });
-  const seat = startHeadless(origin, code, join(place.folder, "seat"), "ada");
-  place.keep(() => seat.end("SIGKILL"));
+  const seat = startHeadless(workspace, origin, code, "ada");
   await expectValidating(seat);
   const table = `${origin}/api/v1/tables/${code}`;
   await expect
@@ -47,14 +30,12 @@ test("a table that is open to programs takes their transactions at the web serve
 test("whoever was told that a transaction is accepted finds it final once, though the gateway is killed twice", async ({
   network: { room },
   baseURL,
-  place,
+  workspace,
 }) => {
   const origin = baseURL ?? "";
   const code = await room({ seats: 1 });
-  const seat = startHeadless(origin, code, join(place.folder, "seat"), "ada");
-  place.keep(() => seat.end("SIGKILL"));
-  const gateway = await startGateway(origin, code, join(place.folder, "gateway"));
-  place.keep(gateway.kill);
+  const seat = startHeadless(workspace, origin, code, "ada");
+  const gateway = await startGateway(workspace, origin, code);
   await expectValidating(seat);
 
   const accepted: string[] = [];
@@ -73,17 +54,19 @@ test("whoever was told that a transaction is accepted finds it final once, thoug
   await expect.poll(missing, { timeout: READY_MS }).toBe(0);
 });
 
-test("a gateway serves the chain that its link names, and no other", async ({ network: { room }, baseURL, place }) => {
+test("a gateway serves the chain that its link names, and no other", async ({
+  network: { room },
+  baseURL,
+  workspace,
+}) => {
   const origin = baseURL ?? "";
   const code = await room({ seats: 1 });
-  const seat = startHeadless(origin, code, join(place.folder, "seat"), "ada");
-  place.keep(() => seat.end("SIGKILL"));
+  const seat = startHeadless(workspace, origin, code, "ada");
   await expect.poll(() => seat.of("block").length, { timeout: READY_MS }).toBeGreaterThan(0);
   const [{ networkId } = { networkId: "" }] = seat.of("sealed");
   const follow = async (blockId: string) => {
     const link = `${origin}/r/${code}#${networkId}.1.${blockId}`;
-    const { table, kill } = await startGateway(origin, code, join(place.folder, blockId), link);
-    place.keep(kill);
+    const { table } = await startGateway(workspace, origin, code, link);
     return async () => ((await ask(`${table}/blocks?from=1`)) as { blocks: readonly unknown[] } | null)?.blocks.length;
   };
   const [other, own] = [await follow("ab".repeat(32)), await follow(seat.of("block")[0]?.id ?? "")];

@@ -1,7 +1,15 @@
 /** Most of a minute with three of four tabs behind the fourth, and the browser holding back what hidden tabs do. */
 import { expect, type Page } from "@playwright/test";
-import { type Actor, createNetwork, expectBlocks, expectRole, expectSameOrder, expectSameTip } from "@/e2e/actors";
-import { test } from "@/e2e/ownBrowsers";
+import {
+  type Actor,
+  createNetwork,
+  expectBlocks,
+  expectRole,
+  expectSameOrder,
+  expectSameTip,
+  test,
+} from "@/e2e/actors";
+import { shareTable } from "@/e2e/oneTable";
 import { expectOneVotePerSlot } from "@/e2e/votes";
 import { chainTimeMs, expectChainTime } from "./clocks";
 
@@ -14,13 +22,25 @@ const HELD_BACK_MS = 3_000;
 /** A busy browser takes its time before it holds a page back. */
 const HOLDING_BACK_MS = 120_000;
 
-test("three of four tabs are hidden and held back for long: none is missed, and all that is submitted is final", async ({
-  startBrowser,
-  baseURL,
-}) => {
+const table = shareTable(async ({ origin, startBrowser }) => {
   const { context } = await startBrowser(undefined, [INTENSIVE]);
-  const network = createNetwork(context, baseURL ?? "", true);
+  const idle = await context.newPage();
+  await idle.goto(origin);
+  await idle.evaluate(() => {
+    window.ticks = { lastMs: performance.now(), longestGapMs: 0 };
+    setInterval(() => {
+      const { lastMs, longestGapMs } = window.ticks;
+      const nowMs = performance.now();
+      window.ticks = { lastMs: nowMs, longestGapMs: Math.max(longestGapMs, nowMs - lastMs) };
+    }, 100);
+  });
+  const network = createNetwork(context, origin, true);
   const actors = await network.open(4);
+  return { network, actors, idle };
+});
+
+test("three of four tabs are hidden and held back for long: none is missed, and all that is submitted is final", async () => {
+  const { network, actors } = table();
   const [ada, , , dee] = actors as [Actor, Actor, Actor, Actor];
   const inSight = await Promise.all(actors.map(({ page }) => page.evaluate(() => document.visibilityState)));
   expect(inSight).toEqual(["hidden", "hidden", "hidden", "visible"]);
@@ -42,20 +62,11 @@ test("three of four tabs are hidden and held back for long: none is missed, and 
   expect(network.mishaps).toEqual([]);
 });
 
-test("with three of four tabs hidden and held back, blocks go on", async ({ startBrowser, baseURL }) => {
-  const { context } = await startBrowser(undefined, [INTENSIVE]);
-  const idle = await context.newPage();
-  await idle.goto(baseURL ?? "");
-  await idle.evaluate(() => {
-    window.ticks = { lastMs: performance.now(), longestGapMs: 0 };
-    setInterval(() => {
-      const { lastMs, longestGapMs } = window.ticks;
-      const nowMs = performance.now();
-      window.ticks = { lastMs: nowMs, longestGapMs: Math.max(longestGapMs, nowMs - lastMs) };
-    }, 100);
-  });
-  const network = createNetwork(context, baseURL ?? "", true);
-  const actors = await network.open(4);
+test("with three of four tabs hidden and held back, blocks go on", async () => {
+  const { network, actors, idle } = table();
+  const [ada] = actors as [Actor];
+  // Transactions of an earlier test are final at or below this height.
+  const { height } = (await ada.status()).tip;
   const pages = [idle, ...actors.map(({ page }) => page)];
   expect(await Promise.all(pages.map(visibility))).toEqual(["hidden", "hidden", "hidden", "hidden", "visible"]);
   // An ordinary page in the same window proves that the browser does hold back what is hidden.
@@ -65,6 +76,7 @@ test("with three of four tabs hidden and held back, blocks go on", async ({ star
   await expectSameOrder(
     actors,
     sent.map(({ id }) => id),
+    height,
   );
   for (const actor of actors) await expectBlocks(actor, 5);
   await expectSameTip(...actors);

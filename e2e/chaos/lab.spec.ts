@@ -2,9 +2,11 @@
  * The Lab as a person uses it: a play begun by its button on a live table with practice seats, followed to PASS; ended in
  * the middle by a reload; and what is said where a play cannot be played.
  */
+
 import AxeBuilder from "@axe-core/playwright";
 import { expect, type Page } from "@playwright/test";
 import { type Actor, expectBlocks, expectRole, JOIN_MS, type Network, test } from "@/e2e/actors";
+import { shareTable } from "@/e2e/oneTable";
 
 /** Four validators of one page share two processors with whatever else goes on. */
 const PLAY_MS = 90_000;
@@ -21,49 +23,52 @@ async function withPractice(network: Network): Promise<Actor> {
 const openLab = (page: Page) =>
   page.getByRole("navigation", { name: "Views" }).getByRole("button", { name: "Lab", exact: true }).click();
 
-test("a play begun by its button is told, ticked off and passes; its fault is a chip, its failed round explained", async ({
-  network,
-}) => {
-  const { page } = await withPractice(network);
-  await openLab(page);
-  await page.getByRole("button", { name: "Run: Committer silent" }).click();
-  const play = page.getByRole("region", { name: "Committer silent" });
-  await expect(play.getByText(/will withhold its next commitment/)).toBeVisible();
-  await expect(play.getByRole("list", { name: "Expectations" }).getByRole("listitem")).toHaveCount(2);
-  await expect(play.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: PLAY_MS });
-  await expect(play.getByText("seen:")).toHaveCount(2);
-  await expect(play.getByRole("region", { name: "Why a round failed" })).toContainText(/No commitment \(seat \d\)/);
-  await expect(page.getByRole("region", { name: "Active faults" })).toBeHidden();
-  const { violations } = await new AxeBuilder({ page }).analyze();
-  expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target.join(" ")).join(", ")}`)).toEqual(
-    [],
-  );
-  await play.getByRole("button", { name: "All scenarios" }).click();
-  await expect(page.getByRole("button", { name: "Run: Happy path" })).toBeVisible();
-});
+test.describe("at a table with practice validators", () => {
+  const table = shareTable(({ network }) => withPractice(network));
 
-test("a spectator decides when it goes on; a reload in the middle ends it and leaves no fault", async ({ network }) => {
-  const ada = await withPractice(network);
-  const { page } = ada;
-  await openLab(page);
-  await page.getByRole("button", { name: "Run: Late joiner syncs" }).click();
-  const play = page.getByRole("region", { name: "Late joiner syncs" });
-  await play.getByRole("checkbox", { name: "Auto" }).uncheck();
-  const chips = page.getByRole("region", { name: "Active faults" });
-  await expect(chips.getByText("paused")).toBeVisible();
-  await expect(play.getByText("Continue when you are ready.")).toBeVisible({ timeout: PLAY_MS });
-  // Nothing goes on by itself: the seat stays away until the spectator has read.
-  await expect(chips.getByText("paused")).toBeVisible();
-  await play.getByRole("button", { name: "Continue" }).click();
-  await expect(play.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: PLAY_MS });
-  await play.getByRole("button", { name: "All scenarios" }).click();
+  test("a play begun by its button is told, ticked off and passes; its fault is a chip, its failed round explained", async () => {
+    const { page } = table();
+    await openLab(page);
+    await page.getByRole("button", { name: "Run: Committer silent" }).click();
+    const play = page.getByRole("region", { name: "Committer silent" });
+    await expect(play.getByText(/will withhold its next commitment/)).toBeVisible();
+    await expect(play.getByRole("list", { name: "Expectations" }).getByRole("listitem")).toHaveCount(2);
+    await expect(play.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: PLAY_MS });
+    await expect(play.getByText("seen:")).toHaveCount(2);
+    await expect(play.getByRole("region", { name: "Why a round failed" })).toContainText(/No commitment \(seat \d\)/);
+    await expect(page.getByRole("region", { name: "Active faults" })).toBeHidden();
+    const { violations } = await new AxeBuilder({ page }).analyze();
+    expect(
+      violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ target }) => target.join(" ")).join(", ")}`),
+    ).toEqual([]);
+    await play.getByRole("button", { name: "All scenarios" }).click();
+    await expect(page.getByRole("button", { name: "Run: Happy path" })).toBeVisible();
+  });
 
-  await page.getByRole("button", { name: "Run: 200 ms and 10 % loss" }).click();
-  await expect(chips.getByText("200 ms late").first()).toBeVisible();
-  await ada.reload();
-  await expect.poll(() => page.evaluate(() => window.roundtable?.faults.list())).toEqual([]);
-  await expect(chips).toBeHidden();
-  await expect(page.getByRole("region", { name: "200 ms and 10 % loss" })).toBeHidden();
+  // This test comes last, because its reload ends the practice validators.
+  test("a spectator decides when it goes on; a reload in the middle ends it and leaves no fault", async () => {
+    const ada = table();
+    const { page } = ada;
+    await openLab(page);
+    await page.getByRole("button", { name: "Run: Late joiner syncs" }).click();
+    const play = page.getByRole("region", { name: "Late joiner syncs" });
+    await play.getByRole("checkbox", { name: "Auto" }).uncheck();
+    const chips = page.getByRole("region", { name: "Active faults" });
+    await expect(chips.getByText("paused")).toBeVisible();
+    await expect(play.getByText("Continue when you are ready.")).toBeVisible({ timeout: PLAY_MS });
+    // Nothing goes on by itself: the seat stays away until the spectator has read.
+    await expect(chips.getByText("paused")).toBeVisible();
+    await play.getByRole("button", { name: "Continue" }).click();
+    await expect(play.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: PLAY_MS });
+    await play.getByRole("button", { name: "All scenarios" }).click();
+
+    await page.getByRole("button", { name: "Run: 200 ms and 10 % loss" }).click();
+    await expect(chips.getByText("200 ms late").first()).toBeVisible();
+    await ada.reload();
+    await expect.poll(() => page.evaluate(() => window.roundtable?.faults.list())).toEqual([]);
+    await expect(chips).toBeHidden();
+    await expect(page.getByRole("region", { name: "200 ms and 10 % loss" })).toBeHidden();
+  });
 });
 
 test("what cannot be played says why, and offers the nearest that can", async ({ network, page }) => {

@@ -3,21 +3,30 @@
  * it, and have it back in its seat; whatever it voted before and after, a slot holds one vote (P16, P17).
  */
 import { expect } from "@playwright/test";
-import { type Actor, createNetwork, expectBlocks, expectFinal, expectRole, expectSameTip } from "@/e2e/actors";
-import { test } from "@/e2e/ownBrowsers";
+import {
+  type Actor,
+  createNetwork,
+  expectBlocks,
+  expectFinal,
+  expectRole,
+  expectSameTip,
+  JOIN_MS,
+  test,
+} from "@/e2e/actors";
+import { shareTable } from "@/e2e/oneTable";
 import { expectOneVotePerSlot } from "@/e2e/votes";
-import { chainTimeMs, expectChainTime, expectMissed } from "./clocks";
+import { chainTimeMs, expectChainTime, expectMissed, timesMissed } from "./clocks";
 import { threeAndOne } from "./twoBrowsers";
 
 const FROZEN_MS = 20_000;
 
-test("a tab whose process stops for 20 s is missed, and goes on where the others are", async ({
-  network,
-  startBrowser,
-  baseURL,
-}) => {
+const table = shareTable(async ({ network, origin, startBrowser }) => {
   const browser = await startBrowser();
-  const { others, dee, seat } = await threeAndOne(network, browser, baseURL ?? "");
+  return { browser, ...(await threeAndOne(network, browser, origin)) };
+});
+
+test("a tab whose process stops for 20 s is missed, and goes on where the others are", async () => {
+  const { browser, others, dee, seat } = table();
   const [ada] = others as [Actor];
   const before = await dee.submit("before it stops");
   const sinceMs = await chainTimeMs(ada);
@@ -37,20 +46,21 @@ test("a tab whose process stops for 20 s is missed, and goes on where the others
   await expectOneVotePerSlot([...others, dee]);
 });
 
+// This test comes last, because it replaces the fourth tab.
 test("a tab whose process is killed is missed, and opened again it has its seat, its chain and its submissions", async ({
-  network,
-  startBrowser,
   baseURL,
 }) => {
-  const browser = await startBrowser();
-  const { others, dee, seat, room } = await threeAndOne(network, browser, baseURL ?? "");
+  const { browser, others, dee, seat, room } = table();
   const [ada] = others as [Actor];
+  for (const actor of others)
+    await expect.poll(async () => (await actor.status()).peers, { timeout: JOIN_MS }).toHaveLength(3);
+  const missed = await Promise.all(others.map((actor) => timesMissed(actor, seat)));
   const { tip } = await dee.status();
   const votes = await dee.trace("counted");
   const before = await dee.submit("accepted, then killed");
   await browser.signalRenderers("SIGKILL");
 
-  for (const actor of others) await expectMissed(actor, seat);
+  for (const [i, actor] of others.entries()) await expectMissed(actor, seat, missed[i]);
   const meanwhile = await ada.submit("while it is gone");
   for (const actor of others) await expectFinal(actor, meanwhile.id);
   const again = await createNetwork(browser.context, baseURL ?? "").tab(room);

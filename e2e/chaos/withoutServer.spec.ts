@@ -1,23 +1,21 @@
 /** A table of processes whose web server is gone for good. lib/cli/withoutServer.system.test.ts has the short version. */
+
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { test as base, expect } from "@playwright/test";
+import { expect } from "@playwright/test";
+import { test as base } from "@/e2e/actors";
 import { READY_MS } from "@/e2e/processes";
-import { createPeerProcesses, finalIds, type PeerProcess } from "@/lib/cli/testing/peerProcesses";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { openPeersFile } from "@/lib/validator/headless/peersFile";
+import { finalIds } from "@/tools/harness/peers";
+import { createPeerProcesses, type PeerProcess } from "@/tools/harness/processTable";
 
 type Processes = ReturnType<typeof createPeerProcesses>;
 
 const test = base.extend<{ processes: Processes }>({
-  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the fixtures a fixture needs off its parameter.
-  async processes({}, use) {
-    const processes = createPeerProcesses();
-    await use(processes);
-    await processes.close();
-  },
+  processes: ({ workspace }, use) => use(createPeerProcesses(workspace)),
 });
 
 const poll = <T>(read: () => T) => expect.poll(read, { timeout: READY_MS });
@@ -42,7 +40,7 @@ async function found(processes: Processes, names: readonly string[]) {
 
 async function accept(peer: PeerProcess, text: string): Promise<string> {
   const before = peer.of("accepted").length;
-  peer.submit(text);
+  peer.say(text);
   await poll(() => peer.of("accepted").length).toBe(before + 1);
   return peer.of("accepted")[before]?.id ?? "";
 }
@@ -63,7 +61,7 @@ test("validators that restart far apart finalize each accepted transaction once,
   // The last two accept their transactions without a quorum.
   for (const seat of seats) {
     for (let i = 0; i < 5; i++) accepted.push(await accept(seat, `${seat.name} ${i}`));
-    await seat.kill();
+    await seat.end("SIGKILL");
   }
 
   const dan = processes.validator("dan", link);
@@ -91,7 +89,7 @@ test("validators that restart far apart finalize each accepted transaction once,
   await poll(isReady).toBe(true);
   // The gateway stores its peers' addresses up to half a second after it has linked with them.
   await poll(() => openPeersFile(join(gateway.folder, code), () => undefined).validators().size).toBeGreaterThan(0);
-  await gateway.kill();
+  await gateway.end("SIGKILL");
   processes.gateway(port, link);
   const submit = () => fetch(`${table}/transactions`, { method: "POST", body: '{"text":"through the gateway"}' });
   await poll(() =>
@@ -106,7 +104,7 @@ test("validators that restart far apart finalize each accepted transaction once,
 
 test("a validator with a damaged file and a new port is found again through one peer", async ({ processes }) => {
   const { seats, link } = await found(processes, ["ada", "ben", "cleo"]);
-  await Promise.all(seats.map(({ kill }) => kill()));
+  await Promise.all(seats.map(({ end }) => end("SIGKILL")));
   const file = join(seats[2]?.folder ?? "", "peers.json");
   writeFileSync(file, readFileSync(file).subarray(0, 40));
   const [ada, ben] = [processes.validator("ada", link), processes.validator("ben", link)];

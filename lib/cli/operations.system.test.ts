@@ -1,43 +1,31 @@
 /** What an operator sees of real validator and gateway processes: logs, metrics and health checks. */
-import { type ChildProcess, spawn } from "node:child_process";
+
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { freePorts } from "@/lib/network/testing/freePorts";
+import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
+import { openWorkspace } from "@/tools/harness/workspace";
 import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { checkHealth } from "./health";
-import { commandArgs, type RestartedCommand } from "./restarts";
 import { serveSignaling } from "./testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-operations-"));
+const workspace = openWorkspace("operations");
 const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
-const running: ChildProcess[] = [];
-afterEach(() => {
-  for (const child of running.splice(0)) child.kill("SIGKILL");
-});
+afterEach(() => workspace.endAll());
 afterAll(() => {
   server.stop();
-  rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+  return workspace.close();
 });
 
-function run(command: RestartedCommand, code: string, env: Readonly<Record<string, string>>) {
-  const folder = join(home, `${command}-${code}-${running.length}`);
+function run(command: "validator" | "gateway", code: string, env: Readonly<Record<string, string>>) {
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${code}`;
-  const child = spawn(process.execPath, [...commandArgs(command), "--room", link, "--data", folder], {
-    env: { ...process.env, DATABASE_URL: "", ROUNDTABLE_SUPERVISE: "0", ...env },
-  });
-  running.push(child);
-  const [out, err]: [string[], string[]] = [[], []];
-  createInterface({ input: child.stdout }).on("line", (line) => out.push(line));
-  createInterface({ input: child.stderr }).on("line", (line) => err.push(line));
-  const closed = once(child, "close");
-  return { child, folder, out, err, exitCode: async (): Promise<unknown> => (await closed)[0] };
+  const launch = { env: { ...UNSUPERVISED, ...env }, stderr: "keep" } as const;
+  return startPeer(workspace, command, randomUUID(), ["--room", link], launch);
 }
 
 async function occupyPort() {
@@ -75,7 +63,7 @@ describe.skipIf(!isWebRtcInstalled())("operating processes", { timeout: 3 * PATI
     for (const [name] of alerts.matchAll(/\broundtable_\w+/g)) expect(text).toContain(`# TYPE ${name} `);
 
     ben.child.kill("SIGTERM");
-    expect([await ben.exitCode(), ben.out, ben.err]).toEqual([0, [], []]);
+    expect([await ben.ended, ben.out, ben.err]).toEqual([0, [], []]);
     const alone = { status: "unavailable", detail: "1 of 2 validators are connected, 2 needed" };
     await vi.waitFor(async () => expect(await ready()).toMatchObject(alone), PATIENCE);
     expect([(await ask("/ready")).status, (await ask("/constructor")).status]).toEqual([503, 404]);
@@ -103,8 +91,8 @@ describe.skipIf(!isWebRtcInstalled())("operating processes", { timeout: 3 * PATI
       [{ METRICS_PORT: port }, `Port ${port} is already in use. Choose another with METRICS_PORT.`],
       [{ LOG_LEVEL: "loud" }, "got LOG_LEVEL loud, want one of debug, info, warn, error"],
     ] as const) {
-      const { exitCode, err, folder } = run("validator", code, env);
-      expect([await exitCode(), err, existsSync(folder)]).toEqual([1, [cause], false]);
+      const { ended, err, folder } = run("validator", code, env);
+      expect([await ended, err, existsSync(folder)]).toEqual([1, [cause], false]);
     }
     await release();
   });

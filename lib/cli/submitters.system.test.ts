@@ -1,17 +1,14 @@
 /** P19: on a table with `submitters`, real processes without a listed key get no transaction into the log. */
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { afterAll, describe, expect, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
 import { openHeadless } from "@/lib/validator/headless/headless";
 import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
+import { finalIds, startPeer, UNSUPERVISED } from "@/tools/harness/peers";
+import { openWorkspace } from "@/tools/harness/workspace";
 import { isWebRtcInstalled } from "./gateway/keepGateway";
-import { commandArgs, type RestartedCommand } from "./restarts";
 import { serveSignaling } from "./testing/signalingServer";
 
 // The observer in this process plays a modified node, which skips the local check. The child processes are unmodified.
@@ -24,31 +21,26 @@ const PATIENCE = { timeout: 90_000, interval: 200 };
 const PASSWORD = `Basic ${btoa("ada:lemons")}`;
 const API_KEY = "made-up-for-this-test";
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-submitters-"));
+const workspace = openWorkspace("submitters");
 const server = await serveSignaling(PASSWORD);
-const running: ChildProcessWithoutNullStreams[] = [];
 afterAll(() => {
-  for (const child of running) child.kill("SIGKILL");
   server.stop();
-  rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+  return workspace.close();
 });
 
-function run(command: RestartedCommand, code: string, args: readonly string[], env: Record<string, string> = {}) {
+function run(
+  command: "validator" | "gateway",
+  code: string,
+  args: readonly string[],
+  env: Record<string, string> = {},
+) {
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${code}`;
-  const common = ["--room", link, "--data", join(home, `${command}-${running.length}`)];
-  const child = spawn(process.execPath, [...commandArgs(command), ...common, ...args], {
-    env: { ...process.env, DATABASE_URL: "", ROUNDTABLE_SUPERVISE: "0", GATEWAY_PORT: "0", ...env },
-  });
-  running.push(child);
-  const lines: string[] = [];
-  for (const input of [child.stdout, child.stderr]) createInterface({ input }).on("line", (line) => lines.push(line));
-  const line = (pattern: RegExp): Promise<RegExpExecArray> =>
-    vi.waitFor(() => present(pattern.exec(lines.join("\n")), `${pattern} in:\n${lines.join("\n")}`), PATIENCE);
-  return { child, line, events: () => lines.filter((each) => each.startsWith("{")).map((each) => JSON.parse(each)) };
+  const launch = { env: { ...UNSUPERVISED, ...env }, stderr: "keep" } as const;
+  return startPeer(workspace, command, randomUUID(), ["--room", link, ...args], launch);
 }
 
 async function keyFile(name: string) {
-  const path = join(home, `${name}.key`);
+  const path = join(workspace.folder, `${name}.key`);
   const created = await createKeyFile(path, null);
   if (!created.ok) throw new Error(created.error);
   return { path, keys: created.value };
@@ -72,7 +64,13 @@ describe.skipIf(!isWebRtcInstalled())("a table with submitters", { timeout: 4 * 
     await validator.line(/"event":"block"/);
 
     const fetch = createServerFetch({ origin: server.url, authorization: PASSWORD });
-    const where = { roomCode: code, networkId: null, origin: server.url, folder: join(home, "modified"), fetch };
+    const where = {
+      roomCode: code,
+      networkId: null,
+      origin: server.url,
+      folder: join(workspace.folder, "modified"),
+      fetch,
+    };
     const opened = await openHeadless({ ...where, name: "modified", watch: true, identity: unlisted.keys });
     if (!opened.ok) throw new Error(opened.error);
     const modified = opened.value;
@@ -85,7 +83,7 @@ describe.skipIf(!isWebRtcInstalled())("a table with submitters", { timeout: 4 * 
       await vi.waitFor(async () => expect(await modified.api.trace()).toContainEqual(sent), PATIENCE);
 
       const stranger = run("validator", code, ["--watch", "--stdin", "--json"]);
-      stranger.child.stdin.write("no key\n");
+      stranger.say("no key");
       await stranger.line(/"event":"refused","code":"not-submitter"/);
       const strangeGateway = run("gateway", code, ["--key", unlisted.path]);
       expect(await post(strangeGateway, "unlisted key")).toMatchObject({ status: 403, code: "not-submitter" });
@@ -96,19 +94,19 @@ describe.skipIf(!isWebRtcInstalled())("a table with submitters", { timeout: 4 * 
       const posted = await post(gateway, "through the gateway", API_KEY);
       await validator.line(new RegExp(posted.id));
       const watcher = run("validator", code, ["--watch", "--stdin", "--json", "--key", listed.path]);
-      watcher.child.stdin.write("through an observer\n");
+      watcher.say("through an observer");
       const [, watched = ""] = await watcher.line(/"event":"accepted","id":"(\w+)"/);
       await validator.line(new RegExp(watched));
 
-      expect(validator.events().flatMap(({ txIds = [] }) => txIds)).toEqual([posted.id, watched]);
+      expect(finalIds(validator)).toEqual([posted.id, watched]);
     } finally {
       await modified.close();
     }
   });
 
   test("a gateway whose key file is missing names the file and exits", async () => {
-    const gateway = run("gateway", "7QK4MZ2X", ["--key", join(home, "missing.key")]);
-    expect((await once(gateway.child, "close"))[0]).toBe(1);
+    const gateway = run("gateway", "7QK4MZ2X", ["--key", join(workspace.folder, "missing.key")]);
+    expect(await gateway.ended).toBe(1);
     await gateway.line(/Cannot use the key file .*missing\.key/);
   });
 });

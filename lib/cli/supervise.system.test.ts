@@ -1,53 +1,34 @@
 /** `validator` and `gateway` as processes, behind a password: a crash of the child is invisible but for a warning. */
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
-import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { PROCESSES } from "@/lib/validator/headless/processes";
+import { startPeer } from "@/tools/harness/peers";
+import { openWorkspace } from "@/tools/harness/workspace";
 import { isWebRtcInstalled } from "./gateway/keepGateway";
-import { commandArgs, createRestarts, type RestartedCommand } from "./restarts";
+import { createRestarts } from "./restarts";
 import { serveSignaling } from "./testing/signalingServer";
 
 /** Starting a process takes a second, or many where others do the same. */
 const PATIENCE = { timeout: 60_000 };
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-supervise-"));
+const workspace = openWorkspace("supervise");
 const server = await serveSignaling(`Basic ${btoa("ada:lem@ns")}`);
-const running: ChildProcessWithoutNullStreams[] = [];
-afterEach(() => {
-  for (const child of running.splice(0)) child.kill("SIGKILL");
-});
+afterEach(() => workspace.endAll());
 afterAll(() => {
   server.stop();
-  rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+  return workspace.close();
 });
 
-function run(command: RestartedCommand, code: string, flags: readonly string[] = [], password = "lem%40ns") {
-  const folder = join(home, `${command}-${code}`);
+function run(command: "validator" | "gateway", code: string, flags: readonly string[] = [], password = "lem%40ns") {
   const link = `${server.url.replace("//", `//ada:${password}@`)}/r/${code}`;
-  const child = spawn(process.execPath, [...commandArgs(command), "--room", link, "--data", folder, ...flags], {
-    env: { ...process.env, GATEWAY_PORT: "0", DATABASE_URL: "" },
-  });
-  running.push(child);
-  const [out, err]: [string[], string[]] = [[], []];
-  createInterface({ input: child.stdout }).on("line", (line) => out.push(line));
-  createInterface({ input: child.stderr }).on("line", (line) => err.push(line));
-  const closed = once(child, "close");
+  const peer = startPeer(workspace, command, `${command}-${code}`, ["--room", link, ...flags], { stderr: "keep" });
   return {
-    child,
-    out,
-    err,
-    exitCode: async (): Promise<unknown> => (await closed)[0],
-    of: <T extends HeadlessEvent["event"]>(type: T) =>
-      out
-        .map((line) => JSON.parse(line) as HeadlessEvent)
-        .filter((event): event is Extract<HeadlessEvent, { event: T }> => event.event === type),
+    ...peer,
     /** The process that has the store. */
-    worker: () => Number.parseInt(readFileSync(join(folder, command === "gateway" ? code : "", "lock"), "utf8"), 10),
+    worker: () =>
+      Number.parseInt(readFileSync(join(peer.folder, command === "gateway" ? code : "", "lock"), "utf8"), 10),
   };
 }
 
@@ -56,7 +37,7 @@ describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PAT
     const { code } = await server.room({ seats: 1, preset: "fast" });
     const validator = run("validator", code, ["--stdin", "--json"]);
     const lines = Array.from({ length: 1_500 }, (_, i) => (i % 500 === 499 ? "" : `pay ${i}`));
-    validator.child.stdin.end(`${lines.join("\n")}\n`);
+    validator.child.stdin?.end(`${lines.join("\n")}\n`);
     await vi.waitFor(() => expect(validator.of("block")).not.toEqual([]), { ...PATIENCE, interval: 5 });
     process.kill(validator.worker(), "SIGKILL");
     const final = () => validator.of("block").reduce((sum, { txCount }) => sum + txCount, 0);
@@ -72,7 +53,7 @@ describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PAT
     const answered = () => validator.of("accepted").length + validator.of("refused").length;
     await vi.waitFor(() => expect([final(), answered()]).toEqual([1_497, 1_500]), PATIENCE);
     validator.child.kill("SIGTERM");
-    expect([await validator.exitCode(), validator.err]).toEqual([0, []]);
+    expect([await validator.ended, validator.err]).toEqual([0, []]);
 
     const responses = validator.out.flatMap((line) => /"event":"(accepted|refused)"/.exec(line)?.[1] ?? []);
     expect(responses).toEqual(lines.map((line) => (line === "" ? "refused" : "accepted")));
@@ -90,18 +71,18 @@ describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PAT
   }, async () => {
     const { code } = await server.room({ seats: 2 });
     const validator = run("validator", code, ["--stdin"]);
-    validator.child.stdin.write("pay ada 5\n");
+    validator.say("pay ada 5");
     await vi.waitFor(
       () => expect(validator.out.join("\n")).toMatch(/ waiting for the table to start: 1 of 2 seats are taken$/m),
       PATIENCE,
     );
     validator.child.kill("SIGINT");
-    expect([await validator.exitCode(), validator.err]).toEqual([1, [expect.stringContaining("starting at line 1.")]]);
+    expect([await validator.ended, validator.err]).toEqual([1, [expect.stringContaining("starting at line 1.")]]);
   });
 
   test.each(["validator", "gateway"] as const)("%s: a wrong password ends it, and is not printed", async (command) => {
     const refused = run(command, "7QK4MZ2X", [], "oranges");
-    expect(await refused.exitCode()).toBe(1);
+    expect(await refused.ended).toBe(1);
     const said = [...refused.out, ...refused.err].join("\n");
     expect(said).toContain("got status 401");
     expect(said).not.toMatch(/oranges|restarts|\n\s+at /);

@@ -1,15 +1,19 @@
 /** Real processes restart without the web server. e2e/chaos/withoutServer.spec.ts has the long version. */
+
 import { afterAll, expect, test, vi } from "vitest";
+import { finalIds } from "@/tools/harness/peers";
+import { createPeerProcesses } from "@/tools/harness/processTable";
+import { openWorkspace } from "@/tools/harness/workspace";
 import { isWebRtcInstalled } from "./gateway/keepGateway";
-import { createPeerProcesses, finalIds } from "./testing/peerProcesses";
 import { serveSignaling } from "./testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
-const processes = createPeerProcesses();
+const workspace = openWorkspace("without-server");
+const processes = createPeerProcesses(workspace);
 const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
 afterAll(async () => {
   server.stop();
-  await processes.close();
+  await workspace.close();
 });
 
 test.skipIf(!isWebRtcInstalled())(
@@ -19,19 +23,19 @@ test.skipIf(!isWebRtcInstalled())(
     const { code } = await server.room({ seats: 2, preset: "fast" });
     const link = `${server.url.replace("//", "//ada:lemons@")}/r/${code}`;
     const [ada, ben] = [processes.validator("ada", link), processes.validator("ben", link)];
-    ada.submit("before");
+    ada.say("before");
     await vi.waitFor(() => {
       expect(finalIds(ada)).toHaveLength(1);
       expect([ada.remembered().validators, ben.remembered().validators]).toEqual([1, 1]);
     }, PATIENCE);
     server.stop();
-    await ben.kill();
-    ada.submit("without a quorum");
+    await ben.end("SIGKILL");
+    ada.say("without a quorum");
     await vi.waitFor(() => expect(ada.of("accepted")).toHaveLength(2), PATIENCE);
-    await ada.kill();
+    await ada.end("SIGKILL");
 
     const [benAgain, adaAgain] = [processes.validator("ben", link), processes.validator("ada", link)];
-    benAgain.submit("after");
+    benAgain.say("after");
     const pinned = `${link}#${ada.of("sealed")[0]?.networkId}`;
     const observer = processes.validator("observer", pinned, "--watch", "--peer", ben.remembered().address);
     await vi.waitFor(() => {

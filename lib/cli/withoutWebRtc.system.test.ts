@@ -1,9 +1,11 @@
 /** With `--no-webrtc`, real processes finalize blocks without a UDP socket and without the native module. */
+
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "@/lib/network/testing/freePorts";
+import { createPeerProcesses } from "@/tools/harness/processTable";
+import { openWorkspace } from "@/tools/harness/workspace";
 import { startEvmDevnet } from "./devnet/testing/evmDevnet";
-import { createPeerProcesses } from "./testing/peerProcesses";
 
 const PATIENCE = { timeout: 60_000 };
 
@@ -13,8 +15,9 @@ test.runIf(process.platform === "linux")(
   async () => {
     const devnet = startEvmDevnet(["--evm", "--seats", "2", "--no-webrtc"]);
     onTestFinished(async () => void (await devnet.stop()));
-    const processes = createPeerProcesses();
-    onTestFinished(processes.close);
+    const workspace = openWorkspace("without-webrtc");
+    onTestFinished(workspace.close);
+    const processes = createPeerProcesses(workspace);
     const { link, code } = await devnet.ready;
     const [port = 0] = await freePorts(1);
     const observer = processes.validator("observer", link, "--watch", "--no-webrtc");

@@ -3,25 +3,20 @@
  * builds CometBFT on first use. The nodes use {@link SETTINGS}, because CometBFT's default delays are far too long for
  * loopback.
  */
-import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+
+import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rm } from "node:fs/promises";
-import { createServer } from "node:net";
-import { tmpdir } from "node:os";
+import { mkdir, readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { err, ok, type Result } from "@/lib/base/result";
-import { endWithUs } from "@/lib/cli/children";
 import { ROOT } from "@/lib/cli/tools";
+import { freePorts } from "@/lib/network/testing/freePorts";
+import { openWorkspace } from "@/tools/harness/workspace";
 
 const COMETBFT_VERSION = "0.38.19";
 const MODULE = `github.com/cometbft/cometbft/cmd/cometbft@v${COMETBFT_VERSION}`;
 const NODES = 4;
-/** The startup timeout, generous enough for a busy machine. */
-const START_MS = 60_000;
-const LOOK_MS = 250;
 
 const execute = promisify(execFile);
 
@@ -82,12 +77,7 @@ export function settingNamesIn(config: string): readonly string[] {
  * @throws Error if an override names no setting, or no block is finalized before the timeout
  */
 export async function startCometBft(program: string, overrides: Settings): Promise<CometBft> {
-  const folder = await mkdtemp(join(tmpdir(), "roundtable-cometbft-"));
-  const nodes: ChildProcess[] = [];
-  const stop = async (): Promise<void> => {
-    await Promise.all(nodes.map(end));
-    await rm(folder, { recursive: true, force: true });
-  };
+  const { folder, start, close: stop } = openWorkspace("cometbft");
   try {
     await execute(program, ["testnet", "--v", String(NODES), "--o", folder, "--populate-persistent-peers=false"]);
     const homes = Array.from({ length: NODES }, (_, i) => join(folder, `node${i}`));
@@ -103,7 +93,7 @@ export async function startCometBft(program: string, overrides: Settings): Promi
     const ports = await freePorts(2 * NODES);
     const rpc = (i: number): string => `127.0.0.1:${ports[i]}`;
     const p2p = (i: number): string => `127.0.0.1:${ports[NODES + i]}`;
-    for (const [i, home] of homes.entries()) {
+    const nodes = homes.map((home, i) => {
       const others = ids.flatMap((id, other) => (other === i ? [] : [`${id}@${p2p(other)}`]));
       const env = settingsOf({
         ...SETTINGS,
@@ -112,11 +102,9 @@ export async function startCometBft(program: string, overrides: Settings): Promi
         "p2p.laddr": `tcp://${p2p(i)}`,
       });
       const args = ["node", "--home", home, "--proxy_app", "kvstore", "--p2p.persistent_peers", others.join(",")];
-      nodes.push(
-        endWithUs(spawn(program, args, { env: { ...process.env, ...GO_RUNTIME, ...env }, stdio: "ignore" }), "SIGKILL"),
-      );
-    }
-    await firstBlock(`http://${rpc(0)}/status`, nodes);
+      return start(program, args, { env: { ...GO_RUNTIME, ...env }, stdout: "ignore", stderr: "ignore" });
+    });
+    for (const [i, node] of nodes.entries()) await node.until("CometBFT's first block", () => hasBlock(rpc(i)));
     return { urls: homes.map((_, i) => `ws://${rpc(i)}/websocket`), stop };
   } catch (fault) {
     await stop();
@@ -160,29 +148,7 @@ const settingsOf = (settings: Settings): Record<string, string> =>
     Object.entries(settings).map(([key, value]) => [`CMT_${key.replace(".", "_").toUpperCase()}`, value]),
   );
 
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const ports = servers.map((server) => (server.address() as { port: number }).port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return ports;
-}
-
-async function firstBlock(url: string, nodes: readonly ChildProcess[]): Promise<void> {
-  for (const endMs = Date.now() + START_MS; Date.now() < endMs; await pause(LOOK_MS)) {
-    if (nodes.some(({ exitCode }) => exitCode !== null)) break;
-    const status = await fetch(url).then(
-      (response) => response.text(),
-      () => "",
-    );
-    if (/"latest_block_height":\s*"[1-9]/.test(status)) return;
-  }
-  throw new Error(`CometBFT produced no block within ${START_MS / 1_000} s`);
-}
-
-async function end(node: ChildProcess): Promise<void> {
-  if (node.exitCode !== null || node.signalCode !== null) return;
-  const gone = once(node, "exit");
-  node.kill("SIGKILL");
-  await gone;
+async function hasBlock(address: string): Promise<boolean> {
+  const response = await fetch(`http://${address}/status`).catch(() => null);
+  return /"latest_block_height":\s*"[1-9]/.test((await response?.text()) ?? "");
 }

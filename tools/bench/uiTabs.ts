@@ -1,8 +1,10 @@
 /**
  * Opens a table of real tabs for a benchmark, waits until the table has settled, and controls it through its first tab.
  */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright";
+import { seatTabs } from "@/tools/harness/tables";
 
 export interface BenchTable {
   /** The visible tab. */
@@ -21,7 +23,6 @@ export interface BenchTableOptions {
   readonly settleMs: number;
 }
 
-const JOIN_MS = 90_000;
 /** The payload size of a transaction. */
 const BYTES = 200;
 /** Transactions are submitted in batches at this interval, as a program would send them. */
@@ -34,16 +35,8 @@ export async function openBenchTable(
 ): Promise<BenchTable> {
   // tsx wraps functions in a `__name` helper, which does not exist in the page.
   await context.addInitScript("globalThis.__name = (named) => named");
-  const response = await fetch(`${url}/api/rooms`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ seats, preset, name: "bench" }),
-  });
-  const { code } = (await response.json()) as { code: string };
   const startMs = performance.now();
-  const pages = await Promise.all(Array.from({ length: seats }, () => context.newPage()));
-  await Promise.all(pages.map((page) => page.goto(`${url}/r/${code}?new`)));
-  await Promise.all(pages.map(validates));
+  const pages = await seatTabs(url, { seats, preset, name: "bench" }, () => context.newPage());
   const joinMs = Math.round(performance.now() - startMs);
   const [front] = pages;
   if (front === undefined) throw new Error("No tab is open.");
@@ -55,13 +48,6 @@ export async function openBenchTable(
     load: (rate) => front.evaluate(submitForEver, [rate, BYTES, BUNCH_MS] as const),
     height: () => front.evaluate(() => window.roundtable?.status().tip.height ?? 0),
   };
-}
-
-async function validates(page: Page): Promise<void> {
-  await page.waitForFunction(() => window.roundtable?.status().role === "validating", null, {
-    timeout: JOIN_MS,
-    polling: 50,
-  });
 }
 
 /** Runs inside the page. */

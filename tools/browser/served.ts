@@ -1,12 +1,11 @@
 /** Serves the production build on a separate port, using the same code as `npm start`. */
-import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
-import { once } from "node:events";
+
+import type { ChildProcess } from "node:child_process";
 import { rmSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { resolve } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
-import { endWithUs } from "@/lib/cli/children";
-import { programArgs, QUIET_ENV, ROOT } from "@/lib/cli/tools";
+import { programArgs, ROOT } from "@/lib/cli/tools";
+import { freePort } from "@/tools/harness/ports";
+import { responds, startProcess } from "@/tools/harness/process";
 
 export interface Served {
   readonly url: string;
@@ -33,44 +32,21 @@ export async function serveBundle(
   const url = `http://localhost:${chosen}`;
   // Servers of tests share the checkout, and must not inherit each other's tables. Earlier releases ignore the variable.
   const data = resolve(checkout, checkout === ROOT ? ".data/tests" : ".data/gateway", String(chosen));
-  const env = { ...QUIET_ENV, GATEWAY_DATA: data, ...more, PORT: String(chosen), HOSTNAME: "127.0.0.1" };
+  const env = { GATEWAY_DATA: data, ...more, PORT: String(chosen), HOSTNAME: "127.0.0.1" };
   // Earlier releases can be started only in this way.
   const earlier = ["--import", "tsx", resolve(checkout, "lib/cli/start.ts")];
   const program = checkout === ROOT ? programArgs("lib/cli/commands/start.ts") : earlier;
-  const options: SpawnOptions = { cwd: checkout, env, stdio: ["ignore", "ignore", "inherit"] };
-  const child = endWithUs(spawn(process.execPath, program, options));
-  for (const endMs = Date.now() + READY_MS; !(await isReady(url)); ) {
-    if (child.exitCode !== null || child.signalCode !== null)
-      throw new Error(`The server ended before it responded, with ${child.signalCode ?? `code ${child.exitCode}`}.`);
-    if (Date.now() > endMs) {
-      child.kill("SIGKILL");
-      throw new Error(`The server did not respond within ${READY_MS / 1_000} s.`);
-    }
-    await pause(100);
-  }
+  const server = startProcess(process.execPath, program, { cwd: checkout, env, stdout: "ignore" });
   const end = async (signal: "SIGTERM" | "SIGKILL"): Promise<void> => {
-    if (child.exitCode !== null || child.signalCode !== null) return;
-    const gone = once(child, "exit");
-    child.kill(signal);
-    await gone;
+    await server.end(signal);
     // The port was chosen at random, so the gateway data for this port will never be used again.
     if (port === undefined) rmSync(data, { recursive: true, force: true });
   };
-  return { url, process: child, stop: () => end("SIGTERM"), kill: () => end("SIGKILL") };
-}
-
-async function isReady(url: string): Promise<boolean> {
   try {
-    return (await fetch(`${url}/api/health`)).ok;
-  } catch {
-    return false;
+    await server.until("the server's first response", () => responds(`${url}/api/health`), READY_MS);
+  } catch (fault) {
+    await end("SIGKILL");
+    throw fault;
   }
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  return port;
+  return { url, process: server.child, stop: () => end("SIGTERM"), kill: () => end("SIGKILL") };
 }

@@ -53,7 +53,7 @@ export function openResidents(place: Place, wanted: readonly ValidatorWanted[]):
       },
       ...validators.map(({ name, process }) => ({
         name,
-        read: async () => sampleOf(usageOf(probes, process.pid), { block: process.height }),
+        read: async () => sampleOf(usageOf(probes, process.pid), { block: process.height() }),
       })),
     ],
     async close() {

@@ -1,8 +1,10 @@
 /** The table of `npm run chaos:hour`: opens its seats, injects the planned faults and submits transactions. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import { pick, type Random, randomStream } from "@/lib/lab/simulator/world/random";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import { quorum } from "@/lib/protocol/chain/quorum";
+import { createTable } from "@/tools/harness/tables";
 import type { Blow, Plan, Strike } from "./plan";
 import type { ChaosRecord } from "./record";
 import { type ChaosSeat, openSeat, type Wanted } from "./seat";
@@ -33,13 +35,7 @@ const SEALED_EVERY = 20;
 
 export async function openSeats(url: string, seats: number, preset: string, record: ChaosRecord): Promise<ChaosSeat[]> {
   const { sealedMax } = withSealing(PRESETS.live, seats);
-  const response = await fetch(`${url}/api/rooms`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ seats, preset, name: "chaos", version: 3, params: { sealedMax } }),
-  });
-  const { code, detail } = (await response.json()) as { code: string; detail?: string };
-  if (!response.ok) throw new Error(`The server did not create the table: ${detail}`);
+  const code = await createTable(url, { seats, preset, name: "chaos", version: 3, params: { sealedMax } });
   const table: ChaosSeat[] = [];
   for (let seat = 0; seat < seats; seat++) table.push(await openSeat(seat, `${url}/r/${code}`, record));
   if (await until(() => table.every((seat) => seat.isValidating()), JOIN_MS)) return table;

@@ -1,5 +1,4 @@
 /** The churn of `npm run chaos:soak`: one validator, observers and API clients repeatedly join and leave. */
-import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { createClient } from "@/lib/sdk/client";
 import { startValidator, type ValidatorProcess, type ValidatorWanted } from "./validatorProcess";
@@ -23,8 +22,7 @@ export async function comeAndGo(seat: ValidatorWanted, signal: AbortSignal): Pro
       validator = startValidator(seat);
       await isStill(signal, VISIT_MS - AWAY_MS);
     } else {
-      const folder = join(seat.folder, "..", "observer");
-      const observer = startValidator({ ...seat, folder, name: "observer", watch: true });
+      const observer = startValidator({ ...seat, name: "observer", watch: true });
       await isStill(signal, VISIT_MS);
       await observer.end("SIGTERM");
     }

@@ -1,16 +1,14 @@
 /** `npm run bench:pruning`: compares a pruning validator after ten times its window with one after two times. */
-import { fork } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+
+import { join } from "node:path";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { ROOT } from "@/lib/cli/tools";
 import { medianOf } from "@/tools/bench/measure";
 import { commandNow, originNow } from "@/tools/bench/origin";
-import { createTable, measureAged, measureMemory, measureRestart } from "@/tools/bench/pruning/measure";
+import { measureAged, measureMemory, measureRestart, prepareTable } from "@/tools/bench/pruning/measure";
 import { type PruningRun, pruningTable } from "@/tools/bench/pruning/results";
 import { writeFigures } from "@/tools/bench/stored";
+import { serveApi } from "@/tools/harness/apiServer";
+import { openWorkspace } from "@/tools/harness/workspace";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
@@ -30,17 +28,16 @@ interface Samples {
 }
 
 async function benchPruning({ window, runs, restarts, json, save }: Options<typeof OPTIONS>): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-pruning-"));
-  const server = fork(resolve(ROOT, "tools/bench/seats/server.ts"), [], { execArgv: ["--import", "tsx"] });
+  const workspace = openWorkspace("pruning");
   const young: Samples = { age: 2, sizes: [], memory: [], restarts: [] };
   const old: Samples = { age: 10, sizes: [], memory: [], restarts: [] };
   try {
-    const [{ port }] = await once(server, "message");
+    const origin = await serveApi(workspace);
     for (let run = 1; run <= runs; run++) {
       const tables = [];
       for (const samples of [young, old]) {
         console.error(`… run ${run}, ${samples.age} windows`);
-        const table = await createTable(`http://127.0.0.1:${port}`, join(folder, `${run}-${samples.age}`), window);
+        const table = await prepareTable(origin, join(workspace.folder, `${run}-${samples.age}`), window);
         samples.sizes.push(await measureAged(table, samples.age));
         tables.push({ table, samples });
       }
@@ -50,8 +47,7 @@ async function benchPruning({ window, runs, restarts, json, save }: Options<type
       for (const { table, samples } of tables) samples.memory.push(...(await measureMemory(table)));
     }
   } finally {
-    server.kill();
-    rmSync(folder, { recursive: true });
+    await workspace.close();
   }
   const command = commandNow("bench:pruning");
   const results = { ...originNow(), command, window, young: mediansOf(young), old: mediansOf(old) };

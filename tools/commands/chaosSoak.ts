@@ -3,8 +3,8 @@
  * leave. Prints each long-lived process's resource use every minute. Fails if memory, threads or open files grow, if a
  * process exits, or if an accepted transaction is not finalized exactly once.
  */
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
@@ -14,13 +14,16 @@ import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { ROOT } from "@/lib/cli/tools";
 import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
 import { createClient } from "@/lib/sdk/client";
-import { freePort, serveBundle } from "@/tools/browser/served";
+import { serveBundle } from "@/tools/browser/served";
 import { onServer } from "@/tools/browser/stage";
 import { openResidents, type Place, type Residents } from "@/tools/chaos/residents";
 import { judgeSamples, type Sample, sampleLine } from "@/tools/chaos/soak";
 import { startTraffic, type Traffic } from "@/tools/chaos/traffic";
 import type { ValidatorWanted } from "@/tools/chaos/validatorProcess";
 import { comeAndGo } from "@/tools/chaos/visitors";
+import { freePort } from "@/tools/harness/ports";
+import { createTable } from "@/tools/harness/tables";
+import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
@@ -45,24 +48,22 @@ const MINUTE_MS = 60_000;
 const BEGIN_MS = 180_000;
 const SETTLE_MS = 60_000;
 
-process.exitCode = await runWith("chaos:soak", OPTIONS, chaosSoak);
+process.exitCode = await runWith("chaos:soak", OPTIONS, (options) =>
+  withWorkspace("soak", (workspace) => chaosSoak(options, workspace)),
+);
 
-async function chaosSoak(options: Options<typeof OPTIONS>): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-soak-"));
+async function chaosSoak(options: Options<typeof OPTIONS>, workspace: Workspace): Promise<number> {
+  const { folder } = workspace;
   const probes = join(folder, "probes");
   mkdirSync(probes);
   const gatewayPort = await freePort();
   const env = { NODE_OPTIONS: `--import ${await buildProbe(folder)}`, ROUNDTABLE_PROBE: probes };
   const serve = () => serveBundle(undefined, { ...env, GATEWAY_PORT: String(gatewayPort) });
-  try {
-    return await onServer(
-      ({ url: origin, process: { pid: serverPid = 0 } }) =>
-        live({ ...options, origin, serverPid, gatewayPort, probes, folder, env }),
-      serve,
-    );
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  return onServer(
+    ({ url: origin, process: { pid: serverPid = 0 } }) =>
+      live({ ...options, origin, serverPid, gatewayPort, probes, workspace, env }),
+    serve,
+  );
 }
 
 /**
@@ -76,18 +77,18 @@ async function buildProbe(folder: string): Promise<URL> {
 }
 
 interface Soak extends Options<typeof OPTIONS>, Place {
-  readonly folder: string;
+  readonly workspace: Workspace;
   readonly env: Readonly<Record<string, string>>;
 }
 
-async function live({ minutes, seats, rate, preset, folder, env, ...place }: Soak): Promise<number> {
+async function live({ minutes, seats, rate, preset, workspace, env, ...place }: Soak): Promise<number> {
   const { origin } = place;
-  const room = await makeRoom(origin, { seats, preset, api: true, params: { sealedMax: SEALED_MAX_DEFAULT } });
+  const room = await createTable(origin, { seats, preset, api: true, params: { sealedMax: SEALED_MAX_DEFAULT } });
   const validators = Array.from({ length: seats }, (_, seat) => ({
     origin,
     room,
     env,
-    folder: join(folder, `seat${seat}`),
+    workspace,
     name: `seat ${seat}`,
   }));
   const residents = openResidents(place, validators.slice(1));
@@ -143,12 +144,4 @@ async function watchFor(minutes: number, { all }: Residents, traffic: Traffic): 
 
 function stateOf({ accepted, waiting }: Traffic): string {
   return `${countOf(accepted, "transaction")} accepted, ${waiting} not final yet`;
-}
-
-async function makeRoom(origin: string, wanted: object): Promise<string> {
-  const headers = { "content-type": "application/json" };
-  const response = await fetch(`${origin}/api/rooms`, { method: "POST", headers, body: JSON.stringify(wanted) });
-  const { code } = (await response.json()) as { readonly code?: string };
-  if (code === undefined) throw new Error(`The server did not create a table (status ${response.status}).`);
-  return code;
 }

@@ -3,6 +3,7 @@
  * page and every view in dark mode, in light mode and at phone size, and each step of a round that fails because of a
  * silent validator.
  */
+
 import { mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -12,6 +13,7 @@ import { ROOT } from "@/lib/cli/tools";
 import { takePicture } from "@/tools/browser/pictures";
 import type { Served } from "@/tools/browser/served";
 import { onStage } from "@/tools/browser/stage";
+import { seatTabs } from "@/tools/harness/tables";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
@@ -92,29 +94,17 @@ async function takeStart(browser: Browser, { url }: Served, take: Take): Promise
 }
 
 async function sitDown(browser: Browser, { url }: Served, seats: number): Promise<readonly Page[]> {
-  const code = await createRoom(url, seats);
-  const pages: Page[] = [];
-  for (let seat = 0; seat < seats; seat++) pages.push(await openTab(browser, `${url}/r/${code}`, seat));
-  for (const page of pages)
-    await page.waitForFunction(() => window.roundtable?.status().role === "validating", null, { timeout: TIMEOUT_MS });
+  const pages = await seatTabs(url, { seats, preset: "live", name: "Tuesday seminar" }, (seat) =>
+    newPage(browser, seat),
+  );
   await first(pages).evaluate(submitNowAndThen, [TEXTS, SUBMIT_MS] as const);
   return pages;
 }
 
-async function createRoom(url: string, seats: number): Promise<string> {
-  const response = await fetch(`${url}/api/rooms`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ seats, preset: "live", name: "Tuesday seminar" }),
-  });
-  return ((await response.json()) as { code: string }).code;
-}
-
 /** Each tab gets its own profile, as if it were on a separate device, and a fixed name. */
-async function openTab(browser: Browser, address: string, seat: number): Promise<Page> {
+async function newPage(browser: Browser, seat: number): Promise<Page> {
   const page = await browser.newPage({ viewport: WIDE, colorScheme: "dark", reducedMotion: "no-preference" });
   await page.addInitScript(`localStorage.setItem("roundtable/name", ${JSON.stringify(NAMES[seat] ?? `Seat ${seat}`)})`);
-  await page.goto(address);
   return page;
 }
 

@@ -1,9 +1,11 @@
 /**
  * Opens the demo's tabs in one browser, joins them to one table, and controls them through the functions of page.ts.
  */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { BrowserContext, Page } from "playwright";
 import { countOf } from "@/lib/base/words";
+import { seatTabs } from "@/tools/harness/tables";
 import { installLoad, installReport, installWatch, type PageReport } from "./page";
 
 export interface Tab {
@@ -22,7 +24,6 @@ export interface Table {
   drain(quietMs: number): Promise<number>;
 }
 
-const JOIN_MS = 180_000;
 const SETTLE_POLL_MS = 500;
 const CLOCK_PATH = "/demo-clock.js";
 
@@ -36,17 +37,8 @@ export async function openTable(
   // tsx wraps functions in a `__name` helper, which does not exist in the page.
   await context.addInitScript("globalThis.__name = (named) => named");
   for (const install of [installWatch, installLoad, installReport]) await context.addInitScript(install);
-  const code = await createRoom(url, validators, preset);
-  const pages: Page[] = [];
-  for (let i = 0; i < validators; i++) pages.push(await openTab(context, `${url}/r/${code}?new`, i === 0 ? say : null));
-  await Promise.all(
-    pages.map((page) =>
-      page.waitForFunction(() => window.roundtable?.status().role === "validating", null, {
-        timeout: JOIN_MS,
-        polling: 500,
-      }),
-    ),
-  );
+  const wanted = { seats: validators, preset, name: "demo" };
+  const pages = await seatTabs(url, wanted, (seat) => newPage(context, seat === 0 ? say : null));
   await Promise.all(pages.map(serveClock));
   return {
     tabs: pages.map((page) => ({
@@ -59,24 +51,12 @@ export async function openTable(
   };
 }
 
-async function createRoom(url: string, seats: number, preset: string): Promise<string> {
-  const response = await fetch(`${url}/api/rooms`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ seats, preset, name: "demo" }),
-  });
-  const reply = (await response.json()) as { code: string; detail?: string };
-  if (!response.ok) throw new Error(`The server did not create the table: ${reply.detail}`);
-  return reply.code;
-}
-
-async function openTab(context: BrowserContext, address: string, say: ((line: string) => void) | null): Promise<Page> {
+async function newPage(context: BrowserContext, say: ((line: string) => void) | null): Promise<Page> {
   const page = await context.newPage();
   if (say !== null)
     await page.exposeFunction("demoBlock", (height: number, txCount: number, signers: string) =>
       say(`block ${height}: ${countOf(txCount, "transaction")}, ${signers} finality votes`),
     );
-  await page.goto(address);
   return page;
 }
 

@@ -1,4 +1,5 @@
 /** Measures the restart of a devnet with a short history and with a history ten times as long. */
+
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,8 +7,9 @@ import { EVM_PARAMS } from "@/lib/cli/devnet/ethereum";
 import { ROOT } from "@/lib/cli/tools";
 import { EVM_STORAGE_VERSION } from "@/lib/evm/chain/records";
 import { RULES_VERSION } from "@/lib/trace/rules";
+import { withWorkspace } from "@/tools/harness/workspace";
 import type { RpcClient } from "./client";
-import { withDevnet, withScratch } from "./nodes";
+import { withDevnet } from "./nodes";
 import { checkBalances, signSetup, signTransfers } from "./token";
 import { execute } from "./transfers";
 
@@ -66,7 +68,7 @@ export const measureRestarts = async ({ short, long }: Histories): Promise<Resta
 
 /** Starts from a copy, so that every run finds the same files. */
 const measureRestart = ({ folder, transfers, headHash }: History): Promise<number> =>
-  withScratch((copy) => {
+  withWorkspace("bench-evm", ({ folder: copy }) => {
     cpSync(folder, copy, { recursive: true });
     const startMs = performance.now();
     return withDevnet(["--data", copy], async ({ chainId, client }) => {

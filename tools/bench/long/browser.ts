@@ -8,7 +8,7 @@ import { type BrowserContext, chromium, type Page } from "playwright";
 import { medianOf } from "@/tools/bench/measure";
 import type { BrowserLaunch } from "@/tools/browser/browser";
 import { bundleForPage } from "@/tools/browser/pageBundle";
-import { freePort } from "@/tools/browser/served";
+import { freePort } from "@/tools/harness/ports";
 import type { BrowserRun } from "./browserResults";
 import { joinTable, visitTable } from "./page";
 

@@ -1,4 +1,5 @@
 /** Runs `roundtable validator --keep` as the only seat of a table, and measures it at a given age of the table. */
+
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -10,6 +11,7 @@ import { present } from "@/lib/base/assert";
 import { commandArgs } from "@/lib/cli/restarts";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { openSqliteSeat } from "@/lib/validator/headless/seats/sqliteSeat";
+import { createTable } from "@/tools/harness/tables";
 
 export interface Table {
   readonly origin: string;
@@ -32,15 +34,9 @@ const PROBE = `
 process.on("message", () => (gc(), gc(), process.send(process.memoryUsage())));
 process.on("disconnect", () => process.exit());`;
 
-export async function createTable(origin: string, folder: string, window: number): Promise<Table> {
-  const response = await fetch(`${origin}/api/rooms`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ name: "pruning", seats: 1, preset: "fast", version: 3, params: { dedupWindow: window } }),
-  });
-  const { code, detail } = (await response.json()) as { readonly code: string; readonly detail?: string };
-  if (!response.ok) throw new Error(`The server did not create the table: ${detail}`);
-  const table = { origin, room: code, folder, window };
+export async function prepareTable(origin: string, folder: string, window: number): Promise<Table> {
+  const wanted = { name: "pruning", seats: 1, preset: "fast", version: 3, params: { dedupWindow: window } };
+  const table = { origin, room: await createTable(origin, wanted), folder, window };
   await withValidator(table, (validator) => validator.submit(1));
   // A validator writes its disk reserve during its first minutes, which would count as growth.
   const store = await openSqliteSeat(databaseOf(table), { reservePauseMs: 0 });

@@ -2,16 +2,14 @@
  * Runs a fully connected table of real headless validators on this machine, and measures latency, and traffic and CPU
  * time per block. Each process runs several validators, because a process per validator would need too much memory.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import type { AddressInfo } from "node:net";
-import { cpus, tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+
+import { cpus } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
-import { ROOT } from "@/lib/cli/tools";
 import type { Preset } from "@/lib/protocol/chain/params";
 import { percentiles } from "@/tools/bench/statistics";
+import { serveApi } from "@/tools/harness/apiServer";
+import { createTable } from "@/tools/harness/tables";
+import { openWorkspace } from "@/tools/harness/workspace";
 import { type Chain, type House, type Links, type Look, lookAtAll, openHouse } from "./house";
 
 export interface RealWanted {
@@ -59,16 +57,15 @@ const LOOK_MS = 1_000;
 type Say = (line: string) => void;
 
 export async function measureReal(wanted: RealWanted, say: Say): Promise<RealRun> {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-seats-"));
-  const { server, origin } = await startServer();
+  const workspace = openWorkspace("seats");
+  const origin = await serveApi(workspace);
   const houses = await Promise.all(Array.from({ length: Math.ceil(wanted.seats / RESIDENTS) }, openHouse));
   try {
-    const idleLinkMs = await moveIn(houses, { ...wanted, origin, folder }, say);
+    const idleLinkMs = await moveIn(houses, { ...wanted, origin, folder: workspace.folder }, say);
     return { ...(await measure(houses, wanted, say)), idleLinkMs };
   } finally {
     for (const house of houses) house.end();
-    server.kill("SIGKILL");
-    rmSync(folder, { recursive: true, force: true });
+    await workspace.close();
   }
 }
 
@@ -82,8 +79,8 @@ interface Place extends RealWanted {
  * which is measured while the table waits for its last validator.
  */
 async function moveIn(houses: readonly House[], place: Place, say: Say): Promise<number> {
-  const { seats, origin, folder, links } = place;
-  const room = await makeRoom(place);
+  const { seats, preset, origin, folder, links } = place;
+  const room = await createTable(origin, { name: "seats", seats, preset });
   const startMs = performance.now();
   let idleLinkMs = 0;
   for (const [at, house] of houses.entries()) {
@@ -160,17 +157,6 @@ export function compare(chains: readonly Chain[], accepted: readonly string[]): 
   };
 }
 
-async function makeRoom({ origin, seats, preset }: Place): Promise<string> {
-  const response = await fetch(`${origin}/api/rooms`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ name: "seats", seats, preset }),
-  });
-  const { code, detail } = (await response.json()) as { readonly code: string; readonly detail?: string };
-  if (!response.ok) throw new Error(`The server did not create the table: ${detail}`);
-  return code;
-}
-
 async function until(houses: readonly House[], limitMs: number, isSo: (all: Look) => boolean): Promise<Look> {
   for (const endMs = performance.now() + limitMs; ; await pause(LOOK_MS)) {
     const all = await lookAtAll(houses);
@@ -181,12 +167,6 @@ async function until(houses: readonly House[], limitMs: number, isSo: (all: Look
       `After ${limitMs / 1_000} s, ${validating} validators are active at height ${height} and ${waiting} transactions are pending. ${troubles.join(", ")}`,
     );
   }
-}
-
-async function startServer(): Promise<{ readonly server: ChildProcess; readonly origin: string }> {
-  const server = fork(resolve(ROOT, "tools/bench/seats/server.ts"), [], { execArgv: ["--import", "tsx"] });
-  const [{ port }] = (await once(server, "message")) as [AddressInfo];
-  return { server, origin: `http://127.0.0.1:${port}` };
 }
 
 /** The busy time of all CPUs since the machine started. */

@@ -1,9 +1,11 @@
 /**
- * The web server process for `npm run bench:seats -- --real`. It has the API and the rate limits of `npm start` but no
- * pages, so it needs no build. It reports its port to the parent process, and exits when the parent does.
+ * The program of apiServer.ts. It has the API and the rate limits of `npm start`. It prints its origin, and exits when its
+ * standard input closes.
  */
+
 import { once } from "node:events";
 import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { ok } from "@/lib/base/result";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { answerApi } from "@/lib/network/server/front/api";
@@ -30,5 +32,5 @@ server.on("request", (request, response) => void receive(request, response));
 server.listen({ port: 0, host: "127.0.0.1" });
 await once(server, "listening");
 
-process.on("disconnect", () => process.exit());
-process.send?.(server.address());
+process.stdin.resume().on("end", () => process.exit());
+console.log(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
