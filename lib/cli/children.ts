@@ -10,21 +10,6 @@ export function endWithUs<T extends ChildProcess>(child: T, signal: NodeJS.Signa
   return child;
 }
 
-/** Time for a child to close its stores. */
-const STOP_MS = 10_000;
-
-/** Sends SIGTERM, and SIGKILL if the child does not exit in time. Resolves when the child has exited. */
-export function stopChild(child: ChildProcess | null): Promise<void> {
-  return new Promise((stopped) => {
-    if (child === null || !child.kill("SIGTERM")) return stopped();
-    const late = setTimeout(() => child.kill("SIGKILL"), STOP_MS).unref();
-    child.once("exit", () => {
-      clearTimeout(late);
-      stopped();
-    });
-  });
-}
-
 /** Calls `run` when this process exits. `run` must be synchronous. */
 export function whenWeEnd(run: () => void): void {
   process.once("exit", run);
