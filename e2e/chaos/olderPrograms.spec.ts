@@ -1,5 +1,5 @@
 /**
- * The SDK and the commands of release 1.0.0 against today's server, gateway and validator. ROUNDTABLE_RELEASE names the
+ * The SDK and the commands of an older release against today's server, gateway and validator. ROUNDTABLE_RELEASE names the
  * folder of a checkout of that release with its packages installed. No browser takes part, and no build is needed.
  */
 import { execFile } from "node:child_process";
@@ -18,21 +18,25 @@ const WAITING_MS = 15_000;
 const test = base.extend<{ site: TestSite }>({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the fixtures a fixture needs off its parameter.
   async site({}, use, testInfo) {
-    testInfo.skip(olderVersion !== "1.0.0", "ROUNDTABLE_RELEASE names no checkout of release 1.0.0");
+    testInfo.skip(older === "", "ROUNDTABLE_RELEASE names no checkout of an older release");
     const site = await startSite();
     await use(site);
     await site.close();
   },
 });
 
-/** Runs a command of the older release, whose `submit` and `follow` use its SDK. A command that hangs has no exit code. */
-function runOlder(command: string, args: readonly string[], input = "", timeout = RUN_MS) {
+/**
+ * Runs a command of the older release, whose `submit` and `follow` use its SDK. A command that hangs has no exit code.
+ * @param last the command is stopped when it has printed this text
+ */
+function runOlder(command: string, args: readonly string[], input = "", timeout = RUN_MS, last?: string) {
   return new Promise<{ readonly code: number | null; readonly said: string }>((resolve) => {
     const all = [...programArgs(`lib/cli/commands/${command}.ts`, older), ...args];
     const options = { cwd: older, timeout, killSignal: "SIGKILL" } as const;
     const child = execFile(process.execPath, all, options, (_, out, err) => {
       resolve({ code: child.exitCode, said: out + err });
     });
+    child.stdout?.on("data", (text: string) => last !== undefined && text.includes(last) && child.kill());
     child.stdin?.end(input);
   });
 }
@@ -52,13 +56,28 @@ async function openTable(site: TestSite, about: object) {
 test("the older SDK and `verify` work with a table that is made by the same request as before", async ({ site }) => {
   const { client, receipt, atGateway } = await openTable(site, {});
   expect((await client.getHead()).header).not.toHaveProperty("version");
-  expect(await runOlder("submit", [...atGateway, "--wait"], "from 1.0.0\n")).toMatchObject({ code: 0 });
+  expect(await runOlder("submit", [...atGateway, "--wait"], "from before\n")).toMatchObject({ code: 0 });
   const followed = await runOlder("follow", [...atGateway, "--once"]);
-  expect(followed).toEqual({ code: 0, said: expect.stringMatching(/from today\n.*from 1\.0\.0\n/) });
+  expect(followed).toEqual({ code: 0, said: expect.stringMatching(/from today\n.*from before\n/) });
   expect(await runOlder("verify", ["-"], receipt.text)).toMatchObject({ code: 0 });
 });
 
-test("the older SDK, `verify` and validator stop at a table of version 3, and say why", async ({ site }) => {
+test("the SDK, `verify` and validator of 1.1.0 work with a table of version 3", async ({ site }, testInfo) => {
+  testInfo.skip(olderVersion === "1.0.0", "release 1.0.0 knows no version 3");
+  const { room, receipt, atGateway } = await openTable(site, { version: 3 });
+  expect(await runOlder("submit", [...atGateway, "--wait"], "from 1.1.0\n")).toMatchObject({ code: 0 });
+  const followed = await runOlder("follow", [...atGateway, "--once"]);
+  expect(followed).toEqual({ code: 0, said: expect.stringMatching(/from today\n.*from 1\.1\.0\n/) });
+  expect(await runOlder("verify", ["-"], receipt.text)).toMatchObject({ code: 0 });
+  const link = `${site.origin}/r/${room}#${receipt.networkId}`;
+  const args = ["--room", link, "--data", join(site.home, "older"), "--watch", "--json"];
+  expect((await runOlder("validator", args, "", RUN_MS, receipt.txId)).said).toContain(receipt.txId);
+});
+
+test("the SDK, `verify` and validator of 1.0.0 stop at a table of version 3, and say why", async ({
+  site,
+}, testInfo) => {
+  testInfo.skip(olderVersion !== "1.0.0", "later releases know version 3");
   const { room, receipt, atGateway } = await openTable(site, { version: 3 });
   const refused = { code: 1, said: expect.stringMatching(/version 3/) };
   expect.soft(await runOlder("submit", atGateway, "from 1.0.0\n")).toEqual(refused);

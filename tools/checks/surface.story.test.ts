@@ -1,5 +1,5 @@
 /**
- * The public surface of releases 0.1.0 and 1.0.0 still exists: anything that was renamed keeps its old name as an alias.
+ * The public surface of every release still exists: anything that was renamed keeps its old name as an alias.
  * Names may be added to these lists, but never removed.
  */
 import { existsSync, readFileSync } from "node:fs";
@@ -22,13 +22,14 @@ import { environmentIn, readSources } from "@/tools/testing/sources";
 const words = (text: string): readonly string[] => text.split(/\s+/).filter((word) => word !== "");
 const sources = readSources();
 
-// surface-1.0.0.txt is the output of `readSurface` in a checkout of commit 140cd19. It is frozen: never regenerate it.
-test("everything in the public surface of release 1.0.0 still exists", async () => {
-  const released = readFileSync(resolve(import.meta.dirname, "surface-1.0.0.txt"), "utf8")
-    .trimEnd()
-    .split(/\r?\n/);
+// Each list is the output of `readSurface` in a checkout of its release. The lists are frozen: never regenerate one.
+test("everything in the public surface of releases 1.0.0 and 1.1.0 still exists", async () => {
   const current = new Set(await readSurface());
-  expect(released.filter((line) => !current.has(line))).toEqual([]);
+  for (const release of ["1.0.0", "1.1.0"]) {
+    const released = readFileSync(resolve(import.meta.dirname, `surface-${release}.txt`), "utf8");
+    const lost = released.split(/\r?\n/).filter((line) => line !== "" && !current.has(line));
+    expect.soft(lost, release).toEqual([]);
+  }
 }, 120_000);
 
 // The lists below cover release 0.1.0, and the operands, addresses and links that `readSurface` does not list.
