@@ -25,8 +25,7 @@ const pay = (nonce: number) => sign(alice, { nonce, to: bob.address, value: 1n }
 const bytes = (...values: number[]) => new Uint8Array(values);
 const ignore = (): void => {};
 const rowsOf = (storage: Storage) => STORAGE_TABLES.map((table) => storage.entries(table, bytes(), bytes(255), 999));
-const version1 = (host: string) =>
-  readFileSync(new URL(`../../evm/host/testing/${host}Version1.sql`, import.meta.url), "utf8");
+const fixture = (name: string) => readFileSync(new URL(`../../evm/host/testing/${name}.sql`, import.meta.url), "utf8");
 
 function gatewayFile() {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-evm-"));
@@ -56,8 +55,8 @@ describe.each([
     return { database, faults, storage: openSqlStorage(database, (_, access) => faults.push(access)) };
   }
 
-  test("opens format version 1 whole, and derives the same blocks as release 1.1.0", async () => {
-    const { database, storage } = open(version1(host));
+  test.each([`${host}Version1`, "version2"])("opens %s whole, with the blocks of release 1.1.0", async (name) => {
+    const { database, storage } = open(fixture(name));
     const fresh = await createTestChain({ blockSeconds: 1 });
     fresh.order([await pay(0), faucetRequest(alice.address)]);
     fresh.order([await pay(1), faucetRequest(bob.address)], GENESIS_TIME_MS + 1_500);
@@ -125,7 +124,7 @@ describe.each([
 
 test("a gateway's file of version 1 stays as it is if the upgrade fails, and its pending transaction is rescued", async () => {
   const file = gatewayFile();
-  file.exec(`${version1("gateway")}; update hashes set value = 7`);
+  file.exec(`${fixture("gatewayVersion1")}; update hashes set value = 7`);
   expect(() => openSqlStorage(file, ignore)).toThrow("damaged in the table hashes");
   expect(file.prepare("select hex(value) from marks where key = x'00'", "one")([])).toEqual([["0000000000000001"]]);
   const { storage, chain } = await createTestChain();
@@ -135,7 +134,9 @@ test("a gateway's file of version 1 stays as it is if the upgrade fails, and its
 
 test("a header that had changed before the upgrade added its checksum is still refused", async () => {
   const file = gatewayFile();
-  file.exec(`${version1("gateway")}; update headers set value = unhex(replace(hex(value), '01C9C380', '00000000'))`);
+  file.exec(
+    `${fixture("gatewayVersion1")}; update headers set value = unhex(replace(hex(value), '01C9C380', '00000000'))`,
+  );
   await expect(createTestChain({ blockSeconds: 1 }, openSqlStorage(file, ignore))).rejects.toThrow(
     "does not match its hash",
   );
