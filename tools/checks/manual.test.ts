@@ -19,7 +19,7 @@ test.each(PARTS)("$part has at most $wordsMax words, as `wc -w` counts them", ({
 describe("releases and genesis versions", () => {
   const COMPATIBILITY = "docs/operating/upgrading.md";
   /** These pages must be complete, so they describe every version that the code accepts. */
-  const COMPLETE = /^docs\/(reference|specification|internals)\//;
+  const COMPLETE = /^docs\/(reference|specification)\//;
 
   test(`are named only in ${COMPATIBILITY}`, () => {
     const others = PAGES.filter((path) => path !== COMPATIBILITY && !COMPLETE.test(path));
