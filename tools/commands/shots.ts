@@ -10,6 +10,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type Browser, chromium, type Page } from "playwright";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { ROOT } from "@/lib/cli/tools";
+import { requestOf } from "@/lib/page/state/joining/createTable";
+import { emptyForm } from "@/lib/page/state/joining/tableForm";
 import { takePicture } from "@/tools/browser/pictures";
 import type { Served } from "@/tools/browser/served";
 import { onStage } from "@/tools/browser/stage";
@@ -94,9 +96,8 @@ async function takeStart(browser: Browser, { url }: Served, take: Take): Promise
 }
 
 async function sitDown(browser: Browser, { url }: Served, seats: number): Promise<readonly Page[]> {
-  const pages = await seatTabs(url, { seats, preset: "live", name: "Tuesday seminar" }, (seat) =>
-    newPage(browser, seat),
-  );
+  const wanted = requestOf({ ...emptyForm, seats, name: "Tuesday seminar", ethereum: true });
+  const pages = await seatTabs(url, { ...wanted, seats }, (seat) => newPage(browser, seat));
   await first(pages).evaluate(submitNowAndThen, [TEXTS, SUBMIT_MS] as const);
   return pages;
 }
