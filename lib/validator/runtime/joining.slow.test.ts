@@ -61,6 +61,24 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     expect([host(6).tables.kept.height, host(6).tables.sets.length, host(6).blamed]).toEqual([ANCHOR, 3, []]);
   });
 
+  test("reads the set changes that its anchor skipped without asking a peer", async (context) => {
+    const { network, host, untilVoted } = await aged(context);
+    prolongHold(host(4));
+    // A durable store returns such a change only from `block`.
+    network.restart(4, (store) => ({
+      ...store,
+      blocks: async (from, ...limits) => (from < host(4).tables.kept.height ? [] : store.blocks(from, ...limits)),
+    }));
+    await untilVoted();
+    const asked: number[] = [];
+    host(4).alter = (message) => {
+      if (message.type === "wantRange" && message.from < ANCHOR) asked.push(message.from);
+      return message;
+    };
+    const steps = await seatSteps(host(4).runner.whole, host(4).runner.node.sets, 1);
+    context.expect([steps.length, asked]).toEqual([3, []]);
+  });
+
   test("that keeps everything votes, and gets the history from block 1", async (context) => {
     const { network, host, untilVoted } = await aged(context);
     host(4).options = {};

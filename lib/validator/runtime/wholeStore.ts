@@ -33,10 +33,10 @@ export function wholeStore(
 
   /**
    * A gateway's store lacks the bodies that its archive has lost. If the block at `from` is such a block, returns the height
-   * below which a download may replace blocks.
+   * below which a download may replace blocks. A set change that an anchor skipped has no body either, and never gets one.
    */
   async function endOfBodiless(from: Height): Promise<Height | null> {
-    const stored = from < 1 || from > node.core.tip.height ? null : await store.block(from);
+    const stored = from < node.kept.height || from > node.core.tip.height ? null : await store.block(from);
     return stored?.body === null ? Math.max(from + 1, node.core.tip.height - UNSTORED_MAX) : null;
   }
 
