@@ -72,7 +72,7 @@ export function* anchorBlock(
   return null;
 }
 
-function* unlessDamaged<T>(read: () => T | Promise<T>): Procedure<T | null> {
+export function* unlessDamaged<T>(read: () => T | Promise<T>): Procedure<T | null> {
   try {
     return yield* wait(read());
   } catch (fault) {

@@ -10,7 +10,7 @@ import type { FinalBlock, Span } from "@/lib/validator/records/blocks";
 import { type BlockStore, type Procedure, wait } from "@/lib/validator/storage/procedure";
 import { isUnreadable, readableBlocks } from "@/lib/validator/storage/readable";
 import { StorageError } from "@/lib/validator/storage/store";
-import { anchorBlock } from "./anchor";
+import { anchorBlock, unlessDamaged } from "./anchor";
 import { hasValidCertificate, type SignatureVerifier } from "./serve";
 
 /** A storage error becomes a result, because no vote depends on this I/O. */
@@ -82,8 +82,11 @@ function* lastHeader(store: BlockStore, { from, until }: Span): Procedure<Header
 /** With more damaged records in a row, the search fails, and the node tries again at its next pruning step. */
 const DAMAGED_MAX = 16;
 
+/** In a gateway, `blocks` omits a block whose body is lost. That block's ID must still authenticate the download. */
 function* storedAt(store: BlockStore, height: Height): Procedure<FinalBlock | null> {
-  return (yield* readableBlocks(store, height, 1))[0] ?? null;
+  const [block] = yield* readableBlocks(store, height, 1);
+  const span = { from: height, until: height + 1 };
+  return block ?? (yield* unlessDamaged(() => store.lastBlock(span, Number.MAX_SAFE_INTEGER)));
 }
 
 function* survey(store: BlockStore, { from, until }: Span): Procedure<HistoryResult> {
