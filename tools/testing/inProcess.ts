@@ -2,7 +2,9 @@
  * Test setup of the tiers `fast` and `slow`: fails a file that starts a process or opens a socket. The linter sees only a test's own
  * imports, and this check also sees what the imported code does.
  */
+import childProcess from "node:child_process";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { syncBuiltinESMExports } from "node:module";
 import { afterAll, expect } from "vitest";
 
 const CHANNELS = ["child_process", "net.client.socket", "net.server.socket", "udp.socket"];
@@ -11,7 +13,19 @@ const note = (_: unknown, channel: string | symbol): void => void used.add(chann
 
 for (const channel of CHANNELS) subscribe(channel, note);
 
+// Node.js publishes nothing about a synchronous process.
+const { execFileSync, execSync, spawnSync } = childProcess;
+const SYNCHRONOUS = { execFileSync, execSync, spawnSync };
+for (const [name, run] of Object.entries(SYNCHRONOUS))
+  Reflect.set(childProcess, name, (...args: unknown[]) => {
+    // On macOS, the lock of a data folder runs `ps`.
+    if (args[0] !== "ps") used.add(name);
+    return Reflect.apply(run, childProcess, args);
+  });
+syncBuiltinESMExports();
+
 afterAll(() => {
+  Object.assign(childProcess, SYNCHRONOUS);
   for (const channel of CHANNELS) unsubscribe(channel, note);
   expect([...used], "a test with processes or sockets belongs in a file named *.system.test.ts").toEqual([]);
 });
