@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { reachedBy } from "./affected";
+import { affectedBy, reachedBy } from "./affected";
 
 const SOURCES = [
   { path: "lib/a/low.ts", text: 'import type { High } from "./high";' },
@@ -15,4 +15,15 @@ test.each([
   ["lib/d/d.test.ts", []],
 ])("a change to %s reaches %j", (changed, others) => {
   expect([...reachedBy([changed], SOURCES)]).toEqual([changed, ...others]);
+});
+
+const READERS = ["tools/bench/pages.test.ts", "tools/build/wasm.test.ts", "tools/sim/mutantList.test.ts"];
+const TESTS = ["lib/c/c.test.ts", "lib/d/d.test.ts", ...READERS];
+
+test.each([
+  ["lib/a/wasm/exports.rs", READERS],
+  ["lib/a/testing/helper.ts", READERS],
+  ["lib/a/testing/version1.sql", TESTS],
+])("a change to %s, which nothing imports, selects the tests that may read it", (changed, selected) => {
+  expect(affectedBy([changed], TESTS, SOURCES)).toEqual(selected);
 });

@@ -8,25 +8,29 @@ import { ROOT } from "@/lib/cli/tools";
 import { readSources } from "./sources";
 import { testFiles } from "./tiers";
 
+type Sources = readonly { readonly path: string; readonly text: string }[];
+
 /** These tests read sources and docs as files, so any change can affect them. */
-const READERS = /^tools\/(checks|docs)\//;
+const READERS = /^tools\/(checks\/|docs\/|bench\/pages\.|build\/wasm\.|sim\/mutantList\.)/;
 const EVERYTHING = /^(package(-lock)?\.json|vitest\.config\.ts|tools\/testing\/)/;
+/** A test may compute the path of a fixture, so the text does not say which tests read it. */
+const FIXTURE = /\/testing\/(?!.*\.tsx?$)/;
 
 /** The change is what is not yet committed, or else the last commit. */
 export function affectedTests(): readonly string[] {
   const uncommitted = [...git("diff", "--name-only", "HEAD"), ...git("ls-files", "--others", "--exclude-standard")];
   const changed = uncommitted.length > 0 ? uncommitted : git("show", "--name-only", "--format=", "HEAD");
-  const tests = testFiles(ROOT, "fast");
-  if (changed.some((path) => EVERYTHING.test(path))) return tests;
-  const reached = reachedBy(changed, readSources());
+  return affectedBy(changed, testFiles(ROOT, "fast"), readSources());
+}
+
+export function affectedBy(changed: readonly string[], tests: readonly string[], sources: Sources): readonly string[] {
+  if (changed.some((path) => EVERYTHING.test(path) || FIXTURE.test(path))) return tests;
+  const reached = reachedBy(changed, sources);
   return tests.filter((path) => reached.has(path) || READERS.test(path));
 }
 
 /** Returns the changed files, and all sources that name one of them in an import or a URL, directly or through other sources. */
-export function reachedBy(
-  changed: readonly string[],
-  sources: readonly { readonly path: string; readonly text: string }[],
-): ReadonlySet<string> {
+export function reachedBy(changed: readonly string[], sources: Sources): ReadonlySet<string> {
   const users = new Map<string, string[]>();
   for (const { path, text } of sources)
     for (const [, name = ""] of text.matchAll(/"((?:@|\.\.?)\/[^"\s]+)"/g)) {
