@@ -59,6 +59,17 @@ test("after giving up, starts one run on demand, but never during a pause", () =
   expect([kept.pid, kept.start()]).toEqual([null, true]);
 });
 
+test("a start that throws counts as a crash, and does not end the parent", () => {
+  const onCrash = vi.fn();
+  const spawn = () => {
+    throw Object.assign(new Error("spawn ENOMEM"), { errno: -12 });
+  };
+  keepChild({ spawn, onMessage: () => undefined, onExit: () => true, onCrash }).start();
+  vi.runAllTimers();
+  const exit = { code: -12, signal: null };
+  expect(onCrash.mock.calls).toEqual([1_000, 2_000, 4_000, 8_000, null].map((pauseMs) => [exit, pauseMs]));
+});
+
 test("does not restart a child that is no longer needed", () => {
   const { runs, pauses, crashAndWait } = keep(false);
   crashAndWait(1);

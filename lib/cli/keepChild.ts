@@ -51,7 +51,13 @@ export function keepChild<Up, Down>(options: KeepOptions<Up>): KeptChild<Down> {
   function start(): boolean {
     if (child !== null || pause !== undefined || stopped !== null) return false;
     restarts.started();
-    child = spawn(restarts.count);
+    try {
+      child = spawn(restarts.count);
+    } catch (fault) {
+      // Node reports some failures of a start as an exit with the error's number, but throws others, such as ENOMEM.
+      pause = setTimeout(() => onClose({ code: (fault as NodeJS.ErrnoException).errno ?? -1, signal: null }));
+      return true;
+    }
     child.on("message", (said: Upward<Up>) =>
       said.type === "message" ? onMessage(said.message) : restarts.progressed(),
     );
@@ -61,7 +67,7 @@ export function keepChild<Up, Down>(options: KeepOptions<Up>): KeptChild<Down> {
   }
 
   function onClose(exit: Exit): void {
-    child = null;
+    [child, pause] = [null, undefined];
     if (!onExit(exit) || stopped !== null) return;
     const pauseMs = restarts.ended();
     const willRestart = restarts.inRow < CRASHES_MAX;
