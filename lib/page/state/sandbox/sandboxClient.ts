@@ -3,6 +3,7 @@
  * table.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import { createCalls } from "@/lib/base/calls";
 import type { NodeResponse, Question } from "@/lib/port/port";
 import type {
   Command,
@@ -82,16 +83,16 @@ export function createSandboxClient(
   screen: Screen,
 ): Sandbox {
   const store = createStore<SandboxState>(() => ({ standing: null, failed: null, problems }));
-  const asked = createReplies<NodeResponse>();
-  const doing = createReplies<Submitted | null>();
-  const looking = createReplies<EnvelopeLook>();
+  const asked = createCalls<NodeResponse>();
+  const doing = createCalls<Submitted | null>();
+  const looking = createCalls<EnvelopeLook>();
   let onBatch: (batch: Batch) => void = () => undefined;
   /** Arrival times of the newest batch, and of the displayed one. */
   let newestMs = 0;
   let heardMs = 0;
   let isSurveyed = false;
   const post = (message: ToSandbox): void => worker.postMessage(message);
-  const perform = (command: Command) => doing.await((id) => post({ type: "command", id, command }));
+  const perform = (command: Command) => doing.ask((id) => post({ type: "command", id, command }));
   const show = (batch: Batch): void => {
     heardMs = newestMs;
     store.setState({ standing: batch.standing });
@@ -105,11 +106,11 @@ export function createSandboxClient(
         newestMs = screen.nowMs();
         return take(data);
       case "response":
-        return asked.come(data.id, data.response);
+        return asked.settle(data.id, data.response);
       case "done":
-        return doing.come(data.id, data.submitted);
+        return doing.settle(data.id, data.submitted);
       case "looked":
-        return looking.come(data.id, data.look);
+        return looking.settle(data.id, data.look);
       case "failed":
         return store.setState({ failed: data.detail });
     }
@@ -134,9 +135,9 @@ export function createSandboxClient(
         throw new NodeError("paused", "got a transaction for a seat that is paused, want it running");
       return submitted;
     },
-    lookAt: (txId) => looking.await((id) => post({ type: "look", id, txId })),
+    lookAt: (txId) => looking.ask((id) => post({ type: "look", id, txId })),
     async ask<T extends Question["type"]>(question: Extract<Question, { type: T }>) {
-      const response = await asked.await((id) => post({ type: "ask", id, question }));
+      const response = await asked.ask((id) => post({ type: "ask", id, question }));
       if (response.type === "error") throw new NodeError(response.code, response.detail);
       return response as Extract<NodeResponse, { type: T }>;
     },
@@ -153,24 +154,6 @@ export function createSandboxClient(
       onBatch = handler;
     },
     close: () => worker.terminate(),
-  };
-}
-
-/** Matches replies to requests. */
-function createReplies<T>() {
-  const waiting = new Map<number, (reply: T) => void>();
-  let last = 0;
-  return {
-    /** @param send sends the request with the number that the reply will have */
-    await: (send: (id: number) => void): Promise<T> =>
-      new Promise((resolve) => {
-        waiting.set(++last, resolve);
-        send(last);
-      }),
-    come(id: number, reply: T): void {
-      waiting.get(id)?.(reply);
-      waiting.delete(id);
-    },
   };
 }
 
