@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "@/lib/network/testing/freePorts";
+import { startEvmDevnet } from "@/tools/harness/devnet";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
-import { startEvmDevnet } from "./devnet/testing/evmDevnet";
 
 const PATIENCE = { timeout: 60_000 };
 

@@ -25,9 +25,9 @@ import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT } from "@/lib/cli/tools";
+import { startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
 import { EVM_PARAMS } from "./ethereum";
-import { startEvmDevnet } from "./testing/evmDevnet";
 
 const SOURCE = `contract Counter {
   uint public count;

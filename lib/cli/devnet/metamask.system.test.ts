@@ -22,9 +22,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { walletChain } from "@/lib/page/selectors/walletChain";
+import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
 import { DEVELOPMENT_ACCOUNTS } from "./ethereum";
-import { type EvmDevnet, startEvmDevnet } from "./testing/evmDevnet";
 import { installTools } from "./testing/installTools";
 import type { FromWallet, WalletRequest, WalletSetup } from "./testing/metamaskWallet";
 

@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { createClient } from "@/lib/sdk/client";
-import { startEvmDevnet } from "./testing/evmDevnet";
+import { startEvmDevnet } from "@/tools/harness/devnet";
 
 async function run(command: string, args: readonly string[], input = ""): Promise<string[]> {
   const program = programArgs(`lib/cli/commands/${command}.ts`);

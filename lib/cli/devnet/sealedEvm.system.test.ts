@@ -32,9 +32,9 @@ import { ROOT, toolEntry } from "@/lib/cli/tools";
 import { createClient } from "@/lib/sdk/index";
 import { getChain, type SealedOptions, sealedTransport } from "@/lib/sdk/viem";
 import { packSdk } from "@/tools/build/sdkPackage";
+import { startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
 import { EVM_PARAMS } from "./ethereum";
-import { startEvmDevnet } from "./testing/evmDevnet";
 
 const abi = parseAbi([
   "function buy(uint256 minTokens) payable returns (uint256)",

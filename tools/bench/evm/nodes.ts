@@ -1,11 +1,10 @@
 /** Runs the two nodes that the benchmarks compare: a devnet with four validators, and anvil. */
 
 import { join } from "node:path";
-import { whenWeEnd } from "@/lib/cli/children";
 import type { Announcement } from "@/lib/cli/devnet/announcement";
-import { startEvmDevnet } from "@/lib/cli/devnet/testing/evmDevnet";
 import { installTools } from "@/lib/cli/devnet/testing/installTools";
 import { ROOT } from "@/lib/cli/tools";
+import { startEvmDevnet } from "@/tools/harness/devnet";
 import { freePort } from "@/tools/harness/ports";
 import { withWorkspace } from "@/tools/harness/workspace";
 import { createRpcClient, type RpcClient } from "./client";
@@ -40,12 +39,10 @@ export type Devnet = Required<Announcement> & { readonly client: RpcClient };
 /** Runs `roundtable devnet --evm` with these further arguments, but without building the page. */
 export async function withDevnet<T>(args: readonly string[], use: (devnet: Devnet) => Promise<T>): Promise<T> {
   const { ready, stop } = startEvmDevnet(["--evm", ...args]);
-  whenWeEnd(stop);
   try {
     const announcement = await ready;
     return await use({ ...announcement, client: createRpcClient(announcement.rpc) });
   } finally {
-    process.off("exit", stop);
     await stop();
   }
 }

@@ -1,9 +1,8 @@
 /** The devnet of a measurement, and the reader that checks what it delivers. */
 import { randomBytes } from "node:crypto";
-import { whenWeEnd } from "@/lib/cli/children";
-import { startEvmDevnet } from "@/lib/cli/devnet/testing/evmDevnet";
 import type { Client } from "@/lib/sdk/api";
 import { createClient } from "@/lib/sdk/client";
+import { startEvmDevnet } from "@/tools/harness/devnet";
 
 export const NAMESPACE = 7;
 const TX_BYTES = 250;
@@ -17,16 +16,13 @@ export async function withDevnet<T>(
   args: readonly string[],
   use: (client: Client, connect: () => Client) => Promise<T>,
 ): Promise<T> {
-  // The devnet inherits this environment.
-  process.env.API_KEYS = `bench=${KEY}`;
-  const { ready, stop } = startEvmDevnet(["--seats", String(seats), "--preset", "fast", ...args]);
-  whenWeEnd(stop);
+  const env = { API_KEYS: `bench=${KEY}` };
+  const { ready, stop } = startEvmDevnet(["--seats", String(seats), "--preset", "fast", ...args], env);
   try {
     const { link } = await ready;
     const connect = (): Client => createClient({ url: link, table: link, key: KEY });
     return await use(connect(), connect);
   } finally {
-    process.off("exit", stop);
     await stop();
   }
 }

@@ -1,0 +1,22 @@
+/** A devnet without pages, as a child process on a free loopback port. */
+import type { Announcement } from "@/lib/cli/devnet/announcement";
+import { programArgs } from "@/lib/cli/tools";
+import { type Launch, startProcess } from "./process";
+
+export interface EvmDevnet {
+  readonly ready: Promise<Required<Announcement>>;
+  readonly pid: number;
+  /** Also ends a devnet that is not ready yet. */
+  stop(): Promise<unknown>;
+}
+
+/** The announcement is complete only if `args` has `--evm`, or names the folder of a devnet that had it. */
+export function startEvmDevnet(args: readonly string[], env: Launch["env"] = {}): EvmDevnet {
+  const program = [...programArgs("lib/cli/devnet/testing/withoutPages.ts"), "--json", ...args];
+  const devnet = startProcess(process.execPath, program, { env: { ...env, PORT: "0", HOSTNAME: "127.0.0.1" } });
+  return {
+    ready: devnet.until("the devnet's announcement", () => devnet.out[0], Infinity).then((line) => JSON.parse(line)),
+    pid: devnet.pid,
+    stop: () => devnet.end(),
+  };
+}
