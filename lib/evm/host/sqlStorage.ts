@@ -119,7 +119,8 @@ function openTable({ exec, prepare }: SqlDatabase, name: StorageTable) {
   return {
     get: prepare(`select value from ${name} where key = ?`, "one"),
     range: prepare(range, "many"),
-    put: prepare(`insert or replace into ${name} values (?, ?)`, "none"),
+    // `replace` would move the row to the table's end, and the upgrade would leave the file much larger.
+    put: prepare(`insert into ${name} values (?, ?) on conflict (key) do update set value = excluded.value`, "none"),
     remove: prepare(`delete from ${name} where key = ?`, "none"),
   };
 }

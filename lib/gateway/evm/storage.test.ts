@@ -132,6 +132,15 @@ test("a gateway's file of version 1 stays as it is if the upgrade fails, and its
   expect(storedEntries(storage)).toMatchObject([{ from: bob.address }]);
 });
 
+test("the upgrade leaves a gateway's file about as large as it was, because a chain stops at a size", () => {
+  const file = gatewayFile();
+  file.exec(`${fixture("gatewayVersion1")}; with recursive each(i) as (select 1 union all select i + 1 from each limit 3000)
+    insert into state select cast(i * 7919 % 3001 || 'x' as blob), zeroblob(100 + i * 31 % 400) from each`);
+  const before = file.bytes();
+  openSqlStorage(file, ignore);
+  expect(file.bytes() / before).toBeLessThan(1.15);
+});
+
 test("a header that had changed before the upgrade added its checksum is still refused", async () => {
   const file = gatewayFile();
   file.exec(
