@@ -48,7 +48,8 @@ export async function join(hub: Hub, code: string, body: Join, caller: Caller): 
   const presence = await hub.checks.presence(body.presence);
   if (!presence.ok) return presence;
   const pinned = body.record === undefined ? body.pinned : undefined;
-  const closed = pinned === undefined ? await openRoom(hub, code, body) : await pinRoom(hub, presence.value, pinned);
+  const closed =
+    pinned === undefined ? await openRoom(hub, code, body) : await pinRoom(hub, presence.value, pinned, caller.from);
   return closed === undefined ? enter(hub, presence.value, body, caller) : err(closed);
 }
 

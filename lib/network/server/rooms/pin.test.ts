@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
@@ -41,15 +41,25 @@ const genesis: Genesis = {
   genesisTimeMs: 0,
   validators: [1, 2].map((who) => ({ signingKey: keysOf(who).seatKey, vrfKey: keysOf(who).vrfKey, name: `${who}` })),
 };
+const ADDRESS = "127.0.0.1";
 const FILE: PinnedGenesis = { genesis, api: true };
 
 async function pinned() {
   const server = startServer();
-  const pin = (who: number, file = FILE) => pinRoom(server.hub, presenceOf(who, keysOf(who)), file);
+  const pin = (who: number, file = FILE) => pinRoom(server.hub, presenceOf(who, keysOf(who)), file, ADDRESS);
   expect(await pin(3)).toMatchObject({ code: "unknown-room" });
   expect(await pin(1)).toBeUndefined();
   return { server, pin, entry: () => present(server.hub.rooms.get(CODE), "the room") };
 }
+
+test("P36: an address pays for each derivation of a room code", async () => {
+  const { server, pin } = await pinned();
+  const owe = vi.spyOn(server.hub.addresses, "owe");
+  await pin(2);
+  expect(owe).not.toHaveBeenCalled();
+  await pin(2, { ...FILE, genesis: { ...genesis, name: "another" } });
+  expect(owe.mock.calls).toEqual([[ADDRESS, 30, expect.any(Number)]]);
+});
 
 test("P36: only a founder creates the room, and no other genesis takes it over", async () => {
   const { pin, entry } = await pinned();
@@ -108,7 +118,8 @@ test.each(["pinned", "sealed"])("P36: founders take their room from a %s table, 
   const other = { genesis: { ...own.genesis, name: "another" }, api: false };
   const otherRecord = recordOf({ genesis: other.genesis, attempt: 0 });
   let hub = restarted();
-  const pin = (who: number, file: PinnedGenesis) => pinRoom(hub, presenceOf(who, { ...keysOf(who), room }), file);
+  const pin = (who: number, file: PinnedGenesis) =>
+    pinRoom(hub, presenceOf(who, { ...keysOf(who), room }), file, ADDRESS);
   await pin(2, other);
   const stream = keyOfStream("00".repeat(16) as StreamId);
   await hub.rooms.apply(room, { type: "presence", presence: presenceOf(2, { ...keysOf(2), room }), stream });
@@ -132,7 +143,7 @@ test.each(["pinned", "sealed"])("P36: founders take their room from a %s table, 
 test("P36: a new room whose genesis owns the code gives way to no record", async () => {
   const { hub } = startServer();
   const own = await withOwnCode(genesis);
-  await pinRoom(hub, presenceOf(1, { ...keysOf(1), room: own.roomCode }), { genesis: own, api: false });
+  await pinRoom(hub, presenceOf(1, { ...keysOf(1), room: own.roomCode }), { genesis: own, api: false }, ADDRESS);
   const listed = await hub.rooms.apply(own.roomCode, recordOf({ genesis: { ...own, name: "another" }, attempt: 0 }));
   expect(listed).toMatchObject({ error: { code: "wrong-network" } });
 });

@@ -3,7 +3,7 @@
  * until the table has started, so the room also returns after the server has closed or lost it. A genesis that owns its room
  * code (ownCode.ts) takes the room from any other table.
  */
-import type { Hub } from "@/lib/network/server/hub";
+import { bill, type Hub } from "@/lib/network/server/hub";
 import { isRoomOf, pinnedRoom } from "@/lib/network/signaling/pinning";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -15,6 +15,9 @@ import { newEntry, type RoomEntry } from "./entry";
 import { ownsCode } from "./ownCode";
 import { unknownRoom } from "./rooms";
 
+/** Deriving a room code takes about 25 ms of CPU time, and anyone can be the founder of a genesis. */
+const DERIVATION_COST = 30;
+
 /**
  * Refuses with `bad-parameter` if the genesis is invalid, `unknown-room` if there is no room and the presence is not a
  * founder's, `wrong-network` if another table has the room code, and `server-full`.
@@ -23,6 +26,7 @@ export async function pinRoom(
   hub: Hub,
   { room: code, seatKey }: Verified<Presence>,
   pinned: PinnedGenesis,
+  address: string,
 ): Promise<Refusal | undefined> {
   const table = openChainConfig(pinned.genesis);
   if (!table.ok) return refuse("bad-parameter", table.error.detail);
@@ -35,6 +39,7 @@ export async function pinRoom(
   if (isTaken && (!isFounder || isRoomOf(known.room, networkId))) return conflictWith(known, networkId, pinned);
   if (!isFounder) return unknownRoom(code);
   if (known !== undefined && !isTaken) await hub.rooms.remove(code);
+  bill(hub, address, DERIVATION_COST);
   const isOwner = await ownsCode(genesis);
   if (!isTaken) {
     const room = { ...pinnedRoom(pinned, hub.rooms.now()), ...(isOwner && { isOwned: true }) };
