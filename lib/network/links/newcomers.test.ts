@@ -1,7 +1,15 @@
 /** P31: a newcomer needs links with a quorum of the validators, however many other peers want links too. */
 import { expect, test } from "vitest";
 import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
-import { elapse, isFullMesh, type MemoryTable, seated, seatKeyOf, type Tab } from "./testing/memoryTable";
+import {
+  createMemoryTable,
+  elapse,
+  isFullMesh,
+  type MemoryTable,
+  seated,
+  seatKeyOf,
+  type Tab,
+} from "./testing/memoryTable";
 import { SERVED_MAX } from "./topology";
 
 const KEYS = ["ada", "ben", "cai", "dee"].map(seatKeyOf);
@@ -56,4 +64,17 @@ test("other newcomers do not keep out a newcomer that a validator has vouched fo
   expect([eve.links.size > 0, seats.some((seat) => reaches(eve, [seat]))]).toEqual([true, false]);
   for (const { mesh } of seats) mesh.favour([seatKeyOf("eve")]);
   expect(await table.whenReady(() => reaches(eve, seats), 60_000)).toBe(true);
+});
+
+test.each([700, 3_000])("a newcomer without WebRTC that learns the seats after %i ms reaches them all", async (ms) => {
+  for (const seed of [1, 2]) {
+    const table = createMemoryTable(seed);
+    const seats = ["ada", "ben", "cai", "dee"].map((name) => table.open(name, name, false, true));
+    expect(await table.whenReady(() => isFullMesh(seats), 5_000)).toBe(true);
+    for (const seat of seats) seat.mesh.setSeats(KEYS);
+    const eve = table.open("eve", "eve", false, true);
+    await elapse(table, ms);
+    eve.mesh.setSeats(KEYS);
+    expect(await table.whenReady(() => reaches(eve, seats), 20_000), `seed ${seed}`).toBe(true);
+  }
 });

@@ -266,8 +266,10 @@ function settle(set: PeerSet): void {
     if (!missing.has(member.session)) missing.set(member.session, nowMs);
     if (!isDue(dials, keyOf(member), nowMs)) continue;
     if (!offers(deps.self.session, member.session)) askForOffer(set, member, lacking.length);
-    else if (mayHaveWires(set, member)) askForAddresses(set, member);
-    else if (room > 0 && connect(set, member, "wanted") !== undefined) room--;
+    else {
+      askForAddresses(set, member);
+      if (!mayHaveWires(set, member) && room > 0 && connect(set, member, "wanted") !== undefined) room--;
+    }
   }
 }
 
@@ -287,9 +289,13 @@ function mayHaveWires(set: PeerSet, { session }: Member): boolean {
   return wires !== null && !addresses.has(session) && deps.world.nowMs() - (missing.get(session) ?? 0) < waitMs;
 }
 
-/** A seat announces its addresses unasked only to other seats. */
+/**
+ * A seat announces its addresses unasked only to other seats. A newcomer counts as a seat until it has the genesis, so it
+ * may have to ask after its first dial.
+ */
 function askForAddresses(set: PeerSet, member: Member): void {
-  if (!isSeat(set) && member.seatKey !== null) tellAddresses(set, member);
+  const isUnknown = !set.addresses.get(member.session) && introductionOf(set, member.session) === undefined;
+  if (isUnknown && !isSeat(set) && member.seatKey !== null) tellAddresses(set, member);
 }
 
 /** @param lacking how many seats may have as many others to dial before this one */

@@ -6,7 +6,14 @@ import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
-import type { MeshDialMessage, MeshEvent, MeshPresence, SessionKeys } from "@/lib/network/links/ports";
+import type {
+  MeshDialMessage,
+  MeshEvent,
+  MeshPresence,
+  SessionKeys,
+  WireEvents,
+  Wires,
+} from "@/lib/network/links/ports";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { PULSE_MS, type Traffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -39,7 +46,7 @@ export interface MemoryTable {
   /** Behaviour of the signaling server; tests change it while it runs. */
   readonly server: Server;
   /** A tab with a fresh session; the same seat name is the same seat key. */
-  open(name: string, seat: string | null, hasWebRtc?: boolean): Tab;
+  open(name: string, seat: string | null, hasWebRtc?: boolean, hasWires?: boolean): Tab;
   /** Whether it came true in time. */
   whenReady(isDone: () => boolean, withinMs: number): Promise<boolean>;
 }
@@ -64,12 +71,13 @@ export function createMemoryTable(seed: number, server: Partial<Server> = {}, sh
     server: { isUp: true, delayMs: [1, 60], loss: 0, repeats: 0, ...server },
     tabs: new Map(),
     presences: new Map(),
+    wires: new Map(),
   };
   return {
     time,
     network: table.network,
     server: table.server,
-    open: (name, seat, hasWebRtc = true) => open(table, name, seat, hasWebRtc),
+    open: (name, seat, hasWebRtc = true, hasWires = false) => open(table, name, seat, hasWebRtc, hasWires),
     whenReady: (isDone, withinMs) => time.runUntilDone(isDone, time.nowMs() + withinMs),
   };
 }
@@ -115,9 +123,11 @@ interface Table {
   readonly server: Server;
   readonly tabs: Map<SessionId, Tab>;
   readonly presences: Map<SessionId, MeshPresence>;
+  /** By name, which is also the address. */
+  readonly wires: Map<string, WireEvents>;
 }
 
-function open(table: Table, name: string, seat: string | null, hasWebRtc: boolean): Tab {
+function open(table: Table, name: string, seat: string | null, hasWebRtc: boolean, hasWires: boolean): Tab {
   const { time, network } = table;
   const session = toHex(time.randomBytes(32)) as SessionId;
   const seatKey = seat === null ? null : seatKeyOf(seat);
@@ -130,6 +140,7 @@ function open(table: Table, name: string, seat: string | null, hasWebRtc: boolea
     self: { session, seatKey },
     links: hasWebRtc ? network.host(name) : null,
     openData: () => null,
+    ...(hasWires && { openWires: (events: WireEvents) => openWires(table, name, events) }),
     path: {
       send(to, kind, connectionId, body) {
         const dialMessage = { from: session, kind, connectionId, seq: seq++, body };
@@ -178,6 +189,27 @@ function open(table: Table, name: string, seat: string | null, hasWebRtc: boolea
   table.tabs.set(session, tab);
   join(table, tab, { session, seatKey, issuedAtMs: time.nowMs() });
   return tab;
+}
+
+/** The TCP connections of a process without an address book. */
+function openWires({ time, wires }: Table, name: string, events: WireEvents): Wires {
+  const nothing = (): void => undefined;
+  const dial = (address: string): string[] => (wires.has(address) ? [address] : []);
+  wires.set(name, events);
+  return {
+    addresses: name,
+    book: { given: [], remembered: () => new Map(), remember: nothing, unreached: nothing },
+    dialable: dial,
+    dial,
+    call: (address) => address,
+    send(way, id, message) {
+      time.after(1, () => wires.get(way)?.message(id, name, message));
+      return true;
+    },
+    hangUp: nothing,
+    close: nothing,
+    end: nothing,
+  };
 }
 
 const onAllLinks = ({ links }: Tab, traffic: Traffic | null) =>
