@@ -22,10 +22,10 @@ export const FRONT_OPTIONS: ServerOptions = {
   /** Includes the body: 64 KiB over a very slow mobile connection. */
   requestTimeout: 20_000,
   /**
-   * Proxies keep a connection open for 60 s (nginx, AWS load balancers), and respond with 502 if the server closes it
-   * just as they send a request. `headersTimeout` starts at the first byte of a request, so it may be shorter.
+   * Proxies keep a connection open for 60 s (nginx, AWS load balancers) or 120 s (Caddy), and respond with 502 if the
+   * server closes it just as they send a request. `headersTimeout` starts at a request's first byte, so it may be shorter.
    */
-  keepAliveTimeout: 75_000,
+  keepAliveTimeout: 125_000,
   connectionsCheckingInterval: 2_000,
   maxHeaderSize: 16 * 1024,
   /** Disabled because Node's own refusal gives no reason. `hostFault` performs the check instead. */
