@@ -93,11 +93,11 @@ export function createEncryptedLink(
       if (!end.isClosed && end.channel !== null) receive(end, end.channel, way, message);
     },
     lost(way) {
-      if (way === end.way) fail(end, "the relay route to the peer was lost");
+      if (way === end.way) fail(end, "the connection to the peer was lost");
     },
     tick() {
       if (!initiator || end.channel === null || end.way !== null) return;
-      if (++end.ticks >= FIND_TICKS) fail(end, "there is no relay route to the peer");
+      if (++end.ticks >= FIND_TICKS) fail(end, "there is no route to the peer");
       else find(end, end.channel);
     },
     close: () => shut(end),
@@ -187,7 +187,7 @@ function onRead(end: End, content: Bytes): void {
 function say(end: End, kind: number, content: Uint8Array): void {
   if (end.channel === null || end.way === null) return;
   if (!end.ways.send(end.way, encrypt(end, end.channel, kind, content)))
-    fail(end, "the relay route accepts no more data");
+    fail(end, "the connection accepts no more data");
 }
 
 const encrypt = (end: End, channel: EncryptedChannel, kind: number, content: Uint8Array = NOTHING): Bytes =>
