@@ -58,8 +58,17 @@ function isOfGateway(table: string): boolean {
   return has("sealed") || !(has("memory.json") || has("binding.json"));
 }
 
-const notOfGateway = (folder: string): string =>
-  `${folder} holds no table of a gateway. The web server's gateway uses a folder inside .data/gateway. A validator's folder must never be backed up`;
+/** A web server's gateway uses a folder inside the default one, and its name depends on the release that made it. */
+function notOfGateway(folder: string): string {
+  const inner = readdirSync(folder)
+    .map((name) => join(folder, name))
+    .filter((path) => existsSync(join(path, "archive.db")));
+  const hint =
+    inner.length > 0
+      ? `Add ${inner.map((path) => `--data ${path}`).join(" or ")}`
+      : "The web server's gateway uses a folder inside .data/gateway";
+  return `${folder} holds no table of a gateway. ${hint}. A validator's folder must never be backed up`;
+}
 
 /** The archive comes last: the Ethereum chains follow it, and the observers drop the bodies that it has. */
 function filesOf(folder: string, tables: readonly string[]): readonly string[] {

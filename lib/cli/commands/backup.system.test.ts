@@ -1,7 +1,7 @@
 /** Backing up a running gateway with the command, and restoring it after the validator has pruned. All parts are real. */
 import { execFile } from "node:child_process";
 import { cpSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { programArgs } from "@/lib/cli/tools";
@@ -80,6 +80,7 @@ test("a clean stop leaves whole files, and a backup takes neither a validator's 
   expect(files().filter((path) => path.endsWith(".db"))).toHaveLength(4);
   expect(files().filter((path) => path.endsWith("-wal") && statSync(path).size > 0)).toEqual([]);
   expect(await backUp(site.home, copy)).toMatchObject({ error: expect.stringContaining("must never be backed up") });
+  expect(await backUp(dirname(data), copy)).toMatchObject({ error: expect.stringContaining(`--data ${data}`) });
   expect(await backUp(data, site.home)).toMatchObject({ error: expect.stringContaining("already exists") });
   // Release 1.0.0 wrote no such note.
   rmSync(join(data, roomCode, "sealed"));
