@@ -16,7 +16,7 @@ import { codeOf } from "@/lib/validator/headless/processes";
 import { scopeWords } from "@/lib/validator/session/seatChoices";
 
 const USAGE = helpText("seats", "ACTION --data FOLDER [options]", [
-  ["list", "print the validators, which of them are missing, and the newcomers that wait for a seat"],
+  ["list", "print the validators, which of them are missing, the newcomers that wait for a seat, and the table's link"],
   ["stand-in", "make this observer a newcomer that waits for a seat"],
   ["vouch KEY", "declare that this validator trusts a newcomer, named by its public identity or signing key"],
   ["hand-over [KEY]", "give this validator's seat permanently to that newcomer (default: the only one that waits)"],
@@ -148,6 +148,7 @@ function listOf({
   away,
   vouchersNeeded,
   self,
+  link,
   missing = [],
   notReady = [],
 }: SeatsState): string {
@@ -176,6 +177,7 @@ function listOf({
       return `     ${signingKey}  ${name}  (${notes.join(", ")})`;
     }),
     ...heldUpLines({ seats, missing }),
+    ...(link === undefined ? [] : [`Link: ${link}`]),
     `This process: ${self.mode}`,
     ...notReady.map(({ detail }) => `Not ready: ${detail}`),
   ].join("\n");

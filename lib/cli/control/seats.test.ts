@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { vitalsAfter } from "@/lib/cli/validator/testing";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { tableOf } from "@/lib/trace/testing/samples";
 import type { RoundtableApi } from "@/lib/validator/session/api";
@@ -29,6 +29,7 @@ test("a handover that the operator has confirmed is refused if its successor has
     api: { seats: createSeats(session) } as RoundtableApi,
     vitals: () => vitals,
     hasKeyFile: true,
+    origin: "https://table.example.org",
   };
   const handOver = (more: object) => respondTo(JSON.stringify({ action: "hand-over", ...more }), validator);
 
@@ -39,6 +40,18 @@ test("a handover that the operator has confirmed is refused if its successor has
   expect(successors).toEqual([]);
   await handOver({});
   expect(successors).toEqual([hexId(8)]);
+});
+
+test("the list has the table's link, with the checkpoint of the last change", async () => {
+  const checkpoint = { height: 93, blockId: hexId(2) as BlockId };
+  const vitals = vitalsAfter([], { table: tableOf(), checkpoint });
+  const state = { ...vitals, roomCode: "7QK4MZ2X", networkId: hexId(1), checkpoint: null };
+  const session = { store: { getState: () => state }, seats: NO_SEAT_COMMANDS } as unknown as Session;
+  const api = { seats: createSeats(session) } as RoundtableApi;
+  const validator = { session, api, vitals: () => vitals, hasKeyFile: true, origin: "https://table.example.org" };
+  expect(await respondTo('{"action":"list"}', validator)).toMatchObject({
+    link: `https://table.example.org/r/7QK4MZ2X#${hexId(1)}.93.${hexId(2)}`,
+  });
 });
 
 test.each([

@@ -2,6 +2,7 @@
 import * as z from "zod/mini";
 import { missingIn, type Unready, type Vitals, whyNotReady } from "@/lib/cli/validator/readiness";
 import { keyField, parse, seatField } from "@/lib/network/signaling/fields";
+import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Missing } from "@/lib/validator/headless/attendance";
 import type { Headless } from "@/lib/validator/headless/headless";
@@ -34,6 +35,8 @@ export interface SeatsState extends SeatList {
   readonly missing?: readonly Missing[];
   /** The reasons why `/ready` answers 503. */
   readonly notReady?: readonly Unready[];
+  /** The table's link, with a checkpoint once the validator set has changed (P34). */
+  readonly link?: string;
   /** What a vouch or a handover commits the validator to, in sentences. */
   readonly effect?: string;
 }
@@ -44,6 +47,8 @@ interface Controlled extends Pick<Headless, "api" | "session"> {
   vitals(): Vitals;
   /** Whether the process was started with --key. */
   readonly hasKeyFile: boolean;
+  /** The server's origin, without a password. */
+  readonly origin: string;
 }
 
 export async function respondTo(line: string, validator: Controlled): Promise<SeatsResponse> {
@@ -91,7 +96,9 @@ function stateOf(validator: Controlled): SeatsState {
   const list = validator.api.seats.list();
   if (list === null) throw new NodeError("not-started", "the table has not started yet");
   const vitals = validator.vitals();
-  return { ...list, self: selfOf(validator), missing: missingIn(vitals), notReady: whyNotReady(vitals) };
+  const state = validator.session.store.getState();
+  const link = inviteUrl(validator.origin, state.roomCode, identityOf(state));
+  return { ...list, link, self: selfOf(validator), missing: missingIn(vitals), notReady: whyNotReady(vitals) };
 }
 
 function selfOf({ session }: Controlled): SeatsState["self"] {

@@ -110,17 +110,17 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
 
 /** Some file systems have no sockets. The validator then runs without `roundtable seats`. */
 const openControl = (
-  { folder, identity }: Wanted,
+  { folder, identity, origin }: Wanted,
   headless: Headless,
   vitals: () => Vitals,
   tell: (event: HeadlessEvent) => void,
 ) =>
-  serveControl(folder, (line) => respondTo(line, { ...headless, vitals, hasKeyFile: identity !== undefined })).catch(
-    (fault) => {
-      tell({ event: "warning", code: "no-control", detail: `the seats command will not work: ${fileFault(fault)}` });
-      return (): void => undefined;
-    },
-  );
+  serveControl(folder, (line) =>
+    respondTo(line, { ...headless, vitals, origin, hasKeyFile: identity !== undefined }),
+  ).catch((fault) => {
+    tell({ event: "warning", code: "no-control", detail: `the seats command will not work: ${fileFault(fault)}` });
+    return (): void => undefined;
+  });
 
 async function monitorIfWanted(vitals: () => Vitals): Promise<Result<Monitor | null, string>> {
   const address = readMonitorAddress(process.env);
