@@ -12,7 +12,8 @@ import { createSealer } from "./sealer";
 import type { Sealer } from "./stages";
 import { createWallet } from "./wallet";
 
-const PAYMENT = { to: `0x${"77".repeat(20)}`, value: 1n } as const;
+/** The recipient has capitals, like the checksummed addresses that the page shows and users copy. */
+const PAYMENT = { to: "0x000000000000000000000000000000000000dEaD", value: 1n } as const;
 
 async function fundedWallet(params: Parameters<typeof createTestServer>[0] = {}, real?: Sealer) {
   const server = await createTestServer(params);
