@@ -30,7 +30,7 @@ async function start(params: Partial<Params> = {}, newcomers = 0): Promise<void>
 
 const host = (index: number): TestHost => present(network.hosts[index], "a host");
 
-function signedGenesis(text: string): Transaction {
+function sealed(text: string): Transaction {
   const secret = crypto.getRandomValues(new Uint8Array(32));
   return seal(NOBLE_PRIMITIVES, host(0).runner.node.table, txOf(text), secret);
 }
@@ -116,7 +116,7 @@ describe("P38: whole validators", () => {
   test("answer a final envelope once each, also with `submitters` and a full disk", async () => {
     await start({ submitters: [] });
     host(2).runner.storageFull(true);
-    const height = await finalize([signedGenesis("buy")]);
+    const height = await finalize([sealed("buy")]);
     await answered(height);
     expect(await seatsThatAnswered(height)).toEqual([0, 1, 2, 3]);
     expect(await opened()).toEqual(["buy"]);
@@ -125,7 +125,7 @@ describe("P38: whole validators", () => {
 
   test("leave recordings that replay, and that hold no secret key", async () => {
     await start();
-    await answered(await finalize([signedGenesis("buy")]));
+    await answered(await finalize([sealed("buy")]));
     const lines = [...writeRecording(present(host(1).recorder.recording(), "a recording"))];
     expect(replayRecording(lines)).toMatchObject({ ok: true });
     const text = lines.join("\n");
@@ -140,7 +140,7 @@ describe("P38: whole validators", () => {
     const { runner, recorder, tracer, keys } = host(1);
     // Without its links, the validator holds the envelope but cannot finalize it.
     for (const other of [0, 2, 3]) network.cut(1, other);
-    const tx = signedGenesis("buy");
+    const tx = sealed("buy");
     await runner.submit(tx);
     const id = txIdOf(network.table.networkId, tx);
     const share = present(answerTo(NOBLE_PRIMITIVES, network.table, 1, keys.vrfSecret, id, tx)?.share, "a share");
@@ -155,10 +155,10 @@ describe("P38: whole validators", () => {
 
   test("answer after a restart what they had not answered, and only that, despite a forged answer", async () => {
     await start();
-    const first = await finalize([signedGenesis("first")]);
+    const first = await finalize([sealed("first")]);
     await answered(first);
     const release = holdAnswers(host(3));
-    const second = await finalize([signedGenesis("second")]);
+    const second = await finalize([sealed("second")]);
     // A faulty proposer orders an answer in the name of seat 3, which covers the envelope.
     const { blockId, txIds } = present((await chain())[second - 1], "the envelope's block");
     const entries = txIds.map((txId) => ({ txId, share: null }));
@@ -180,7 +180,7 @@ describe("P38: whole validators", () => {
   test("answer a block that they got by sync", async () => {
     await start({ roundMs: 250 });
     for (const other of [0, 1, 2]) network.cut(3, other);
-    const height = await finalize([signedGenesis("buy")]);
+    const height = await finalize([sealed("buy")]);
     await answered(height + 2, network.hosts.slice(0, 3));
     for (const other of [0, 1, 2]) network.link(3, other);
     await answered(height);
@@ -195,7 +195,7 @@ describe("P38: whole validators", () => {
     // A dishonest origin ignores its quota of envelopes.
     const { node } = host(1).runner;
     for (const tx of flood) addToPool(node.pool, "own", txIdOf(node.table.networkId, tx), tx);
-    const otherHeight = await finalize([signedGenesis("buy")], 2);
+    const otherHeight = await finalize([sealed("buy")], 2);
     await network.until(() => flood.every((tx) => heightOf(host(0), tx) !== undefined));
     const floodHeight = Math.max(...flood.map((tx) => heightOf(host(0), tx) ?? 0));
     await answered(floodHeight);
@@ -208,7 +208,7 @@ describe("P38: whole validators", () => {
   test("change the set only after a quorum has answered, and a former validator still answers", async () => {
     await start({ submitters: [], roundMs: 250 }, 1);
     const [releaseOne, releaseLeaver] = [holdAnswers(host(1)), holdAnswers(host(3))];
-    const height = await finalize([signedGenesis("buy")]);
+    const height = await finalize([sealed("buy")]);
     const newcomer = toHex(host(4).keys.signing.publicKey) as PublicKey;
     for (const seat of [0, 1, 2, 3]) host(seat).runner.vouch(newcomer, 3);
     // A proposer has tried the change, and the table has gone on without it.
@@ -220,7 +220,7 @@ describe("P38: whole validators", () => {
     await network.until(() => network.hosts.every(({ runner }) => runner.node.sets.length === 2));
     expect(await seatsThatAnswered(height)).toEqual([0, 1, 2]);
     releaseLeaver();
-    await answered(await finalize([signedGenesis("sell")]));
+    await answered(await finalize([sealed("sell")]));
     expect(await seatsThatAnswered(height)).toEqual([0, 1, 2, 3]);
     expect(await opened()).toEqual(["buy", "sell"]);
     expect(network.hosts.flatMap(({ stops, blamed }) => [...stops, ...blamed])).toEqual([]);

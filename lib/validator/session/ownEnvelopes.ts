@@ -28,7 +28,7 @@ export type Outcome = Opening & { readonly id: TxId };
 
 export interface SealingEvents {
   /** Called with each envelope, before the validator gets it. */
-  onGenesis?(envelope: Transaction): void;
+  onSealed?(envelope: Transaction): void;
   /** Called when the validator has stored an envelope that replaces a void one. */
   onResealed?(id: TxId): void;
 }
@@ -63,7 +63,7 @@ function createOwnEnvelopes(session: SealingSession): OwnEnvelopes {
   }
 
   async function send(envelope: Transaction, plain: Plain, events: SealingEvents) {
-    events.onGenesis?.(envelope);
+    events.onSealed?.(envelope);
     const { namespace, salt, payload } = envelope;
     const { txId, duplicate } = await session.node().ask({ type: "submit", namespace, salt, payload });
     const all = new Map(store.getState());

@@ -19,8 +19,8 @@ async function fundedWallet(params: Parameters<typeof createTestServer>[0] = {},
   const server = await createTestServer(params);
   const envelopes: { raw: Hex; height?: number; opening?: Opening }[] = [];
   const sealer: Sealer = {
-    async send(raw, { onGenesis }) {
-      onGenesis(String(envelopes.length));
+    async send(raw, { onSealed }) {
+      onSealed(String(envelopes.length));
       return String(envelopes.push({ raw }) - 1);
     },
     async statusOf(id) {

@@ -10,11 +10,11 @@ import type { Sealer } from "./stages";
 export function createSealer(session: SealingSession, networkId: string, namespace: number): Sealer {
   const own = ownEnvelopesOf(session);
   return {
-    async send(raw, { onGenesis, onResealed }) {
+    async send(raw, { onSealed, onResealed }) {
       // Each envelope has a secret of its own, so it needs no salt.
       const { txId } = await own.submit(
         { namespace, salt: new Uint8Array(0), payload: fromHex(raw.slice(2)) },
-        { onGenesis: (envelope) => onGenesis(txIdOf(networkId as NetworkId, envelope)), onResealed },
+        { onSealed: (envelope) => onSealed(txIdOf(networkId as NetworkId, envelope)), onResealed },
       );
       return txId;
     },

@@ -26,10 +26,10 @@ export type Stage =
 export interface Sealer {
   /**
    * Resolves to the envelope's ID when the validator has stored it. If a change of the validator set makes the envelope void,
-   * the transaction is sealed again. `onGenesis` is called before the validator gets an envelope, and `onResealed` when the
+   * the transaction is sealed again. `onSealed` is called before the validator gets an envelope, and `onResealed` when the
    * validator has stored a replacement.
    */
-  send(raw: Hex, events: { onGenesis(id: string): void; onResealed(id: string): void }): Promise<string>;
+  send(raw: Hex, events: { onSealed(id: string): void; onResealed(id: string): void }): Promise<string>;
   statusOf(id: string): Promise<TxStatus>;
   /** Resolves when the envelope is opened or void, to null if this page replaces the void envelope. */
   openingOf(id: string): Promise<Opening | null>;

@@ -109,7 +109,7 @@ export function createWallet({ provider, head, keyring, sealer, name, after }: W
     const sentIn = (envelope: string): Sent => ({ hash: keccak256(raw), title, envelope, stage: { type: "sealed" } });
     const sending = present(sealer ?? undefined, "a table with sealedMax").send(raw, {
       // Before the submission, so that a page which is reloaded meanwhile does not use the nonce again.
-      onGenesis: (id) => keep(listWith(sentIn(id))),
+      onSealed: (id) => keep(listWith(sentIn(id))),
       onResealed: (id) => list(sentIn(id)),
     });
     return list(sentIn(await sending.finally(() => keep(store.getState().sent))));
