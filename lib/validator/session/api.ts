@@ -169,7 +169,7 @@ export interface RoundtableApi {
    */
   rejoin(): Promise<void>;
   /**
-   * Returns the EIP-1193 provider of this tab's Ethereum node, which answers from the blocks that this tab has executed
+   * Returns the EIP-1193 provider of this tab's Ethereum node, which reads from the blocks that this tab has executed
    * itself. The page also announces the provider by EIP-6963. In the lobby, the call waits until the table has begun.
    *
    * @example
