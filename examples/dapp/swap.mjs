@@ -13,18 +13,17 @@ if (!RPC_URL || !PRIVATE_KEY) {
 const account = privateKeyToAccount(PRIVATE_KEY);
 const client = createWalletClient({ account, transport: http(RPC_URL), pollingInterval: 100 }).extend(publicActions);
 
-/** Returns the ABI and the bytecode of each named contract in the folder `src`. */
-function compile(...names) {
-  const read = (name) => readFileSync(new URL(`src/${name}.sol`, import.meta.url), "utf8");
-  const sources = Object.fromEntries(names.map((name) => [`${name}.sol`, { content: read(name) }]));
-  const settings = { outputSelection: { "*": { "*": ["abi", "evm.bytecode.object"] } } };
-  const output = JSON.parse(solc.compile(JSON.stringify({ language: "Solidity", sources, settings })));
+/** Returns the ABI and the bytecode of the contract in `src/<name>.sol`, which may import other files of that folder. */
+function compile(name) {
+  const read = (file) => readFileSync(new URL(`src/${file}`, import.meta.url), "utf8");
+  const file = `${name}.sol`;
+  const settings = { outputSelection: { [file]: { [name]: ["abi", "evm.bytecode.object"] } } };
+  const input = JSON.stringify({ language: "Solidity", sources: { [file]: { content: read(file) } }, settings });
+  const output = JSON.parse(solc.compile(input, { import: (imported) => ({ contents: read(imported) }) }));
   const errors = (output.errors ?? []).filter(({ severity }) => severity === "error");
   if (errors.length > 0) throw new Error(errors.map(({ formattedMessage }) => formattedMessage).join(""));
-  return names.map((name) => {
-    const { abi, evm } = output.contracts[`${name}.sol`][name];
-    return { abi, bytecode: `0x${evm.bytecode.object}` };
-  });
+  const { abi, evm } = output.contracts[file][name];
+  return { abi, bytecode: `0x${evm.bytecode.object}` };
 }
 
 /** Every block is final, so the first receipt is the outcome. */
@@ -43,10 +42,9 @@ async function write(contract, functionName, args, value) {
   return confirm(await client.writeContract({ ...contract, functionName, args, value }));
 }
 
-const [Token, Pool] = compile("Token", "Pool");
-const token = await deploy(Token, [parseEther("1000000")]);
+const token = await deploy(compile("Token"), [parseEther("1000000")]);
 console.log(`Token: ${token.address}`);
-const pool = await deploy(Pool, [token.address]);
+const pool = await deploy(compile("Pool"), [token.address]);
 console.log(`Pool: ${pool.address}`);
 
 async function printReserves() {
