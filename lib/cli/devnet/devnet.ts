@@ -47,7 +47,7 @@ export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale):
   const listening = await listen(hostname, port, "devnet");
   if (!listening.ok) return giveUp(listening.error);
   if (!(await build(logOutputOf(wanted)))) return giveUp("The build failed.");
-  const stopped = untilStopped();
+  const stopped = untilStopped(log);
   const folder = await openDevnetFolder(wanted);
   if (!folder.ok) return giveUp(folder.error);
   const devnet = { ...environment.value, wanted, listening: listening.value, folder: folder.value, stopped, log };
@@ -178,11 +178,20 @@ function announce({ wanted, listening }: Devnet, table: KeptTable): Promise<bool
 }
 
 /** The handlers stay installed, so that a second Ctrl+C does not interrupt the cleanup. */
-const untilStopped = (): Promise<number> =>
-  new Promise((stop) => {
+const untilStopped = (log: Log): Promise<number> =>
+  new Promise((resolve) => {
+    let isStopping = false;
+    function stop(code: number): void {
+      isStopping = true;
+      resolve(code);
+    }
     for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, () => stop(0));
     onUnread(stop);
-    void shellEnded().then(() => stop(0));
+    void shellEnded().then(() => {
+      // Ctrl+C ends npm's shell too.
+      if (!isStopping) log("warn", "The devnet stops, because the npm script that started it has ended.");
+      stop(0);
+    });
   });
 
 function giveUp(reason: string): number {

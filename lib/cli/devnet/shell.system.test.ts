@@ -1,0 +1,25 @@
+/** A devnet that an npm script starts in the background. */
+import { expect, onTestFinished, test } from "vitest";
+import { programArgs } from "@/lib/cli/tools";
+import { startProcess } from "@/tools/harness/process";
+
+test("says why it stops when the script ends", { tags: "long", timeout: 180_000 }, async () => {
+  const devnet = [
+    ...programArgs("lib/cli/devnet/testing/withoutPages.ts"),
+    "--seats=1",
+    "--preset=fast",
+    "--no-webrtc",
+  ];
+  const env = { npm_lifecycle_event: "pretest", PORT: "0", HOSTNAME: "127.0.0.1" };
+  const shell = startProcess("sh", ["-c", '"$0" "$@" & read line', process.execPath, ...devnet], {
+    env,
+    stderr: "keep",
+    group: true,
+  });
+  onTestFinished(async () => void (await shell.end("SIGKILL")));
+  await shell.line(/The devnet is ready/);
+  shell.say("end");
+  // The devnet and its children share the shell's output, so this waits for all of them.
+  await shell.ended;
+  expect([...shell.out, ...shell.err].join("\n")).toContain("the npm script that started it has ended");
+});
