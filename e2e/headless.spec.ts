@@ -15,7 +15,7 @@ const test = network.extend<{ start: (room: string, name: string) => HeadlessAct
   start: ({ workspace, baseURL }, use) => use((room, name) => startHeadless(workspace, baseURL ?? "", room, name)),
 });
 
-test("four processes finalise typed transactions, and one that is killed comes back to its seat", {
+test("four processes finalize typed transactions, and one that is killed comes back to its seat", {
   tag: "@long",
 }, async ({ network: { room }, start }) => {
   const code = await room({ seats: 4 });

@@ -18,7 +18,7 @@ const PHASES: Readonly<Record<TimedPhase, readonly [name: string, sign: GlyphKin
   commit: ["Commit", "commit", "bg-commit"],
   propose: ["Propose", "propose", "bg-propose"],
   attest: ["Attest", "attest", "bg-attest"],
-  finalize: ["Finalise", "finality", "bg-final"],
+  finalize: ["Finalize", "finality", "bg-final"],
 };
 
 export function TableFigures() {

@@ -41,7 +41,7 @@ const STEPS: readonly Step[] = [
   {
     phase: "finalize",
     sign: "finality",
-    title: "Finalise",
+    title: "Finalize",
     text: "A quorum has attested. A quorum of finality votes makes the block final.",
   },
 ];

@@ -1,4 +1,4 @@
-/** A block that was attested but not finalised must be proposed again in the next round (P7). */
+/** A block that was attested but not finalized must be proposed again in the next round (P7). */
 import type { Scenario } from "./scenario";
 import { agree, ahead, allFinal, always, carriedBlock, fresh, isSafe, some } from "./sight";
 

@@ -1,4 +1,4 @@
-/** The table is cut in two: neither side can finalise, and after healing there is one chain. */
+/** The table is cut in two: neither side can finalize, and after healing there is one chain. */
 import { currentRound } from "@/lib/trace/phase";
 import type { Scenario, Scene } from "./scenario";
 import { agree, allFinal, always, finalSince, fresh, isSafe, some } from "./sight";

@@ -72,7 +72,7 @@ function blockId(view: View, height: number): string | null {
   return view.blocks.find((block) => block.height === height)?.id ?? null;
 }
 
-/** A block since the play began that was proposed in one round and finalised in a later one. */
+/** A block since the play began that was proposed in one round and finalized in a later one. */
 export const carriedBlock = ({ view, first }: Scene) =>
   view.blocks.find(
     ({ height, proposedRound, finalRound }) =>

@@ -12,7 +12,7 @@ export const PHASE_WORDS: Readonly<Record<Phase, string>> = {
   rest: "idle",
   propose: "propose",
   attest: "attest",
-  finalize: "finalise",
+  finalize: "finalize",
   givenUp: "skipping",
   overdue: "timed out",
 };

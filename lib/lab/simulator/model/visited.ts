@@ -66,7 +66,7 @@ function copied<A extends Float64Array<ArrayBuffer> | Int32Array<ArrayBuffer>>(f
   return to;
 }
 
-/** Both halves of the key, mixed (the finaliser of MurmurHash3). */
+/** Both halves of the key, mixed (the finalizer of MurmurHash3). */
 function hashOf(key: number): number {
   let hash = (key | 0) ^ Math.imul((key / 2 ** 32) | 0, 0x9e3779b1);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);

@@ -19,7 +19,7 @@ import { judgeExtension } from "./sets";
 import { fail } from "./state";
 import { judgeEntries } from "./window";
 
-/** A correct host has finalised a block. */
+/** A correct host has finalized a block. */
 export function judgeFinal(world: World, host: Host, note: Extract<NodeNote, { type: "final" }>): void {
   const { oracle } = world;
   const { tip, certificate, txIds, synced } = note;

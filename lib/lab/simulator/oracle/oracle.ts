@@ -1,6 +1,6 @@
 /**
  * The oracle checks the invariants S1 – S24, L1 and L3 – L11 against what correct hosts request, send, store and
- * finalise, using its own records. It shares no predicate (quorum, draw, validity) with the code that it checks, so a
+ * finalize, using its own records. It shares no predicate (quorum, draw, validity) with the code that it checks, so a
  * mistake in that code cannot hide itself. This file holds the hooks that the simulator calls. Each kind of check has
  * its own file in this folder.
  */

@@ -26,7 +26,7 @@ export interface Oracle {
   /** Bit mask of the faulty keys: those of liars, and of hosts whose stored state was tampered with. */
   faulty: number;
   readonly heights: Map<Height, HeightBook>;
-  /** The final block of each height, as the first correct host finalised it. */
+  /** The final block of each height, as the first correct host finalized it. */
   readonly chain: Map<Height, FinalBook>;
   /** The height at which each transaction first became final. */
   readonly final: Map<TxId, Height>;
