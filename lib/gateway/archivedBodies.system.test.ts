@@ -61,8 +61,9 @@ test("an observer drops archived bodies, serves them from the archive, and downl
 
   await Promise.all([gateway.close(), eve.close()]);
   for (const name of readdirSync(data)) if (name.startsWith("archive.db")) rmSync(join(data, name));
-  const returned = await site.validator(code);
   const refilled = await site.gateway();
+  await expect.poll(() => refilled.log, WAIT).toContain(`${code} archive`);
+  const returned = await site.validator(code);
   await expect.poll(() => refilled.ask(head), WAIT).toMatchObject({ header: { logSize: COUNT } });
   expect(await refilled.ask(`/tables/${code}`)).toMatchObject({ first: 1 });
 

@@ -11,6 +11,7 @@ import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { NodeError } from "@/lib/validator/session/node";
 import type { ArchivableBlock, Archive, TableArchive } from "./archive/archive";
+import { BODIES_KEPT } from "./archivedBodies";
 import { type Certifier, createCertifier } from "./certifier";
 import { createFollower, type Follower } from "./follower";
 import type { Observer } from "./observer";
@@ -123,9 +124,19 @@ export function onFinal(archiving: Archiving, { height, id }: { readonly height:
 
 function followerOf(archiving: Archiving, archive: TableArchive): Follower {
   const { observer, isShared, warn } = archiving.deps;
+  let [tipAtRead, lastLost] = [0, 0];
+
+  /** The observer has passed this block and has not skipped it, so only the archive had its body. */
+  function reportLost(height: Height): void {
+    const advice = "if all peers have pruned, restore a backup";
+    if (height !== lastLost) warn("archive", `the archive has lost block ${height}, and waits for a peer; ${advice}`);
+    lastLost = height;
+  }
+
   return createFollower({
     archive,
     async blocksFrom(from) {
+      tipAtRead = observer.view().tip.height;
       const own = observer.isRunning() ? await blocksOfObserver(observer, from) : [];
       return own.length === 0 && isShared ? blocksOfOthers(archive, from) : own;
     },
@@ -134,7 +145,9 @@ function followerOf(archiving: Archiving, archive: TableArchive): Follower {
     async startAbove(height) {
       if (!observer.isRunning() || observer.view().tip.height <= height) return null;
       const { start } = await observer.ask({ type: "keptStart" });
-      return start !== null && start.block.header.height > height ? start : null;
+      if (start !== null && start.block.header.height > height) return start;
+      if (height < tipAtRead - BODIES_KEPT) reportLost(height);
+      return null;
     },
     onAnchor: (first) => warn("pruned", `the archive starts at height ${first}, because no peer has the older blocks`),
     verifier: createMessageVerifier(createVerifier(crypto.subtle)),
