@@ -20,7 +20,8 @@ test("an observer downloads the bodies of blocks that former validators have cer
   pruneIn(host(7).tables, 20);
   host(7).options = { inOrder: true };
   network.restart(7, createArchivedBodies(() => null).wrap);
-  await context.expect.poll(() => host(7).runner.node.peers.size, TIMEOUT).toBeGreaterThan(1);
+  const hasPeer = () => [...host(7).runner.node.peers.values()].some(({ network }) => network === "ours");
+  await context.expect.poll(hasPeer, TIMEOUT).toBe(true);
   const read = [];
   while (read.length < TIP) {
     const next = await host(7).runner.whole.blocks(read.length + 1, TIP, 1e9);
