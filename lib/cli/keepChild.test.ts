@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers());
 
 const createChild = () => Object.assign(new EventEmitter(), { pid: 7, send: vi.fn(), kill: vi.fn() });
 
-function keep(isNeeded = true) {
+function keep(isNeeded = true, slowly: Pick<KeepOptions<string>, "retryMs"> = {}) {
   const runs: number[] = [];
   const pauses: (number | null)[] = [];
   let child = createChild();
@@ -17,6 +17,7 @@ function keep(isNeeded = true) {
       child = createChild();
       return child as unknown as ReturnType<KeepOptions<string>["spawn"]>;
     },
+    ...slowly,
     onMessage: () => undefined,
     onExit: () => isNeeded,
     onCrash: (_, pauseMs) => pauses.push(pauseMs),
@@ -57,6 +58,23 @@ test("after giving up, starts one run on demand, but never during a pause", () =
   expect([kept.start(), runs.length, pauses.at(-1)]).toEqual([false, 6, null]);
   vi.advanceTimersByTime(1);
   expect([kept.pid, kept.start()]).toEqual([null, true]);
+});
+
+test("after giving up, tries again at the given interval until it is stopped", async () => {
+  const { kept, runs, crash, crashAndWait } = keep(true, { retryMs: 300_000 });
+  crashAndWait(4);
+  for (const count of [5, 6]) {
+    crash();
+    vi.advanceTimersByTime(299_999);
+    expect(runs).toHaveLength(count);
+    vi.advanceTimersByTime(1);
+    expect(runs).toHaveLength(count + 1);
+  }
+  crash();
+  vi.advanceTimersByTime(60_000);
+  await kept.stop();
+  vi.runAllTimers();
+  expect(runs).toHaveLength(7);
 });
 
 test("a start that throws counts as a crash, and does not end the parent", () => {

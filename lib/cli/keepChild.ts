@@ -23,6 +23,8 @@ export interface KeepOptions<Up> {
   readonly onCrash: (exit: Exit, pauseMs: number | null) => void;
   /** A child that has not stopped after this long is killed. */
   readonly stopMs?: number;
+  /** After giving up, the keeper tries one more run at this interval. */
+  readonly retryMs?: number;
 }
 
 export interface KeptChild<Down> {
@@ -42,14 +44,16 @@ export const CRASHES_MAX = 5;
 const STOP_MS = 10_000;
 
 export function keepChild<Up, Down>(options: KeepOptions<Up>): KeptChild<Down> {
-  const { spawn, onMessage, onExit, onCrash, stopMs = STOP_MS } = options;
+  const { spawn, onMessage, onExit, onCrash, retryMs, stopMs = STOP_MS } = options;
   const restarts = createRestarts();
   let child: ChildProcess | null = null;
   let pause: NodeJS.Timeout | undefined;
+  let retry: NodeJS.Timeout | undefined;
   let stopped: Promise<void> | null = null;
 
   function start(): boolean {
     if (child !== null || pause !== undefined || stopped !== null) return false;
+    clearTimeout(retry);
     restarts.started();
     try {
       child = spawn(restarts.count);
@@ -74,6 +78,7 @@ export function keepChild<Up, Down>(options: KeepOptions<Up>): KeptChild<Down> {
     pause = setTimeout(() => {
       pause = undefined;
       if (willRestart) start();
+      else if (retryMs !== undefined) retry = setTimeout(start, retryMs - pauseMs).unref();
     }, pauseMs);
     if (!willRestart) pause.unref();
     onCrash(exit, willRestart ? pauseMs : null);

@@ -1,7 +1,7 @@
 /**
  * Keeps the web server's gateway running. The gateway is a separate process because WebRTC's native code can crash.
  * It first starts when a table or a request needs it, or immediately if it has served a table before. If it keeps
- * crashing, it again waits for a request, so that it recovers from a full disk without a restart of the server.
+ * crashing, it restarts only now and then, or for a request, so that it recovers from a full disk by itself.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -29,6 +29,8 @@ export interface Launch {
 
 /** Starting takes some seconds on a busy machine. */
 const RESPONSE_MS = 30_000;
+/** Far less than the day for which pruning validators keep their blocks by default. */
+const RETRY_MS = 300_000;
 const CANNOT_START = refuse("gateway-down", "the gateway cannot start; see the server's log for the reason");
 const NO_RESPONSE = refuse("gateway-down", "the gateway did not respond");
 
@@ -54,6 +56,7 @@ export function keepGateway(
   const child = keepChild<FromGateway, ToGateway>({
     spawn: (earlierRuns) => spawnGateway(origin, folder, pass, earlierRuns, launch),
     onMessage: take,
+    retryMs: RETRY_MS,
     onExit({ code }) {
       // The gateway failed to start and will fail again, so callers need not wait for the restart.
       if (place === null && code === 1) waiting.settleAll(CANNOT_START);
@@ -65,7 +68,8 @@ export function keepGateway(
       const ended = `The gateway has ended (${signal ?? `code ${code}`})`;
       hasGivenUp = pauseMs === null;
       if (pauseMs !== null) return console.error(`${ended}. Restarting it in ${pauseMs / 1_000} s.`);
-      console.error(`${ended} at least ${CRASHES_MAX} times in a row. It restarts only when a request needs it.`);
+      const again = `It restarts in ${RETRY_MS / 60_000} minutes, or when a request needs it.`;
+      console.error(`${ended} at least ${CRASHES_MAX} times in a row. ${again}`);
       waiting.settleAll(CANNOT_START);
     },
   });
