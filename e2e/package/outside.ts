@@ -7,8 +7,9 @@ import { join } from "node:path";
 import { type BrowserContext, expect } from "@playwright/test";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
+import { freePort } from "@/tools/harness/ports";
 import { openForeignSite } from "./foreignPage";
-import { lastingPort, must, openShell, type Running } from "./people";
+import { must, openShell, type Running } from "./people";
 
 export interface Outside {
   /** The folder where the package of this checkout is; that of the client is made beside it. */
@@ -41,7 +42,7 @@ export async function submitThroughKills({ packages, context, seats, transaction
     shell.start(`npx roundtable validator ${options} --data seat${seat} --name seat${seat}`),
   );
   const site = await openForeignSite(shell.folder);
-  const port = await lastingPort();
+  const port = await freePort();
   const serve = (): Running =>
     shell.start(`npx roundtable gateway ${options}`, { GATEWAY_PORT: `${port}`, API_ORIGINS: site.origin });
   let gateway = serve();

@@ -33,7 +33,7 @@ export function startPeer(
 }
 
 /** Reads the output of a validator with `--json`. Every line must be JSON. */
-function eventsOf({ out }: Started) {
+export function eventsOf({ out }: Started) {
   const events: Told<HeadlessEvent["event"]>[] = [];
   /** Oldest first. */
   function told(): readonly Told<HeadlessEvent["event"]>[] {

@@ -110,6 +110,9 @@ export async function responds(url: string): Promise<boolean> {
   return response?.ok ?? false;
 }
 
+/** Kept lines as the program has written them. */
+export const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
+
 const stdioOf = (output: Output) => (output === "inherit" || output === "ignore" ? output : "pipe");
 
 function linesOf(input: Readable | null, output: Output): string[] {
