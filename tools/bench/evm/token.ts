@@ -11,6 +11,8 @@ import { type Signed, sign } from "./signer";
 
 const SENDERS = DEVELOPMENT_ACCOUNTS.length;
 const RECIPIENTS = 1_000;
+/** A batch has one deadline, which a larger batch misses on a busy machine. */
+const BALANCES_AT_ONCE = 50;
 /** What each sender owns at first. A transfer moves one unit. */
 const SHARE = 10n ** 18n;
 const TOKEN = getContractAddress({ from: DEVELOPMENT_ACCOUNTS[0].address, nonce: 0n });
@@ -65,7 +67,8 @@ export async function checkBalances(client: RpcClient, count: number): Promise<v
     address: recipientOf(at),
     wanted: turns(at, RECIPIENTS),
   }));
-  for (const owners of [senders, recipients]) {
+  for (const unchecked = [...senders, ...recipients]; unchecked.length > 0; ) {
+    const owners = unchecked.splice(0, BALANCES_AT_ONCE);
     const calls = owners.map(({ address }) => [
       { to: TOKEN, data: concat([SELECTORS.balanceOf, pad(address)]) },
       "latest",
