@@ -9,7 +9,7 @@ import { runScript, runTool } from "@/lib/cli/tools";
 import { findBrowser } from "@/tools/browser/browser";
 import { helpText } from "@/tools/help";
 import { affectedTests } from "@/tools/testing/affected";
-import { type Remark, takeRemarks } from "@/tools/testing/remarks";
+import { lineOf, type Remark, takeRemarks } from "@/tools/testing/remarks";
 import type { Tier } from "@/tools/testing/tiers";
 
 /** Resolves to an exit code. */
@@ -32,6 +32,8 @@ const playwright = (...args: readonly string[]): Promise<number> => runTool("@pl
 const both = async (first: Run, second: Run): Promise<number> => Math.max(await first(), await second());
 
 const SAMPLE = "--seeds 20 --changes 20 --windows 5 --envelopes 10 --forgeries 3 --twins 50 --effects 100".split(" ");
+/** The chaos tests that kill a gateway or a tab, and do not depend on the machine's speed. */
+const KILLS = ["chaos/gateway", "chaos/renderer"];
 
 const STEPS: readonly Step[] = [
   { name: "browser", run: announceBrowser },
@@ -53,7 +55,7 @@ const STEPS: readonly Step[] = [
   },
 ];
 
-/** Steps that run only when they are named. `sim` and `system` are everything that the steps above leave out. */
+/** Steps that run only when they are named. `.ci/run` names `sim`, `system` and `kills`. */
 const OPTIONAL: readonly Step[] = [
   { name: "affected", run: () => vitest(["fast"], ...affectedTests()) },
   { name: "sim", run: () => runScript("tools/commands/sim.ts") },
@@ -65,6 +67,7 @@ const OPTIONAL: readonly Step[] = [
         () => playwright("--project=package", "--project=tabs"),
       ),
   },
+  { name: "kills", run: () => playwright("--config=playwright.chaos.config.ts", ...KILLS) },
   { name: "e2e", run: () => playwright("--grep-invert", "@long") },
   { name: "package", run: () => playwright("--project=package") },
   {
@@ -114,7 +117,7 @@ async function test({ steps, maySkip }: Plan): Promise<number> {
     if (code !== 0) break;
   }
   const left = steps.slice(rows.length).map((step) => `–     ${step.name.padEnd(8)} not run`);
-  console.log(["", ...rows, ...left, ...remarks.map(({ type, file, test }) => `${type}: ${file}: ${test}`)].join("\n"));
+  console.log(["", ...rows, ...left, ...remarks.map(lineOf)].join("\n"));
   return code;
 }
 

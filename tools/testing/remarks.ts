@@ -10,10 +10,15 @@ export interface Remark {
 }
 
 const FILE = resolve(ROOT, ".cache/test-remarks.ndjson");
+/** `.ci/run` prints this file at its end, because it calls several commands. */
+const RETRIED = resolve(ROOT, ".cache/retried-tests.txt");
+
+export const lineOf = ({ type, file, test }: Remark): string => `${type}: ${file}: ${test}`;
 
 export function addRemarks(remarks: readonly Remark[]): void {
   mkdirSync(dirname(FILE), { recursive: true });
   appendFileSync(FILE, remarks.map((remark) => `${JSON.stringify(remark)}\n`).join(""));
+  for (const remark of remarks) if (remark.type === "retried") appendFileSync(RETRIED, `${lineOf(remark)}\n`);
 }
 
 /** Returns the remarks that were added since the last call. */
