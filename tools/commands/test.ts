@@ -32,8 +32,8 @@ const playwright = (...args: readonly string[]): Promise<number> => runTool("@pl
 const both = async (first: Run, second: Run): Promise<number> => Math.max(await first(), await second());
 
 const SAMPLE = "--seeds 20 --changes 20 --windows 5 --envelopes 10 --forgeries 3 --twins 50 --effects 100".split(" ");
-/** The chaos tests that kill a gateway or a tab, and do not depend on the machine's speed. */
-const KILLS = ["chaos/gateway", "chaos/renderer"];
+/** The chaos tests that kill a gateway, a browser or a tab, and do not depend on the machine's speed. */
+const KILLS = ["chaos/gateway", "chaos/killed", "chaos/renderer"];
 
 const STEPS: readonly Step[] = [
   { name: "browser", run: announceBrowser },
