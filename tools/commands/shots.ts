@@ -47,7 +47,6 @@ const DRAWN_MS = 170;
 /** In a round of 2 s a block is usually final after 1 s, so a seat that is silent by then is shown as missing. */
 const LATE_MS = 1_400;
 
-const NAMES = ["Ada", "Ben", "Cai", "Dee", "Eve", "Fay", "Gus", "Hal", "Ida", "Joe", "Kim", "Leo", "Mia", "Ned", "Oda"];
 const TEXTS = ["pay Ada 5", "mint #41", "swap 3 ETH", "vote yes on 12", "open channel", "bridge 0.2", "claim drop 7"];
 
 process.exitCode = await runWith("shots", OPTIONS, shots);
@@ -97,16 +96,12 @@ async function takeStart(browser: Browser, { url }: Served, take: Take): Promise
 
 async function sitDown(browser: Browser, { url }: Served, seats: number): Promise<readonly Page[]> {
   const wanted = requestOf({ ...emptyForm, seats, name: "Tuesday seminar", ethereum: true });
-  const pages = await seatTabs(url, { ...wanted, seats }, (seat) => newPage(browser, seat));
+  // Each tab gets its own profile, as if it were on a separate device.
+  const pages = await seatTabs(url, { ...wanted, seats }, () =>
+    browser.newPage({ viewport: WIDE, colorScheme: "dark", reducedMotion: "no-preference" }),
+  );
   await first(pages).evaluate(submitNowAndThen, [TEXTS, SUBMIT_MS] as const);
   return pages;
-}
-
-/** Each tab gets its own profile, as if it were on a separate device, and a fixed name. */
-async function newPage(browser: Browser, seat: number): Promise<Page> {
-  const page = await browser.newPage({ viewport: WIDE, colorScheme: "dark", reducedMotion: "no-preference" });
-  await page.addInitScript(`localStorage.setItem("roundtable/name", ${JSON.stringify(NAMES[seat] ?? `Seat ${seat}`)})`);
-  return page;
 }
 
 /** Runs inside the page. */
