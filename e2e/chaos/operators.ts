@@ -11,7 +11,16 @@ import { openWorkspace } from "@/tools/harness/workspace";
 
 type Variables = Readonly<Record<string, string>>;
 export type Installation = Awaited<ReturnType<typeof install>>;
-export type Service = ReturnType<typeof watch>;
+
+export interface Service {
+  readonly of: ReturnType<typeof eventsOf>["of"];
+  modes(): readonly string[];
+  warnings(): readonly string[];
+  /** Does nothing once the process has been told to stop. */
+  submit(line: string): void;
+  /** SIGKILL goes to the whole process group, as in a power failure. Resolves to the exit code. */
+  stop(signal?: "SIGTERM" | "SIGKILL"): Promise<number | null>;
+}
 
 /** Installs the package into a new folder, starts its web server, and installs the SDK from that server. */
 export async function install() {
@@ -48,16 +57,14 @@ export async function install() {
   };
 }
 
-function watch(started: Started) {
+function watch(started: Started): Service {
   const { of } = eventsOf(started);
   return {
     of,
     modes: () => of("mode").map(({ mode }) => mode),
     warnings: () => of("warning").map(({ code }) => code),
-    /** Does nothing once the process has been told to stop. */
     submit: started.say,
-    /** SIGKILL goes to the whole process group, as in a power failure. Resolves to the exit code. */
-    stop(signal?: "SIGTERM" | "SIGKILL"): Promise<number | null> {
+    stop(signal) {
       started.child.stdin?.destroy();
       return started.end(signal);
     },
