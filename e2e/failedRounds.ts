@@ -1,7 +1,10 @@
 /** What a tab's trace tells of rounds that failed: for which reason, how long they lasted, and who gave them up. */
+
 import { expect } from "@playwright/test";
 import { NULLIFY_REASONS } from "@/lib/protocol/chain/votes";
+import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
+import type { RoundtableApi } from "@/lib/validator/session/api";
 import type { Actor } from "./actors";
 
 /** With one of four away, 7 of 16 rounds lack committer or proposer (P7): now and then a turn is long in coming. */
@@ -84,3 +87,6 @@ export const givenUp = (
     ({ kind, height, round, seat }) =>
       kind === "nullify" && height === at.height && round === at.round && seats.includes(seat),
   ).length;
+
+export const inject = (actor: Actor, fault: Fault): Promise<ActiveFault> =>
+  actor.page.evaluate((asked) => (window.roundtable as RoundtableApi).faults.inject(asked), fault);

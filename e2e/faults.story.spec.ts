@@ -1,22 +1,7 @@
-/**
- * What goes wrong at a table of four, what the screen says of it, and how the table goes on: the whitepaper's three edge
- * cases, seats that are paused, a partition, a tab that reloads. And who may be made to misbehave at all.
- */
+/** The whitepaper's three edge cases and a paused tab at a table of four: what the screen says, and how the table goes on. */
 import { expect } from "@playwright/test";
-import type { ActiveFault, Fault } from "@/lib/trace/fault";
-import type { RoundtableApi } from "@/lib/validator/session/api";
-import {
-  type Actor,
-  expectBlocks,
-  expectFinal,
-  expectRole,
-  expectSameOrder,
-  expectSameTip,
-  JOIN_MS,
-  openView,
-  test,
-} from "./actors";
-import { expectGivenUpByTwo, FAILED_ROUND_MS, failedRound, givenUp, roundsFailedBy } from "./failedRounds";
+import { type Actor, expectBlocks, expectFinal, expectRole, expectSameOrder, expectSameTip, test } from "./actors";
+import { FAILED_ROUND_MS, failedRound, inject, roundsFailedBy } from "./failedRounds";
 import { openOneTable } from "./oneTable";
 import { expectOneVotePerSlot } from "./votes";
 
@@ -24,9 +9,6 @@ type Four = [Actor, Actor, Actor, Actor];
 
 /** A second for an empty block and two for a round: much of what is done here waits for a seat to have its turn. */
 const table = openOneTable(4, { preset: "live" });
-
-const inject = (actor: Actor, fault: Fault): Promise<ActiveFault> =>
-  actor.page.evaluate((asked) => (window.roundtable as RoundtableApi).faults.inject(asked), fault);
 
 /** Heights that a table may finish while two tabs are told: with work to do it makes ten a second. */
 const AHEAD = 8;
@@ -73,49 +55,6 @@ test("a message is missing in one round: it fails for that reason, the next deci
   await expectOneVotePerSlot(actors);
 });
 
-test("the validators tell what may still be lost, and a failed round whose fault it was", async () => {
-  const { actors, height: begun } = await table.begin();
-  const [ada, , , dee] = actors as Four;
-  const { page } = ada;
-  await openView(page, "Validators");
-  await expect(page.getByText("4 online of 4 · need 3 · can lose 1 more")).toBeVisible({ timeout: JOIN_MS });
-  await expect(
-    page.getByText("4 of 4 seats are in this browser: the table stops if this browser closes"),
-  ).toBeVisible();
-  const roster = page.getByRole("table", { name: "Roster" });
-  await expect(roster.getByRole("row")).toHaveCount(5);
-  await roster.getByRole("button", { name: "Round trip" }).click();
-  await expect(roster.getByRole("columnheader", { name: "Round trip" })).toHaveAttribute(
-    "aria-sort",
-    /ascending|descending/,
-  );
-  const away = (await dee.status()).seat as number;
-  await dee.pause();
-  await expect(roster.getByRole("rowheader")).toHaveCount(4);
-  const row = roster.getByRole("row").filter({ has: page.getByRole("cell", { name: `${away}`, exact: true }) });
-  await expect(row.getByRole("img", { name: /[1-9]\d* not needed/ })).toBeVisible({ timeout: JOIN_MS });
-  await page.getByRole("tab", { name: "Links" }).click();
-  const self = (await ada.status()).seat as number;
-  const [one, other] = [0, 1, 2, 3].filter((seat) => seat !== self) as [number, number, number];
-  await expect(page.getByRole("img", { name: `seats ${self} and ${one}: linked` })).toBeVisible();
-  await expect(page.getByRole("img", { name: `seats ${one} and ${other}: unknown` })).toBeVisible();
-
-  // The rounds it let down are told with their block.
-  const failed = async () =>
-    (await ada.trace("final")).findLast(({ block }) => block.height > begun && (block.finalRound ?? 0) > 0)?.block
-      .height;
-  await expect.poll(failed, { timeout: 2 * JOIN_MS }).toBeDefined();
-  const height = (await failed()) as number;
-  await openView(page, "Chain");
-  await page.getByRole("button", { name: `Block ${height},` }).click();
-  await expect(
-    page
-      .getByRole("main")
-      .getByText(/no (commitment|proposal) from|came too late|only \d of|skipped|attested/)
-      .first(),
-  ).toBeVisible();
-});
-
 test("with one of four paused a round fails for the reason it says, and the network goes on", async () => {
   const { actors, height: begun } = await table.begin();
   const [ada, ben, cai, dee] = actors as Four;
@@ -144,118 +83,3 @@ test("with one of four paused a round fails for the reason it says, and the netw
   await expectSameTip(...actors);
   await expectOneVotePerSlot(actors);
 });
-
-test("with two of four paused nothing becomes final, and with one of them back it goes on", async () => {
-  const { actors, height: begun } = await table.begin();
-  const [ada, ben, cai, dee] = actors as Four;
-  await cai.pause();
-  await dee.pause();
-  // A tab that is asked to pause says so once it does.
-  for (const actor of [cai, dee]) await expectRole(actor, "paused");
-  const { id } = await ada.submit("waiting");
-  // Both who are left have given the same round up, and say where they stand again: no round can end any more. What the
-  // others said before they were paused does not count.
-  const left = [(await ada.status()).seat, (await ben.status()).seat];
-  await expect
-    .poll(async () => givenUp(await ada.trace("counted"), left, await ben.status()), { timeout: FAILED_ROUND_MS })
-    .toBe(2);
-  const stuck = (await ada.status()).tip;
-  await expectStatusesFrom(ben, ada, 3);
-  expect((await ada.status()).tip).toEqual(stuck);
-  expect((await ben.status()).tip).toEqual(stuck);
-  expect((await ada.status()).pool).toBe(1);
-
-  await cai.resume();
-  for (const actor of [ada, ben, cai]) await expectFinal(actor, id);
-  await dee.resume();
-  await expectSameOrder(actors, [id], begun);
-  await expectBlocks(dee, 2);
-  await expectOneVotePerSlot(actors);
-});
-
-/** The one says where it stands that many more times, and the other hears it (P13). */
-async function expectStatusesFrom(speaker: Actor, listener: Actor, more: number): Promise<void> {
-  const { seat } = await speaker.status();
-  const heard = async () =>
-    (await listener.trace("message")).filter(
-      ({ kind, direction, from }) => kind === "status" && direction === "in" && from === seat,
-    ).length;
-  const before = await heard();
-  await expect
-    .poll(heard, { message: `${listener.name} hears ${speaker.name}`, timeout: FAILED_ROUND_MS })
-    .toBeGreaterThanOrEqual(before + more);
-}
-
-test("a partition leaves no side a quorum, and when it heals the table goes on; faults end by chip, by key and with the tab", async () => {
-  const { actors, height: begun } = await table.begin();
-  const [ada, ben, cai, dee] = actors as Four;
-  const seats = await Promise.all([cai, dee].map(async (actor) => (await actor.status()).seat as number));
-  for (const actor of [ada, ben]) await inject(actor, { type: "cut", seats });
-  const { id } = await ada.submit("on one side");
-  const { id: other } = await dee.submit("on the other");
-  const cut = (await ada.status()).tip.height;
-  await expectGivenUpByTwo(ada, cut + 1);
-  // What was submitted after the cut is final on neither side, and neither has left the other behind.
-  expect(await placeOf(ada, id)).not.toBe("final");
-  expect(await placeOf(dee, other)).not.toBe("final");
-  const tips = await Promise.all(actors.map(async (actor) => (await actor.status()).tip.height));
-  expect(Math.max(...tips) - Math.min(...tips)).toBeLessThanOrEqual(1);
-  for (const actor of [ada, ben]) expect(await actor.page.evaluate(() => window.roundtable?.faults.healAll())).toBe(1);
-  await expectFinal(dee, id);
-  await expectSameOrder(actors, [id, other], begun);
-  await expectOneVotePerSlot(actors);
-
-  await inject(ada, { type: "delay", delayMs: 20 });
-  await inject(ada, { type: "loss", percent: 5 });
-  const chips = ada.page.getByRole("region", { name: "Active faults" });
-  await expect(chips.getByText("20 ms late")).toBeVisible();
-  await chips.getByRole("button", { name: /End: .*20 ms late/ }).click();
-  await expect(chips.getByText("20 ms late")).toBeHidden();
-  await expect(chips.getByText("5 % lost")).toBeVisible();
-  await ada.page.keyboard.press("h");
-  await expect(chips).toBeHidden();
-  const seat = (await ben.status()).seat as number;
-  await expect(
-    ada.page.evaluate((other) => (window.roundtable as RoundtableApi).faults.inject({ type: "pause" }, other), seat),
-  ).rejects.toThrow(/want one of this page/);
-  await expect(inject(ada, { type: "lie", how: "equivocate proposal" })).rejects.toThrow(/want a practice seat/);
-  await inject(ada, { type: "pause" });
-  await expect.poll(async () => (await ada.status()).role).toBe("paused");
-  await ada.reload();
-  await expectBlocks(ben, 1);
-  await expect.poll(async () => (await ada.page.evaluate(() => window.roundtable?.faults.list())) ?? null).toEqual([]);
-});
-
-const placeOf = (actor: Actor, id: string): Promise<string | undefined> =>
-  actor.page.evaluate(async (txId) => (await window.roundtable?.transaction(txId))?.type, id);
-
-test("a tab reloads in the middle of a round: same seat, no second vote, chain kept", async () => {
-  const { actors, height: begun } = await table.begin();
-  const [ada, ben] = actors as Four;
-  const before = await ada.status();
-  const { id } = await ada.submit("before it reloads");
-  const votes = await ada.trace("counted");
-  // With one away the round needs the three others: what this tab said before must count afterwards.
-  await ben.pause();
-  await reloadAtOwnVote(ada);
-  await expectRole(ada, "validating");
-  expect((await ada.status()).seat).toBe(before.seat);
-  expect(await ada.blockId(before.tip.height)).toBe(before.tip.id);
-  await expectBlocks(ada, 2);
-  await ben.resume();
-  await expectSameOrder(actors, [id], begun);
-  await expectOneVotePerSlot(actors, votes);
-});
-
-/** The page reloads itself the moment its validator has attested, with the round undecided. */
-async function reloadAtOwnVote({ page }: Actor): Promise<void> {
-  const loaded = page.waitForEvent("load");
-  await page.evaluate(() => {
-    const api = window.roundtable as RoundtableApi;
-    const { seat } = api.status();
-    api.on("counted", (vote) => {
-      if (vote.seat === seat && vote.kind === "attest") window.location.reload();
-    });
-  });
-  await loaded;
-}

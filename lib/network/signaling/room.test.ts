@@ -1,4 +1,4 @@
-/** The room's rules as sentences. P25 line by line; what random histories do to it is in room.model.test.ts. */
+/** The room's rules as sentences. P25 line by line; what random histories do to it is in room.model.slow.test.ts. */
 import { describe, expect, test } from "vitest";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";

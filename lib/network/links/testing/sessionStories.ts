@@ -1,6 +1,6 @@
 /**
  * Scenarios that every peer link must pass, whatever LinkFactory is below it: run over simulated links
- * (peerLink.test.ts) and over real WebRTC in Node (webrtcStories.ts).
+ * (peerLink.slow.test.ts) and over real WebRTC in Node (webrtcStories.ts).
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";

@@ -1,6 +1,6 @@
 /**
  * Tests that a single validator keeps transactions in the order in which they were accepted (P19).
- * lib/lab/simulator/order.test.ts tests the same property for whole tables.
+ * lib/lab/simulator/order.slow.test.ts tests the same property for whole tables.
  */
 import { expect, test } from "vitest";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";

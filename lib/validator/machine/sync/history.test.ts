@@ -1,5 +1,5 @@
 /**
- * Tests the limits on the history fetcher's jobs (P22). runtime/backfill.slow.test.ts and repair.test.ts test complete
+ * Tests the limits on the history fetcher's jobs (P22). runtime/backfill.slow.test.ts and repair.slow.test.ts test complete
  * downloads.
  */
 import { expect, test } from "vitest";
