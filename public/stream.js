@@ -216,7 +216,7 @@ function reconnect() {
   retry = setTimeout(connect, ceiling * (0.5 + Math.random() / 2));
 }
 
-/** @param {{ type: string, room?: string, snapshot?: { code: string }, dial message?: { to: string } }} event */
+/** @param {{ type: string, room?: string, snapshot?: { code: string }, envelope?: { to: string } }} event */
 function route(event) {
   if (event.type === "hello") hello = event;
   for (const tab of tabs.values()) {

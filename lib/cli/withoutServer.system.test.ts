@@ -1,6 +1,6 @@
 /** Real processes restart without the web server. e2e/chaos/withoutServer.spec.ts has the long version. */
 
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { finalIds } from "@/tools/harness/peers";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
@@ -8,18 +8,18 @@ import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { serveSignaling } from "./testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
-const workspace = openWorkspace("without-server");
-const processes = createPeerProcesses(workspace);
-const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
-afterAll(async () => {
-  server.stop();
-  await workspace.close();
-});
 
 test.skipIf(!isWebRtcInstalled())(
   "killed validators restart without the server and without flags, and a new observer joins through one of them",
   { timeout: 4 * PATIENCE.timeout },
   async () => {
+    const workspace = openWorkspace("without-server");
+    const processes = createPeerProcesses(workspace);
+    const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
+    onTestFinished(async () => {
+      server.stop();
+      await workspace.close();
+    });
     const { code } = await server.room({ seats: 2, preset: "fast" });
     const link = `${server.url.replace("//", "//ada:lemons@")}/r/${code}`;
     const [ada, ben] = [processes.validator("ada", link), processes.validator("ben", link)];
