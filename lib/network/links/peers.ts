@@ -168,6 +168,8 @@ function openPeerSet(deps: PeersDeps): PeerSet {
     if (event.type === "introduced") retryAtOnce(set, event.presence.session);
     deps.emit(event);
     const linked = event.type === "linkUp" ? set.connections.get(event.peer)?.member : undefined;
+    // An announcement that was sent before the link came up may have been lost.
+    if (linked !== undefined && !set.addresses.get(linked.session)) set.told.delete(linked);
     // Each side of a link remembers the other's addresses (contacts.ts). The peer answers with its own.
     if (linked !== undefined && offers(deps.self.session, linked.session)) tellAddresses(set, linked);
     if (event.type === "linkUp" || event.type === "introduced") settle(set);
