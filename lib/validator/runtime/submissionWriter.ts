@@ -12,7 +12,7 @@ type Write = Extract<NodeEffect, { type: "write" }>;
 export interface SubmissionWriterDeps {
   readonly store: Pick<Store, "write">;
   readonly clock: Clock;
-  /** The current extra batching delay for submissions (gatherTime.ts). */
+  /** The least time between two writes, which is 0 unless the CPUs are busy (gatherTime.ts). */
   readonly gatherMs: () => number;
   readonly onWritten: (write: Write, slot: null) => void;
   readonly onFailed: (write: Write, error: unknown) => void;
@@ -25,12 +25,6 @@ export interface SubmissionWriter {
    */
   flush(): void;
 }
-
-/**
- * The first submission after a quiet period is written at once. Submissions that follow within this time are batched,
- * or share a vote's transaction.
- */
-const EVERY_MS = 20;
 
 export function createSubmissionWriter({
   store,
@@ -67,7 +61,9 @@ export function createSubmissionWriter({
   return {
     add(write) {
       if (waiting.push(write) > 1) return;
-      clock.schedule(Math.max(0, flushedMs + EVERY_MS + gatherMs() - clock.now().monotonicMs), flush);
+      const waitMs = flushedMs + gatherMs() - clock.now().monotonicMs;
+      if (waitMs > 0) clock.schedule(waitMs, flush);
+      else void Promise.resolve().then(flush);
     },
     flush,
   };

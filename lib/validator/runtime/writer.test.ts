@@ -213,16 +213,17 @@ describe("P12: a final block that nobody waits for", () => {
 });
 
 describe("P19: submissions", () => {
-  test("are written at once after a quiet moment, and wait for others where one has just been written", async () => {
+  test("are written without a timer on an idle machine", async () => {
     const { write, alarms, delays, time, disk } = createBench();
     for (const [request, quietMs] of [0, 5, 100].entries()) {
       time.nowMs += quietMs;
       write(submission(request));
       alarms.shift()?.();
+      await settled();
       disk.at(-1)?.resolve(result());
       await settled();
     }
-    expect(delays).toEqual([0, 15, 0]);
+    expect([delays, disk.length]).toEqual([[], 3]);
   });
 
   test("wait longer for each other on a busy machine", async () => {
@@ -231,10 +232,11 @@ describe("P19: submissions", () => {
     for (const request of [0, 1]) {
       write(submission(request));
       alarms.shift()?.();
+      await settled();
       disk.at(-1)?.resolve(result());
       await settled();
     }
-    expect(delays).toEqual([0, 50]);
+    expect(delays).toEqual([30]);
   });
 
   test("of one task share one transaction", async () => {
@@ -242,8 +244,7 @@ describe("P19: submissions", () => {
     write(submission(1));
     write(submission(2));
     await settled();
-    expect([alarms.length, disk.length]).toEqual([1, 0]);
-    alarms.shift()?.();
+    expect(alarms).toEqual([]);
     expect(disk.map(({ batch }) => batch.pool?.length)).toEqual([2]);
     disk[0]?.resolve(result());
     await settled();
@@ -251,7 +252,12 @@ describe("P19: submissions", () => {
   });
 
   test("go along with a vote's write, and are not written twice", async () => {
-    const { write, alarms, disk, signing } = createBench();
+    const { write, alarms, disk, signing, time } = createBench();
+    time.gatherMs = 30;
+    write(submission(0));
+    await settled();
+    disk.shift()?.resolve(result());
+    await settled();
     write(submission(1));
     write(voteOf(0));
     await settled();
@@ -281,14 +287,15 @@ describe("P19: submissions", () => {
     await settled();
     expect(written.map(([it]) => it)).toEqual(Array.from({ length: 100 }, (_, i) => submission(i)));
     write(submission(100));
-    expect([alarms.length, disk.length]).toEqual([1, 2]);
+    await settled();
+    expect(disk).toHaveLength(3);
   });
 
   test("that a full disk refuses have failed, each of them", async () => {
-    const { write, alarms, disk, failed } = createBench();
+    const { write, disk, failed } = createBench();
     write(submission(1));
     write(submission(2));
-    alarms.shift()?.();
+    await settled();
     disk[0]?.reject(new StorageError("quota", "full"));
     await settled();
     expect(failed.map(([it]) => it)).toEqual([submission(1), submission(2)]);
