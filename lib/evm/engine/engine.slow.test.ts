@@ -1,4 +1,5 @@
 import {
+  computeAddress,
   getCreateAddress,
   recoverAddress,
   SigningKey,
@@ -61,7 +62,7 @@ describe("recover", () => {
   const digest = Transaction.from(EIP_155_EXAMPLE).unsignedHash;
 
   test("agrees with ethers on arbitrary signatures, and on the limits of r and s", () => {
-    const arbitrary = Array.from({ length: 12 }, (_, i) => BigInt(sha256(word(i))));
+    const arbitrary = Array.from({ length: 40 }, (_, i) => BigInt(sha256(word(i))));
     const half = CURVE_ORDER / 2n;
     const pairs = [0n, 1n, CURVE_ORDER - 1n, CURVE_ORDER, CURVE_ORDER + 2n, ...arbitrary].flatMap((r) =>
       [0n, 1n, half, r / 3n].map((s) => ({ r, s })),
@@ -85,6 +86,23 @@ describe("recover", () => {
     const [r, parity] = [BigInt(`0x${point.slice(4)}`), Number(point.slice(2, 4)) - 2];
     expect(engine.recover(signedWith(37 + parity, r, 1n))).toBeNull();
     expect(engine.recover(signedWith(38 - parity, r, 1n))).not.toBeNull();
+  });
+
+  test("finds keys for which the last addition doubles a point, or starts from the point at infinity", () => {
+    // curve.rs adds a small odd multiple of λ·R last. These keys are once or twice such a multiple.
+    const lambda = 0x5363ad4cc05c30e0a5261c028812645a122e22ea20816678df02967c1b23bd72n;
+    for (const nonce of [1n, 2n, 3n, 4n]) {
+      const point = SigningKey.computePublicKey(word(nonce));
+      const [r, y] = [BigInt(`0x${point.slice(4, 68)}`), BigInt(point)];
+      for (let multiple = -30n; multiple <= 30n; multiple += multiple === -1n ? 2n : 1n) {
+        const key = ((CURVE_ORDER + multiple) * lambda * nonce) % CURVE_ORDER;
+        let product = (BigInt(digest) + r * key) % CURVE_ORDER;
+        while (product % nonce !== 0n) product += CURVE_ORDER;
+        const s = product / nonce;
+        const [lowS, parity] = s > CURVE_ORDER / 2n ? [CURVE_ORDER - s, ~y & 1n] : [s, y & 1n];
+        expect(engine.recover(signedWith(37 + Number(parity), r, lowS))?.from).toBe(lower(computeAddress(word(key))));
+      }
+    }
   });
 
   test("never attributes damaged bytes to the sender, and never throws", () => {

@@ -1,6 +1,6 @@
 /**
  * Recovers the senders of large batches on a second thread, while the EVM worker executes and stores other transactions.
- * Recovery needs no state, and takes half of a transfer's time. The thread starts with the first such batch.
+ * Recovery needs no state, and is the largest part of a transfer's time. The thread starts with the first such batch.
  */
 import type { MessagePort } from "node:worker_threads";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
@@ -39,7 +39,7 @@ export function createRecovery(engine: Engine, spawn: () => Thread): Recovery {
   let supplied: Senders | undefined;
   function recover(raw: Bytes): SignedTransaction | null {
     const known = supplied?.get(toHex(raw));
-    return known === undefined ? engine.recover(raw) : { raw, ...known };
+    return known === undefined ? engine.recover(raw) : { raw, hash: known.hash, from: known.from };
   }
   function run(senders: Senders, job: () => void): void {
     supplied = senders;

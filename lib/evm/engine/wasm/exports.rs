@@ -1,4 +1,5 @@
 //! Exports the methods of `Engine` (types.ts) to engine.ts. revm executes under the rules of Osaka.
+mod curve;
 mod host;
 mod sender;
 mod transaction;
