@@ -14,6 +14,12 @@ interface Cipher {
 
 type CreateCipher = (name: string, key: Uint8Array, nonce: Uint8Array, options: { authTagLength: number }) => Cipher;
 
+interface NodeBuffer {
+  readonly length: number;
+  set(bytes: Uint8Array): void;
+  toString(encoding: "base64url" | "hex", start?: number, end?: number): string;
+}
+
 interface Modules {
   readonly "node:crypto": {
     hash(algorithm: "sha256", bytes: Uint8Array, encoding: "latin1"): string;
@@ -24,7 +30,7 @@ interface Modules {
     createPublicKey(from: { format: "jwk"; key: { kty: "OKP"; crv: "X25519"; x: string } }): object;
     diffieHellman(keys: { privateKey: object; publicKey: object }): Uint8Array;
   };
-  readonly "node:buffer": { readonly Buffer: { from(bytes: Uint8Array): { toString(encoding: "base64url"): string } } };
+  readonly "node:buffer": { readonly Buffer: { from(bytes: Uint8Array): NodeBuffer } };
   readonly "node:zlib": { crc32?: (bytes: Uint8Array, before: number) => number };
 }
 

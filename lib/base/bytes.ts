@@ -2,6 +2,8 @@
  * Byte strings: the few operations everything else needs. Hexadecimal is lower case and strict, so that one byte
  * string has exactly one spelling and ids can be compared with `===`.
  */
+import { nodeBuffer } from "./builtins";
+
 export type Bytes = Uint8Array<ArrayBuffer>;
 
 /** The character codes of the hexadecimal digits. */
@@ -12,6 +14,10 @@ const DIGITS = Uint8Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0
  * joined of pieces, since looking that up puts its pieces together first.
  */
 export function toHex(bytes: Uint8Array): string {
+  if (scratch !== undefined && bytes.length <= scratch.length) {
+    scratch.set(bytes);
+    return scratch.toString("hex", 0, bytes.length);
+  }
   let hex = "";
   let i = 0;
   for (; i + ID_BYTES <= bytes.length; i += ID_BYTES) {
@@ -24,6 +30,9 @@ export function toHex(bytes: Uint8Array): string {
   for (; i < bytes.length; i++) hex += String.fromCharCode(high(bytes[i] as number), low(bytes[i] as number));
   return hex;
 }
+
+/** A copy costs less than a view, for which V8 would have to move a small array out of its heap. */
+const scratch = nodeBuffer?.Buffer.from(new Uint8Array(4_096));
 
 const high = (byte: number): number => DIGITS[byte >> 4] as number;
 const low = (byte: number): number => DIGITS[byte & 15] as number;

@@ -7,10 +7,12 @@ afterEach(() => vi.doUnmock("@/lib/base/builtins"));
 
 async function load(isNative: boolean) {
   vi.resetModules();
-  if (!isNative) vi.doMock("@/lib/base/builtins", () => ({ nodeCrypto: undefined, nodeZlib: undefined }));
+  if (!isNative)
+    vi.doMock("@/lib/base/builtins", () => ({ nodeBuffer: undefined, nodeCrypto: undefined, nodeZlib: undefined }));
   const { nodeCrypto, nodeZlib } = await import("@/lib/base/builtins");
   expect([nodeCrypto !== undefined, nodeZlib?.crc32 !== undefined]).toEqual([isNative, isNative]);
   return {
+    ...(await import("@/lib/base/bytes")),
     ...(await import("@/lib/protocol/crypto/hash")),
     ...(await import("@/lib/protocol/crypto/encryptedChannel")),
     ...(await import("@/lib/validator/storage/checksum")),
@@ -19,13 +21,14 @@ async function load(isNative: boolean) {
 
 const random = (length: number) => new Uint8Array(randomBytes(length));
 
-test("hashes, checksums and encrypted messages are the same with and without Node's modules", async () => {
+test("hexadecimal, hashes, checksums and encrypted messages are the same with and without Node's modules", async () => {
   const [native, plain] = [await load(true), await load(false)];
   const [first, second] = [native.createChannelHalf(random(32)), plain.createChannelHalf(random(32))];
   const ada = present(first.join(second.publicKey, true), "a channel");
   const ben = present(second.join(first.publicKey, false), "a channel");
-  for (const length of [0, 1, 55, 64, 65, 250, 16_384, 70_000]) {
+  for (const length of [0, 1, 55, 64, 65, 250, 4_096, 4_097, 16_384, 70_000]) {
     const bytes = length === 0 ? new Uint8Array(new ArrayBuffer(0)) : random(length + 3).subarray(3);
+    for (const { toHex } of [native, plain]) expect(toHex(bytes)).toBe(Buffer.from(bytes).toString("hex"));
     expect(native.sha256(bytes)).toEqual(plain.sha256(bytes));
     expect(native.guard("slots/1", bytes)).toEqual(plain.guard("slots/1", bytes));
     expect(ben.open(length, ada.encrypt(length, bytes))).toEqual(bytes);

@@ -130,7 +130,7 @@ function cachingRecover(engine: Engine): Engine["recover"] {
   return (raw: Bytes) => {
     const id = toHex(sha256(raw));
     const known = senders.get(id);
-    if (known !== undefined) return { raw, ...known };
+    if (known !== undefined) return { raw, hash: known.hash, from: known.from };
     const recovered = engine.recover(raw);
     if (recovered !== null) remember(senders, id, { hash: recovered.hash, from: recovered.from }, CACHED_SENDERS_MAX);
     return recovered;

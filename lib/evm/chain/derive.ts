@@ -129,7 +129,9 @@ function decideRequests(draft: Draft, { transactions, timestampMs }: TableBlock)
 function signedIn(source: TableBlock, recover: Engine["recover"]): Queued[] {
   return source.transactions.flatMap(({ id, payload }, tableIndex) => {
     const transaction = sizeInBlock(payload) <= TRANSACTION_BYTES_MAX ? recover(payload) : null;
-    return transaction === null ? [] : [{ ...transaction, tableId: id, tableHeight: source.height, tableIndex }];
+    if (transaction === null) return [];
+    const { raw, hash, from } = transaction;
+    return [{ raw, hash, from, tableId: id, tableHeight: source.height, tableIndex }];
   });
 }
 
@@ -151,7 +153,8 @@ function executeNext(derivation: Derivation, draft: Draft, source: TableBlock, e
       draft.skipped.push({ transaction: signed(queued), reason: outcome.reason });
     } else {
       const { success, gasUsed, logs } = outcome;
-      transactions.push({ ...signed(queued), tableId: queued.tableId, success, gasUsed, logs });
+      const { raw, hash, from, tableId } = queued;
+      transactions.push({ raw, hash, from, tableId, success, gasUsed, logs });
     }
   }
   const body = { transactions, withdrawals: withdrawalsOf(draft.faucet) };

@@ -89,16 +89,31 @@ export function formatTransaction(tx: SignedTransaction, place: Place | null) {
 }
 
 export function formatReceipt(place: Place) {
+  return receiptAfter(place.block.transactions.slice(0, place.index).reduce(including, NO_TOTALS), place);
+}
+
+export function formatReceipts(block: EvmBlock) {
+  let totals = NO_TOTALS;
+  return block.transactions.map((tx, index) => {
+    const receipt = receiptAfter(totals, { block, index });
+    totals = including(totals, tx);
+    return receipt;
+  });
+}
+
+/** Of the transactions that come earlier in the block. */
+const NO_TOTALS = { gas: 0, logs: 0 };
+type Totals = typeof NO_TOTALS;
+
+const including = ({ gas, logs }: Totals, tx: EvmTransaction): Totals => ({
+  gas: gas + tx.gasUsed,
+  logs: logs + tx.logs.length,
+});
+
+function receiptAfter(earlier: Totals, place: Place) {
   const { block, index } = place;
   const tx = transactionAt(place);
   const fields = decodeFields(tx.raw);
-  let gasBefore = 0;
-  let logsBefore = 0;
-  for (const earlier of block.transactions) {
-    if (earlier === tx) break;
-    gasBefore += earlier.gasUsed;
-    logsBefore += earlier.logs.length;
-  }
   const created = fields.to === null ? ContractAddress.fromCreate({ from: tx.from, nonce: fields.nonce }) : null;
   return {
     blockHash: block.hash,
@@ -111,9 +126,9 @@ export function formatReceipt(place: Place) {
     contractAddress: created?.toLowerCase() ?? null,
     status: quantity(tx.success ? 1 : 0),
     gasUsed: quantity(tx.gasUsed),
-    cumulativeGasUsed: quantity(gasBefore + tx.gasUsed),
+    cumulativeGasUsed: quantity(earlier.gas + tx.gasUsed),
     effectiveGasPrice: quantity(effectiveGasPrice(fields, block.baseFeePerGas)),
-    logs: tx.logs.map((log, i) => formatLog(log, place, logsBefore + i)),
+    logs: tx.logs.map((log, i) => formatLog(log, place, earlier.logs + i)),
     logsBloom: bloomOf(tx.logs),
   };
 }
@@ -153,9 +168,17 @@ export function bloomBits(term: Hex): readonly number[] {
   return bits;
 }
 
+const bloom = new Uint8Array(256);
+
+function addToBloom(term: Hex): void {
+  for (const bit of bloomBits(term)) bloom[bit >> 3] = (bloom[bit >> 3] ?? 0) | (0x80 >> (bit & 7));
+}
+
 function bloomOf(logs: readonly Log[]): Hex {
-  const bloom = new Uint8Array(256);
-  for (const term of new Set(logs.flatMap((log) => [log.address, ...log.topics])))
-    for (const bit of bloomBits(term)) bloom[bit >> 3] = (bloom[bit >> 3] ?? 0) | (0x80 >> (bit & 7));
+  bloom.fill(0);
+  for (const { address, topics } of logs) {
+    addToBloom(address);
+    topics.forEach(addToBloom);
+  }
   return hexOf(bloom);
 }

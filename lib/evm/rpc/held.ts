@@ -2,6 +2,7 @@
 import type { Hex } from "ox/Hex";
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
+import { NUMBER } from "@/lib/evm/chain/records";
 import type { EvmChain, Storage } from "@/lib/evm/chain/types";
 import { Damage } from "@/lib/evm/engine/damage";
 import type { Account, SignedTransaction } from "@/lib/evm/engine/types";
@@ -101,9 +102,22 @@ export function createHeld(chain: EvmChain) {
 
 export function entryOf({ raw, hash, from }: SignedTransaction, fields: Fields, addedAtMs: number): Entry {
   const { feeCap, tipCap } = fields;
-  const facts = { raw, hash, from, feeCap, tipCap, addedAtMs, nonce: Number(fields.nonce) };
-  const attempts = { flight: null, skippedSerial: 0, refusals: 0, losses: 0, retryAtMs: 0 };
-  return { ...facts, ...attempts, cost: fields.gas * feeCap + fields.value, skips: { count: 0, accountNonce: 0 } };
+  return {
+    raw,
+    hash,
+    from,
+    nonce: Number(fields.nonce),
+    feeCap,
+    tipCap,
+    cost: fields.gas * feeCap + fields.value,
+    addedAtMs,
+    flight: null,
+    skippedSerial: 0,
+    skips: { count: 0, accountNonce: 0 },
+    refusals: 0,
+    losses: 0,
+    retryAtMs: 0,
+  };
 }
 
 /** The checks of a new transaction against the state and the pool. @throws RpcError */
@@ -139,9 +153,7 @@ const outbids = (offer: bigint, old: bigint): boolean => offer * 10n >= old * 11
 
 /** A row's key is the hash. Its value is the sender (20 bytes), the time of arrival (8) and the transaction. */
 export function rowOf(entry: Entry): readonly ["pending", Bytes, Bytes] {
-  const time = new Uint8Array(8);
-  new DataView(time.buffer).setBigUint64(0, BigInt(entry.addedAtMs));
-  return ["pending", bytesOf(entry.hash), concatBytes(bytesOf(entry.from), time, entry.raw)];
+  return ["pending", bytesOf(entry.hash), concatBytes(bytesOf(entry.from), NUMBER.encode(entry.addedAtMs), entry.raw)];
 }
 
 /** Oldest first. This node recovered the senders before it stored them. */

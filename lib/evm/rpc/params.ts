@@ -22,9 +22,11 @@ export const invalid = (name: string, wanted: string) => invalidParams(`invalid 
 export function parseData(value: unknown, name: string, byteLength?: number): Hex {
   const fits = (text: string) =>
     byteLength === undefined ? text.length % 2 === 0 : text.length === 2 + 2 * byteLength;
-  if (typeof value !== "string" || !fits(value) || !/^0x[0-9a-f]*$/i.test(value))
-    throw invalid(name, `0x and ${byteLength === undefined ? "an even number of" : 2 * byteLength} hex digits`);
-  return `0x${value.slice(2).toLowerCase()}`;
+  if (typeof value === "string" && fits(value)) {
+    if (/^0x[0-9a-f]*$/.test(value)) return value as Hex;
+    if (/^0x[0-9a-f]*$/i.test(value)) return value.toLowerCase() as Hex;
+  }
+  throw invalid(name, `0x and ${byteLength === undefined ? "an even number of" : 2 * byteLength} hex digits`);
 }
 
 export const parseAddress = (value: unknown, name = "address"): Hex => parseData(value, name, 20);

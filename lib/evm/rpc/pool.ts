@@ -194,9 +194,9 @@ function undoArrivals(pool: PoolState, error: RpcError): void {
 }
 
 async function submit(pool: PoolState, entries: readonly Entry[]): Promise<void> {
-  const start = { atMs: Date.now(), tableHeight: pool.deps.chain.tableHeight() };
+  const [atMs, tableHeight] = [Date.now(), pool.deps.chain.tableHeight()];
   const firstSerial = pool.serial + 1;
-  for (const entry of entries) entry.flight = { ...start, serial: ++pool.serial };
+  for (const entry of entries) entry.flight = { atMs, tableHeight, serial: ++pool.serial };
   let reasons: readonly (string | null)[];
   try {
     reasons = await pool.deps.submit(entries.map(({ raw }) => ({ payload: raw, salt: newSalt() })));

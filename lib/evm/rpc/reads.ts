@@ -2,7 +2,7 @@
 import type { Hex } from "ox/Hex";
 import { VERSION } from "@/lib/base/version";
 import type { EvmChain } from "@/lib/evm/chain/types";
-import { formatBlock, formatReceipt, formatTransaction, type Place, transactionAt } from "./format";
+import { formatBlock, formatReceipt, formatReceipts, formatTransaction, type Place, transactionAt } from "./format";
 import { PROOF_SLOTS_MAX } from "./limits";
 import {
   hexOf,
@@ -82,7 +82,7 @@ export function blockMethods(chain: EvmChain, pool: Pool): Methods {
     ...forms("Hash", byHash),
     eth_getBlockReceipts([id]) {
       const block = chain.block(parseBlock(chain, id));
-      return block?.transactions.map((_, index) => formatReceipt({ block, index }));
+      return block && formatReceipts(block);
     },
     eth_getTransactionByHash([hash]) {
       const { place, tx } = find(hash);

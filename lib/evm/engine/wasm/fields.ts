@@ -1,31 +1,32 @@
 /** The encoding of the module's arguments and results, which host.rs describes. */
-import { fromHex } from "ox/Bytes";
-import { fromBytes, type Hex } from "ox/Hex";
-import type { Bytes } from "@/lib/base/bytes";
+import type { Hex } from "ox/Hex";
+import { type Bytes, toHex, writeHex } from "@/lib/base/bytes";
 
 export type Field = Uint8Array | Hex | number | bigint;
 
 export const LENGTH_BYTES = 4;
 
-export function encodeFields(fields: readonly Field[]): Bytes {
-  const parts = fields.map(bytesOf);
-  const encoded = new Uint8Array(parts.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 0));
-  const view = new DataView(encoded.buffer);
+/** Writes the fields straight into the module's memory. @param allocate returns the room for so many bytes */
+export function writeFields(fields: readonly Field[], allocate: (length: number) => Bytes): void {
+  const parts = fields.map((field) => (typeof field === "object" ? field : digitsOf(field)));
+  const encoded = allocate(parts.reduce((sum, part) => sum + LENGTH_BYTES + lengthOf(part), 0));
+  const view = new DataView(encoded.buffer, encoded.byteOffset);
   let at = 0;
   for (const part of parts) {
-    view.setUint32(at, part.length, true);
-    encoded.set(part, at + LENGTH_BYTES);
-    at += LENGTH_BYTES + part.length;
+    view.setUint32(at, lengthOf(part), true);
+    if (typeof part === "string") writeHex(encoded, at + LENGTH_BYTES, part);
+    else encoded.set(part, at + LENGTH_BYTES);
+    at += LENGTH_BYTES + lengthOf(part);
   }
-  return encoded;
 }
 
-function bytesOf(field: Field): Uint8Array {
-  if (typeof field === "object") return field;
-  if (typeof field === "string") return fromHex(field);
+function digitsOf(field: Hex | number | bigint): string {
+  if (typeof field === "string") return field.slice(2).toLowerCase();
   const digits = BigInt(field).toString(16);
-  return fromHex(`0x${digits.length % 2 === 0 ? "" : "0"}${digits}`);
+  return digits.length % 2 === 0 ? digits : `0${digits}`;
 }
+
+const lengthOf = (part: Uint8Array | string): number => (typeof part === "string" ? part.length >> 1 : part.length);
 
 /** Each method consumes the next field. */
 export interface FieldReader {
@@ -53,9 +54,13 @@ export function readFields(encoded: Bytes): FieldReader {
     hasMore: () => at < encoded.length,
     // A copy, so that a stored value does not keep the whole result in memory.
     bytes: () => next().slice(),
-    hex: () => fromBytes(next()),
+    hex: () => `0x${toHex(next())}`,
     text: () => decoder.decode(next()),
     number,
-    list: (item) => Array.from({ length: number() }, item),
+    list<T>(item: () => T): T[] {
+      const items: T[] = [];
+      for (let left = number(); left > 0; left--) items.push(item());
+      return items;
+    },
   };
 }

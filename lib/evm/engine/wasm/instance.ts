@@ -3,7 +3,7 @@ import { fromBytes } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
 import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine, StateReader } from "@/lib/evm/engine/types";
-import { encodeFields, type Field, type FieldReader, LENGTH_BYTES, readFields } from "./fields";
+import { type Field, type FieldReader, LENGTH_BYTES, readFields, writeFields } from "./fields";
 import built from "./module.json" with { type: "json" };
 
 export type Invoke = (name: keyof Engine, fields: readonly Field[], reader?: StateReader) => FieldReader;
@@ -60,8 +60,7 @@ function instantiate(module: WebAssembly.Module): Invoke {
   };
   const exported = new WebAssembly.Instance(module, { host }).exports as Exports;
   return (name, fields, reader) => {
-    const input = encodeFields(fields);
-    memory(exported.allocate(input.length), input.length).set(input);
+    writeFields(fields, (length) => memory(exported.allocate(length), length));
     currentReader = reader;
     const at = exported[name]() >>> 0;
     currentReader = undefined;
