@@ -66,9 +66,7 @@ export function onDialMessage(set: PeerSet, dialMessage: MeshDialMessage): Verdi
     case "candidate":
       return onReply(set, member, dialMessage);
     case "poke":
-      // The side that offers sends a `poke` only to exchange addresses.
-      if (dialMessage.body !== "" && !offers(deps.self.session, member.session)) tellAddresses(set, member);
-      return onDialRequest(set, member);
+      return onPoke(set, member, dialMessage);
   }
 }
 
@@ -81,6 +79,16 @@ export function poke({ deps, wires, told }: PeerSet, member: Member): void {
 /** Announces the addresses of a process with wires, unless the peer has been sent them before. */
 export function tellAddresses(set: PeerSet, member: Member): void {
   if (set.wires !== null && !set.told.has(member)) poke(set, member);
+}
+
+/**
+ * Announces the addresses once on each link, because earlier announcements may have been lost. The message names the link,
+ * so that the peer does not take it for a dial request.
+ */
+export function announceOn({ deps, wires, told }: PeerSet, connection: Connection): void {
+  if (wires === null || told.has(connection)) return;
+  told.add(connection).add(connection.member);
+  deps.path.send(connection.member.session, "poke", connection.id, wires.addresses);
 }
 
 /** Handles the dial messages that arrived before the presence of their sender. */
@@ -155,6 +163,17 @@ function keepEarly({ early, deps }: PeerSet, from: SessionId, connectionId: stri
 function noteAddresses({ addresses }: PeerSet, { from, kind, body }: MeshDialMessage): void {
   if (kind === "poke" && body !== "") remember(addresses, from, body, ADDRESSES_KNOWN_MAX);
   else if (!addresses.has(from) && saysEncrypted(body)) remember(addresses, from, "", ADDRESSES_KNOWN_MAX);
+}
+
+function onPoke(set: PeerSet, member: Member, { connectionId, body }: MeshDialMessage): Verdict {
+  const named = set.connections.get(connectionId);
+  if (named?.member.session === member.session) {
+    announceOn(set, named);
+    return "taken";
+  }
+  // The side that offers sends a `poke` only to exchange addresses.
+  if (body !== "" && !offers(set.deps.self.session, member.session)) tellAddresses(set, member);
+  return onDialRequest(set, member);
 }
 
 function onDialRequest(set: PeerSet, member: Member): Verdict {

@@ -14,7 +14,7 @@ import type { SignalingClient } from "@/lib/network/signaling/signaling";
 import type { SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import type { Mesh } from "./mesh";
-import type { MeshEvent, SignalPath } from "./ports";
+import { type MeshEvent, NO_CONNECTION, type SignalPath } from "./ports";
 import { encodeSignal, jsonObject } from "./signalJson";
 import { offers } from "./topology";
 
@@ -56,10 +56,10 @@ export function createDispatch(deps: DispatchDeps): Dispatch {
   return {
     path: {
       send(to, kind, connectionId, body) {
-        // A `poke` of the side that offers is no dial: it only announces addresses.
-        const isDial = kind === "offer" || (kind === "poke" && !offers(deps.session, to));
+        const said = { to, kind, connectionId, body };
+        const isDial = kind === "offer" || (kind === "poke" && !isAnnouncement(deps.session, said));
         if (isDial) remember(state.calls, to, (state.calls.get(to) ?? 0) + 1, KNOWN_MAX);
-        say(state, { to, kind, connectionId, body }).catch(() => undefined);
+        say(state, said).catch(() => undefined);
       },
     },
     attach(mesh) {
@@ -110,12 +110,15 @@ const UNLINKED_MAX = 32;
 
 type Said = Pick<DialMessage, "to" | "kind" | "connectionId" | "body">;
 
+/** A `poke` of the side that offers, or one that names a link, is no dial: it only announces addresses. */
+const isAnnouncement = (self: SessionId, { kind, to, connectionId }: Said): boolean =>
+  kind === "poke" && (offers(self, to) || connectionId !== NO_CONNECTION);
+
 async function say(state: State, said: Said): Promise<void> {
   const { session, room, sessionKey, client, dateMs } = state.deps;
   const unsigned = { version: SIGNAL_VERSION, room, from: session, seq: state.seq++, issuedAtMs: dateMs(), ...said };
   const dialMessage = await signDialMessage(unsigned, sessionKey);
-  const isAnnouncement = said.kind === "poke" && offers(session, said.to);
-  if (isAnnouncement && state.mesh?.neighbours().includes(said.to))
+  if (isAnnouncement(session, said) && state.mesh?.neighbours().includes(said.to))
     return post(state, said.to, { envelope: dialMessage });
   client.send(dialMessage);
   if (state.isOffline || (state.calls.get(said.to) ?? 0) > SERVER_CALLS)

@@ -61,8 +61,8 @@ export interface PeerSet {
   readonly addresses: Map<SessionId, string>;
   /** Null where there is WebRTC only. */
   readonly wires: Wires | null;
-  /** The peers to which this process has sent its own addresses. */
-  readonly told: WeakSet<Member>;
+  /** The peers to which this process has sent its own addresses, and the links on which it has done so. */
+  readonly told: WeakSet<Member | Connection>;
   /** By way, oldest first. */
   readonly introductions: Map<string, Introduction>;
   /** Limits the rate of incoming introductions. */

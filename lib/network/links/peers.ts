@@ -9,7 +9,7 @@ import type { SessionId } from "@/lib/network/signaling/fields";
 import type { LinkDownReason, PeersTraffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { LinkStats } from "@/lib/trace/linkFacts";
-import { admitUnknownPeer, forgetEarly, onDialMessage, poke, tellAddresses, type Verdict } from "./calls";
+import { admitUnknownPeer, announceOn, forgetEarly, onDialMessage, poke, tellAddresses, type Verdict } from "./calls";
 import { connect, drop, REPLACED, retryDirectly } from "./connections";
 import { callContacts, rememberContacts } from "./contacts";
 import { failed, failuresOf, forgive, isDue } from "./dials";
@@ -167,11 +167,9 @@ function openPeerSet(deps: PeersDeps): PeerSet {
   const emit: PeersDeps["emit"] = (event) => {
     if (event.type === "introduced") retryAtOnce(set, event.presence.session);
     deps.emit(event);
-    const linked = event.type === "linkUp" ? set.connections.get(event.peer)?.member : undefined;
-    // An announcement that was sent before the link came up may have been lost.
-    if (linked !== undefined && !set.addresses.get(linked.session)) set.told.delete(linked);
+    const linked = event.type === "linkUp" ? set.connections.get(event.peer) : undefined;
     // Each side of a link remembers the other's addresses (contacts.ts). The peer answers with its own.
-    if (linked !== undefined && offers(deps.self.session, linked.session)) tellAddresses(set, linked);
+    if (linked !== undefined && offers(deps.self.session, linked.member.session)) announceOn(set, linked);
     if (event.type === "linkUp" || event.type === "introduced") settle(set);
   };
   const set: PeerSet = createPeerSet({ ...deps, emit }, wires ?? null);

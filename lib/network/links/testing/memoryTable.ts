@@ -30,6 +30,10 @@ export interface Tab {
   readonly events: MeshEvent[];
   /** Links that are up. */
   readonly links: Map<PeerId, SessionId>;
+  /** The dial messages that it has sent. */
+  readonly sent: MeshDialMessage[];
+  /** The addresses in its address book. */
+  readonly book: string[];
   /** What the page does when it goes away: the others notice at once. */
   hide(): void;
   /** The renderer is killed: links are not closed, they just go silent. */
@@ -57,6 +61,8 @@ export interface Server {
   /** From 0 to 1, of dial messages. */
   readonly loss: number;
   readonly repeats: number;
+  /** Replaces the random delay of a dial message; Infinity loses the message. */
+  readonly delayOf?: (dialMessage: MeshDialMessage) => number | undefined;
 }
 
 type RelayedSignal =
@@ -134,16 +140,17 @@ function open(table: Table, name: string, seat: string | null, hasWebRtc: boolea
   let isAlive = true;
   let busyUntilMs = 0;
   let reported: Traffic | null = null;
-  let seq = 0;
+  const [sent, book]: [MeshDialMessage[], string[]] = [[], []];
   let onPageHide = (): void => undefined;
   const mesh: Mesh = createMesh({
     self: { session, seatKey },
     links: hasWebRtc ? network.host(name) : null,
     openData: () => null,
-    ...(hasWires && { openWires: (events: WireEvents) => openWires(table, name, events) }),
+    ...(hasWires && { openWires: (events: WireEvents) => openWires(table, name, events, book) }),
     path: {
       send(to, kind, connectionId, body) {
-        const dialMessage = { from: session, kind, connectionId, seq: seq++, body };
+        const dialMessage = { from: session, kind, connectionId, seq: sent.length, body };
+        sent.push(dialMessage);
         if (table.server.isUp) carry(table, to, dialMessage);
         else mesh.post(to, encode({ to, envelope: dialMessage }));
       },
@@ -163,6 +170,8 @@ function open(table: Table, name: string, seat: string | null, hasWebRtc: boolea
     mesh,
     events: [],
     links: new Map(),
+    sent,
+    book,
     hide() {
       onPageHide();
       leave();
@@ -191,14 +200,19 @@ function open(table: Table, name: string, seat: string | null, hasWebRtc: boolea
   return tab;
 }
 
-/** The TCP connections of a process without an address book. */
-function openWires({ time, wires }: Table, name: string, events: WireEvents): Wires {
+/** The TCP connections of a process whose address book is only written. */
+function openWires({ time, wires }: Table, name: string, events: WireEvents, book: string[]): Wires {
   const nothing = (): void => undefined;
   const dial = (address: string): string[] => (wires.has(address) ? [address] : []);
   wires.set(name, events);
   return {
     addresses: name,
-    book: { given: [], remembered: () => new Map(), remember: nothing, unreached: nothing },
+    book: {
+      given: [],
+      remembered: () => new Map(),
+      remember: (announced) => void book.push(...[...announced.values()].flat()),
+      unreached: nothing,
+    },
     dialable: dial,
     dial,
     call: (address) => address,
@@ -241,10 +255,11 @@ function join(table: Table, tab: Tab, presence: MeshPresence): void {
 }
 
 function carry({ time, server, tabs }: Table, to: SessionId, dialMessage: MeshDialMessage): void {
-  if (time.random() < server.loss) return;
+  const delayMs = server.delayOf?.(dialMessage);
+  if (time.random() < server.loss || delayMs === Number.POSITIVE_INFINITY) return;
   const copies = time.random() < server.repeats ? 2 : 1;
   for (let copy = 0; copy < copies; copy++) {
-    time.after(time.between(...server.delayMs), () => {
+    time.after(delayMs ?? time.between(...server.delayMs), () => {
       if (server.isUp) tabs.get(to)?.mesh.onDialMessage(dialMessage);
     });
   }
