@@ -5,13 +5,13 @@
  */
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import { dispatch } from "./perform";
-import { releaseReaders, type ValidatorRuntime } from "./validatorRuntime";
+import type { ValidatorRuntime } from "./validatorRuntime";
 
 /** Pauses the validator. Its links stay open, but it sends nothing. */
 export function pause(runtime: ValidatorRuntime): void {
   if (runtime.pause !== null) return;
   dispatch(runtime, { type: "rouse" }); // Leaves idle mode, so that the other validators notice the silence.
-  releaseReaders(runtime);
+  runtime.readers.settleAll([]);
   const letTimersGo = runtime.timers.hold();
   let open = () => {};
   const over = new Promise<void>((resolve) => {

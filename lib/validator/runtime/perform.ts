@@ -115,8 +115,7 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
     case "historyIo":
       return historyIo(runtime, effect.io);
     case "answerReader":
-      runtime.readers.get(effect.reader)?.(effect.blocks);
-      return void runtime.readers.delete(effect.reader);
+      return runtime.readers.settle(effect.reader, effect.blocks);
     case "reconsider":
       return runtime.reconsider(effect.from, effect.message);
     case "respond":
@@ -155,11 +154,7 @@ function historyIo(runtime: ValidatorRuntime, io: HistoryIo): void {
 export const wholeStoreOf = (runtime: ValidatorRuntime): Store =>
   wholeStore(runtime.store, runtime.deps, async (request) => {
     if (!runtime.alive || runtime.pause !== null) return [];
-    const reader = runtime.nextRequest++;
-    return new Promise((resolve) => {
-      runtime.readers.set(reader, resolve);
-      dispatch(runtime, { type: "history", input: request(reader) });
-    });
+    return runtime.readers.ask((reader) => dispatch(runtime, { type: "history", input: request(reader) }));
   });
 
 /** Starts the repair of a damaged block. During a pause the report is dropped, so that reports cannot pile up (P23). */

@@ -3,6 +3,7 @@
  * write, and the host restarts it from the store (P16).
  */
 
+import { createCalls } from "@/lib/base/calls";
 import type { PeerId } from "@/lib/base/peer";
 import type { Priority } from "@/lib/port/mesh";
 import type { Submission } from "@/lib/port/port";
@@ -137,7 +138,7 @@ export function createRuntime(deps: RunnerDeps): ValidatorRuntime {
     writer,
     store: readable,
     serving: new Map(),
-    readers: new Map(),
+    readers: createCalls(),
     requests: new Map(),
     outside: nobodyOutside(),
     nextRequest: 0,

@@ -1,5 +1,6 @@
 /** The dependencies and the state of a validator's runtime between start and stop, and the functions that stop it. */
 import type { Bytes } from "@/lib/base/bytes";
+import type { Calls } from "@/lib/base/calls";
 import type { PeerId } from "@/lib/base/peer";
 import type { Priority } from "@/lib/port/mesh";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
@@ -75,8 +76,8 @@ export interface ValidatorRuntime {
   readonly store: Store;
   /** The peers whose request for blocks is being served, each with its waiting requests (P23). */
   readonly serving: Map<PeerId, ServeRange[]>;
-  /** Clients that wait for the history fetcher (wholeStore.ts), by request number. */
-  readonly readers: Map<number, (blocks: readonly FinalBlock[]) => void>;
+  /** Clients that wait for the history fetcher (wholeStore.ts). A paused or stopped validator gives them no blocks. */
+  readonly readers: Calls<readonly FinalBlock[]>;
   /** The submissions that have no response yet. */
   readonly requests: Map<RequestId, (response: SubmitResponse) => void>;
   /** The submissions that wait until the mempool has room (submissions.ts). */
@@ -113,12 +114,6 @@ export function answer({ requests }: ValidatorRuntime, request: RequestId, said:
   requests.delete(request);
 }
 
-/** Answers every waiting reader with no blocks, because a paused or stopped validator fetches nothing. */
-export function releaseReaders({ readers }: ValidatorRuntime): void {
-  for (const resolve of readers.values()) resolve([]);
-  readers.clear();
-}
-
 export function halt(runtime: ValidatorRuntime, stop: Stop): void {
   if (!runtime.alive) return;
   end(runtime);
@@ -132,7 +127,7 @@ export function end(runtime: ValidatorRuntime): void {
   runtime.timers.clear();
   runtime.writer.stop();
   runtime.pause?.end();
-  releaseReaders(runtime);
+  runtime.readers.settleAll([]);
   for (const request of [...runtime.requests.keys()])
     answer(runtime, request, { ok: false, id: null, rejection: STOPPED });
 }
