@@ -15,6 +15,13 @@ test("a program that ends before it is ready is reported with its exit code and 
   await expect(startProcess("no-such-program", []).line(/ready/)).rejects.toThrow("ENOENT");
 });
 
+test("a request by IPC gets the program's response, or an error if the program ends first", async () => {
+  const double = 'process.on("message", (n) => (n > 0 ? process.send(2 * n) : process.exit(3)))';
+  const program = startProcess(process.execPath, ["-e", double], { ipc: true });
+  expect(await program.ask(21)).toBe(42);
+  for (let i = 0; i < 2; i++) await expect(program.ask(0)).rejects.toThrow("ended with code 3 before it responded");
+});
+
 test("an isolated program gets only the variables that it is given", async () => {
   const args = ["-p", "[process.env.GIVEN, process.env.HOME]+''"];
   const program = startProcess(process.execPath, args, { isolated: true, env: { GIVEN: "yes" } });

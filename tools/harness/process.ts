@@ -1,5 +1,6 @@
 /** Starts a program for a test or a benchmark, reads its output, waits until it is ready, and ends it. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, type Serializable, spawn } from "node:child_process";
+import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
@@ -19,6 +20,8 @@ export interface Launch {
   readonly stderr?: Output;
   /** The program gets its own process group, and SIGKILL goes to the whole group. Not available on Windows. */
   readonly group?: boolean;
+  /** The program gets an IPC channel, for `ask`. Only for Node programs. */
+  readonly ipc?: boolean;
 }
 
 /** `keep` collects the lines in memory, so a program that runs for hours needs a function instead. */
@@ -34,6 +37,11 @@ export interface Started {
   readonly ended: Promise<number | null>;
   /** Writes a line to the standard input. The line is dropped if the program has ended. */
   say(line: string): void;
+  /**
+   * Sends a message by IPC, and resolves to the program's next message.
+   * @throws Error if the program ends first
+   */
+  ask<T>(message: Serializable): Promise<T>;
   /**
    * Calls `look` repeatedly, and resolves to its first truthy result.
    * @param what completes "waiting for"
@@ -56,7 +64,8 @@ const LINES_SHOWN = 20;
 export function startProcess(file: string, args: readonly string[], launch: Launch = {}): Started {
   const { cwd = ROOT, stdout = "keep", stderr = "inherit", group = false } = launch;
   const env = { ...(launch.isolated ? {} : QUIET_ENV), NODE_ENV: process.env.NODE_ENV, ...launch.env };
-  const child = spawn(file, args, { cwd, env, detached: group, stdio: ["pipe", stdioOf(stdout), stdioOf(stderr)] });
+  const stdio = ["pipe", stdioOf(stdout), stdioOf(stderr)] as const;
+  const child = spawn(file, args, { cwd, env, detached: group, stdio: launch.ipc ? [...stdio, "ipc"] : [...stdio] });
   const [out, err] = [linesOf(child.stdout, stdout), linesOf(child.stderr, stderr)];
   child.on("error", ({ message }) => err.push(message));
   child.stdin?.on("error", () => undefined);
@@ -80,9 +89,7 @@ export function startProcess(file: string, args: readonly string[], launch: Laun
       const found = await look();
       if (found) return found;
       if (!isLast) continue;
-      const cause = hasEnded
-        ? `The process ended with ${child.signalCode ?? `code ${child.exitCode}`}`
-        : `${timeoutMs / 1_000} s passed`;
+      const cause = hasEnded ? endOf(child) : `${timeoutMs / 1_000} s passed`;
       const lines = [out, err].flatMap((each) => each.slice(-LINES_SHOWN));
       throw new Error([`${cause} while waiting for ${what}.`, ...lines].join("\n"));
     }
@@ -94,6 +101,12 @@ export function startProcess(file: string, args: readonly string[], launch: Laun
     err,
     ended,
     say: (line) => void child.stdin?.write(`${line}\n`),
+    async ask(message) {
+      child.send(message, () => undefined);
+      const response = await Promise.race([once(child, "message"), ended.then(() => null)]);
+      if (response === null) throw new Error(`${endOf(child)} before it responded.`);
+      return response[0];
+    },
     until,
     line: (pattern) => until(String(pattern), () => pattern.exec([...out, ...err].join("\n"))),
     end(signal = "SIGTERM") {
@@ -112,6 +125,8 @@ export async function responds(url: string): Promise<boolean> {
 
 /** Kept lines as the program has written them. */
 export const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
+
+const endOf = (child: ChildProcess) => `The process ended with ${child.signalCode ?? `code ${child.exitCode}`}`;
 
 const stdioOf = (output: Output) => (output === "inherit" || output === "ignore" ? output : "pipe");
 

@@ -2,17 +2,15 @@
  * Starts several web servers that share one Postgres database, all on this machine. A simulated load balancer sends
  * requests to the servers in turn, and tries the next server if a connection is refused.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
-import type { AddressInfo } from "node:net";
 import { programArgs } from "@/lib/cli/tools";
 import { type Postgres, startPostgres } from "@/lib/network/testing/postgres";
+import { type Started, startProcess } from "@/tools/harness/process";
 
 export interface WebServer {
   readonly origin: string;
-  readonly process: ChildProcess;
+  readonly process: Started;
   /** Kills the server, simulating a crash. */
-  kill(): Promise<void>;
+  kill(): Promise<unknown>;
   /** Restarts the server on the same port. */
   restart(): Promise<void>;
 }
@@ -46,17 +44,14 @@ export async function startFleet(size: number, settings: Readonly<Record<string,
 }
 
 async function startServer(databaseUrl: string): Promise<WebServer> {
-  let child: ChildProcess;
-  let port = 0;
+  let started: Started;
+  let port = "0";
 
   async function start(): Promise<void> {
-    const [launcher, program] = programArgs("tools/servers/program.ts");
-    child = fork(launcher, [program], {
-      execArgv: ["--expose-gc"],
-      env: { ...process.env, DATABASE_URL: databaseUrl, PORT: String(port), NODE_ENV: "production" },
-    });
-    const [address] = (await Promise.race([once(child, "message"), failedStart(child)])) as [AddressInfo];
-    port = address.port;
+    const env = { DATABASE_URL: databaseUrl, PORT: port, NODE_ENV: "production" };
+    const args = ["--expose-gc", ...programArgs("tools/servers/program.ts")];
+    started = startProcess(process.execPath, args, { env, ipc: true });
+    [port] = await started.line(/(?<=^port )\d+$/m);
   }
 
   await start();
@@ -65,21 +60,11 @@ async function startServer(databaseUrl: string): Promise<WebServer> {
       return `http://127.0.0.1:${port}`;
     },
     get process() {
-      return child;
+      return started;
     },
     restart: start,
-    async kill() {
-      if (child.exitCode !== null || child.signalCode !== null) return;
-      const gone = once(child, "exit");
-      child.kill("SIGKILL");
-      await gone;
-    },
+    kill: () => started.end("SIGKILL"),
   };
-}
-
-async function failedStart(child: ChildProcess): Promise<never> {
-  const [code] = await once(child, "exit");
-  throw new Error(`A server exited with code ${code} before it was ready.`);
 }
 
 function balanced(servers: readonly WebServer[]): typeof globalThis.fetch {

@@ -1,11 +1,8 @@
 /** Generates the load of `npm run bench:servers`, and measures its cost. */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { ROOT } from "@/lib/cli/tools";
 import { percentiles } from "@/tools/bench/statistics";
+import { type Started, startProcess } from "@/tools/harness/process";
 import { type Fleet, startFleet } from "./fleet";
 import type { FromVisitors, ToVisitors } from "./visitors";
 
@@ -49,14 +46,14 @@ const MEMBERS_A_ROOM = 4;
 export async function measureLoad(options: LoadOptions, say: (line: string) => void): Promise<LoadFigures> {
   const fleet = await startFleet(SERVERS);
   const visitors = Array.from({ length: VISITORS }, () =>
-    fork(resolve(ROOT, "tools/servers/visitors.ts"), [], { execArgv: ["--import", "tsx"] }),
+    startProcess(process.execPath, ["--import", "tsx", "tools/servers/visitors.ts"], { ipc: true }),
   );
   try {
     const before = await memoryOf(fleet);
     const codes = await makeRooms(fleet, options.rooms);
     say(`${options.rooms} tables were created`);
     const order = (type: ToVisitors["type"], perSecond: number) =>
-      visitors.map((visitor, at): [ChildProcess, ToVisitors] => {
+      visitors.map((visitor, at): [Started, ToVisitors] => {
         const share = options.rooms / VISITORS;
         const ports = fleet.servers.map(({ origin }) => Number(new URL(origin).port));
         const rooms = codes.slice(at * share, (at + 1) * share);
@@ -85,13 +82,13 @@ export async function measureLoad(options: LoadOptions, say: (line: string) => v
       processor,
     };
   } finally {
-    for (const visitor of visitors) visitor.kill("SIGKILL");
+    await Promise.all(visitors.map((visitor) => visitor.end("SIGKILL")));
     await fleet.end();
   }
 }
 
 interface Load extends Fleet {
-  readonly visitors: readonly ChildProcess[];
+  readonly visitors: readonly Started[];
 }
 
 /** Measures the CPU use of the servers, Postgres and the browsers while `run` executes. */
@@ -117,13 +114,8 @@ async function makeRooms({ fetch }: Fleet, count: number): Promise<readonly stri
   return codes;
 }
 
-async function told(orders: readonly [ChildProcess, ToVisitors][]): Promise<FromVisitors> {
-  const responses = await Promise.all(
-    orders.map(async ([visitor, order]) => {
-      visitor.send(order);
-      return ((await once(visitor, "message")) as [FromVisitors])[0];
-    }),
-  );
+async function told(orders: readonly [Started, ToVisitors][]): Promise<FromVisitors> {
+  const responses = await Promise.all(orders.map(([visitor, order]) => visitor.ask<FromVisitors>(order)));
   return {
     answeredMs: responses.flatMap(({ answeredMs }) => answeredMs),
     deliveredMs: responses.flatMap(({ deliveredMs }) => deliveredMs),
@@ -135,11 +127,8 @@ async function told(orders: readonly [ChildProcess, ToVisitors][]): Promise<From
 
 /** The total resident memory of all servers in bytes, after garbage collection. */
 async function memoryOf({ servers }: Fleet): Promise<number> {
-  const sizes = servers.map(async ({ process }) => {
-    process.send("memory");
-    return ((await once(process, "message")) as [NodeJS.MemoryUsage])[0].rss;
-  });
-  return (await Promise.all(sizes)).reduce((sum, size) => sum + size, 0);
+  const usages = await Promise.all(servers.map(({ process }) => process.ask<NodeJS.MemoryUsage>("memory")));
+  return usages.reduce((sum, { rss }) => sum + rss, 0);
 }
 
 /**
@@ -149,7 +138,7 @@ function processorOf({ servers, postgres, visitors }: Load): Processors {
   const used = { server: 0, postgres: 0, browsers: 0 };
   for (const id of readdirSync("/proc").filter((name) => /^\d+$/.test(name))) {
     const { parent, usedMs } = statOf(id);
-    const isOf = ({ pid }: ChildProcess): boolean => pid === Number(id);
+    const isOf = ({ pid }: Started): boolean => pid === Number(id);
     if (servers.some(({ process }) => isOf(process))) used.server += usedMs / servers.length;
     else if (visitors.some(isOf)) used.browsers += usedMs;
     else if (postgres.pid === Number(id) || postgres.pid === parent) used.postgres += usedMs;

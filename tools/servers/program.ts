@@ -5,6 +5,7 @@
  */
 import { once } from "node:events";
 import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { answerApi } from "@/lib/network/server/front/api";
 import { createFront } from "@/lib/network/server/front/front";
@@ -29,4 +30,4 @@ process.on("message", () => {
   process.send?.(process.memoryUsage());
 });
 process.on("disconnect", () => process.exit());
-process.send?.(server.address());
+console.log(`port ${(server.address() as AddressInfo).port}`);

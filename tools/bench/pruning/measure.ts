@@ -1,16 +1,15 @@
 /** Runs `roundtable validator --keep` as the only seat of a table, and measures it at a given age of the table. */
 
-import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout } from "node:timers/promises";
 import { present } from "@/lib/base/assert";
 import { commandArgs } from "@/lib/cli/restarts";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { openSqliteSeat } from "@/lib/validator/headless/seats/sqliteSeat";
+import { UNSUPERVISED } from "@/tools/harness/peers";
+import { startProcess } from "@/tools/harness/process";
 import { createTable } from "@/tools/harness/tables";
 
 export interface Table {
@@ -94,34 +93,24 @@ interface Validator {
 
 async function withValidator<T>(table: Table, use: (validator: Validator) => Promise<T>): Promise<T> {
   const { origin, room, folder, window } = table;
-  const args = [
-    "--server",
-    origin,
-    "--room",
-    room,
-    "--data",
-    folder,
-    "--keep",
-    `${window}`,
-    "--keep-for",
-    "0s",
-    "--stdin",
-    "--json",
-  ];
+  const args = ["--server", origin, "--room", room, "--data", folder, "--stdin", "--json"];
+  const keep = ["--keep", `${window}`, "--keep-for", "0s"];
   const probe = ["--expose-gc", "--import", `data:text/javascript,${encodeURIComponent(PROBE)}`];
-  const child = spawn(process.execPath, [...probe, ...commandArgs("validator"), ...args], {
-    env: { ...process.env, ROUNDTABLE_SUPERVISE: "0" },
-    stdio: ["pipe", "pipe", "inherit", "ipc"],
-  });
-  const closed = once(child, "close");
-  const lines = createInterface({ input: present(child.stdout, "a pipe") });
   let final = 0;
   let fault: string | null = null;
-  lines.on("line", (line) => {
-    const event = JSON.parse(line) as HeadlessEvent;
-    if (event.event === "block") final += event.txCount;
-    if (event.event === "failed" || event.event === "refused") fault = event.detail;
-  });
+  const { child, say, ask, end } = startProcess(
+    process.execPath,
+    [...probe, ...commandArgs("validator"), ...args, ...keep],
+    {
+      env: UNSUPERVISED,
+      ipc: true,
+      stdout(line) {
+        const event = JSON.parse(line) as HeadlessEvent;
+        if (event.event === "block") final += event.txCount;
+        if (event.event === "failed" || event.event === "refused") fault = event.detail;
+      },
+    },
+  );
 
   async function submit(count: number): Promise<void> {
     const until = final + count;
@@ -130,21 +119,15 @@ async function withValidator<T>(table: Table, use: (validator: Validator) => Pro
       if (fault !== null || child.exitCode !== null || performance.now() - sentMs > STALL_MS)
         throw new Error(`The validator stopped after ${final} transactions: ${fault ?? "no progress"}.`);
       const more = Math.min(LINES_AT_ONCE, until - sent, final + AHEAD - sent);
-      for (let i = 0; i < more; i++) child.stdin?.write(`${randomBytes(TX_BYTES / 2).toString("hex")}\n`);
+      for (let i = 0; i < more; i++) say(randomBytes(TX_BYTES / 2).toString("hex"));
       if (more > 0) [sent, sentMs] = [sent + more, performance.now()];
       else await setTimeout(2);
     }
   }
 
-  async function memory(): Promise<NodeJS.MemoryUsage> {
-    child.send("memory");
-    return (await once(child, "message"))[0];
-  }
-
   try {
-    return await use({ submit, memory });
+    return await use({ submit, memory: () => ask("memory") });
   } finally {
-    child.kill("SIGTERM");
-    await closed;
+    await end();
   }
 }
