@@ -10,15 +10,17 @@ export interface Remark {
 }
 
 const FILE = resolve(ROOT, ".cache/test-remarks.ndjson");
-/** `.ci/run` prints this file at its end, because it calls several commands. */
-const RETRIED = resolve(ROOT, ".cache/retried-tests.txt");
+/** `.ci/run` calls several commands, so it collects the retried tests in this file and lists them itself. */
+const RETRIED = process.env.RETRIED_TESTS;
 
 export const lineOf = ({ type, file, test }: Remark): string => `${type}: ${file}: ${test}`;
 
 export function addRemarks(remarks: readonly Remark[]): void {
   mkdirSync(dirname(FILE), { recursive: true });
-  appendFileSync(FILE, remarks.map((remark) => `${JSON.stringify(remark)}\n`).join(""));
-  for (const remark of remarks) if (remark.type === "retried") appendFileSync(RETRIED, `${lineOf(remark)}\n`);
+  appendFileSync(FILE, "");
+  for (const remark of remarks)
+    if (RETRIED && remark.type === "retried") appendFileSync(RETRIED, `${lineOf(remark)}\n`);
+    else appendFileSync(FILE, `${JSON.stringify(remark)}\n`);
 }
 
 /** Returns the remarks that were added since the last call. */
