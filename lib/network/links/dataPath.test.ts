@@ -153,8 +153,9 @@ describe("the link is of no use any more", () => {
     ben.path.open();
     ben.channel.say("message", data);
     expect(ben.broken).toMatchObject([{ code }]);
-    expect(ben.channel.readyState).toBe("closed");
     ben.channel.say("message", voteOf(bytes(1)).buffer);
+    ben.path.close();
+    expect(ben.channel.readyState).toBe("closed");
     ben.channel.say("close");
     expect(ben.broken).toHaveLength(1);
     expect(ben.got).toEqual([]);

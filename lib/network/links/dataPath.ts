@@ -40,7 +40,7 @@ export interface DataPathDeps {
 
 export interface DataPathEvents {
   message(lane: Priority, bytes: Bytes): void;
-  /** At most once, and the last event: the whole link must be closed. */
+  /** At most once, and the last event: the whole link must be closed, and this path with it. */
   broken(reason: LinkDownReason): void;
 }
 
@@ -168,6 +168,5 @@ function trySend(path: Path, frame: Bytes): void {
 function end(path: Path, code: LinkDownCode, detail: string): void {
   if (path.ended) return;
   path.ended = true;
-  path.channel.close();
   path.events.broken({ code, detail });
 }

@@ -93,7 +93,8 @@ test("a channel that breaks ends the link; a link that ends closes the channel",
   up(BEN, true);
   ada.hear(new Uint8Array([99]));
   expect(through).toMatchObject([{ type: "broken", peer: ADA, reason: { code: "fault" } }]);
-  page({ type: "linkDown", peer: BEN, reason: { code: "closed", detail: "" } });
+  expect(ada.channel.isClosed, "the page must learn the reason before the peer can react").toBe(false);
+  for (const peer of [ADA, BEN]) page({ type: "linkDown", peer, reason: { code: "closed", detail: "" } });
   expect([ada.channel.isClosed, ben.channel.isClosed]).toEqual([true, true]);
 });
 
@@ -104,6 +105,7 @@ test("a link whose channel was gone before it came up is ended", () => {
   handlers.get("close")?.({ data: null });
   up(ADA, true);
   expect(through.map((command) => command.type)).toEqual(["broken", "broken"]);
+  expect(channel.isClosed).toBe(true);
 });
 
 test("a pulse tells the page which channels have carried something since the last one", () => {

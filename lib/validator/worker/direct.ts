@@ -15,6 +15,7 @@ export const direct =
   (openPort: OpenPort, deps: DataPathDeps): OpenMesh =>
   (onMessage) => {
     const paths = new Map<PeerId, DataPath>();
+    const opened = new WeakSet<DataPath>();
     const port = openPort((message) => {
       if (message.type === "channel") take(message.peer, message.channel);
       else receive(paths, message, onMessage);
@@ -26,9 +27,13 @@ export const direct =
       const path = createDataPath(channel, deps, {
         message: (priority, bytes) => onMessage({ type: "bytes", peer, priority, bytes }),
         broken(reason) {
-          // The port reports a link only if it came up and is not being closed already.
-          paths.delete(peer);
           port.broken(peer, reason);
+          // An open path stays until `linkDown`. If its channel were closed now, the peer would close the link, and a busy
+          // page could see that first: the reason would be lost, and with it the ban for a fault.
+          if (opened.has(path)) return;
+          // No `linkDown` comes for a link that never came up.
+          paths.delete(peer);
+          path.close();
         },
       });
       paths.set(peer, path);
@@ -37,8 +42,9 @@ export const direct =
     function begin({ peer, readsBundles }: Extract<MeshToNode, { type: "linkUp" }>): void {
       const path = paths.get(peer);
       if (path === undefined)
-        port.broken(peer, { code: "closed", detail: "the data channel closed before the handshake completed" });
-      else path.open(readsBundles);
+        return port.broken(peer, { code: "closed", detail: "the data channel closed before the handshake completed" });
+      opened.add(path);
+      path.open(readsBundles);
     }
 
     return {
