@@ -102,7 +102,7 @@ const WORDS: Readonly<Record<string, string>> = {
 
 /** P17: an empty store starts in the genesis set, so a table that has grown since then also gives this reason. */
 const MEMORY_LOST =
-  "this key may have voted with a lost data folder, and a table of three or fewer seats cannot recover from that. If the table has four or more seats by now, restart this validator after it has caught up";
+  "this key may have voted with a lost data folder, so this validator observes until its chain reaches a set of four or more validators";
 
 function whyOf({ code, detail }: { readonly code: string; readonly detail: string }): string {
   const words = WORDS[code];

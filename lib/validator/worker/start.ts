@@ -13,8 +13,11 @@ import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { bootNode } from "@/lib/validator/machine/boot";
 import { KEEP_EVERYTHING, KEEP_WINDOW, type Retention } from "@/lib/validator/machine/state/joinState";
+import { hasRecoverableSeat } from "@/lib/validator/machine/state/sets";
+import type { NodeState } from "@/lib/validator/machine/state/state";
 import { createRecorder } from "@/lib/validator/recording/recorder";
 import type { Tracer } from "@/lib/validator/recording/tracer";
+import type { Watch } from "@/lib/validator/recording/watch";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { readLog } from "@/lib/validator/runtime/readLog";
 import { createRunner, type Runner } from "@/lib/validator/runtime/runner";
@@ -55,6 +58,8 @@ export interface StartDeps {
   readonly submitter: SubmitterProof | null;
   /** P32: its seat was given to somebody else. */
   readonly onReplaced: () => void;
+  /** P36: it has lost memory in a set that was too small, and a restart in the present set begins the recovery of P17. */
+  readonly onRecoverable: () => void;
 }
 
 /** @throws StorageError `failed` if the log on disk is not that of the tip. */
@@ -111,13 +116,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     messageVerifier,
     clock,
     link,
-    watch: {
-      ...tracer,
-      stoodDown(reason) {
-        tracer.stoodDown(reason);
-        if (reason === "replaced") deps.onReplaced();
-      },
-    },
+    watch: watchSeat(deps, node),
     ...(deps.isRecorded !== false && { recorder: createRecorder(tracer.seq) }),
     onStop: stopped,
     interference,
@@ -138,6 +137,25 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     stop() {
       stopWatching();
       runner.stop();
+    },
+  };
+}
+
+/** Passes everything to the tracer, and reports when the seat is lost or can be recovered. */
+function watchSeat({ tracer, onReplaced, onRecoverable }: StartDeps, node: NodeState): Watch {
+  let hasLostMemory = false;
+  return {
+    ...tracer,
+    stoodDown(reason) {
+      tracer.stoodDown(reason);
+      hasLostMemory = reason === "memory-lost";
+      if (reason === "replaced") onReplaced();
+    },
+    note(note) {
+      tracer.note(note);
+      if (!hasLostMemory || note.type !== "seated" || !hasRecoverableSeat(node)) return;
+      hasLostMemory = false;
+      onRecoverable();
     },
   };
 }

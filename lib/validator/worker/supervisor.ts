@@ -1,6 +1,6 @@
 /**
- * Starts the validator when the table is known, and restarts it from its store when a write has failed or the page asks
- * for it (P16, P17). Keeps what outlasts a restart: a pause, and injected faults.
+ * Starts the validator when the table is known, and restarts it from its store when a write has failed, the page asks
+ * for it, or recovery from lost memory has become possible (P16, P17). A pause and injected faults outlast a restart.
  */
 
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
@@ -191,6 +191,7 @@ async function run(
     keep: supervisor.deps.keep,
     submitter: supervisor.deps.submitter ?? null,
     onReplaced: () => void opened.retire?.(),
+    onRecoverable: () => void restart(supervisor),
   });
   supervisor.running = { table, signedGenesis, runner };
   if (supervisor.isPaused) showPaused(supervisor);

@@ -1,4 +1,5 @@
 /** P28 – P30: finds the validator set for a given height, and applies finalized validator set changes. */
+
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import { remember } from "@/lib/base/recent";
@@ -9,6 +10,7 @@ import { type PendingChange, pendingChange } from "@/lib/protocol/chain/seatChan
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { Seating } from "@/lib/protocol/consensus/input";
+import { canRecover } from "@/lib/protocol/consensus/memory";
 import type { Assembled } from "@/lib/protocol/gossip/assembly";
 import type { Context } from "./context";
 import type { NodeState } from "./state";
@@ -66,6 +68,10 @@ export function judgeChange(
   out.push({ type: "verifyChange", id, checks: change.checks });
   return { change, verdict: "checking" };
 }
+
+/** P17: true if this node's key is in a set that is large enough for a recovery from lost memory. */
+export const hasRecoverableSeat = ({ table, signingKey }: NodeState): boolean =>
+  canRecover(table.n) && signingKey !== null && seatOf(table, signingKey) !== null;
 
 /** Switches to a new validator set, and updates the seat numbers of this node and of its peers. */
 export function enterSet(node: NodeState, set: ValidatorSet): Seating {
