@@ -16,6 +16,7 @@ import { makeFile } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
 import type { Change, Engine, Reader } from "@/lib/validator/storage/engine";
 import { StorageError } from "@/lib/validator/storage/store";
+import { type Ask, convertIfSparse, createShrinker } from "./freePages";
 
 export interface SqliteEngine extends Engine {
   /** Resolves when the file is closed: it can be opened again, renamed or removed. */
@@ -41,7 +42,6 @@ type Value = string | number | Uint8Array;
 interface Row {
   readonly key: string;
   readonly value: ArrayBuffer;
-  readonly user_version?: number;
 }
 
 /** These apply to a file that is attached afterwards. On macOS only F_FULLFSYNC flushes the cache of the drive. */
@@ -85,9 +85,14 @@ export async function openSqliteEngine(
     }
     await attach(database, path, "seat");
     await refuseLaterFormat(database);
+    // This must precede the first write to a new file. On a file that has the setting, it would be a write itself.
+    if ((await askOf(database)("pragma seat.auto_vacuum")) === 0)
+      await database.exec("pragma seat.auto_vacuum = INCREMENTAL");
     for (const setting of SETTINGS) await database.exec(`pragma seat.${setting}`);
     if (pagesMax !== undefined) await database.exec(`pragma seat.max_page_count = ${pagesMax}`);
     await database.exec(SCHEMA);
+    // A damaged file still opens, and the reads of its damaged records fail.
+    await convertIfSparse(askOf(database), path).catch(() => undefined);
     return createEngine(path, database, await createRecords(database));
   } catch (fault) {
     // Detaching fails if the file was never attached.
@@ -102,10 +107,17 @@ function attach(database: Connection, path: string, name: string): Promise<void>
   return database.exec(`attach '${path.replaceAll("'", "''")}' as ${name}`);
 }
 
+const askOf =
+  (database: Connection): Ask =>
+  async (sql) => {
+    const [row = {}] = await (await database.prepare(sql)).all([]);
+    return Number(Object.values(row)[0]);
+  };
+
 async function refuseLaterFormat(database: Connection): Promise<void> {
-  const [row] = await (await database.prepare("pragma seat.user_version")).all([]);
-  if (row?.user_version === FORMAT) return;
-  throw new StorageError("failed", `got storage format ${row?.user_version} from a newer release, want ${FORMAT}`);
+  const format = await askOf(database)("pragma seat.user_version");
+  if (format === FORMAT) return;
+  throw new StorageError("failed", `got storage format ${format} from a newer release, want ${FORMAT}`);
 }
 
 interface Records {
@@ -178,6 +190,16 @@ function createEngine(path: string, database: Connection, { reader, begin, chang
       return task();
     });
 
+  const shrinker = createShrinker(askOf(database), (step) =>
+    inTurn(() =>
+      step().catch((fault) => {
+        // After an I/O error it is unknown what the file has. A full disk or a damaged page only undoes the step.
+        if (codeOf(fault)?.startsWith("SQLITE_IOERR")) broken ??= explain(fault);
+      }),
+    ),
+  );
+  shrinker.wake();
+
   /** A full disk refuses the whole transaction. After another fault it is unknown what the file has. */
   async function commit(changes: readonly Change[]): Promise<void> {
     try {
@@ -200,6 +222,7 @@ function createEngine(path: string, database: Connection, { reader, begin, chang
       inTurn(async () => {
         const { changes, value } = await body(reader).catch(rethrow);
         if (changes.length > 0) await commit(changes);
+        if (changes.some(({ type }) => type === "remove")) shrinker.wake();
         return value;
       }),
     async usage() {
@@ -207,6 +230,7 @@ function createEngine(path: string, database: Connection, { reader, begin, chang
       return { usedBytes: (blocks - bavail) * bsize, quotaBytes: blocks * bsize };
     },
     close() {
+      shrinker.stop();
       broken ??= new StorageError("lost", "the store was closed");
       closing ??= serially(() => detach(database)).catch(rethrow);
       // `closed` reports a failure.
