@@ -6,6 +6,7 @@
 import { once } from "node:events";
 import { hostname as machineName, networkInterfaces } from "node:os";
 import { resolve } from "node:path";
+import { fileFault } from "@/lib/base/fileFault";
 import { ok } from "@/lib/base/result";
 import { addressLines, parsePort } from "@/lib/cli/address";
 import { runCommand } from "@/lib/cli/command";
@@ -22,8 +23,9 @@ import { typed } from "@/lib/cli/tools";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { readHsts } from "@/lib/network/http/hsts";
 import { listenAddress } from "@/lib/network/http/reach";
-import { theHub } from "@/lib/network/server/instance";
+import { FOLDERS, theHub } from "@/lib/network/server/instance";
 import { listTables } from "@/lib/network/server/rooms/listing";
+import { moveRoomFiles } from "@/lib/network/server/rooms/roomFiles";
 import { connectDatabase, type SharedDatabase } from "@/lib/network/server/shared/connect";
 import { listenStun, readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
@@ -124,14 +126,16 @@ interface Served {
 async function serveUntilStopped(listening: Listening, served: Served): Promise<void> {
   const { hsts, stunPort, settings, database, log } = served;
   const { hostname, port, origin } = listening;
+  // Before the hub reads the rooms' files.
+  const folder = await gatewayFolder(port, log);
   const pages = await openPages(listening);
   // The same hub as in Next's routes, which find it in this process's globals.
   const [hub, trustsProxy] = [theHub(database), process.env.TRUST_PROXY === "1"];
   const stun = stunPort === null ? null : await listenStun(stunPort, hostname, trustsProxy);
   if (stun?.ok) hub.stun = stun.value;
-  const folder = served.hasGateway ? await gatewayFolder(port, log) : null;
-  const gateway =
-    folder && keepGateway(origin, folder.path, settings, async (room) => listTables(await hub.rooms.find(room)));
+  const gateway = served.hasGateway
+    ? keepGateway(origin, folder.path, settings, async (room) => listTables(await hub.rooms.find(room)))
+    : null;
   hub.gateway = gateway;
   const stop = serve(listening, { hub, trustsProxy, hsts, pages: pages.handle });
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
@@ -144,13 +148,23 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
   const ended = gateway?.end();
   stop();
   await Promise.all([pages.close(), ended]);
-  await folder?.release();
+  await folder.release();
 }
 
+/** The note beside the gateway's folder has the server's last port, so the rooms follow the server as that folder does. */
 async function gatewayFolder(port: number, log: Log): Promise<GatewayFolder> {
   const chosen = process.env.GATEWAY_DATA;
-  if (chosen) return { path: resolve(chosen), release: async () => undefined };
-  return takeGatewayFolder(resolve(".data", "gateway"), port, (text) => log("warn", text));
+  const warn = (text: string): void => log("warn", text);
+  function moveRooms(lastPort: number): void {
+    try {
+      moveRoomFiles(FOLDERS.lobbies, lastPort, port);
+    } catch (fault) {
+      warn(`The rooms of port ${lastPort} cannot be moved to port ${port}: ${fileFault(fault)}`);
+    }
+  }
+  if (!chosen) return takeGatewayFolder(resolve(".data", "gateway"), port, warn, moveRooms);
+  // The parent of a chosen folder may be read-only, so the lock and the note are inside the folder.
+  return { ...(await takeGatewayFolder(resolve(chosen), port, () => undefined, moveRooms)), path: resolve(chosen) };
 }
 
 function giveUp(reason: string): number {

@@ -12,9 +12,15 @@ function rootWith(...names: readonly string[]) {
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const name of names) mkdirSync(join(root, name, TABLE), { recursive: true });
   const warnings: string[] = [];
+  const moves: string[] = [];
   /** Starts a server whose gateway creates its folder. */
   async function start(port: number) {
-    const folder = await takeGatewayFolder(root, port, (text) => warnings.push(text));
+    const folder = await takeGatewayFolder(
+      root,
+      port,
+      (text) => warnings.push(text),
+      (last) => moves.push(`${last} to ${port}`),
+    );
     mkdirSync(folder.path, { recursive: true });
     return { ...folder, name: basename(folder.path) };
   }
@@ -24,7 +30,7 @@ function rootWith(...names: readonly string[]) {
     await release();
     return name;
   }
-  return { root, warnings, start, run };
+  return { root, warnings, moves, start, run };
 }
 
 test("a server keeps its gateway's folder on another port, beside a standalone gateway's tables", async () => {
@@ -62,6 +68,16 @@ test("a server does not guess among several folders", async () => {
   const { run, warnings } = rootWith("3000", "4000");
   expect([await run(4000), await run(3000), await run(5000)]).toEqual(["4000", "3000", "server"]);
   expect(warnings).toHaveLength(1);
+});
+
+test("a change of the port is reported only if no other server can be meant", async () => {
+  const { start, run, moves } = rootWith("3000");
+  for (const port of [3000, 8080, 8080]) await run(port);
+  const running = await start(3000);
+  await run(4000);
+  await running.release();
+  await run(5000);
+  expect(moves).toEqual(["3000 to 8080", "8080 to 3000"]);
 });
 
 test("a running server of an earlier release keeps its folder", async () => {

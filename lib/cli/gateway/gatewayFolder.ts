@@ -23,11 +23,13 @@ const NO_LOCK: FileLock = { release: async () => undefined };
 /**
  * Takes the folder that was last used on this port, or else the only folder unless its server runs, or else a new folder.
  * @param warn called if the server starts with a new folder although other folders exist
+ * @param onMoved called with the server's last port, before the note changes, so that a crash only repeats the call
  */
 export async function takeGatewayFolder(
   root: string,
   port: number,
   warn: (text: string) => void,
+  onMoved: (lastPort: number) => void = () => undefined,
 ): Promise<GatewayFolder> {
   const names = namesIn(root);
   const folders = names.flatMap((name) => (NAME.test(name) ? [join(root, name)] : []));
@@ -37,12 +39,14 @@ export async function takeGatewayFolder(
   // The previous server on this port may still be exiting.
   if (own !== undefined) return (await take(root, own, port)) ?? { path: own, ...NO_LOCK };
   const [only] = folders;
+  // If several servers have run here, it is unknown which of them has moved.
+  const tell = new Set([...folders, ...noted]).size === 1 ? onMoved : undefined;
   const moved =
-    only !== undefined && folders.length === 1 && !(await isObserved(only)) && (await take(root, only, port));
+    only !== undefined && folders.length === 1 && !(await isObserved(only)) && (await take(root, only, port, tell));
   if (moved) return moved;
   for (let count = 1; ; count++) {
     const path = join(root, count === 1 ? "server" : `server-${count}`);
-    const taken = folders.includes(path) ? null : await take(root, path, port);
+    const taken = folders.includes(path) ? null : await take(root, path, port, tell);
     if (taken === null) continue;
     if (only !== undefined)
       warn(`The gateway uses the new folder ${path}. To use another folder in ${root}, set GATEWAY_DATA.`);
@@ -67,11 +71,18 @@ function lastPortOf(path: string): number {
 }
 
 /** Null if another server has the folder. */
-async function take(root: string, path: string, port: number): Promise<GatewayFolder | null> {
+async function take(
+  root: string,
+  path: string,
+  port: number,
+  onMoved?: (lastPort: number) => void,
+): Promise<GatewayFolder | null> {
   try {
     makeFolder(root);
     const lock = await acquireLock(`${path}.lock`);
-    if (lastPortOf(path) !== port) writeFileSync(path + NOTE, String(port));
+    const lastPort = lastPortOf(path);
+    if (lastPort > 0) onMoved?.(lastPort);
+    if (lastPort !== port) writeFileSync(path + NOTE, String(port));
     return { path, ...lock };
   } catch (fault) {
     // A server must start on a disk that it cannot write to. Its gateway reports the fault when it is needed.

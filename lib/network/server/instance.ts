@@ -27,7 +27,7 @@ declare global {
  * arguments of the first call are used.
  * @param shared the database that several servers share
  */
-export function theHub(shared: SharedDatabase | null = null, folders = FOLDERS): Hub {
+export function theHub(shared: SharedDatabase | null = null, folders: ServerFolders = FOLDERS): Hub {
   globalThis.roundtableHub ??= startHub(shared, folders);
   return globalThis.roundtableHub;
 }
@@ -40,7 +40,7 @@ export interface ServerFolders {
 }
 
 /** Next to the folders of headless validators. */
-const FOLDERS: ServerFolders = { lobbies: resolve(".data", "lobbies"), moments: resolve(".data", "moments") };
+export const FOLDERS = { lobbies: resolve(".data", "lobbies"), moments: resolve(".data", "moments") };
 
 function startHub(shared: SharedDatabase | null, folders: ServerFolders): Hub {
   const clock = {

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type Server, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { Created, Draft, RoomSnapshot, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
-import { createRoomFiles } from "./roomFiles";
+import { createRoomFiles, moveRoomFiles } from "./roomFiles";
 
 const STREAM = streamId(1);
 
@@ -56,6 +56,13 @@ test("members, seats and the draft under way are there again, and the table star
     expect(await say(server, room.code, { type: "acknowledge", acknowledgement })).toEqual([]);
   expect((await events.nextOf("sealed")).record.genesis).toEqual(draft.genesis);
   expect(complaints).toEqual([]);
+});
+
+test("the rooms of a server follow it to another port, and those of its neighbour stay", async () => {
+  const [{ room }, neighbour] = [await openLobby(start()), await start(30001).room({ seats: 2 })];
+  moveRoomFiles(folder, 3000, 8080);
+  expect(names().toSorted()).toEqual([`30001-${neighbour.code}.json`, `8080-${room.code}.json`]);
+  expect(await look(start(8080), room.code)).toMatchObject({ name: "Tea", phase: "sealing" });
 });
 
 test("a seat is its owner's until the usual time after the restart, however long that took", async () => {

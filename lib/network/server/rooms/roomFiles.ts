@@ -4,7 +4,17 @@
  * Older releases do not know the `state` field. For them, the file of a table that has not started also contains the
  * fields that they read. The file of a started table has a different name, which they ignore.
  */
-import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
 import {
@@ -107,6 +117,14 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
     },
     forget,
   };
+}
+
+/** Renames the files of a server that has changed its port. A file that the new port already has is kept. */
+export function moveRoomFiles(folder: string, fromPort: number, toPort: number): void {
+  for (const name of namesIn(folder).filter((each) => each.startsWith(`${fromPort}-`))) {
+    const path = join(folder, name.replace(/^\d+/, String(toPort)));
+    if (!existsSync(path)) renameSync(join(folder, name), path);
+  }
 }
 
 const summaryOf = ({ attempt, revision, starting, aliveMs }: Room): string =>
