@@ -1,4 +1,5 @@
 /** The options of a validator with a key file and a genesis file (P36), and the checks that they belong together. */
+import { serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { OptionSpec } from "@/lib/cli/arguments";
 import { openKeyFile } from "@/lib/cli/keys/passphrase";
@@ -17,11 +18,17 @@ export const KNOWN_OPTIONS = {
   "stand-in": { type: "flag", what: "join a running table as a newcomer that waits for a seat" },
 } as const satisfies Record<string, OptionSpec>;
 
+export interface KnownTable extends TableWanted {
+  readonly genesis?: PinnedGenesis;
+  /** The operator has given a genesis file and has named no server (defaultServer.ts). */
+  readonly isServerOptional?: boolean;
+}
+
 /** The table that --room or --genesis selects. With both, a link can add the server and a checkpoint. */
 export function readKnownTable(
   path: string,
   { room, server }: { readonly room: string; readonly server: string },
-): Result<TableWanted & { readonly genesis?: PinnedGenesis }, string> {
+): Result<KnownTable, string> {
   if (path === "")
     return room === "" ? err("missing required option --room or --genesis") : readTable({ room, server });
   const pinned = readGenesisFile(path);
@@ -32,7 +39,7 @@ export function readKnownTable(
   if (!table.ok) return table;
   if (table.value.roomCode !== genesis.roomCode || (table.value.networkId ?? networkId) !== networkId)
     return err(`got --room for another table than the genesis file ${path}, whose room code is ${genesis.roomCode}`);
-  return ok({ ...table.value, networkId, genesis: pinned.value });
+  return ok({ ...table.value, networkId, genesis: pinned.value, isServerOptional: server === "" && !serverIn(room) });
 }
 
 /** Reads the key file, and refuses a key that would wait for a seat although its operator has not asked for that. */

@@ -7,11 +7,11 @@ import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES } from "@/lib/cli/log";
 import { PEER_OPTIONS, readPeerAddresses, WEBRTC_VARIABLE } from "@/lib/cli/peerOptions";
 import { SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
-import { TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
+import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 import { KEEP_OPTIONS, readKeep } from "./keep";
-import { KNOWN_OPTIONS, readKnownTable } from "./known";
+import { KNOWN_OPTIONS, type KnownTable, readKnownTable } from "./known";
 import { MONITOR_VARIABLES } from "./monitorAddress";
 
 const OPTIONS = {
@@ -35,7 +35,10 @@ export const USAGE = usage("validator", OPTIONS, [
   WEBRTC_VARIABLE,
 ]);
 
-export type Wanted = HeadlessOptions & { readonly keyPath?: string } & Pick<TableWanted, "authorization"> &
+export type Wanted = HeadlessOptions & { readonly keyPath?: string } & Pick<
+    KnownTable,
+    "authorization" | "isServerOptional"
+  > &
   Pick<Options<typeof OPTIONS>, "stdin" | "json">;
 
 export function readWanted(args: readonly string[]): Result<Wanted, string> {

@@ -12,6 +12,7 @@ import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { reportWaits } from "@/lib/validator/headless/waiting";
 import { fillingGap } from "./continuity";
+import { ignoringAbsentServer } from "./defaultServer";
 import { keepWarning } from "./keep";
 import type { Monitor } from "./monitor";
 import { readMonitorAddress } from "./monitorAddress";
@@ -44,7 +45,9 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
   });
   const gap = fillingGap(restart?.height ?? null, () => headless?.api, tell);
 
-  function take(event: HeadlessEvent): void {
+  const take = wanted.isServerOptional ? ignoringAbsentServer(wanted.origin, handle) : handle;
+
+  function handle(event: HeadlessEvent): void {
     monitor?.count(event);
     void gap(event);
     if (event.event === "failed" && event.code === "halted") watch?.noteFork(event.detail);
@@ -66,9 +69,11 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
 
   async function run(): Promise<number> {
     // A proxy's refusal is not fatal after a restart: the URL is known to be correct, and a table runs without its
-    // server.
+    // server. At the default address, another program may be the one that refuses.
     const onRefused = (detail: string) =>
-      restart === null ? take({ event: "failed", code: "proxy-refused", detail }) : undefined;
+      restart === null && !wanted.isServerOptional
+        ? take({ event: "failed", code: "proxy-refused", detail })
+        : undefined;
     const fetch = createServerFetch({ origin: wanted.origin, authorization: wanted.authorization, onRefused });
     const warn = (code: string, detail: string) => take({ event: "warning", code, detail });
     const opened = await openHeadless({ ...wanted, warn, fetch });

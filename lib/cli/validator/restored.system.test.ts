@@ -1,0 +1,75 @@
+/** P36: a founder of a table of three loses its data folder after the table has grown. Real sessions, folders and TCP. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { assert } from "@/lib/base/assert";
+import { readWanted } from "@/lib/cli/keys/genesisOptions";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { withOwnCode } from "@/lib/network/server/rooms/ownCode";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { parseAddress } from "@/lib/validator/headless/addresses";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { openHeadless } from "@/lib/validator/headless/headless";
+import { identityLine } from "@/lib/validator/headless/keys/identityLine";
+import { generateKeyPair } from "@/lib/validator/headless/keys/keyFile";
+import { createServerFetch } from "@/lib/validator/headless/serverFetch";
+import { runSeat } from "./seat";
+
+const PATIENCE = { timeout: 60_000 };
+const authorization = `Basic ${btoa("ada:lemons")}`;
+
+test("a restored validator votes again without a restart and without a server", { timeout: 240_000 }, async () => {
+  const home = mkdtempSync(join(tmpdir(), "roundtable-restored-"));
+  const server = await serveSignaling(authorization);
+  const endings = new Map<string, () => Promise<unknown>>();
+  onTestFinished(async () => {
+    await Promise.all([...endings.values()].map((end) => end()));
+    server.stop();
+    rmSync(home, { recursive: true, force: true, maxRetries: 5 });
+  });
+  const keys = { ada: generateKeyPair(), ben: generateKeyPair(), cleo: generateKeyPair(), dan: generateKeyPair() };
+  const founders = (["ada", "ben", "cleo"] as const).map((name) => `--validator=${name}=${identityLine(keys[name])}`);
+  const asked = readWanted(["table.json", "--preset=fast", ...founders]);
+  assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
+  const genesis = await withOwnCode(asked.value.pinned.genesis);
+  const table = { roomCode: genesis.roomCode, networkId: networkIdOf(genesis), genesis: { genesis, api: false } };
+  const common = { ...table, origin: server.url, watch: false };
+  async function start(name: keyof typeof keys) {
+    const fetch = createServerFetch({ origin: server.url, authorization });
+    const own = { name, identity: keys[name], folder: join(home, name), addresses: { isTcpOnly: true } };
+    const opened = await openHeadless({ ...common, ...own, fetch });
+    assert(opened.ok, "the folder opens");
+    endings.set(name, opened.value.close);
+    void opened.value.session.start();
+    return opened.value;
+  }
+  const [ada, ben, cleo] = [await start("ada"), await start("ben"), await start("cleo")];
+  await vi.waitFor(() => expect(ada.api.view().tip.height).toBeGreaterThan(0), PATIENCE);
+  const dan = await start("dan");
+  for (const { api } of [ada, ben, cleo]) await vi.waitFor(() => api.seats.vouch(keys.dan.signingKey, 3), PATIENCE);
+  await vi.waitFor(() => expect(dan.api.view().mode.type).toBe("validating"), PATIENCE);
+  endings.delete("cleo");
+  await cleo.close();
+
+  // Without the password, the server stands for another program at the default address.
+  const peers = [ada, ben, dan].flatMap(({ address }) => parseAddress(address ?? "") ?? []);
+  const own = { name: "cleo", identity: keys.cleo, folder: join(home, "empty"), addresses: { isTcpOnly: true, peers } };
+  const told: HeadlessEvent[] = [];
+  const wanted = { ...common, ...own, isServerOptional: true, stdin: false, json: true };
+  const restored = runSeat(wanted, null, (event) => told.push(event));
+  endings.set("cleo", () => {
+    restored.stop();
+    return restored.ended;
+  });
+  const modes = () => new Set(told.flatMap((event) => (event.event === "mode" ? [event.why ?? event.mode] : [])));
+  const isVoting = () => told.findLast((event) => event.event === "mode")?.mode === "validating";
+  await vi.waitFor(() => expect(modes().has("amnesiac") && isVoting()).toBe(true), PATIENCE);
+  expect(modes()).toContain("memory-lost");
+  const { height } = ada.api.view().tip;
+  // Without Dan, a quorum needs the restored validator's vote.
+  endings.delete("dan");
+  await dan.close();
+  await vi.waitFor(() => expect(ada.api.view().tip.height).toBeGreaterThan(height + 3), PATIENCE);
+  expect(told.filter(({ event }) => ["offline", "warning", "failed"].includes(event))).toEqual([]);
+});
