@@ -102,6 +102,7 @@ test.describe("at a table of one", () => {
     await page.keyboard.press("Tab");
     await expect(share).toBeFocused();
     await expect(tip).toHaveText("Share (s)");
+    await expectAccessible(page, "a tooltip");
     await page.keyboard.press("Enter");
     await expect(page.getByRole("dialog", { name: "Share this table" })).toBeVisible();
     await expect(tip).toHaveCount(0);

@@ -16,19 +16,22 @@ export interface TooltipProps {
   readonly side?: "top" | "right" | "bottom" | "left";
 }
 
+/** The portal is outside the landmarks of the page, so the tooltip has a landmark of its own. */
 export function Tooltip({ label, children, side = "bottom" }: TooltipProps) {
   return (
     <Radix.Root>
       <Radix.Trigger asChild>{children}</Radix.Trigger>
       <Radix.Portal>
-        <Radix.Content
-          side={side}
-          sideOffset={6}
-          collisionPadding={8}
-          className="z-50 max-w-64 animate-[fade-in_120ms_ease-out] rounded-md border border-line bg-raised px-2.5 py-1.5 text-ink text-sm shadow-pop"
-        >
-          {label}
-        </Radix.Content>
+        <section aria-label="Tooltip">
+          <Radix.Content
+            side={side}
+            sideOffset={6}
+            collisionPadding={8}
+            className="z-50 max-w-64 animate-[fade-in_120ms_ease-out] rounded-md border border-line bg-raised px-2.5 py-1.5 text-ink text-sm shadow-pop"
+          >
+            {label}
+          </Radix.Content>
+        </section>
       </Radix.Portal>
     </Radix.Root>
   );
