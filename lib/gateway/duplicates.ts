@@ -30,8 +30,8 @@ interface Table {
   archived(height: Height): Promise<void>;
 }
 
-/** The window of intake.ts bounds the transactions in these lists. */
-const LISTS_MAX = 1_000;
+/** The requests that share one query. The memory budget for submissions (server/memory.ts) bounds those that wait. */
+const LISTS_MAX = 256;
 
 /** Lookups resolve in the order of the calls, which keeps the order of submissions. */
 export const createDuplicateCheck = (table: Table): ((txs: Txs) => Promise<Result<Found, ApiRefusal>>) =>

@@ -3,6 +3,7 @@
  * submitting, and what is not final yet, needs it.
  */
 
+import { createHash, randomUUID } from "node:crypto";
 import { present } from "@/lib/base/assert";
 import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -56,9 +57,9 @@ export interface GatewayTable {
   /**
    * Submits in order, and resolves to one outcome for each transaction.
    * @param untilMs how long transactions may wait for room in the mempool, by `performance.now()`
-   * @param client the sender, whose pending envelopes are limited (P38)
+   * @param client the sender. Clients take turns, and their pending envelopes are limited (P19, P38).
    */
-  submit(txs: readonly GivenTransaction[], untilMs: number, client?: string): Promise<readonly Outcome[]>;
+  submit(txs: readonly GivenTransaction[], untilMs: number, client: string): Submission;
   /** Whether another gateway on the same database has accepted a transaction. */
   isPendingElsewhere(id: TxId): Promise<boolean>;
   /**
@@ -88,6 +89,12 @@ export interface Submitted {
 }
 
 export type Outcome = Result<Submitted, ApiRefusal>;
+
+export interface Submission {
+  readonly outcomes: Promise<readonly Outcome[]>;
+  /** Refuses with `pool-full` the transactions that wait for room in the mempool, now or when they would begin to wait. */
+  withdraw(): void;
+}
 
 export interface TableDeps extends ArchivingDeps, NewestDeps {
   readonly submitter?: PublicKey | undefined;
@@ -142,14 +149,15 @@ export function createTable(deps: TableDeps): GatewayTable {
       observer: observer.fault() !== null,
       archive: archiving.fault !== null,
     }),
-    async submit(txs, untilMs, client) {
-      const refusal = observerRefusal(table);
-      const submitAll = isUnbounded ? submitNew : submitTo;
-      const outcomes =
-        refusal === undefined ? await submitAll(table, txs, { untilMs, client }) : refuseAll(txs, refusal);
-      submissions.tell(outcomes);
-      if (accepted && networkId !== null) await accepted.add(networkId, idsIn(outcomes));
-      return outcomes;
+    submit(txs, untilMs, client) {
+      const terms = termsOf(untilMs, client);
+      const submitAll = isUnbounded && observerRefusal(table) === undefined ? submitNew : submitTo;
+      const outcomes = submitAll(table, txs, terms).then(async (all) => {
+        submissions.tell(all);
+        if (accepted && networkId !== null) await accepted.add(networkId, idsIn(all));
+        return all;
+      });
+      return { outcomes, withdraw: () => withdraw(observer, terms) };
     },
     isPendingElsewhere: async (id) => (networkId === null ? false : (pending?.has({ networkId, id }) ?? false)),
     async close() {
@@ -208,10 +216,31 @@ export function unobservedRefusal({ observer }: GatewayTable): ApiRefusal | unde
 export const haltedRefusal = ({ room, faults }: GatewayTable): ApiRefusal | undefined =>
   faults().halted ? refuse("halted", `table ${room} has two final blocks at the same height`) : undefined;
 
-/** The arguments of {@link GatewayTable.submit} that apply to all of its transactions. */
+/** One request in the observer's admission queue. */
 interface Terms {
+  readonly request: string;
+  readonly client: number;
   readonly untilMs: number;
-  readonly client: string | undefined;
+  isAsked: boolean;
+  isWithdrawn: boolean;
+}
+
+/** The observer gets a client's name only as a salted hash, so the name cannot end up in a trace. */
+const SALT = randomUUID();
+let requests = 0;
+
+function termsOf(untilMs: number, name: string): Terms {
+  const client = createHash("sha256")
+    .update(SALT + name)
+    .digest()
+    .readUIntBE(0, 6);
+  return { request: `${requests++}`, client, untilMs, isAsked: false, isWithdrawn: false };
+}
+
+function withdraw(observer: Observer, terms: Terms): void {
+  terms.isWithdrawn = true;
+  // An observer that cannot be asked has refused the request already.
+  if (terms.isAsked) observer.ask({ type: "withdraw", request: terms.request }).catch(() => undefined);
 }
 
 /** For genesis version 3: submits only the transactions that the archive lacks. */
@@ -239,16 +268,21 @@ const withoutDuplicates =
  * has moved past that size since the lookup.
  */
 async function submitTo(
-  { observer }: GatewayTable,
+  table: GatewayTable,
   given: readonly GivenTransaction[],
-  { untilMs, client }: Terms,
+  terms: Terms,
   retryFrom?: number,
 ): Promise<readonly Outcome[]> {
-  if (!observer.isDurable()) return refuseAll(given, NOT_KEPT);
-  const txs = given.map(({ payload, namespace, salt }) => ({ payload, namespace, salt, retryFrom }));
+  const { observer } = table;
+  const refusal = observerRefusal(table) ?? (observer.isDurable() ? undefined : NOT_KEPT);
+  if (refusal !== undefined) return refuseAll(given, refusal);
+  const { request, client, untilMs } = terms;
   const withinMs = Math.max(0, Math.floor(untilMs - performance.now()));
   try {
-    const { results } = await observer.ask({ type: "submitAll", txs, withinMs, client });
+    const asked = observer.ask({ type: "submitAll", txs: given, request, client, withinMs, retryFrom });
+    terms.isAsked = true;
+    if (terms.isWithdrawn) withdraw(observer, terms);
+    const { results } = await asked;
     return results.map((result, at) => {
       if (result.ok) return ok({ id: result.id, duplicate: result.duplicate });
       const { code, detail } = result.rejection;

@@ -161,8 +161,18 @@ export interface Submission {
   readonly payload: Bytes;
   readonly namespace: number;
   readonly salt: Bytes;
-  /** For a retry of a submission that got no response: the log size before the first attempt (P19). */
+}
+
+/** What applies to all transactions of a request (P19). */
+export interface SubmitTerms {
+  /** For a retry of a submission that got no response: the log size before the first attempt. */
   readonly retryFrom?: number | undefined;
+  /** A gateway's client. Clients take turns, and their pending envelopes are limited (P38). */
+  readonly client?: number;
+  /** The request is withdrawn after this time. */
+  readonly withinMs?: number;
+  /** For `withdraw`: a name that no other open request has. */
+  readonly request?: string;
 }
 
 /** `ok` means that the transaction is stored durably on this node. It does not mean that the transaction is final (P19). */
@@ -172,18 +182,11 @@ export type SubmitResponse =
 
 /** Requests of the page; each is answered by the response of the same type, or by `error`. */
 export type Question =
-  | ({ readonly type: "submit" } & Submission)
-  /**
-   * Submits in order, and answers when every transaction is accepted or refused. Transactions that still wait for room in
-   * the mempool after `withinMs` are refused with `pool-full`, and so are envelopes beyond the quota of their namespace
-   * or of `client`, the gateway's name for the sender (P38).
-   */
-  | {
-      readonly type: "submitAll";
-      readonly txs: readonly Submission[];
-      readonly withinMs?: number;
-      readonly client?: string | undefined;
-    }
+  | ({ readonly type: "submit" } & Submission & Pick<SubmitTerms, "retryFrom">)
+  /** Submits in order, and answers when every transaction is accepted or refused. */
+  | ({ readonly type: "submitAll"; readonly txs: readonly Submission[] } & SubmitTerms)
+  /** Refuses with `pool-full` the transactions of that request which wait for room in the mempool. */
+  | { readonly type: "withdraw"; readonly request: string }
   | { readonly type: "transaction"; readonly txId: TxId }
   | { readonly type: "block"; readonly height: Height }
   /** Consecutive final blocks: at most 256, or `count`, and about 1.5 MiB, none beyond the last. */
@@ -222,6 +225,7 @@ export interface Duties {
 export type NodeResponse =
   | { readonly type: "submit"; readonly txId: TxId; readonly duplicate: boolean }
   | { readonly type: "submitAll"; readonly results: readonly SubmitResponse[] }
+  | { readonly type: "withdraw" }
   | { readonly type: "transaction"; readonly status: TxStatus & { readonly first?: Height } }
   | { readonly type: "block"; readonly block: BlockDetail | null }
   | { readonly type: "blocks"; readonly blocks: readonly StoredBlock[] }

@@ -3,6 +3,7 @@
  * that occurs there exactly once, which a test checks.
  */
 
+import { ADMISSION_MUTANTS } from "./admissionMutants";
 import { ENVELOPE_MUTANTS } from "./envelopeMutants";
 import { FORGERY_MUTANTS } from "./forgeryMutants";
 import { HISTORY_MUTANTS } from "./historyMutants";
@@ -284,4 +285,5 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...FORGERY_MUTANTS,
   ...KEY_FILE_MUTANTS,
   ...ENVELOPE_MUTANTS,
+  ...ADMISSION_MUTANTS,
 ];

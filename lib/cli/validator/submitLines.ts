@@ -28,7 +28,7 @@ export const LINE_BYTES_MAX = 512 * 1024;
 /** Lines submitted concurrently, so that they share one disk write. */
 const AT_ONCE = 256;
 /**
- * Maximum bytes submitted concurrently, well below the validator's queue limit (lib/validator/runtime/submissions.ts).
+ * Maximum bytes submitted concurrently, well below the validator's queue limit (lib/validator/machine/mempool/admission.ts).
  * Above that limit the validator could temporarily refuse a long line and accept a later short one, reordering them.
  */
 const AT_ONCE_BYTES = 8 * LINE_BYTES_MAX;

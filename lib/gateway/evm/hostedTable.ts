@@ -12,5 +12,9 @@ export interface HostedTable {
   /** Null while the height of the table's newest block is unknown. */
   newestHeight(): number | null;
   readonly grown: Listeners<ArchivableBlock>;
-  submit(txs: readonly GivenTransaction[], untilMs: number): Promise<readonly Result<unknown, ApiRefusal>[]>;
+  submit(
+    txs: readonly GivenTransaction[],
+    untilMs: number,
+    client: string,
+  ): { readonly outcomes: Promise<readonly Result<unknown, ApiRefusal>[]> };
 }

@@ -93,7 +93,7 @@ function tipOf({ table, archive }: ThreadDeps): number {
 
 async function submit({ table, warn }: ThreadDeps, txs: readonly Submitted[], withinMs: number) {
   try {
-    const outcomes = await table.submit(txs, performance.now() + withinMs);
+    const outcomes = await table.submit(txs, performance.now() + withinMs, "ethereum").outcomes;
     return outcomes.map((outcome) => (outcome.ok ? null : `${outcome.error.code}: ${outcome.error.detail}`));
   } catch (fault) {
     warn(fault);

@@ -7,11 +7,11 @@ import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { present } from "@/lib/base/assert";
-import { ok } from "@/lib/base/result";
+import { err, ok } from "@/lib/base/result";
 import { untilFinal } from "@/lib/gateway/finality";
-import { createIntake, type Intake } from "@/lib/gateway/intake";
+import { refuse } from "@/lib/gateway/problems";
 import type { GivenTransaction } from "@/lib/gateway/submissions";
-import type { GatewayTable, Outcome } from "@/lib/gateway/table";
+import type { Outcome, Submission } from "@/lib/gateway/table";
 import { discardBody, isUnread } from "@/lib/network/http/body";
 import { FREE } from "@/lib/network/http/budget";
 import { type AppDeps, admit, faultRefusal } from "./admission";
@@ -85,33 +85,48 @@ async function replyTo(deps: AppDeps, { route, asked }: Target, exchange: Exchan
 
   const txs: GivenTransaction[] = [];
   for (const entry of entries.value) if (entry.ok) txs.push(entry.value);
-  const submission = intakeOf(found.value.table).submit(exchange.client, txs, performance.now() + waitMs);
-  const over = wait === "final" ? new AbortController() : null;
-  const end = (): void => {
-    submission.giveUp();
-    over?.abort();
-  };
-  const timer = setTimeout(end, waitMs);
-  if (response.destroyed) end();
-  else response.on("close", end);
-  try {
-    const outcomes = merged(entries.value, await submission.outcomes);
-    const results = over === null ? outcomes : await withPlaces(found.value, outcomes, over.signal);
-    return route.reply(results, found.value.archive, () => readerOn(exchange));
-  } finally {
-    clearTimeout(timer);
-    response.off("close", end);
-  }
+  const untilMs = performance.now() + Math.max(waitMs, RESPONSE_MS);
+  const submission = found.value.table.submit(txs, untilMs - RESPONSE_MS, exchange.client);
+  const outcomes = merged(entries.value, await outcomesWithin(submission, txs, untilMs, exchange));
+  const results = wait === "final" ? await withPlaces(found.value, outcomes, untilMs, response) : outcomes;
+  return route.reply(results, found.value.archive, () => readerOn(exchange));
 }
 
-const intakes = new WeakMap<GatewayTable, Intake>();
+/** The observer stops waiting for room this long before the time is over, so that the client learns what was accepted. */
+const RESPONSE_MS = 100;
 
-function intakeOf(table: GatewayTable): Intake {
-  const known = intakes.get(table);
-  if (known !== undefined) return known;
-  const intake = createIntake(table);
-  intakes.set(table, intake);
-  return intake;
+const NO_RESPONSE = err(
+  refuse("pool-full", "the transaction was not stored within the waiting time; submit it again", {
+    retryAfterMs: 1_000,
+  }),
+);
+
+/** Withdraws the request when its client disconnects. */
+async function outcomesWithin(
+  { outcomes, withdraw }: Submission,
+  txs: readonly GivenTransaction[],
+  untilMs: number,
+  exchange: Exchange,
+): Promise<readonly Outcome[]> {
+  const { response, lease } = exchange;
+  let timer: NodeJS.Timeout | undefined;
+  if (response.destroyed) withdraw();
+  else response.on("close", withdraw);
+  try {
+    return await new Promise((resolve, reject) => {
+      outcomes.then(resolve, reject);
+      function giveUp(): void {
+        // The disk or the database is slow. The transactions keep their memory until the table has let go of them.
+        exchange.lease = FREE;
+        outcomes.then(lease.release, lease.release);
+        resolve(txs.map(() => NO_RESPONSE));
+      }
+      timer = setTimeout(giveUp, untilMs - performance.now());
+    });
+  } finally {
+    clearTimeout(timer);
+    response.off("close", withdraw);
+  }
 }
 
 /** Puts the refusals of malformed entries between the outcomes of the others. */
@@ -124,10 +139,19 @@ function merged(entries: readonly Entry[], outcomes: readonly Outcome[]): readon
 async function withPlaces(
   { table, archive }: StartedTable,
   outcomes: readonly Outcome[],
-  signal: AbortSignal,
+  untilMs: number,
+  response: ServerResponse,
 ): Promise<Results> {
   const ids = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value.id] : []));
-  const places = await untilFinal(archive, table.grown, ids, signal);
+  const over = new AbortController();
+  const end = (): void => over.abort();
+  const timer = setTimeout(end, Math.max(0, untilMs - performance.now()));
+  if (response.destroyed) end();
+  else response.on("close", end);
+  const places = await untilFinal(archive, table.grown, ids, over.signal).finally(() => {
+    clearTimeout(timer);
+    response.off("close", end);
+  });
   return outcomes.map((outcome): Results[number] => {
     if (!outcome.ok) return outcome;
     const place = places.get(outcome.value.id);

@@ -126,7 +126,8 @@ function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers)
       case "transaction":
         return { type: "transaction", status: observed.status };
       case "submitAll": {
-        const results = question.txs.map(({ retryFrom = Number.POSITIVE_INFINITY, ...tx }): SubmitResponse => {
+        const { retryFrom = Number.POSITIVE_INFINITY } = question;
+        const results = question.txs.map((tx): SubmitResponse => {
           const id = txIdOf(chain.table.networkId, { ...tx, version: 1 });
           if (retryFrom < observed.windowFrom)
             return { ok: false, id, rejection: reject("expired", "the transaction may be final below the window") };

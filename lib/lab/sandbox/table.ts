@@ -104,7 +104,7 @@ export function perform(sandbox: Sandbox, command: Command): Seen[] {
     case "submit": {
       const host = hostOf(world, command.seat);
       if (tx !== null && takes(sandbox, command.seat))
-        dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
+        dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
       break;
     }
     case "restart":

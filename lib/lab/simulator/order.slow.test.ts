@@ -13,3 +13,14 @@ function dense(seed: number): Dials {
 test.each([2, 3, 4, 5, 6])("seed %i: each host's transactions become final in the order of submission", (seed) => {
   expect(run(seed, dense(seed)).violation).toBeNull();
 });
+
+test("S25, L12: the clients of a host take turns in a full mempool, and each keeps its order", () => {
+  const marks = new Set<string>();
+  for (const seed of [1, 2, 3]) {
+    const dials = dialsOf(seed, 4, (params) => ({ ...params, maxBlockTxs: 2, roundMs: 1_000, idleMs: 250 }));
+    const result = run(seed, { ...dials, weak: [], chaosMs: 4_000, load: { transactions: 5, sizeMax: 40, crowds: 2 } });
+    expect(result.violation).toBeNull();
+    for (const mark of Object.keys(result.marks)) marks.add(mark);
+  }
+  expect([...marks]).toEqual(expect.arrayContaining(["clients took turns", "a submission waited for room"]));
+});

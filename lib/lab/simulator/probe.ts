@@ -47,7 +47,7 @@ function submitEverywhere(world: World): void {
   floodWithChanges(world, pick(streamOf(world, "probe"), hosts));
   for (const host of hosts) {
     const tx = { version: 1, namespace: 3, salt: new Uint8Array(0), payload: Uint8Array.of(host.index) };
-    dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
+    dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
   }
 }
 

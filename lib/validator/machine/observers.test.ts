@@ -30,8 +30,7 @@ const remindsOf = (effects: readonly NodeEffect[], to: number) =>
 test("an observer connected only to observers sends its submissions to them, and announces them again", () => {
   const node = createTestNode({ seat: null });
   node.link(ONE);
-  all(node, node.dispatch({ type: "submit", request: 1, tx: TX }));
-  expect(bringsTo(node.dispatch(FLUSH), ONE)).toEqual([TX]);
+  expect(bringsTo(all(node, node.dispatch({ type: "submit", request: 1, txs: [TX] })), ONE)).toEqual([TX]);
   expect(remindsOf(node.dispatch(REMIND), ONE)).toEqual([ID]);
   // From now on the observer has a direct link to a validator.
   node.link(2);
@@ -75,8 +74,7 @@ test.each([
     node.link(seat);
     node.hear(seat, { type: "hello", sealed: null });
   }
-  all(node, node.dispatch({ type: "submit", request: 1, tx: TX }));
-  const [message] = sentTo(node.dispatch(FLUSH), 2);
+  const [message] = sentTo(all(node, node.dispatch({ type: "submit", request: 1, txs: [TX] })), 2);
   const wire = wireOf(table);
   expect(wire.decode(wire.encode(present(message, "the transactions")))).toEqual({
     ok: true,

@@ -28,6 +28,14 @@ import {
   repeatAsks,
 } from "@/lib/validator/machine/membership/seating";
 import { tellHeight } from "@/lib/validator/machine/membership/standIn";
+import {
+  admitWaiting,
+  onNotWritten,
+  onSubmit,
+  onSubmitLookedUp,
+  onSubmitted,
+  onWithdraw,
+} from "@/lib/validator/machine/mempool/admission";
 import { onAnswering, onAnswersLookedUp } from "@/lib/validator/machine/mempool/answering";
 import {
   deliverChanges,
@@ -48,14 +56,7 @@ import {
   scheduleRemind,
 } from "@/lib/validator/machine/mempool/spreading";
 import { onSubmitterProved, reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
-import {
-  answerSubmissions,
-  onSubmissionNotWritten,
-  onSubmit,
-  onSubmitLookedUp,
-  onSubmitted,
-  onWant,
-} from "@/lib/validator/machine/mempool/transactions";
+import { onWant } from "@/lib/validator/machine/mempool/transactions";
 import { withinWindow } from "@/lib/validator/machine/mempool/window";
 import { type Context, feed, neighbours, sendTo } from "@/lib/validator/machine/state/context";
 import type {
@@ -100,6 +101,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   pumpPruning(context);
   pumpHistory(context);
   endHoldIfDue(context, node.core.tip.height > height);
+  admitWaiting(context);
   if (node.wantsChanged) askAgain(context);
   scheduleRetry(context);
   scheduleRemind(context);
@@ -120,11 +122,13 @@ function apply(context: Context, input: NodeInput): void {
     case "timer":
       return onTimer(context, input.timer, input.lateMs);
     case "submit":
-      return onSubmit(context, input.request, input.tx, input.retryFrom);
+      return onSubmit(context, input);
+    case "withdraw":
+      return onWithdraw(context, input.request);
     case "written":
       return onWritten(context, input);
     case "notWritten":
-      return onSubmissionNotWritten(context, input.purpose.request, input.purpose.id);
+      return onNotWritten(context, input.purpose);
     case "lookedUp":
       return onLookedUp(context, input.purpose, input);
     case "proved":
@@ -218,6 +222,9 @@ function onTimer(context: Context, timer: NodeTimer, lateMs: number): void {
       return feed(context, { type: "timer", timer: timer.timer, lateMs });
     case "flush":
       return onFlush(context);
+    case "admission":
+      context.node.admission.wakeMs = null;
+      return;
     case "gather":
       return onGathered(context);
     case "remind":
@@ -248,9 +255,9 @@ function onWritten(
       return onFinal(context, purpose.tip, purpose.certificate);
     case "kept":
       context.node.unstored.writes--;
-      return answerSubmissions(context);
+      return;
     case "submitted":
-      return onSubmitted(context, purpose.request, purpose.id, purpose.duplicate);
+      return onSubmitted(context, purpose);
     case "floor":
       return feed(context, { type: "floorRaised", voteFloor: purpose.voteFloor });
     case "nothing":
@@ -278,7 +285,7 @@ function onLookedUp(
   }
   switch (purpose.type) {
     case "submit":
-      return onSubmitLookedUp(context, purpose.request, places[0] ?? null);
+      return onSubmitLookedUp(context, purpose.request, places);
     case "deliver":
       return onDelivered(context, purpose, ids, withinWindow(context.node, places));
     case "announce":
@@ -307,7 +314,7 @@ function askAgain(context: Context): void {
 
 function scheduleRetry({ node, out }: Context): void {
   // The timer also wakes a node that holds submissions, so that the hold ends without any other input.
-  const isHolding = node.holdUntilMs !== null && node.submitting.size > 0;
+  const isHolding = node.holdUntilMs !== null && node.admission.turns.size > 0;
   const isFetching = isSyncing(node.sync) || (openAncestry(node)?.sources.size ?? 0) > 0;
   const waiting = node.txWants.wants.size > 0 || node.blockWants.wants.size > 0 || isFetching || isHolding;
   if (!waiting || node.retryScheduled) return;

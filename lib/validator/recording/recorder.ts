@@ -122,7 +122,7 @@ export function createRecorder(seq: () => number): Recorder {
 
 /** Estimates the memory of a step by its input. The effects are small, or share memory with the input or the state. */
 function heldBytesOf(input: Step["input"]): number {
-  if (input.type === "submit") return weightOf(input.tx);
+  if (input.type === "submit") return weightOf(input.txs);
   if (input.type === "history") return weightOf(input.input);
   return input.type === "message" || input.type === "door" ? weightOf(input.message) : 0;
 }

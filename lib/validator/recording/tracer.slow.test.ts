@@ -122,7 +122,7 @@ describe("P19: an own submission", () => {
     for (const other of [0, 1, 3]) tell(node.link(other));
     const [block] = chainOf(node.table, [["a", "mine"]]) as [TestBlock];
     const id = idIn(node.table, txOf("mine"));
-    tell(node.dispatch({ type: "submit", request: 1, tx: txOf("mine") }));
+    tell(node.dispatch({ type: "submit", request: 1, txs: [txOf("mine")] }));
     tell(node.hear(PROPOSER, { type: "transactions", txs: [txOf("a")] }));
     tell(node.hear(PROPOSER, carrying(proposal(node.table, PROPOSER, block, { round: 0 })) as WireMessage));
     for (const voter of [0, 1, 3])
@@ -142,7 +142,7 @@ describe("P19: an own submission", () => {
   test("P23: is one of so many that are followed", () => {
     const { node, tracer, tell } = traced();
     for (let i = 0; i < TRACKED_TXS_MAX + 50; i++)
-      tell(node.dispatch({ type: "submit", request: i, tx: txOf(`${i}`) }));
+      tell(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
     expect(ofType(tracer, "tx")).toHaveLength(TRACKED_TXS_MAX);
   });
 });
@@ -153,7 +153,7 @@ describe("the pool", () => {
     let calls = 0;
     tracer.onGathered = () => void calls++;
     tell(node.link(3));
-    for (let i = 0; i < 5; i++) tell(node.dispatch({ type: "submit", request: i, tx: txOf(`${i}`) }));
+    for (let i = 0; i < 5; i++) tell(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
     tell(node.hear(3, { type: "transactions", txs: [txOf("x"), txOf("y")] }));
     expect([calls > 0, ofType(tracer, "pooled").length]).toEqual([true, 0]);
     tracer.settle();

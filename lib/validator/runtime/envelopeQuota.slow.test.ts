@@ -7,6 +7,7 @@ import { txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNetwork, finalHeight } from "./testing/testNetwork";
 
 const SEALED_MAX = 8;
+const [ADA, MALLORY] = [100, 101];
 
 /** A table whose first validator is cut off, so that its submissions stay pending until `heal`. */
 async function start(sealedMax = SEALED_MAX) {
@@ -18,8 +19,8 @@ async function start(sealedMax = SEALED_MAX) {
   const isFinal = (tx: Transaction): boolean => origin.tables.ids.includes(txIdOf(network.table.networkId, tx));
   return {
     runner: origin.runner,
-    outcomes: async (txs: readonly Transaction[], client?: string) =>
-      (await origin.runner.submitAll(txs, undefined, client)).map((answer) =>
+    outcomes: async (txs: readonly Transaction[], client = ADA) =>
+      (await origin.runner.submitAll(txs, { client })).map((answer) =>
         answer.ok ? "accepted" : answer.rejection.code,
       ),
     healUntilFinal(tx: Transaction): Promise<void> {
@@ -51,24 +52,24 @@ test("P38: a flood gets one block of envelopes, and leaves room for other namesp
 test("P38: a client that floods many namespaces leaves room for other clients", async () => {
   const { outcomes, healUntilFinal } = await start();
   const counts = [];
-  for (const namespace of [1, 2, 3, 4]) counts.push(accepted(await outcomes(flood(namespace, 20), "mallory")));
+  for (const namespace of [1, 2, 3, 4]) counts.push(accepted(await outcomes(flood(namespace, 20), MALLORY)));
   expect(counts).toEqual([8, 4, 0, 0]);
   const honest = flood(5, 2);
-  expect(await outcomes(honest, "ada")).toEqual(["accepted", "accepted"]);
+  expect(await outcomes(honest, ADA)).toEqual(["accepted", "accepted"]);
   await healUntilFinal(present(honest.at(-1), "an envelope"));
-  expect(accepted(await outcomes(flood(3, 20), "mallory"))).toBe(SEALED_MAX);
+  expect(accepted(await outcomes(flood(3, 20), MALLORY))).toBe(SEALED_MAX);
 });
 
 test("P38: a client's envelopes count before they are stored", async () => {
   const { outcomes } = await start();
-  const requests = Array.from({ length: 20 }, (_, namespace) => outcomes(flood(namespace, 1), "mallory"));
+  const requests = Array.from({ length: 20 }, (_, namespace) => outcomes(flood(namespace, 1), MALLORY));
   expect(accepted((await Promise.all(requests)).flat())).toBe(1.5 * SEALED_MAX);
 });
 
 test("P38: a flood by many clients in many namespaces gets two blocks of envelopes", async () => {
   const { outcomes } = await start();
   const counts = await Promise.all(
-    [1, 2, 3, 4, 5, 6].map(async (each) => accepted(await outcomes(flood(each, 20), `client ${each}`))),
+    [1, 2, 3, 4, 5, 6].map(async (each) => accepted(await outcomes(flood(each, 20), each))),
   );
   expect(counts).toEqual([8, 4, 2, 1, 1, 0]);
 });
@@ -77,7 +78,7 @@ test("P38: envelopes count before they are stored, and only once if they are sen
   const { runner, outcomes } = await start();
   const concurrent = await Promise.all(flood(1, 20).map((tx) => outcomes([tx])));
   expect(accepted(concurrent.flat())).toBe(SEALED_MAX);
-  expect(await runner.submitAll(flood(1, 1))).toMatchObject([{ ok: true, duplicate: true }]);
+  expect(await runner.submitAll(flood(1, 1), { client: ADA })).toMatchObject([{ ok: true, duplicate: true }]);
   await outcomes(flood(2, 2));
   expect(accepted(await outcomes(flood(2, 20)))).toBe(SEALED_MAX / 2);
 });

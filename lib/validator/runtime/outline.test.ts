@@ -51,7 +51,7 @@ describe("P22: a validator that lacks thousands of blocks", () => {
   test("knows the log, leaves the blocks for later, and asks for what follows", () => {
     const { node } = farBehind();
     const [own] = ["b"].map((text) => txOf(text));
-    all(node, node.dispatch({ type: "submit", request: 1, tx: present(own, "an own transaction") }));
+    all(node, node.dispatch({ type: "submit", request: 1, txs: [present(own, "an own transaction")] }));
     expect(node.node.pool.laneOf.size).toBe(1);
     const effects = all(node, node.hear(3, OUTLINE));
     const { tables, node: state } = node;

@@ -119,7 +119,7 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
     case "reconsider":
       return runtime.reconsider(effect.from, effect.message);
     case "respond":
-      return answer(runtime, effect.request, effect.response);
+      return answer(runtime, effect.request, effect.responses);
     case "blame":
       return blame(runtime, effect.peer, effect.rejection);
     case "trace":

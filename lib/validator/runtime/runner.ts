@@ -3,17 +3,19 @@
  * write, and the host restarts it from the store (P16).
  */
 
+import { present } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
 import type { PeerId } from "@/lib/base/peer";
 import type { Priority } from "@/lib/port/mesh";
-import type { Submission } from "@/lib/port/port";
+import type { Submission, SubmitTerms } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { reject } from "@/lib/protocol/chain/rejection";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
-import type { NodeEffect, SubmitResponse } from "@/lib/validator/machine/state/effect";
-import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
+import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
+import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Recorder } from "@/lib/validator/recording/recorder";
 import type { Store } from "@/lib/validator/storage/store";
@@ -23,9 +25,8 @@ import type { MessageVerifier } from "./messageVerifier";
 import { pause, resume } from "./pause";
 import { dispatch, onStorageFailed, perform, reportDamage, wholeStoreOf } from "./perform";
 import { withFinalBlocks, withLatest, withRestoring } from "./storedReads";
-import { nobodyOutside, submit, submitAll } from "./submissions";
 import { createTimers } from "./timers";
-import { end, type RunnerDeps, type ValidatorRuntime } from "./validatorRuntime";
+import { end, type RunnerDeps, refusals, STOPPED, type ValidatorRuntime } from "./validatorRuntime";
 import { createWriter } from "./writer";
 
 export interface Runner {
@@ -56,8 +57,9 @@ export interface Runner {
   packet(peer: PeerId, priority: Priority, bytes: Uint8Array): void;
   /** @param retryFrom for a retry of a submission that got no response: the log size before the first attempt (P19) */
   submit(tx: Transaction, retryFrom?: number): Promise<SubmitResponse>;
-  /** Submits in order. Transactions that still wait for room in the mempool after `withinMs` are refused. */
-  submitAll(submissions: readonly Submission[], withinMs?: number, client?: string): Promise<readonly SubmitResponse[]>;
+  submitAll(txs: readonly Submission[], terms?: SubmitTerms): Promise<readonly SubmitResponse[]>;
+  /** Refuses the transactions of this request that wait for room in the mempool. */
+  withdraw(request: RequestId): void;
   pause(): void;
   resume(): void;
   /** Leaves idle mode for a while: rounds follow each other without transactions (P14). */
@@ -100,8 +102,9 @@ export function createRunner(deps: RunnerDeps): Runner {
       dispatch(runtime, { type: "peerDown", peer });
     },
     packet: (peer, priority, bytes) => receive(runtime, peer, priority, bytes),
-    submit: (tx, retryFrom) => submit(runtime, tx, retryFrom),
-    submitAll: (submissions, withinMs, client) => submitAll(runtime, submissions, withinMs, client),
+    submit: (tx, retryFrom) => submit(runtime, [tx], { retryFrom }).then(([only]) => present(only, "a response")),
+    submitAll: (txs, terms = {}) => submit(runtime, txs, terms),
+    withdraw: (request) => dispatch(runtime, { type: "withdraw", request }),
     pause: () => pause(runtime),
     resume: () => resume(runtime),
     exitIdle: () => dispatch(runtime, { type: "rouse" }),
@@ -113,6 +116,25 @@ export function createRunner(deps: RunnerDeps): Runner {
   };
 }
 
+const PAUSED = reject("paused", "got a transaction for a validator that is paused, want it running");
+
+function submit(
+  runtime: ValidatorRuntime,
+  given: readonly Submission[],
+  { request: name, client, retryFrom, withinMs }: SubmitTerms,
+): Promise<readonly SubmitResponse[]> {
+  const { alive, pause, requests, deps } = runtime;
+  if (!alive || pause !== null) return Promise.resolve(refusals(given.length, alive ? PAUSED : STOPPED));
+  const request = name ?? runtime.nextRequest++;
+  const txs = given.map(({ namespace, salt, payload }) => ({ version: TRANSACTION_VERSION, namespace, salt, payload }));
+  const withdraw = (): void => dispatch(runtime, { type: "withdraw", request });
+  const cancel = withinMs === undefined ? null : deps.clock.schedule(withinMs, withdraw);
+  return new Promise((resolve) => {
+    requests.set(request, { count: txs.length, resolve, cancel });
+    dispatch(runtime, { type: "submit", request, txs, client, retryFrom });
+  });
+}
+
 /** Creates the runtime state of a validator that has not handled any input yet. */
 export function createRuntime(deps: RunnerDeps): ValidatorRuntime {
   const { node, store, keys, clock, watch } = deps;
@@ -121,7 +143,6 @@ export function createRuntime(deps: RunnerDeps): ValidatorRuntime {
     keys,
     networkId: node.table.networkId,
     clock,
-    gatherMs: () => gatherMs(node.table, node.latenessMs),
     onWritten: ({ purpose }, slot) => dispatch(runtime, { type: "written", purpose, slot }),
     onFailed: ({ purpose }, error) => onStorageFailed(runtime, error, purpose),
   });
@@ -140,7 +161,6 @@ export function createRuntime(deps: RunnerDeps): ValidatorRuntime {
     serving: new Map(),
     readers: createCalls(),
     requests: new Map(),
-    outside: nobodyOutside(),
     nextRequest: 0,
     alive: true,
     pause: null,

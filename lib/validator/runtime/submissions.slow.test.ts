@@ -74,7 +74,7 @@ test("P14: a pause lets nothing in, and what waited follows after it", async () 
 test("P23: only so many bytes wait, and a stop answers all of them", async () => {
   const { ada } = await openSmall();
   const waiting = submitMany(ada, 40);
-  const large = Math.floor(LANE_LIMITS.own.bytes / 60_000);
+  const large = Math.floor((2 * LANE_LIMITS.own.bytes) / 60_000);
   const responses = Array.from({ length: large + 2 }, (_, i) => ada.runner.submit(txOf(`large ${i}`, 60_000)));
   expect(await responses.at(-1)).toMatchObject({ ok: false, rejection: { code: "pool-full" } });
   ada.runner.stop();

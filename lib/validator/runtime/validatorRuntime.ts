@@ -6,7 +6,8 @@ import type { Priority } from "@/lib/port/mesh";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import type { Wire } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import type { NodeEffect, NodeInput, RequestId, SubmitResponse } from "@/lib/validator/machine/state/effect";
+import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
+import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Recorder } from "@/lib/validator/recording/recorder";
 import type { Watch } from "@/lib/validator/recording/watch";
@@ -79,20 +80,17 @@ export interface ValidatorRuntime {
   /** Clients that wait for the history fetcher (wholeStore.ts). A paused or stopped validator gives them no blocks. */
   readonly readers: Calls<readonly FinalBlock[]>;
   /** The submissions that have no response yet. */
-  readonly requests: Map<RequestId, (response: SubmitResponse) => void>;
-  /** The submissions that wait until the mempool has room (submissions.ts). */
-  readonly outside: Outside;
+  readonly requests: Map<RequestId, OpenRequest>;
   nextRequest: number;
   alive: boolean;
   pause: Pause | null;
 }
 
-export interface Outside {
-  /** In order of arrival. */
-  readonly queue: Map<RequestId, Extract<NodeInput, { type: "submit" }>>;
-  bytes: number;
-  /** The size of the submissions that have left the queue and have no response yet. */
-  admittedBytes: number;
+interface OpenRequest {
+  readonly count: number;
+  readonly resolve: (responses: readonly SubmitResponse[]) => void;
+  /** Cancels the timer that withdraws the request. */
+  readonly cancel: (() => void) | null;
 }
 
 /** A message as raw bytes from the link, or a message that was decoded earlier. */
@@ -109,8 +107,10 @@ interface Pause {
   readonly end: () => void;
 }
 
-export function answer({ requests }: ValidatorRuntime, request: RequestId, said: SubmitResponse): void {
-  requests.get(request)?.(said);
+export function answer({ requests }: ValidatorRuntime, request: RequestId, said: readonly SubmitResponse[]): void {
+  const open = requests.get(request);
+  open?.cancel?.();
+  open?.resolve(said);
   requests.delete(request);
 }
 
@@ -128,6 +128,8 @@ export function end(runtime: ValidatorRuntime): void {
   runtime.writer.stop();
   runtime.pause?.end();
   runtime.readers.settleAll([]);
-  for (const request of [...runtime.requests.keys()])
-    answer(runtime, request, { ok: false, id: null, rejection: STOPPED });
+  for (const [request, { count }] of runtime.requests) answer(runtime, request, refusals(count, STOPPED));
 }
+
+export const refusals = (count: number, rejection: Rejection): SubmitResponse[] =>
+  Array(count).fill({ ok: false, id: null, rejection });

@@ -33,7 +33,7 @@ const submission = (request: number): Write => {
     type: "write",
     batch: { pool: [{ id, tx }] },
     vote: null,
-    purpose: { type: "submitted", request, id, duplicate: false },
+    purpose: { type: "submitted", taken: [{ request, at: 0, id, duplicate: false }] },
   };
 };
 
@@ -43,7 +43,6 @@ function createBench() {
   const alarms: (() => void)[] = [];
   const delays: number[] = [];
   const cancelled: number[] = [];
-  const time = { nowMs: 1_000, gatherMs: 0 };
   const disk: {
     readonly batch: WriteBatch;
     readonly resolve: (result: WriteResult) => void;
@@ -64,18 +63,17 @@ function createBench() {
     keys,
     networkId: NETWORK,
     clock: {
-      now: () => ({ monotonicMs: time.nowMs, wallMs: 0 }),
+      now: () => ({ monotonicMs: 1_000, wallMs: 0 }),
       schedule(delayMs, ring) {
         delays.push(delayMs);
         const number = alarms.push(ring);
         return () => cancelled.push(number);
       },
     },
-    gatherMs: () => time.gatherMs,
     onWritten: (it, slot) => written.push([it, slot]),
     onFailed: (it, error) => failed.push([it, error]),
   });
-  return { write, stored, signing, alarms, delays, cancelled, time, disk, written, failed };
+  return { write, stored, signing, alarms, delays, cancelled, disk, written, failed };
 }
 
 async function settled(): Promise<void> {
@@ -140,7 +138,6 @@ describe("P16: a vote", () => {
       keys: null,
       networkId: NETWORK,
       clock: { now: () => ({ monotonicMs: 0, wallMs: 0 }), schedule: () => () => {} },
-      gatherMs: () => 0,
       onWritten: () => expect.unreachable("nothing is written"),
       onFailed: (it) => failed.push(it),
     });
@@ -212,92 +209,28 @@ describe("P12: a final block that nobody waits for", () => {
   });
 });
 
-describe("P19: submissions", () => {
-  test("are written without a timer on an idle machine", async () => {
-    const { write, alarms, delays, time, disk } = createBench();
-    for (const [request, quietMs] of [0, 5, 100].entries()) {
-      time.nowMs += quietMs;
-      write(submission(request));
-      alarms.shift()?.();
-      await settled();
-      disk.at(-1)?.resolve(result());
-      await settled();
-    }
-    expect([delays, disk.length]).toEqual([[], 3]);
-  });
-
-  test("wait longer for each other on a busy machine", async () => {
-    const { write, alarms, delays, time, disk } = createBench();
-    time.gatherMs = 30;
-    for (const request of [0, 1]) {
-      write(submission(request));
-      alarms.shift()?.();
-      await settled();
-      disk.at(-1)?.resolve(result());
-      await settled();
-    }
-    expect(delays).toEqual([30]);
-  });
-
-  test("of one task share one transaction", async () => {
-    const { write, alarms, disk, written } = createBench();
+describe("P19: a submission", () => {
+  test("is written at once, and a vote does not wait for it", async () => {
+    const { write, alarms, disk, signing, written } = createBench();
     write(submission(1));
-    write(submission(2));
-    await settled();
-    expect(alarms).toEqual([]);
-    expect(disk.map(({ batch }) => batch.pool?.length)).toEqual([2]);
-    disk[0]?.resolve(result());
-    await settled();
-    expect(written.map(([it]) => it)).toEqual([submission(1), submission(2)]);
-  });
-
-  test("go along with a vote's write, and are not written twice", async () => {
-    const { write, alarms, disk, signing, time } = createBench();
-    time.gatherMs = 30;
-    write(submission(0));
-    await settled();
-    disk.shift()?.resolve(result());
-    await settled();
-    write(submission(1));
+    expect([alarms.length, disk.length]).toEqual([0, 1]);
     write(voteOf(0));
     await settled();
     signing.shift()?.();
     await settled();
-    expect(disk.map(({ batch }) => [batch.slots?.length ?? 0, batch.pool?.length ?? 0])).toEqual([
-      [1, 0],
-      [0, 1],
-    ]);
-    alarms.shift()?.();
-    await settled();
     expect(disk).toHaveLength(2);
-  });
-
-  test("P23: gather while others are written, however long it takes, and follow when that is over", async () => {
-    const { write, alarms, disk, written } = createBench();
-    for (let i = 0; i < 100; i++) {
-      write(submission(i));
-      for (const ring of alarms.splice(0)) ring();
-      await settled();
-    }
-    expect(disk.map(({ batch }) => batch.pool?.length)).toEqual([1]);
     disk[0]?.resolve(result());
     await settled();
-    expect(disk.map(({ batch }) => batch.pool?.length)).toEqual([1, 99]);
-    disk[1]?.resolve(result());
-    await settled();
-    expect(written.map(([it]) => it)).toEqual(Array.from({ length: 100 }, (_, i) => submission(i)));
-    write(submission(100));
-    await settled();
-    expect(disk).toHaveLength(3);
+    expect(written).toEqual([[submission(1), null]]);
   });
 
-  test("that a full disk refuses have failed, each of them", async () => {
-    const { write, disk, failed } = createBench();
+  test("that a full disk refuses has failed, and later writes go on", async () => {
+    const { write, disk, signing, failed } = createBench();
     write(submission(1));
-    write(submission(2));
-    await settled();
     disk[0]?.reject(new StorageError("quota", "full"));
     await settled();
-    expect(failed.map(([it]) => it)).toEqual([submission(1), submission(2)]);
+    write(voteOf(0));
+    await settled();
+    expect([failed.map(([it]) => it), signing.length]).toEqual([[submission(1)], 1]);
   });
 });

@@ -12,7 +12,6 @@ import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { Store } from "@/lib/validator/storage/store";
 import type { SeatKeys } from "./messageVerifier";
-import { createSubmissionWriter } from "./submissionWriter";
 import type { Clock } from "./timers";
 
 type Write = Extract<NodeEffect, { type: "write" }>;
@@ -22,7 +21,6 @@ export interface WriterDeps {
   readonly keys: SeatKeys | null;
   readonly networkId: NetworkId;
   readonly clock: Clock;
-  readonly gatherMs: () => number;
   readonly onWritten: (write: Write, slot: SlotMessage | null) => void;
   readonly onFailed: (write: Write, error: unknown) => void;
 }
@@ -46,7 +44,6 @@ const KEPT_MS = 100;
 export function createWriter(deps: WriterDeps): Writer {
   const { store, keys, networkId, clock, onWritten, onFailed } = deps;
   const inTurn = createSerialQueue();
-  const submissions = createSubmissionWriter(deps);
   /** Final blocks that wait to share a transaction. unstored.ts limits their number. */
   let kept: Write[] = [];
   /** The number of deferred final blocks that are waiting or being written. */
@@ -73,9 +70,7 @@ export function createWriter(deps: WriterDeps): Writer {
   async function begin(write: Write): Promise<void> {
     if (failed) return;
     const slots = write.vote === null ? [] : [await sign(write.vote)];
-    const done = [putKept(), put(write, slots)];
-    submissions.flush(); // Waiting submissions share the transaction.
-    await Promise.all(done);
+    await Promise.all([putKept(), put(write, slots)]);
   }
 
   async function putKept(): Promise<void> {
@@ -93,7 +88,12 @@ export function createWriter(deps: WriterDeps): Writer {
 
   return {
     write(write) {
-      if (write.purpose.type === "submitted") return submissions.add(write);
+      // P19: a vote does not depend on a submission, so neither waits for the other here, and a full disk fails only this write.
+      if (write.purpose.type === "submitted")
+        return void store.write(write.batch).then(
+          () => onWritten(write, null),
+          (error: unknown) => onFailed(write, error),
+        );
       if (write.purpose.type !== "kept")
         return void inTurn(() => begin(write).catch((error: unknown) => fail(write, error)));
       unstored++;

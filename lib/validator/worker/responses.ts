@@ -84,7 +84,10 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
       return { type: "submit", txId: response.id, duplicate: response.duplicate };
     }
     case "submitAll":
-      return { type: "submitAll", results: await runner.submitAll(question.txs, question.withinMs, question.client) };
+      return { type: "submitAll", results: await runner.submitAll(question.txs, question) };
+    case "withdraw":
+      runner.withdraw(question.request);
+      return { type: "withdraw" };
     case "transaction": {
       const status = await statusOf(runner.node, store, question.txId);
       const { height, logIndex } = runner.node.kept;

@@ -104,7 +104,7 @@ function createWatch(world: World) {
       new DataView(payload.buffer).setUint32(0, number);
       const tx = { version: 1, namespace: 0, salt: new Uint8Array(0), payload };
       submittedMs[host.index]?.set(txIdOf(world.table.networkId, tx), world.nowMs);
-      dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
+      dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
     },
     look(index: number): void {
       const { disk } = present(world.hosts[index], "the host of an event");

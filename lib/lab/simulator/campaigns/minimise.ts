@@ -85,6 +85,7 @@ const SIMPLER: readonly ((dials: Dials) => Dials)[] = [
     weak: dials.weak.map((it) => (it.kind === "liar" ? { ...it, behaviours: it.behaviours.slice(-1) } : it)),
   }),
   (dials) => ({ ...dials, load: { ...dials.load, transactions: 0 } }),
+  (dials) => (dials.load.crowds ? { ...dials, load: { ...dials.load, crowds: 0 } } : dials),
   (dials) => ({ ...dials, load: { transactions: Math.min(3, dials.load.transactions), sizeMax: 40 } }),
   (dials) => ({ ...dials, observers: 0 }),
   (dials) => ({ ...dials, tier: "symbolic" }),

@@ -43,7 +43,7 @@ export function sendJunk(world: World, number: number): void {
 function writeAsClient(world: World, random: Random, host: Host, number: number): void {
   if (!injectFault(world, "client in the answers' namespace", `${number}`)) return;
   const tx = { version: 1, namespace: ANSWERS, salt: new Uint8Array(0), payload: noise(random, 8) };
-  dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
+  dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
   if (host.seat === null) gossip(world, host, [tx]);
 }
 

@@ -95,7 +95,7 @@ export function floodWithChanges(world: World, host: Host): void {
   const count = Math.min(FLOOD, 4 * world.table.params.maxBlockTxs);
   for (let i = 0; i < count; i++) {
     const tx = forgedChange(host.node, random);
-    if (tx !== null) dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
+    if (tx !== null) dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
   }
 }
 

@@ -58,7 +58,11 @@ export function dialsOf(seed: number, seats?: number, adapt: (drawn: Params) => 
     network: networkDials(random, on, params),
     storage: storageDials(random, on, params),
     node: nodeDials(random, on, params),
-    load: { transactions: integer(random, 0, 60), sizeMax: pick(random, [40, 300, 3_000]) },
+    load: {
+      transactions: integer(random, 0, 60),
+      sizeMax: pick(random, [40, 300, 3_000]),
+      crowds: params.maxBlockTxs <= 8 ? 1 : 0,
+    },
     weak: weaknesses(random, n, chaosMs),
     script: null,
   };

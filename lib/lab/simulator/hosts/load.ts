@@ -1,16 +1,20 @@
-/** Submits a transaction to a random running host. One in ten may repeat the bytes of an earlier transaction (P19). */
+/** The load of a run: single transactions of a host's own user, and crowds of clients as a gateway has them (P19). */
 
+import { put } from "@/lib/lab/simulator/world/heap";
 import { chance, integer, pick } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import type { Host, World } from "@/lib/lab/simulator/world/world";
-import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { type Transaction, txIdOf, txIdsOf } from "@/lib/protocol/chain/transaction";
 import { dispatch } from "./host";
 
+const ableIn = ({ hosts }: World): Host[] =>
+  hosts.filter(({ node, paused, role }) => node !== null && paused === null && role !== "faultyObserver");
+
+/** Submits a transaction to a random running host. One in ten may repeat the bytes of an earlier transaction. */
 export function submit(world: World, number: number): void {
   const random = streamOf(world, "load");
-  const able = world.hosts.filter(
-    ({ node, paused, role }) => node !== null && paused === null && role !== "faultyObserver",
-  );
+  const able = ableIn(world);
   if (able.length === 0) return;
   const host = pick(random, able);
   const repeats = chance(random, 0.1);
@@ -22,10 +26,41 @@ export function submit(world: World, number: number): void {
   submitTo(world, host, tx, !repeats);
 }
 
+const CROWD = { clients: 3, requests: 6, txsMax: 12, namespace: 2 };
+
+/** Several clients submit to one host at once, more than a small table's mempool takes. Some withdraw their requests. */
+export function crowd(world: World, number: number): void {
+  const random = streamOf(world, "crowds");
+  const able = ableIn(world);
+  if (able.length === 0) return;
+  const host = pick(random, able);
+  const { maxBlockTxs, roundMs } = world.table.params;
+  for (let asked = 0; asked < CROWD.requests && host.node !== null; asked++) {
+    const txs = Array.from({ length: integer(random, 1, Math.min(CROWD.txsMax, 4 * maxBlockTxs)) }, (_, at) => ({
+      version: 1,
+      namespace: CROWD.namespace,
+      salt: new Uint8Array(0),
+      payload: Uint8Array.of(number, asked, at),
+    }));
+    const client = integer(random, 1, CROWD.clients);
+    const { index, incarnation, nextRequest: request } = host;
+    noteOrder(world, host, client, txIdsOf(world.table.networkId, txs));
+    dispatch(world, host, { type: "submit", request: host.nextRequest++, client, txs });
+    if (!chance(random, 0.25)) continue;
+    const event = { type: "input", host: index, incarnation, input: { type: "withdraw", request } } as const;
+    put(world.heap, world.nowMs + integer(random, 0, roundMs), event);
+  }
+}
+
 /** @param isUnique whether no other submission has the same bytes, so that the order of submission must hold (S16) */
 export function submitTo(world: World, host: Host, tx: Transaction, isUnique: boolean): void {
-  const submitted = world.oracle.submitted.get(host.index) ?? [];
-  submitted.push(isUnique ? txIdOf(world.table.networkId, tx) : null);
-  world.oracle.submitted.set(host.index, submitted);
-  dispatch(world, host, { type: "submit", request: host.nextRequest++, tx });
+  noteOrder(world, host, null, [isUnique ? txIdOf(world.table.networkId, tx) : null]);
+  dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
+}
+
+function noteOrder({ oracle }: World, host: Host, client: number | null, ids: readonly (TxId | null)[]): void {
+  const key = `${host.index}/${client}`;
+  const submitted = oracle.submitted.get(key) ?? [];
+  submitted.push(...ids);
+  oracle.submitted.set(key, submitted);
 }

@@ -1,5 +1,5 @@
 /**
- * The oracle checks the invariants S1 – S24, L1 and L3 – L11 against what correct hosts request, send, store and
+ * The oracle checks the invariants S1 – S25, L1 and L3 – L12 against what correct hosts request, send, store and
  * finalize, using its own records. It shares no predicate (quorum, draw, validity) with the code that it checks, so a
  * mistake in that code cannot hide itself. This file holds the hooks that the simulator calls. Each kind of check has
  * its own file in this folder.
@@ -11,6 +11,7 @@ import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { StandDownReason } from "@/lib/protocol/consensus/effect";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
+import { judgeAdmission, judgeAwake, noteAdmission } from "./admission";
 import { judgePruned, markAnswered, notePooled } from "./answers";
 import { type Before, judgeBehaviour, lookBefore, markForwarding } from "./behaviour";
 import { judgeBounds } from "./bounds";
@@ -21,7 +22,7 @@ import { judgeAccusation, judgeBlame, judgeKnowledge, judgeVigilance, noteHeard 
 import { judgeLogs, judgeSkipped } from "./history";
 import { judgeDecision, judgeEntry, judgeNullified, noteChange } from "./liveness";
 import { judgeLog } from "./log";
-import { judgePool, judgePromises, judgeResponse, judgeUnsendable } from "./pool";
+import { judgePool, judgePromises, judgeResponses, judgeUnsendable } from "./pool";
 import { judgeExpired, judgeSizes, judgeStore, judgeWrite } from "./pruning";
 import { look, markEffect, markInput, markNote, type Seen } from "./recogniseMarks";
 import { judgeApproval, noteDecision, noteVoice } from "./seating";
@@ -79,6 +80,7 @@ export const observe = {
     noteDecision(world, host, input);
     markStaleGossip(world, host, input);
     markForwarding(world, host, input);
+    noteAdmission(world, host, input);
     return { seen: look(host, input), behaviour: lookBefore(world, host, input) };
   },
 
@@ -86,6 +88,7 @@ export const observe = {
   after(world: World, host: Host, input: NodeInput, witnessed: Witnessed | null, effects: readonly NodeEffect[]): void {
     if (witnessed === null || host.node === null) return;
     judgeVigilance(world, host);
+    judgeAwake(world, host);
     judgeBehaviour(world, host, input, witnessed.behaviour, effects);
     judgeForgetful(world, host, input, witnessed.seen);
     markInput(world, host, input, witnessed.seen, effects);
@@ -102,6 +105,7 @@ export const observe = {
     if (effect.type === "write") noteSubmission(world, effect);
     if (host.liar) return;
     markEffect(world, host, effect);
+    judgeAdmission(world, host, effect);
     switch (effect.type) {
       case "write":
         if (isCorrect(host)) {
@@ -122,7 +126,7 @@ export const observe = {
       case "signSeating":
         return isCorrect(host) ? judgeApproval(world, host, effect) : undefined;
       case "respond":
-        return isCorrect(host) ? judgeResponse(world, host, effect) : undefined;
+        return isCorrect(host) ? judgeResponses(world, host, effect) : undefined;
       case "blame":
         return judgeBlame(world, host, effect.peer, effect.rejection);
       case "halt":

@@ -7,7 +7,7 @@ import { calmDials } from "@/lib/lab/simulator/world/dials";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { judgeResponse } from "./pool";
+import { judgeResponses } from "./pool";
 
 const played = createWorld(1, { ...calmDials(2, PRESETS.fast), chaosMs: 1_000 });
 play(played);
@@ -21,7 +21,7 @@ function accept(blocksAboveTip: number, duplicate: boolean): void {
   world.oracle.isOver = false;
   world.oracle.final.set(id, height + blocksAboveTip);
   host.disk.blocks.length = height - 1;
-  judgeResponse(world, host, { type: "respond", request: 0, response: { ok: true, id, duplicate } });
+  judgeResponses(world, host, { type: "respond", request: 0, responses: [{ ok: true, id, duplicate }] });
 }
 
 test("P12: a host may answer `duplicate` from a final block that it is still writing", () => {

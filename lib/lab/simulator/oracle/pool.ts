@@ -1,19 +1,20 @@
 /**
  * S8: an accepted transaction is final exactly once or still in the host's pool, and is never refused later.
- * S16: without faulty validators, the transactions that one host accepts become final in the order of submission.
+ * S16: without faulty validators, the transactions that a host accepts from one client become final in the order of submission.
  */
 
 import { submitterProofOf } from "@/lib/lab/simulator/hosts/submitters";
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { fail, type Oracle } from "./state";
 
-export function judgeResponse(
-  world: World,
-  host: Host,
-  { response, request }: Extract<NodeEffect, { type: "respond" }>,
-): void {
+export function judgeResponses(world: World, host: Host, effect: Extract<NodeEffect, { type: "respond" }>): void {
+  for (const response of effect.responses) judgeResponse(world, host, effect.request, response);
+}
+
+function judgeResponse(world: World, host: Host, request: RequestId, response: SubmitResponse): void {
   const { oracle } = world;
   if (!response.ok) {
     if (response.rejection.code === "storage-full") mark(world, "a full disk refused a submission");
@@ -59,7 +60,7 @@ export function judgeUnsendable(world: World, host: Host, ids: readonly TxId[]):
 }
 
 /** The host has accepted an ID that had left its window, so the ID must get a new entry, unless it has one by now. */
-function noteRenewal({ oracle }: World, { index }: Host, request: number, id: TxId): void {
+function noteRenewal({ oracle }: World, { index }: Host, request: RequestId, id: TxId): void {
   const { resubmitted, newest, renewed } = oracle.log;
   const position = resubmitted.get(`${index}/${request}`);
   if (position === undefined || position !== newest.get(id) || renewed.has(id) || oracle.isOver) return;
@@ -113,13 +114,13 @@ function judgeOrder({ oracle }: World): void {
   const log = oracle.log.ids;
   // Only the first entry of an ID counts.
   const places = new Map(log.map((id, place) => [id, place] as const).reverse());
-  for (const [host, ids] of oracle.submitted) {
+  for (const [client, ids] of oracle.submitted) {
     let before = -1;
     for (const id of ids) {
       const place = id === null ? -1 : oracle.accepted.has(id) ? places.get(id) : undefined;
       if (place === undefined) continue;
       if (id !== null && place < before)
-        fail("S16", `${id} has overtaken ${log[before]}, which host ${host} accepted first`);
+        fail("S16", `${id} has overtaken ${log[before]}, which client ${client} submitted first`);
       before = place;
     }
   }

@@ -38,11 +38,13 @@ function blocksFor({ oracle, table }: World, pending: number): number {
 const backlogOf = ({ hosts }: World): number =>
   Math.max(...hosts.map((host) => (isCorrect(host) ? (host.node?.pool.laneOf.size ?? 0) : 0)));
 
+const unansweredOf = ({ node }: Host): number =>
+  [...(node?.admission.requests.values() ?? [])].reduce((sum, { open }) => sum + open, 0);
+
 /** L4, for submissions that have just been made. */
 export function finalityDemand(world: World): Demand {
   const { oracle, hosts } = world;
-  const unanswered = (): number =>
-    hosts.reduce((sum, host) => sum + (isCorrect(host) ? (host.node?.submitting.size ?? 0) : 0), 0);
+  const unanswered = (): number => hosts.reduce((sum, host) => sum + (isCorrect(host) ? unansweredOf(host) : 0), 0);
   const isStoring = (): boolean =>
     hosts.some((host) => isCorrect(host) && host.writes.some(({ purpose }) => purpose.type === "submitted"));
   return {

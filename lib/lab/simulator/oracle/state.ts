@@ -4,6 +4,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { OpenerBlock } from "@/lib/protocol/envelope/opener";
+import type { ClientId, RequestId } from "@/lib/validator/machine/state/admissionState";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 
 export interface Oracle {
@@ -36,8 +37,8 @@ export interface Oracle {
   readonly envelopes: EnvelopeBook;
   /** Transactions accepted by a correct host, with the host's index. */
   readonly accepted: Map<TxId, number>;
-  /** Each host's submissions in order. An entry is null if other hosts may get the same transaction (S16). */
-  readonly submitted: Map<number, (TxId | null)[]>;
+  /** Each client's submissions in order, by "host/client". Null if other hosts may get the same transaction (S16). */
+  readonly submitted: Map<string, (TxId | null)[]>;
   /** The number of accepted transactions that are not final. */
   waiting: number;
   /** The run has made the required progress. Transactions accepted from now on need not become final. */
@@ -53,6 +54,26 @@ export interface Oracle {
   /** False in runs that are meant to fork: halts are recorded, nothing is checked. */
   readonly judging: boolean;
   readonly halts: { readonly host: number; readonly height: Height; readonly liars: readonly Seat[] }[];
+}
+
+/** A host's open requests (admission.ts). Transactions are numbered in the order of their submission. */
+export interface AdmissionBook {
+  readonly requests: Map<RequestId, OpenRequest>;
+  serial: number;
+  /** The number of each client's last stored transaction. */
+  readonly newest: Map<ClientId | null, number>;
+  /** For each waiting client, the clients that have had a turn since its own. */
+  readonly passedBy: Map<ClientId | null, Set<ClientId | null>>;
+}
+
+interface OpenRequest {
+  readonly client: ClientId | null;
+  readonly serial: number;
+  readonly count: number;
+  /** The transactions that no write has taken. */
+  left: number;
+  isReady: boolean;
+  isWithdrawn?: true;
 }
 
 /** The whole log, and the reasons for which an ID may appear in it again (window.ts). */
@@ -196,6 +217,7 @@ export interface FinalBook {
 
 /** The oracle's record of one host since the host last started. */
 export interface HostBook {
+  readonly admission: AdmissionBook;
   height: Height;
   round: Round;
   enteredAtMs: number;
@@ -283,6 +305,7 @@ export function heightBook({ heights }: Oracle, height: Height): HeightBook {
 }
 
 export const freshHostBook = (): HostBook => ({
+  admission: { requests: new Map(), serial: 0, newest: new Map(), passedBy: new Map() },
   height: 0,
   round: 0,
   enteredAtMs: 0,
@@ -301,7 +324,7 @@ export function hostBook({ hosts }: Oracle, host: number): HostBook {
   return book;
 }
 
-/** A violated invariant, by its id: S1 – S24, L1, L3 – L10, or the rule P13. */
+/** A violated invariant, by its id: S1 – S25, L1, L3 – L12, or the rule P13. */
 export class Violation extends Error {
   override readonly name = "Violation";
   readonly invariant: string;

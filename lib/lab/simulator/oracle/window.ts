@@ -61,8 +61,8 @@ function judgeRepeat(world: World, { height, proposer }: Header, id: TxId, age: 
 /** A host stores a client's submission. If the ID has left the window by now, it may get one more entry. */
 export function noteSubmission(world: World, { purpose }: Extract<NodeEffect, { type: "write" }>): void {
   const { ids, repeatable } = world.oracle.log;
-  if (purpose.type === "submitted" && (ageOf(world, purpose.id, ids.length) ?? 0) > windowOf(world))
-    repeatable.add(purpose.id);
+  for (const { id } of purpose.type === "submitted" ? purpose.taken : [])
+    if ((ageOf(world, id, ids.length) ?? 0) > windowOf(world)) repeatable.add(id);
 }
 
 export function markStaleGossip(world: World, host: Host, input: NodeInput): void {

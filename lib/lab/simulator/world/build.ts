@@ -157,6 +157,8 @@ function scheduleFaults(world: World): void {
   const during = (share: number): number => Math.floor(share * dials.chaosMs);
   for (let number = 0; number < dials.load.transactions; number++)
     put(world.heap, during(unit(random)), { type: "submit", number });
+  for (let number = 0; number < (dials.load.crowds ?? 0); number++)
+    put(world.heap, during(unit(streamOf(world, "crowds"))), { type: "crowd", number });
   for (const type of REPEATED) again(world, type, 0);
   startPeople(world);
   scheduleAttack(world, 0);

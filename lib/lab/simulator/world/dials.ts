@@ -175,6 +175,8 @@ export interface ProbeDials {
 }
 
 export interface LoadDials {
+  /** How often several clients submit to one host at once. Absent: never. */
+  readonly crowds?: number;
   readonly transactions: number;
   readonly sizeMax: number;
 }

@@ -22,7 +22,7 @@ import { historyFault } from "@/lib/lab/simulator/faults/historyFaults";
 import { burst, goAway, windowFault } from "@/lib/lab/simulator/faults/windowFaults";
 import { carryThrough } from "@/lib/lab/simulator/hosts/disk";
 import { actLate, boot, dispatch } from "@/lib/lab/simulator/hosts/host";
-import { submit } from "@/lib/lab/simulator/hosts/load";
+import { crowd, submit } from "@/lib/lab/simulator/hosts/load";
 import { received } from "@/lib/lab/simulator/hosts/messageVerifier";
 import { act, onSeated } from "@/lib/lab/simulator/hosts/people";
 import { connect, connectAll, greetAll, onLinkDown, onLinkUp } from "@/lib/lab/simulator/network/links";
@@ -56,6 +56,8 @@ export function happen(world: World, event: SimEvent): void {
       return onLinkDown(world, event);
     case "submit":
       return submit(world, event.number);
+    case "crowd":
+      return crowd(world, event.number);
     case "envelope":
       return sendEnvelope(world, event.number);
     case "flood":

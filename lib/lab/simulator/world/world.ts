@@ -151,7 +151,7 @@ export type SimEvent =
   | IncarnationEvent
   | { readonly type: "linkUp"; readonly pair: string; readonly a: number; readonly b: number; readonly epoch: number }
   | { readonly type: "linkDown"; readonly host: number; readonly other: number; readonly epoch: number }
-  | { readonly type: "submit" | "attack" | "junk"; readonly number: number }
+  | { readonly type: "submit" | "crowd" | "attack" | "junk"; readonly number: number }
   /** A client submits the envelope with this number, or a flood of this many (envelopeSenders.ts). */
   | { readonly type: "envelope" | "flood"; readonly number: number }
   | { readonly type: RepeatedFault; readonly number: number }

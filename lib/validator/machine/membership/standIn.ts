@@ -21,7 +21,7 @@ import {
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { canRecover } from "@/lib/protocol/consensus/memory";
 import { pooledTx } from "@/lib/protocol/mempool/pool";
-import { NO_REQUEST, storeSubmission } from "@/lib/validator/machine/mempool/transactions";
+import { submitChange } from "@/lib/validator/machine/mempool/admission";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import { ASK_HEIGHTS_MAX, ASK_RATE, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -180,7 +180,7 @@ export function gather(context: Context, id: ChangeId, { change, consent, approv
   own.submissions++;
   own.txId = txIdOf(node.table.networkId, tx);
   if (node.seating.mayHaveVoted && change.type !== "remove") clearMarkIfSmall(context, change);
-  storeSubmission(context, NO_REQUEST, own.txId, tx);
+  submitChange(context, own.txId, tx);
 }
 
 /**

@@ -32,7 +32,7 @@ function linked(options: TestNodeOptions = {}): TestNode {
 const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
 const hear = (node: TestNode, from: number, message: WireMessage) => all(node, node.hear(from, message));
 const submit = (node: TestNode, txs: readonly (typeof A)[]) =>
-  txs.map((tx, request) => node.dispatch({ type: "submit", request, tx }));
+  txs.map((tx, request) => node.dispatch({ type: "submit", request, txs: [tx] }));
 const nextBlock = ({ node }: TestNode) => takeFromPool(node.pool, { txs: 9, bytes: 9_999 }, 0).map(({ id }) => id);
 
 test("a greeting and a level precede the hello, and are repeated for a peer that restarts on an open link", () => {

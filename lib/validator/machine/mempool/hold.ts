@@ -6,7 +6,6 @@
 import { isSyncing } from "@/lib/protocol/sync/sync";
 import { type Context, towardsSeats } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
-import { answerSubmissions } from "./transactions";
 
 /** A lag of this many blocks is normal for a node that follows the table. */
 const LEVEL_BLOCKS = 2;
@@ -24,5 +23,4 @@ export function endHoldIfDue(context: Context, hasAdvanced: boolean): void {
   const isOnlyValidator = table.n === 1 && core.seat !== null;
   if (!isLevel && !isOnlyValidator && !(hasAdvanced && !isSyncing(sync)) && now.monotonicMs < holdUntilMs) return;
   node.holdUntilMs = null;
-  answerSubmissions(context);
 }

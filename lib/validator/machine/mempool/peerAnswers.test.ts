@@ -65,8 +65,8 @@ function guestOf(node: TestNode, key: PublicKey | null = null) {
 describe("P38: the answers' namespace", () => {
   test.each([JUNK, answerOf(0)])("is refused to a client, and not taken from an observer", (tx) => {
     const node = owing();
-    const refused = node.dispatch({ type: "submit", request: 1, tx });
-    expect(firstOf(refused, "respond").response).toMatchObject({ ok: false, rejection: { code: "malformed" } });
+    const refused = node.dispatch({ type: "submit", request: 1, txs: [tx] });
+    expect(firstOf(refused, "respond").responses[0]).toMatchObject({ ok: false, rejection: { code: "malformed" } });
     const effects = all(node, guestOf(node)(tx, txOf("a")));
     expect([...effectsOf(effects, "verifyAnswers"), ...effectsOf(effects, "blame")]).toEqual([]);
     expect(pooled(node)).toEqual([txOf("a")]);

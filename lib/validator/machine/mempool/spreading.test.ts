@@ -1,28 +1,27 @@
 /** Tests how often a validator at a large table forwards the transactions submitted to it (P19). */
 import { expect, test } from "vitest";
 import { carrying, nullified } from "@/lib/protocol/consensus/testing/testMessages";
+import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { createTestNode, sentTo } from "@/lib/validator/machine/testing/testNode";
 
 const OTHERS = [0, 2, 3, 4, 5, 6];
 const [ADA, BEN, EVE] = [txOf("pay ada"), txOf("pay ben"), txOf("pay eve")];
 
-/** Fires the flush timer, and returns the transactions sent to each of the other validators. */
-function flush(node: TestNode) {
-  const effects = node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 });
-  return OTHERS.map((seat) => sentTo(effects, seat).flatMap((sent) => (sent.type === "transactions" ? sent.txs : [])));
-}
+/** The transactions sent to each of the other validators. */
+const sentIn = (effects: readonly NodeEffect[]) =>
+  OTHERS.map((seat) => sentTo(effects, seat).flatMap((sent) => (sent.type === "transactions" ? sent.txs : [])));
 
 const toAll = (...txs: (typeof ADA)[]) => OTHERS.map(() => txs);
 
-/** Submits three transactions to a validator whose timer lag is `latenessMs`, with a flush after each submission. */
+/** Submits three transactions to a validator whose timer lag is `latenessMs`, one after the other. */
 function submitThree(latenessMs: number) {
   const node = createTestNode({ n: 7, seat: 1 });
   for (const seat of OTHERS) node.link(seat);
   node.node.latenessMs = latenessMs;
   const sent = [ADA, BEN, EVE].map((tx, request) => {
-    node.settle(node.dispatch({ type: "submit", request, tx }));
-    return flush(node);
+    node.wait(100);
+    return sentIn(node.settle(node.dispatch({ type: "submit", request, txs: [tx] })));
   });
   return { node, sent };
 }
@@ -36,5 +35,5 @@ test("a busy validator broadcasts once per round, and batches the other transact
   expect(sent).toEqual([toAll(ADA), toAll(), toAll()]);
   node.hear(0, carrying(nullified([0, 2, 3, 4, 5], { round: 0 })));
   expect(node.node.flushScheduled).toBe(true);
-  expect(flush(node)).toEqual(toAll(BEN, EVE));
+  expect(sentIn(node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 }))).toEqual(toAll(BEN, EVE));
 });

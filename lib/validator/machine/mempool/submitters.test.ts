@@ -25,7 +25,7 @@ import {
   type TestNode,
   type TestNodeOptions,
 } from "@/lib/validator/machine/testing/testNode";
-import { NO_REQUEST, storeSubmission } from "./transactions";
+import { submitChange } from "./admission";
 
 const secretOf = (mark: number) => new Uint8Array(32).fill(mark);
 const keyOf = (mark: number) => toHex(publicKeyOf(secretOf(mark))) as PublicKey;
@@ -60,8 +60,8 @@ const gossip = (...txs: Transaction[]): WireMessage => ({
   pendingAt: 0,
 });
 const pooled = ({ node }: TestNode) => [...node.pool.laneOf.keys()];
-const submit = (node: TestNode) => firstOf(all(node, node.dispatch({ type: "submit", request: 0, tx: TX })), "respond");
-const flush = (node: TestNode) => node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 });
+const submit = (node: TestNode) =>
+  firstOf(all(node, node.dispatch({ type: "submit", request: 0, txs: [TX] })), "respond");
 const REFUSED = { ok: false, rejection: { code: "not-submitter" } };
 
 test.each([
@@ -95,11 +95,11 @@ test("a proof counts only for a listed key, on the link of its session, with tha
 test("an observer accepts submissions only with a listed key, and proves the key after every hello", () => {
   const node = linked({ seat: null });
   const hello = () => sentTo(node.hear(0, { type: "hello", sealed: node.signedGenesis }), 0);
-  expect(submit(node).response).toMatchObject(REFUSED);
+  expect(submit(node).responses[0]).toMatchObject(REFUSED);
   node.node.submitter = proofOf(UNLISTED);
-  expect([submit(node).response, hello()]).toMatchObject([REFUSED, []]);
+  expect([submit(node).responses[0], hello()]).toMatchObject([REFUSED, []]);
   node.node.submitter = proofOf(LISTED);
-  expect([submit(node).response, hello()]).toMatchObject([{ ok: true }, [proofOf(LISTED)]]);
+  expect([submit(node).responses[0], hello()]).toMatchObject([{ ok: true }, [proofOf(LISTED)]]);
 });
 
 test("a table without submitters never gets a proof", () => {
@@ -155,9 +155,8 @@ describe("a change of the validator set", () => {
     const tx = txWith(GENUINE, 0);
     const out: NodeEffect[] = [];
     const context = { node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] };
-    storeSubmission(context, NO_REQUEST, idIn(table, tx), tx);
-    node.settle(out);
-    expect(sentTo(flush(node), 0)).toEqual([gossip(tx)]);
+    submitChange(context, idIn(table, tx), tx);
+    expect(sentTo(node.settle(out), 0)).toEqual([gossip(tx)]);
     expect(sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 0)).toEqual([gossip(tx)]);
   });
 
@@ -167,7 +166,7 @@ describe("a change of the validator set", () => {
     node.hear(0, { type: "ask", change: ask, consent: NO_CONSENT });
     const responses = approvalsOf(GENUINE).map((approval) => {
       node.hear(0, { type: "approval", id: changeIdOf(founded.networkId, ask), approval });
-      return submit(node).response.ok;
+      return submit(node).responses[0]?.ok;
     });
     expect(responses).toEqual([true, false, false]);
   });

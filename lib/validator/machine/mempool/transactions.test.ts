@@ -37,8 +37,8 @@ function linked(options: TestNodeOptions = {}): TestNode {
 
 const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
 const submit = (node: TestNode, tx = TX, request = 1): NodeEffect[] =>
-  all(node, node.dispatch({ type: "submit", request, tx }));
-const responses = (effects: readonly NodeEffect[]) => effectsOf(effects, "respond").map(({ response }) => response);
+  all(node, node.dispatch({ type: "submit", request, txs: [tx] }));
+const responses = (effects: readonly NodeEffect[]) => effectsOf(effects, "respond").flatMap((each) => each.responses);
 const idsIn = (messages: readonly WireMessage[], type: "announce" | "want"): TxId[] =>
   messages.flatMap((message) => (message.type === type ? message.ids : []));
 const bodiesIn = (messages: readonly WireMessage[]) =>
@@ -55,13 +55,13 @@ function syncTwo(node: TestNode): void {
 describe("P19: a submission", () => {
   test("is accepted when it is durable, and not before", () => {
     const node = linked();
-    const asked = node.dispatch({ type: "submit", request: 7, tx: TX });
+    const asked = node.dispatch({ type: "submit", request: 7, txs: [TX] });
     const { purpose } = firstOf(asked, "lookUp");
     const looked = node.dispatch({ type: "lookedUp", purpose, ids: [ID], places: [null] });
     expect(responses(looked)).toEqual([]);
     expect(effectsOf(looked, "write")).toMatchObject([{ batch: { pool: [{ id: ID, tx: TX }] }, vote: null }]);
     expect(effectsOf(node.settle(looked), "respond")).toEqual([
-      { type: "respond", request: 7, response: { ok: true, id: ID, duplicate: false } },
+      { type: "respond", request: 7, responses: [{ ok: true, id: ID, duplicate: false }] },
     ]);
   });
 
@@ -104,19 +104,17 @@ describe("P19: a submission", () => {
     ]);
   });
 
-  test("is limited to a share of the log's remaining space, unless it is already pending or final", () => {
+  test("waits for a share of the log's remaining space, and is a duplicate if it is already pending or final", () => {
     const params = { maxLogSize: 12 };
     const node = linked({ params, chain: chainOf(createTestNode({ params }).table, [["first"]]) });
-    const told = ["b", "c", "d", "b", "first"].flatMap((text, i) => responses(submit(node, txOf(text), i)));
-    expect(told).toMatchObject([
-      { ok: true, duplicate: false },
-      { ok: true, duplicate: false },
+    const told = ["b", "b", "first", "c", "d"].flatMap((text, i) => responses(submit(node, txOf(text), i)));
+    expect(told).toMatchObject([false, true, true, false].map((duplicate) => ({ ok: true, duplicate })));
+    expect(responses(node.dispatch({ type: "withdraw", request: 4 }))).toMatchObject([
       { ok: false, rejection: { code: "pool-full" } },
-      { ok: true, duplicate: true },
-      { ok: true, duplicate: true },
     ]);
     all(node, node.hear(2, { type: "transactions", txs: [..."uvwxyz"].map((text) => txOf(text)) }));
     expect(responses(submit(node, txOf("d")))).toMatchObject([{ ok: false, rejection: { code: "log-full" } }]);
+    expect(responses(submit(node, txOf("b")))).toMatchObject([{ ok: true, duplicate: true }]);
   });
 
   test("P7: counts as proposable only if the log has room for it", () => {
@@ -182,9 +180,7 @@ describe("P23: store lookups caused by a peer", () => {
 describe("P19: gossip", () => {
   test("sends small transactions to the validators in batches", () => {
     const node = linked();
-    const effects = [submit(node, TX, 1), submit(node, txOf("pay ben"), 2)].flat();
-    expect(effectsOf(effects, "schedule").filter(({ timer }) => timer.type === "flush")).toHaveLength(1);
-    const flushed = node.dispatch(FLUSH);
+    const flushed = all(node, node.dispatch({ type: "submit", request: 1, txs: [TX, txOf("pay ben")] }));
     expect(sentTo(flushed, 0)).toEqual([{ type: "transactions", txs: [TX, txOf("pay ben")] }]);
     expect(sentTo(flushed, OBSERVER)).toEqual([]);
     expect(node.dispatch(FLUSH)).toEqual([]);
@@ -193,9 +189,8 @@ describe("P19: gossip", () => {
   test("announces large transactions, and sends them on request", () => {
     const node = linked();
     const large = txOf("large", PUSHED_TX_BYTES_MAX + 1);
-    submit(node, large);
     const id = idIn(table, large);
-    expect(sentTo(node.dispatch(FLUSH), 2)).toEqual([{ type: "announce", ids: [id] }]);
+    expect(sentTo(submit(node, large), 2)).toEqual([{ type: "announce", ids: [id] }]);
     expect(sentTo(node.hear(2, { type: "want", ids: [id, hashOf("unknown")] }), 2)).toEqual([
       { type: "transactions", txs: [large] },
     ]);
@@ -262,7 +257,7 @@ describe("P19: a transaction that became final during its store lookup", () => {
 
   test("is reported as final if it was submitted to this node", () => {
     const node = linked();
-    const effects = answeredLate(node, node.dispatch({ type: "submit", request: 1, tx: TX }));
+    const effects = answeredLate(node, node.dispatch({ type: "submit", request: 1, txs: [TX] }));
     expect(responses(effects)).toEqual([{ ok: true, id: ID, duplicate: true }]);
     expect(poolSize(node.node.pool)).toBe(0);
   });

@@ -23,7 +23,7 @@ import {
 } from "@/lib/validator/machine/testing/testNode";
 import { handle } from "@/lib/validator/machine/validator";
 import { bootImageOf } from "@/lib/validator/storage/tables";
-import { NO_REQUEST, storeSubmission } from "./transactions";
+import { submitChange } from "./admission";
 import { expirePending } from "./window";
 
 const WINDOW = 1_024;
@@ -62,7 +62,7 @@ const gossip = (txs: readonly Transaction[], pendingAt: number, first: Predecess
   pendingAt,
 });
 const pooled = ({ node }: TestNode) => [...node.pool.laneOf.keys()];
-const submit = (node: TestNode, tx: Transaction) => all(node, node.dispatch({ type: "submit", request: 0, tx }));
+const submit = (node: TestNode, tx: Transaction) => all(node, node.dispatch({ type: "submit", request: 0, txs: [tx] }));
 const flush = (node: TestNode) => node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 });
 
 /** Proposes the block and supplies its transactions. Writes are left undone, as on a slow disk. */
@@ -112,26 +112,35 @@ describe("P20: a block", () => {
 describe("a submission", () => {
   test("is a duplicate inside the window, and a new transaction below the window, also after a restart", () => {
     const node = linked();
-    expect(firstOf(submit(node, EDGE), "respond").response).toMatchObject({ ok: true, duplicate: true });
-    expect(firstOf(submit(node, BELOW), "respond").response).toMatchObject({ ok: true, duplicate: false });
+    expect(firstOf(submit(node, EDGE), "respond").responses[0]).toMatchObject({ ok: true, duplicate: true });
+    expect(firstOf(submit(node, BELOW), "respond").responses[0]).toMatchObject({ ok: true, duplicate: false });
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, BELOW)]);
   });
 
   test("that is a retry from before the window is refused, unless the transaction is known", () => {
     const node = linked();
     const retry = (tx: Transaction, retryFrom: number) =>
-      firstOf(all(node, node.dispatch({ type: "submit", request: 0, tx, retryFrom })), "respond").response;
+      firstOf(all(node, node.dispatch({ type: "submit", request: 0, txs: [tx], retryFrom })), "respond").responses[0];
     expect(retry(BELOW, 0)).toMatchObject({ ok: false, rejection: { code: "expired" } });
     expect(retry(EDGE, 0)).toMatchObject({ ok: true, duplicate: true });
     expect(retry(A, 1)).toMatchObject({ ok: true, duplicate: false });
     expect(retry(A, 0)).toMatchObject({ ok: true, duplicate: true });
   });
 
+  test("that is a retry is accepted, although the window has moved on while it waited behind a write", () => {
+    const node = linked();
+    const lookUp = firstOf(node.dispatch({ type: "submit", request: 1, txs: [txOf("first")] }), "lookUp");
+    const write = node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result"));
+    node.settle(node.dispatch({ type: "submit", request: 2, txs: [B], retryFrom: SIZE }));
+    node.settle(decide(node, largeBlock(A)));
+    expect(effectsOf(node.settle(write), "respond")[1]?.responses).toMatchObject([{ ok: true, duplicate: false }]);
+  });
+
   test("that becomes final and leaves the window during its lookup is a duplicate", () => {
     const node = linked();
-    const asked = node.dispatch({ type: "submit", request: 0, tx: A });
+    const asked = node.dispatch({ type: "submit", request: 0, txs: [A] });
     node.settle(decide(node, largeBlock(A)));
-    expect(firstOf(node.settle(asked), "respond").response).toMatchObject({ ok: true, duplicate: true });
+    expect(firstOf(node.settle(asked), "respond").responses[0]).toMatchObject({ ok: true, duplicate: true });
     expect(pooled(node)).toEqual([]);
   });
 
@@ -139,14 +148,14 @@ describe("a submission", () => {
     const node = linked();
     const unstored = decide(node, childOf(TIP, [A]));
     expect(effectsOf(submit(node, EDGE), "respond")).toEqual([]);
-    expect(firstOf(node.settle(unstored), "respond").response).toMatchObject({ ok: true, duplicate: false });
+    expect(firstOf(node.settle(unstored), "respond").responses[0]).toMatchObject({ ok: true, duplicate: false });
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, EDGE)]);
   });
 
   test("that repeats a stored one is not stored again, so a crash after its late write brings nothing back", () => {
     const node = linked();
     submit(node, A);
-    const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, tx: A }), "lookUp");
+    const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, txs: [A] }), "lookUp");
     const write = firstOf(node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result")), "write");
     node.settle(decide(node, largeBlock(A)));
     answerTo(write, table, node.tables);
@@ -155,10 +164,10 @@ describe("a submission", () => {
 
   test("whose write is overtaken by its block does not come back after a restart", () => {
     const node = linked();
-    const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, tx: A }), "lookUp");
+    const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, txs: [A] }), "lookUp");
     const write = node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result"));
     node.settle(decide(node, largeBlock(A)));
-    expect(firstOf(node.settle(write), "respond").response.ok).toBe(true);
+    expect(firstOf(node.settle(write), "respond").responses[0]?.ok).toBe(true);
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([]);
   });
 });
@@ -166,8 +175,7 @@ describe("a submission", () => {
 describe("gossip", () => {
   test("names the sender's log size, also on the wire", () => {
     const node = linked();
-    submit(node, A);
-    const [sent] = sentTo(flush(node), 0);
+    const [sent] = sentTo(submit(node, A), 0);
     expect(sent).toEqual(gossip([A], SIZE));
     const far = gossip([A], 2 ** 40);
     expect(wireOf(table).decode(wireOf(table).encode(far))).toEqual({ ok: true, value: far });
@@ -247,7 +255,7 @@ describe("at an anchor", () => {
     const tx = changeTransaction({ change, consent: NO_CONSENT, approvals: [] }, Uint8Array.of(0));
     const id = idIn(table, tx);
     present(node.node.seating.own, "the own change").txId = id;
-    storeSubmission(context, NO_REQUEST, id, tx);
+    submitChange(context, id, tx);
     node.settle(out);
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [id] }]);
   });
@@ -281,7 +289,10 @@ describe("at an anchor", () => {
     hearHeight(node, 900);
     expect(effectsOf(submit(node, B), "respond")).toEqual([]);
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
-    expect(firstOf(all(node, hearHeight(node, 2)), "respond").response).toMatchObject({ ok: true, duplicate: false });
+    expect(firstOf(all(node, hearHeight(node, 2)), "respond").responses[0]).toMatchObject({
+      ok: true,
+      duplicate: false,
+    });
     expect(ownIds(node.node.pool)).toEqual([idIn(table, B)]);
   });
 
@@ -292,7 +303,7 @@ describe("at an anchor", () => {
     expect(effectsOf(effects, "schedule")).toMatchObject([{ timer: { type: "retry" } }]);
     const now = { monotonicMs: present(node.node.holdUntilMs, "the end of the hold"), wallMs: 0 };
     const due = handle(node.node, { type: "timer", timer: { type: "retry" }, lateMs: 0 }, now);
-    expect(firstOf(node.settle(due), "respond").response.ok).toBe(true);
+    expect(firstOf(node.settle(due), "respond").responses[0]?.ok).toBe(true);
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [idIn(table, A)] }]);
   });
 });

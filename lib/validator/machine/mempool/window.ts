@@ -59,6 +59,7 @@ export function expirePending(context: Context): void {
   // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.
   for (const [id, unwritten] of pool.unwritten) pool.unwritten.set(id, { ...unwritten, before: null });
   node.early.clear();
+  for (const request of node.admission.requests.values()) request.isCovered = false;
   // P38: the dropped answers must not count as final.
   for (const { answers } of node.answering.recent.values()) answers.clear();
   for (const id of [...node.txWants.wants.keys()]) got(node.txWants, id);

@@ -28,7 +28,7 @@ const ROUND_SHARE = 0.4;
 /**
  * The factor by which the per-block transaction limit grows after a full block is finalized in time. The factor is
  * small because raising the limit adds load in two ways. Blocks get larger, and the node accepts more client
- * transactions, since its cap on pending transactions is a multiple of the per-block limit (runtime/submissions.ts).
+ * transactions, since its cap on pending transactions is a multiple of the per-block limit (mempool/transactions.ts).
  */
 const GROWTH = 1.2;
 /**

@@ -21,6 +21,7 @@ import type { Note, StandDownReason, Timer } from "@/lib/protocol/consensus/effe
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { FinalBlock, TxPlace } from "@/lib/validator/records/blocks";
 import type { WriteBatch } from "@/lib/validator/records/writes";
+import type { ClientId, RequestId, SubmitResponse } from "./admissionState";
 import type { AnsweringEffect, AnsweringInput } from "./answeringState";
 import type { HistoryInput, HistoryIo } from "./historyState";
 import type { NewestBlocks } from "./state";
@@ -71,7 +72,8 @@ export type NodeEffect =
   | { readonly type: "historyIo"; readonly io: HistoryIo }
   /** Answer a client that is waiting for old blocks to be downloaded. `blocks` is empty if nothing was downloaded. */
   | { readonly type: "answerReader"; readonly reader: number; readonly blocks: readonly FinalBlock[] }
-  | { readonly type: "respond"; readonly request: RequestId; readonly response: SubmitResponse }
+  /** One response for each transaction of the request. */
+  | { readonly type: "respond"; readonly request: RequestId; readonly responses: readonly SubmitResponse[] }
   | { readonly type: "blame"; readonly peer: PeerId; readonly rejection: Rejection }
   | { readonly type: "trace"; readonly note: NodeNote }
   | { readonly type: "standDown"; readonly reason: StandDownReason }
@@ -83,20 +85,12 @@ export type SeatingPurpose =
   | { readonly type: "consent"; readonly change: SeatChange }
   | ({ readonly type: "approval"; readonly id: ChangeId } & Omit<Approval, "signature">);
 
-export type RequestId = number;
-
-/**
- * The response to a submission. `ok` means that the transaction is stored durably on this node. It does not mean that
- * the transaction is final (P19).
- */
-export type SubmitResponse =
-  | { readonly ok: true; readonly id: TxId; readonly duplicate: boolean }
-  | { readonly ok: false; readonly id: TxId | null; readonly rejection: Rejection };
-
 export type NodeTimer =
   | { readonly type: "consensus"; readonly timer: Timer }
   /** Forward the queued transactions (`outbox`) to the validators. */
   | { readonly type: "flush" }
+  /** The admission queue's batching delay has ended, or the local lane has been full for too long. */
+  | { readonly type: "admission" }
   /** The batching delay has ended: build the proposal. */
   | { readonly type: "gather" }
   /** Announce this node's pending transactions again, in case a peer missed them. */
@@ -119,7 +113,13 @@ export type WritePurpose =
 
 export interface Submitted {
   readonly type: "submitted";
+  readonly taken: readonly Storing[];
+}
+
+/** A transaction that is being stored, and its position in its request. */
+export interface Storing {
   readonly request: RequestId;
+  readonly at: number;
   readonly id: TxId;
   readonly duplicate: boolean;
 }
@@ -175,8 +175,17 @@ export type NodeInput =
    */
   | { readonly type: "message"; readonly from: PeerId; readonly message: Verified<WireMessage> }
   | { readonly type: "timer"; readonly timer: NodeTimer; readonly lateMs: number }
-  /** `retryFrom` marks a retry of a submission that got no response. It is the log size before the first attempt (P19). */
-  | { readonly type: "submit"; readonly request: RequestId; readonly tx: Transaction; readonly retryFrom?: number }
+  | {
+      readonly type: "submit";
+      readonly request: RequestId;
+      readonly txs: readonly Transaction[];
+      /** Absent for the node's own user, whose envelopes are not limited: a page could lose a payload after a refusal. */
+      readonly client?: ClientId | undefined;
+      /** For a retry of a submission that got no response: the log size before the first attempt (P19). */
+      readonly retryFrom?: number | undefined;
+    }
+  /** The request waits no longer for room in the mempool. */
+  | { readonly type: "withdraw"; readonly request: RequestId }
   | { readonly type: "written"; readonly purpose: WritePurpose; readonly slot: SlotMessage | null }
   /** A submission could not be written, because the disk is full. */
   | { readonly type: "notWritten"; readonly purpose: Submitted }

@@ -25,6 +25,7 @@ import { type Arrived, IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { createSync, type Sync } from "@/lib/protocol/sync/sync";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { Kept } from "@/lib/validator/records/blocks";
+import { type Admission, createAdmission } from "./admissionState";
 import { type Answering, createAnswering } from "./answeringState";
 import { firstSize, type SlowBlock } from "./blockSize";
 import { createHistory, type History } from "./historyState";
@@ -57,11 +58,7 @@ export interface NodeState {
    * that must be ordered before it (P19).
    */
   readonly early: Early;
-  /**
-   * Transaction submissions that are waiting for the store to report whether they are already finalized, and later
-   * submissions queued behind them. Keyed by request ID, oldest first.
-   */
-  readonly submitting: Map<number, Submission>;
+  readonly admission: Admission;
   /**
    * The time until which the node holds submissions unanswered after its start (mempool/hold.ts). Null once the hold has
    * ended, and on tables without a deduplication window.
@@ -150,17 +147,6 @@ export interface NodeState {
 }
 
 export type Build = Extract<Effect, { type: "build" }>;
-
-interface Submission {
-  readonly id: TxId;
-  readonly tx: Transaction;
-  /** For a retry of a submission that got no response: the log size before the first attempt. */
-  readonly retryFrom: number | undefined;
-  isLookedUp: boolean;
-  /** The position of the transaction's newest log entry if that entry is below the window; otherwise -1. */
-  oldIndex: number;
-  isFinal: boolean;
-}
 
 export interface Neighbour {
   seat: Seat | null;
@@ -292,7 +278,7 @@ export function createNodeState(
     log,
     pool: createPool(),
     early: new Map(),
-    submitting: new Map(),
+    admission: createAdmission(),
     holdUntilMs: about.table.params.dedupWindow === undefined ? null : nowMs + HOLD_MS,
     expired: new Set(),
     isExpiredChanged: false,

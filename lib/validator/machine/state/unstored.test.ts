@@ -61,8 +61,8 @@ describe("P12: a block decided by votes", () => {
     const node = linked();
     const [first] = CHAIN as [TestBlock];
     decide(node, first);
-    const submitted = node.dispatch({ type: "submit", request: 7, tx: txOf("a") });
-    expect(firstOf(node.dispatch(notFound(submitted)), "respond").response).toEqual({
+    const submitted = node.dispatch({ type: "submit", request: 7, txs: [txOf("a")] });
+    expect(firstOf(node.dispatch(notFound(submitted)), "respond").responses[0]).toEqual({
       ok: true,
       id: first.txIds[0],
       duplicate: true,

@@ -1,0 +1,142 @@
+import { describe, expect, test } from "vitest";
+import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
+import type { Params } from "@/lib/protocol/chain/params";
+import { LANE_LIMITS, ownIds, removeFromPool } from "@/lib/protocol/mempool/pool";
+import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
+import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import { createTestNode, effectsOf, firstOf, sentTo } from "@/lib/validator/machine/testing/testNode";
+
+const [ADA, BEN] = [1, 2];
+const TIMER = { type: "timer", timer: { type: "admission" }, lateMs: 0 } as const;
+
+/** An observer whose mempool takes six transactions. Each letter is a transaction, and names a request if it is its first. */
+function open(params: Partial<Params> = {}) {
+  const node = createTestNode({ seat: null, params: { maxBlockTxs: 1, roundMs: 1_000, ...params } });
+  node.link(0);
+  const seen: NodeEffect[] = [];
+  const settle = (effects: NodeEffect[]): void => void seen.push(...effects, ...node.settle(effects));
+  const give = (input: NodeInput): void => settle(node.dispatch(input));
+  const ask = (client: number, letters: string): NodeEffect[] =>
+    node.dispatch({ type: "submit", request: letters.charAt(0), client, txs: [...letters].map((each) => txOf(each)) });
+  const letters = new Map([..."abcdefghijklXYZ"].map((each) => [idIn(node.table, txOf(each)), each]));
+  return {
+    node,
+    seen,
+    ask,
+    give,
+    settle,
+    submit: (client: number, letters: string): void => settle(ask(client, letters)),
+    writes: () => effectsOf(seen, "write").map(({ batch }) => batch.pool?.map(({ id }) => letters.get(id)).join("")),
+    told: (request: string) =>
+      effectsOf(seen, "respond")
+        .find((each) => each.request === request)
+        ?.responses.map((each) => (each.ok ? "ok" : each.rejection.code)),
+    free(count: number): void {
+      removeFromPool(node.node.pool, ownIds(node.node.pool).slice(0, count));
+      give({ type: "woke" });
+    },
+  };
+}
+
+const timersIn = (effects: readonly NodeEffect[]): number[] =>
+  effectsOf(effects, "schedule").flatMap(({ timer, delayMs }) =>
+    timer.type === "admission" || timer.type === "flush" ? [delayMs] : [],
+  );
+
+describe("P19: on an idle node", () => {
+  test("a request takes one lookup and one write, and is forwarded without a timer", () => {
+    const { submit, seen, writes, told } = open();
+    for (const letters of ["abc", "d"]) submit(ADA, letters);
+    expect([effectsOf(seen, "lookUp").length, writes(), told("a")]).toEqual([2, ["abc", "d"], ["ok", "ok", "ok"]]);
+    expect(sentTo(seen, 0)).toMatchObject([{ txs: [txOf("a"), txOf("b"), txOf("c")] }, { txs: [txOf("d")] }]);
+    expect(timersIn(seen)).toEqual([]);
+  });
+
+  test("requests that arrive together share a write, in their order, whichever lookup ends first", () => {
+    const { ask, settle, writes } = open();
+    settle([ask(ADA, "a"), ask(ADA, "b"), ask(ADA, "c")].reverse().flat());
+    expect(writes()).toEqual(["abc"]);
+  });
+
+  test("P23: requests gather during a write, however long it takes", () => {
+    const { node, ask, submit, settle, writes } = open();
+    const { purpose, ids } = firstOf(ask(ADA, "a"), "lookUp");
+    const writing = node.dispatch({ type: "lookedUp", purpose, ids, places: [null] });
+    for (const letter of "bcd") submit(ADA, letter);
+    expect(writes()).toEqual([]);
+    settle(writing);
+    expect(writes()).toEqual(["a", "bcd"]);
+  });
+
+  test("a withdrawn request is stored, because it does not wait for room", () => {
+    const { ask, give, settle, told } = open();
+    const asked = ask(ADA, "a");
+    give({ type: "withdraw", request: "a" });
+    settle(asked);
+    expect(told("a")).toEqual(["ok"]);
+  });
+});
+
+test("P19: while the CPUs are busy, writes keep a distance", () => {
+  const { node, submit, give, seen, writes } = open();
+  node.node.latenessMs = 3;
+  for (const letter of "abc") submit(ADA, letter);
+  expect([writes(), timersIn(seen)]).toEqual([["a"], [30]]);
+  node.wait(30);
+  give(TIMER);
+  expect(writes()).toEqual(["a", "bc"]);
+});
+
+describe("P19: while the mempool is full", () => {
+  test("clients take turns, each in its own order, and no timer runs", () => {
+    const { submit, free, writes, told, seen } = open();
+    for (const letters of ["abcdefgh", "ij"]) submit(ADA, letters);
+    submit(BEN, "XY");
+    expect([writes(), told("a")]).toEqual([["abcdef"], undefined]);
+    for (const count of [1, 1, 4]) free(count);
+    expect([writes(), told("a")?.length, timersIn(seen)]).toEqual([["abcdef", "g", "X", "hYij"], 8, []]);
+  });
+
+  test("a withdrawn request is answered at once with what was accepted, and holds no later one back", () => {
+    const { node, submit, give, free, writes, told } = open();
+    for (const letters of ["abcdefgh", "i", "j"]) submit(ADA, letters);
+    for (const request of "ai") give({ type: "withdraw", request });
+    expect([told("a")?.slice(5), told("i")]).toEqual([["ok", "pool-full", "pool-full"], ["pool-full"]]);
+    free(6);
+    const { requests, turns, withdrawn } = node.node.admission;
+    expect([writes(), requests.size + turns.size + withdrawn.size]).toEqual([["abcdef", "j"], 0]);
+  });
+
+  test("all requests are refused together if the local lane stays full for 15 seconds", () => {
+    const maxTxBytes = 256 * 1024;
+    const { node, give, submit, seen, told } = open({ maxBlockTxs: 100, maxTxBytes, maxBlockBytes: maxTxBytes * 2 });
+    const count = LANE_LIMITS.own.bytes / maxTxBytes;
+    const txs = Array.from({ length: count + 1 }, (_, i) => txOf(`${i}`, maxTxBytes - 100));
+    give({ type: "submit", request: "large", client: ADA, txs });
+    submit(BEN, "X");
+    expect([timersIn(seen), told("large"), told("X")]).toEqual([[15_000], undefined, undefined]);
+    node.wait(15_000);
+    give(TIMER);
+    expect([told("large")?.slice(count - 1), told("X")]).toEqual([["ok", "pool-full"], ["pool-full"]]);
+  });
+});
+
+test("P19: a full disk refuses every transaction of the write, and those behind it", () => {
+  const { node, ask, submit, give, told } = open();
+  const { purpose, ids } = firstOf(ask(ADA, "ab"), "lookUp");
+  const write = firstOf(node.dispatch({ type: "lookedUp", purpose, ids, places: [null, null] }), "write");
+  submit(ADA, "c");
+  if (write.purpose.type === "submitted") give({ type: "notWritten", purpose: write.purpose });
+  expect([told("a"), told("c")].flat()).toEqual(Array(3).fill("storage-full"));
+  expect(node.node.pool.laneOf.size).toBe(0);
+});
+
+test("P38: envelopes that were pending before a restart count for their namespace", () => {
+  const params = { sealedMax: 2 };
+  const txs = [1, 2, 3].map((i) => ({ ...txOf(""), payload: Uint8Array.of(...ENVELOPE_TAG, i) }));
+  const { node, give } = open(params);
+  give({ type: "submit", request: "first", client: ADA, txs: txs.slice(0, 2) });
+  const again = createTestNode({ seat: null, params: node.table.params, tables: node.tables, restarted: true });
+  const refused = again.dispatch({ type: "submit", request: "next", client: BEN, txs: txs.slice(2) });
+  expect(firstOf(refused, "respond").responses).toMatchObject([{ rejection: { code: "pool-full" } }]);
+});

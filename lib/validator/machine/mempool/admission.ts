@@ -1,0 +1,247 @@
+/**
+ * P19: the admission queue, the only place where a submission waits. A request is looked up in the log when it arrives.
+ * Whenever no write is in progress, the clients take turns, one transaction each, until the mempool has no more room. The
+ * transactions that were taken share one write. When that write is durable, they are forwarded and their requests answered.
+ */
+import { present } from "@/lib/base/assert";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { submissionFault } from "@/lib/protocol/chain/reserved";
+import { encodedTxBytes, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import { LANE_LIMITS, ownBytes } from "@/lib/protocol/mempool/pool";
+import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
+import type { Context } from "@/lib/validator/machine/state/context";
+import type { NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
+import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import type { TxPlace } from "@/lib/validator/records/blocks";
+import { envelopeQuota } from "./envelopeQuota";
+import { addSubmission, batchOf, confirmStored, dropUnstored, isLaneFull, nodeRefusal, roomFor } from "./transactions";
+import { isInStoredWindow, isStale, withinWindow } from "./window";
+
+/** How long submissions wait while the local lane is full. If no block frees room in this time, the table has stalled. */
+const FULL_WAIT_MS = 15_000;
+/**
+ * P23: as much of the own user's submissions may wait as the local lane holds. A gateway limits the memory of its
+ * clients' requests itself, before it reads them.
+ */
+const { txs: TXS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
+/** The request of a validator set change that this node submits itself. No client awaits the response. */
+const NO_REQUEST = -1;
+
+const BUSY = reject(
+  "pool-full",
+  `got a transaction while others wait for a response, want fewer than ${TXS_MAX} and ${BYTES_MAX} bytes of them`,
+);
+const FULL = reject(
+  "pool-full",
+  `got a transaction while the mempool is full, want fewer than ${TXS_MAX} and ${BYTES_MAX} bytes pending`,
+);
+const NO_ROOM = reject("pool-full", "the mempool stayed full for the whole waiting time; submit the transaction again");
+const LATE_RETRY = reject(
+  "expired",
+  "got a retry whose first attempt may be final below the deduplication window, want it looked up in an archive",
+);
+const NOT_WRITTEN = reject("storage-full", "got a transaction for a disk that is full");
+
+export function onSubmit({ node, out }: Context, input: Extract<NodeInput, { type: "submit" }>): void {
+  const { request, txs, client = null, retryFrom = null } = input;
+  const { admission, table } = node;
+  const { own } = admission;
+  const bytes = txs.reduce((sum, tx) => sum + encodedTxBytes(tx), 0);
+  const isBusy = own.txs + txs.length > TXS_MAX || own.bytes + bytes + ownBytes(node.pool) > 2 * BYTES_MAX;
+  let refusal = client === null && isBusy ? BUSY : undefined;
+  const quota = client === null ? null : envelopeQuota(node, request, client);
+  const ofNode = nodeRefusal(node);
+  const entries: Entry[] = [];
+  const responses = txs.map((tx, at): SubmitResponse | null => {
+    const fault = refusal ?? submissionFault(tx, table.params) ?? ofNode;
+    if (fault !== undefined) return { ok: false, id: null, rejection: fault };
+    const id = txIdOf(table.networkId, tx);
+    // The rest of the request shares this refusal, so that nothing overtakes the refused envelope.
+    refusal = quota?.(id, tx);
+    if (refusal !== undefined) return { ok: false, id: null, rejection: refusal };
+    entries.push({ at, id, tx, oldIndex: -1, isFinal: false });
+    return null;
+  });
+  if (entries.length === 0) return void out.push({ type: "respond", request, responses: responses.filter(isGiven) });
+  const progress = { next: 0, open: entries.length, isLookedUp: false, isCovered: false };
+  admission.requests.set(request, { client, bytes, retryFrom, entries, responses, ...progress });
+  const queue = admission.turns.get(client) ?? [];
+  if (queue.push(request) === 1) admission.turns.set(client, queue);
+  if (client === null) [own.txs, own.bytes] = [own.txs + txs.length, own.bytes + bytes];
+  admission.lookUps++;
+  const purpose = { type: "submit", request, tip: node.core.tip.height } as const;
+  out.push({ type: "lookUp", ids: entries.map(({ id }) => id), purpose });
+}
+
+export function onSubmitLookedUp({ node }: Context, id: RequestId, places: readonly (TxPlace | null)[]): void {
+  const { admission } = node;
+  admission.lookUps--;
+  admission.awaited = admission.awaited > 0 ? admission.awaited - 1 : admission.lookUps;
+  const request = admission.requests.get(id);
+  if (request === undefined) return;
+  request.isLookedUp = true;
+  request.isCovered = request.retryFrom === null || !isStale(node, request.retryFrom);
+  const inWindow = withinWindow(node, places);
+  for (const [i, entry] of request.entries.entries()) {
+    if (inWindow[i]) entry.isFinal = true;
+    else entry.oldIndex = places[i]?.index ?? -1;
+  }
+}
+
+/** Marks the waiting transactions that a block has made final, so that their lookups stay valid however long they wait. */
+export function settleSubmissions({ admission }: NodeState, ids: readonly TxId[]): void {
+  if (admission.turns.size === 0 || ids.length === 0) return;
+  const final = new Set(ids);
+  for (const { entries } of admission.requests.values())
+    for (const entry of entries) entry.isFinal ||= final.has(entry.id);
+}
+
+/** The client has disconnected, or its waiting time is over. */
+export function onWithdraw({ node: { admission } }: Context, request: RequestId): void {
+  if (admission.requests.has(request)) admission.withdrawn.add(request);
+}
+
+/** Runs after every input, because a block, a lookup, a write or the end of the hold (hold.ts) can each let the queue move. */
+export function admitWaiting(context: Context): void {
+  const { node, now } = context;
+  const { admission } = node;
+  if (admission.turns.size > 0 && node.holdUntilMs === null && admission.writes + admission.awaited === 0) {
+    // While the CPUs are busy, fewer and larger writes leave more time for votes.
+    const dueMs = admission.wroteMs === null ? 0 : admission.wroteMs + gatherMs(node.table, node.latenessMs);
+    if (now.monotonicMs >= dueMs) write(context, takeTurns(context));
+    else wakeAt(context, dueMs);
+  }
+  if (admission.turns.size > 0 && isBlocked(node)) {
+    for (const request of admission.withdrawn) refuseRest(context, request, NO_ROOM);
+    admission.withdrawn.clear();
+    watchFullLane(context);
+  }
+  if (admission.turns.size === 0) admission.fullSinceMs = null;
+}
+
+/** Moves transactions into the mempool while it has room. A client whose next transaction is not ready keeps its turn. */
+function takeTurns(context: Context): Storing[] {
+  const { node } = context;
+  const { requests, turns } = node.admission;
+  const taken: Storing[] = [];
+  let room = roomFor(node);
+  for (const [client, queue] of turns) {
+    const id = present(queue[0], "a request of a client that waits");
+    const request = present(requests.get(id), "a request that waits");
+    const entry = present(request.entries[request.next], "a transaction that waits");
+    // A store ignores a submission that is final within the store's own window, so the store must catch up first.
+    if (!request.isLookedUp || (!entry.isFinal && isInStoredWindow(node, entry.oldIndex))) continue;
+    // No smaller transaction goes first, or a large one could wait forever.
+    if (room <= 0 || isLaneFull(node, entry.tx)) break;
+    turns.delete(client);
+    if (++request.next === request.entries.length) queue.shift();
+    if (queue.length > 0) turns.set(client, queue);
+    const storing = take(context, id, request, entry);
+    if (storing === null) continue;
+    taken.push(storing);
+    room--;
+  }
+  return taken;
+}
+
+/** Adds a transaction to the mempool, or answers it and returns null. */
+function take(context: Context, request: RequestId, { retryFrom, isCovered }: Request, entry: Entry): Storing | null {
+  const { node } = context;
+  const { at, id, tx, isFinal } = entry;
+  // The first attempt of a retried submission may have become final below the window.
+  const isLate = !isCovered && retryFrom !== null && !node.pool.laneOf.has(id) && isStale(node, retryFrom);
+  const added = isFinal ? null : isLate ? LATE_RETRY : (nodeRefusal(node) ?? addSubmission(node, id, tx));
+  if (typeof added === "string") return { request, at, id, duplicate: added === "duplicate" };
+  answer(
+    context,
+    request,
+    at,
+    added === null ? { ok: true, id, duplicate: true } : { ok: false, id, rejection: added },
+  );
+  if (added?.code === "pool-full") refuseRest(context, request, added);
+  return null;
+}
+
+/** Submits a validator set change of this node. A change does not wait, and may use the end of the log (P29). */
+export function submitChange(context: Context, id: TxId, tx: Transaction): void {
+  const added = addSubmission(context.node, id, tx, true);
+  if (typeof added === "string") write(context, [{ request: NO_REQUEST, at: 0, id, duplicate: added === "duplicate" }]);
+  else answer(context, NO_REQUEST, 0, { ok: false, id, rejection: added });
+}
+
+function write({ node, now, out }: Context, taken: readonly Storing[]): void {
+  if (taken.length === 0) return;
+  const { admission } = node;
+  admission.writes++;
+  [admission.wroteMs, admission.fullSinceMs] = [now.monotonicMs, null];
+  out.push({ type: "write", batch: batchOf(node, taken), vote: null, purpose: { type: "submitted", taken } });
+}
+
+export function onSubmitted(context: Context, { taken }: Submitted): void {
+  context.node.admission.writes--;
+  confirmStored(context, taken);
+  for (const { request, at, id, duplicate } of taken) answer(context, request, at, { ok: true, id, duplicate });
+}
+
+export function onNotWritten(context: Context, { taken }: Submitted): void {
+  context.node.admission.writes--;
+  dropUnstored(context, taken);
+  for (const { request, at, id } of taken) answer(context, request, at, { ok: false, id, rejection: NOT_WRITTEN });
+}
+
+/** True if the queue waits for more than a lookup or a write. */
+const isBlocked = (node: NodeState): boolean => node.holdUntilMs !== null || roomFor(node) <= 0 || isNextTooLarge(node);
+
+function isNextTooLarge(node: NodeState): boolean {
+  const { turns, requests } = node.admission;
+  const request = requests.get(turns.values().next().value?.[0] ?? NO_REQUEST);
+  const next = request?.entries[request.next];
+  return next !== undefined && isLaneFull(node, next.tx);
+}
+
+/** Refuses all waiting submissions together, so that none overtakes an earlier one that was refused. */
+function watchFullLane(context: Context): void {
+  const { node, now } = context;
+  const { admission } = node;
+  admission.fullSinceMs = isNextTooLarge(node) ? (admission.fullSinceMs ?? now.monotonicMs) : null;
+  if (admission.fullSinceMs === null) return;
+  const dueMs = admission.fullSinceMs + FULL_WAIT_MS;
+  if (now.monotonicMs < dueMs) return wakeAt(context, dueMs);
+  for (const request of [...admission.turns.values()].flat()) refuseRest(context, request, FULL);
+}
+
+function wakeAt({ node: { admission }, now, out }: Context, dueMs: number): void {
+  if (admission.wakeMs !== null && admission.wakeMs <= dueMs) return;
+  admission.wakeMs = dueMs;
+  out.push({ type: "schedule", timer: { type: "admission" }, delayMs: Math.ceil(dueMs - now.monotonicMs) });
+}
+
+/** Refuses the transactions of a request that are still waiting. */
+function refuseRest(context: Context, id: RequestId, rejection: Rejection): void {
+  const { requests, turns } = context.node.admission;
+  const request = requests.get(id);
+  if (request === undefined || request.next === request.entries.length) return;
+  const queue = present(turns.get(request.client), "the queue of a request that waits");
+  queue.splice(queue.indexOf(id), 1);
+  if (queue.length === 0) turns.delete(request.client);
+  const rest = request.entries.slice(request.next);
+  request.next = request.entries.length;
+  for (const { at } of rest) answer(context, id, at, { ok: false, id: null, rejection });
+}
+
+/** Responds to a request once each of its transactions has a response. */
+function answer({ node: { admission }, out }: Context, id: RequestId, at: number, response: SubmitResponse): void {
+  if (id === NO_REQUEST) return void out.push({ type: "respond", request: id, responses: [response] });
+  const request = present(admission.requests.get(id), "a request without a response");
+  request.responses[at] = response;
+  if (--request.open > 0) return;
+  const { own } = admission;
+  admission.requests.delete(id);
+  admission.withdrawn.delete(id);
+  if (request.client === null) [own.txs, own.bytes] = [own.txs - request.responses.length, own.bytes - request.bytes];
+  out.push({ type: "respond", request: id, responses: request.responses.filter(isGiven) });
+}
+
+const isGiven = (response: SubmitResponse | null): response is SubmitResponse => response !== null;
