@@ -8,7 +8,7 @@ export interface ClientDeps {
   readonly source: OpenSource;
   tell(message: ToWorker): void;
   /** Resolves to null for each transaction that is durable, else to `<code>: <detail>`. Never rejects. */
-  submit(txs: readonly Submitted[], withinMs: number): Promise<readonly (string | null)[]>;
+  submit(txs: readonly Submitted[], withinMs: number, client: string): Promise<readonly (string | null)[]>;
   /** Resolves to the table's receipt as JSON, or to null. Never rejects. */
   receipt(tableId: string): Promise<unknown>;
   notify(text: string, socket: number): void;
@@ -20,7 +20,7 @@ export interface WorkerClient {
   /** The last height of the table that the worker has taken; null until the worker has opened its chain, and after `close`. */
   height(): number | null;
   /** Resolves to null if the worker ends first. */
-  request(text: string, socket: number | null, isCurrent: boolean): Promise<string | null>;
+  request(text: string, socket: number | null, isCurrent: boolean, client?: string): Promise<string | null>;
   /** Resolves to those of the blocks that the chain has; to null if the chain is not open, or the worker ends first. */
   headsAt(numbers: readonly number[]): Promise<readonly EthereumHead[] | null>;
   stopFeeding(): void;
@@ -52,7 +52,11 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
         case "heads":
           return heads.settle(message.id, message.heads);
         case "submit":
-          return tell({ type: "submitted", id: message.id, reasons: await deps.submit(message.txs, SUBMIT_MS) });
+          return tell({
+            type: "submitted",
+            id: message.id,
+            reasons: await deps.submit(message.txs, SUBMIT_MS, message.client),
+          });
         case "getReceipt":
           return tell({ type: "receipt", id: message.id, receipt: await deps.receipt(message.tableId) });
         default:
@@ -60,8 +64,8 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
       }
     },
     height: () => height,
-    request: async (text, socket, isCurrent) =>
-      isClosed ? null : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent })),
+    request: async (text, socket, isCurrent, client) =>
+      isClosed ? null : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent, client })),
     headsAt: async (numbers) => (height === null ? null : heads.ask((id) => tell({ type: "getHeads", id, numbers }))),
     stopFeeding: feed.close,
     close() {

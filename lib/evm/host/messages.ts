@@ -20,6 +20,8 @@ export type ToWorker =
       readonly socket: number | null;
       readonly text: string;
       readonly isCurrent: boolean;
+      /** A gateway's name for the sender of the request. The worker repeats it when it submits for that client. */
+      readonly client?: string | undefined;
     }
   | { readonly type: "disconnect"; readonly socket: number }
   | { readonly type: "getHeads"; readonly id: number; readonly numbers: readonly number[] }
@@ -32,5 +34,5 @@ export type FromWorker =
   | { readonly type: "response"; readonly id: number; readonly text: string }
   | { readonly type: "notification"; readonly socket: number; readonly text: string }
   | { readonly type: "heads"; readonly id: number; readonly heads: readonly EthereumHead[] }
-  | { readonly type: "submit"; readonly id: number; readonly txs: readonly Submitted[] }
+  | { readonly type: "submit"; readonly id: number; readonly txs: readonly Submitted[]; readonly client: string }
   | { readonly type: "getReceipt"; readonly id: number; readonly tableId: string };

@@ -39,14 +39,21 @@ export function serveChain(deps: ServeDeps): Served {
   const sockets = new Map<number, Connection>();
   let tableTip = chain.tableHeight();
   let isCurrent = false;
+  let client = "";
   /** Ahead of the chain while an envelope waits. */
   let fedHeight = chain.tableHeight();
   const rpc = createRpc({
     chain,
     storage,
-    submit: (txs) =>
+    client: () => client,
+    submit: (txs, sender) =>
       submissions.ask((id) =>
-        say({ type: "submit", id, txs: txs.map(({ payload, salt }) => ({ payload, salt, namespace })) }),
+        say({
+          type: "submit",
+          id,
+          client: sender,
+          txs: txs.map(({ payload, salt }) => ({ payload, salt, namespace })),
+        }),
       ),
     tableReceipt: (tableId) => receipts.ask((id) => say({ type: "getReceipt", id, tableId })),
     tableTip: () => tableTip,
@@ -75,6 +82,7 @@ export function serveChain(deps: ServeDeps): Served {
       case "request": {
         const { id, socket } = message;
         isCurrent = message.isCurrent;
+        client = message.client ?? "";
         if (socket !== null && !sockets.has(socket)) sockets.set(socket, deps.connect(rpc, socket));
         const handler = (socket !== null && sockets.get(socket)) || rpc;
         return void handler.handle(message.text).then((text) => say({ type: "response", id, text }));

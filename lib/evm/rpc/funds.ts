@@ -14,7 +14,7 @@ interface Funds {
   readonly blockNumber: Hex;
 }
 
-export function createFunds(deps: Pick<PoolDeps, "chain" | "submit">) {
+export function createFunds(deps: Pick<PoolDeps, "chain" | "submit" | "client">) {
   const { chain } = deps;
   /** Requests for one address share one submission. */
   const waiting = new Map<Hex, { readonly funds: Promise<Funds>; settle(outcome: Funds | RpcError): void }>();
@@ -33,7 +33,7 @@ export function createFunds(deps: Pick<PoolDeps, "chain" | "submit">) {
     });
     waiting.set(address, { funds, settle });
     const fail = (reason: string) => settle(refused(`the table refused the request: ${reason}`));
-    deps.submit([{ payload: faucetRequest(address), salt: newSalt() }]).then(
+    deps.submit([{ payload: faucetRequest(address), salt: newSalt() }], deps.client?.() ?? "").then(
       ([reason]) => reason && fail(reason),
       (error: unknown) => fail(messageOf(error)),
     );

@@ -30,6 +30,8 @@ export interface Entry extends SignedTransaction {
 }
 
 interface Sender {
+  /** The client that sent the oldest of these transactions. All of them wait in its turn, so they keep their order. */
+  readonly client: string;
   readonly byNonce: Map<number, Entry>;
   cost: bigint;
   /** The account after the block with this number. */
@@ -62,6 +64,7 @@ export function createHeld(chain: EvmChain) {
     get: (hash: Hex) => byHash.get(hash),
     all: () => byHash.values(),
     of: (address: Hex): Iterable<Entry> => senders.get(address)?.byNonce.values() ?? [],
+    clientOf: (address: Hex) => senders.get(address)?.client ?? "",
     costOf: (address: Hex) => senders.get(address)?.cost ?? 0n,
     /** 0 when the pool is empty, 1 when it is at one of its limits. */
     fullness: () => Math.max(byHash.size / POOL_TRANSACTIONS_MAX, bytes / POOL_BYTES_MAX),
@@ -79,8 +82,8 @@ export function createHeld(chain: EvmChain) {
       }
       return pending;
     },
-    insert(entry: Entry): void {
-      const sender: Sender = senders.get(entry.from) ?? { byNonce: new Map(), cost: 0n };
+    insert(entry: Entry, client = ""): void {
+      const sender: Sender = senders.get(entry.from) ?? { client, byNonce: new Map(), cost: 0n };
       assert(!sender.byNonce.has(entry.nonce), "a sender has one transaction for each nonce");
       senders.set(entry.from, sender);
       sender.byNonce.set(entry.nonce, entry);

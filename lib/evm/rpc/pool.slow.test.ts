@@ -36,6 +36,25 @@ async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
   return { ...server, sendAll, order, nonce, stored: () => storedEntries(server.storage).length };
 }
 
+test("P19: submits in each client's turn, and keeps a sender's pending transactions in one turn", async () => {
+  const { send, table } = await setUp();
+  const requests = [
+    ["ada", await pay(0)],
+    ["ben", await sign(bob, { nonce: 0, to: alice.address, value: 1n })],
+    ["ben", await pay(1)],
+  ] as const;
+  const sent = requests.map(([client, raw]) => {
+    table.client = client;
+    return send(raw);
+  });
+  await pass();
+  await Promise.all(sent);
+  expect([table.clients, table.submissions]).toEqual([
+    ["ada", "ben"],
+    [2, 1],
+  ]);
+});
+
 test("holds a transaction behind a gap, shows it as pending, and submits it when the gap is filled", async () => {
   const { sendAll, table, call, nonce, order, stored } = await setUp();
   const [hash] = await sendAll(await pay(1));

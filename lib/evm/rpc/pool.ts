@@ -1,6 +1,6 @@
 /**
  * The transaction pool. It holds each accepted transaction, in memory and in storage, until the transaction is executed or
- * can never be. The work of one turn of the event loop becomes one write and then one submission.
+ * can never be. The work of one turn of the event loop becomes one write and then one submission per client.
  */
 import type { Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
@@ -18,7 +18,9 @@ export interface PoolDeps {
   /** The storage table `pending` belongs to the pool. */
   readonly storage: Storage;
   /** Submits to the EVM's namespace, in order. Resolves to null for each transaction that is durable, else to `<code>: <detail>`. */
-  submit(txs: readonly { payload: Bytes; salt: Bytes }[]): Promise<readonly (string | null)[]>;
+  submit(txs: readonly { payload: Bytes; salt: Bytes }[], client: string): Promise<readonly (string | null)[]>;
+  /** The host's name for the client whose request is being started. Clients take turns in the table's admission queue. */
+  client?(): string;
 }
 
 interface PoolEvents {
@@ -89,7 +91,7 @@ function add(pool: PoolState, raw: Bytes): Promise<Hex> {
   const { signed, fields } = admit(chain, raw);
   const entry = entryOf(signed, fields, Date.now());
   checkEntry(pool.held, entry, chain.nextBaseFee());
-  const replaced = insert(pool, entry);
+  const replaced = insert(pool, entry, pool.deps.client?.());
   pool.rows.set(entry.hash, entry);
   return new Promise((resolve, reject) => {
     pool.arrivals.push({ entry, replaced, settle: (error) => (error ? reject(error) : resolve(entry.hash)) });
@@ -97,10 +99,10 @@ function add(pool: PoolState, raw: Bytes): Promise<Hex> {
 }
 
 /** @returns the transaction that had the same sender and nonce */
-function insert(pool: PoolState, entry: Entry): Entry | undefined {
+function insert(pool: PoolState, entry: Entry, client?: string): Entry | undefined {
   const replaced = pool.held.at(entry.from, entry.nonce);
   if (replaced) remove(pool, replaced);
-  pool.held.insert(entry);
+  pool.held.insert(entry, client);
   touch(pool, entry.from);
   return replaced;
 }
@@ -174,7 +176,13 @@ function flush(pool: PoolState): void {
   pool.touched.clear();
   pool.flushTimer = undefined;
   if (due.length >= LARGE_SUBMISSION_MIN) pool.isGathering = true;
-  if (due.length > 0) void submit(pool, due);
+  const byClient = new Map<string, Entry[]>();
+  for (const entry of due) {
+    const client = held.clientOf(entry.from);
+    const entries = byClient.get(client) ?? [];
+    if (entries.push(entry) === 1) byClient.set(client, entries);
+  }
+  for (const [client, entries] of byClient) void submit(pool, entries, client);
   for (const { entry, settle } of pool.arrivals.splice(0)) {
     settle();
     pool.events.accepted(entry);
@@ -193,13 +201,16 @@ function undoArrivals(pool: PoolState, error: RpcError): void {
   }
 }
 
-async function submit(pool: PoolState, entries: readonly Entry[]): Promise<void> {
+async function submit(pool: PoolState, entries: readonly Entry[], client: string): Promise<void> {
   const [atMs, tableHeight] = [Date.now(), pool.deps.chain.tableHeight()];
   const firstSerial = pool.serial + 1;
   for (const entry of entries) entry.flight = { atMs, tableHeight, serial: ++pool.serial };
   let reasons: readonly (string | null)[];
   try {
-    reasons = await pool.deps.submit(entries.map(({ raw }) => ({ payload: raw, salt: newSalt() })));
+    reasons = await pool.deps.submit(
+      entries.map(({ raw }) => ({ payload: raw, salt: newSalt() })),
+      client,
+    );
   } catch (error) {
     reasons = entries.map(() => messageOf(error));
   }

@@ -23,10 +23,10 @@ export interface EvmHost {
   settle(ms: number): Promise<unknown>;
   /** The archived blocks that the chain has yet to take; null if it does not run. */
   lag(): number | null;
-  /** Answers one JSON-RPC request or batch. Never rejects. */
-  handle(text: string): Promise<string>;
+  /** Answers one JSON-RPC request or batch. Never rejects. @param name the client in whose turn transactions wait (P19) */
+  handle(text: string, name?: string): Promise<string>;
   /** @param client is dropped when the worker ends, because its subscriptions are then lost */
-  connect(client: Client): { handle(text: string): Promise<string>; close(): void };
+  connect(client: Client, name?: string): { handle(text: string): Promise<string>; close(): void };
   close(): Promise<void>;
 }
 
@@ -96,12 +96,12 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
     fault: () => faultOf(state),
     settle: (ms) => state.pace.wait(ms, () => state.thread === null),
     lag: () => state.thread && Math.max(0, (table.archive?.tip.height ?? 0) - (state.thread.height() ?? 0)),
-    handle: (text) => handle(state, text, null),
-    connect(client) {
+    handle: (text, name) => handle(state, text, null, name),
+    connect(client, name) {
       const socket = ++lastSocket;
       state.clients.set(socket, client);
       return {
-        handle: (text) => handle(state, text, socket),
+        handle: (text) => handle(state, text, socket, name),
         close: () => void (state.clients.delete(socket) && state.thread?.disconnect(socket)),
       };
     },
@@ -113,7 +113,7 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
   };
 }
 
-async function handle(state: State, text: string, socket: number | null): Promise<string> {
+async function handle(state: State, text: string, socket: number | null, name?: string): Promise<string> {
   const { chains } = state.capacity;
   if (chains === 0)
     return refuseAll(text, unavailable("this gateway runs no Ethereum chains, because GATEWAY_EVM_CHAINS is 0"));
@@ -128,7 +128,7 @@ async function handle(state: State, text: string, socket: number | null): Promis
   const isCurrent = await pace.wait(mayAnswer ? SETTLE_MS : CATCH_UP_MS, () => state.thread !== thread);
   const isWanted = socket === null || state.clients.has(socket);
   const response =
-    isWanted && (mayAnswer || thread.height() !== null) ? await thread.request(text, socket, isCurrent) : null;
+    isWanted && (mayAnswer || thread.height() !== null) ? await thread.request(text, socket, isCurrent, name) : null;
   // If the thread has just ended, `recover` must first record the reason.
   if (response === null) await nextTurn();
   state.openRequests--;

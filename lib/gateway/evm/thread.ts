@@ -51,7 +51,7 @@ export function startThread(deps: ThreadDeps): Thread {
       onFault: warn,
     }),
     tell,
-    submit: (txs, withinMs) => submit(deps, txs, withinMs),
+    submit: (txs, withinMs, name) => submit(deps, txs, withinMs, name),
     receipt: (tableId) => receipt(deps, tableId),
     notify: deps.notify,
   });
@@ -91,9 +91,9 @@ function tipOf({ table, archive }: ThreadDeps): number {
   return Math.max(archive.tip.height, tip.height + behindBy);
 }
 
-async function submit({ table, warn }: ThreadDeps, txs: readonly Submitted[], withinMs: number) {
+async function submit({ table, warn }: ThreadDeps, txs: readonly Submitted[], withinMs: number, client: string) {
   try {
-    const outcomes = await table.submit(txs, performance.now() + withinMs, "ethereum").outcomes;
+    const outcomes = await table.submit(txs, performance.now() + withinMs, client).outcomes;
     return outcomes.map((outcome) => (outcome.ok ? null : `${outcome.error.code}: ${outcome.error.detail}`));
   } catch (fault) {
     warn(fault);

@@ -77,7 +77,7 @@ export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Rep
   const body = await receiveBody(exchange, REQUEST_BYTES_MAX);
   if (!body.ok) return problemReply(body.error);
   const request = new TextDecoder().decode(body.value);
-  const response = await reached.value.evm.handle(request);
+  const response = await reached.value.evm.handle(request, exchange.client);
   const text = hold(exchange, response.length) ? response : refuseAll(request, overLimit(NO_ROOM));
   const length = String(Buffer.byteLength(text));
   return { status: 200, headers: { "content-type": "application/json", "content-length": length, ...UNCACHED }, text };

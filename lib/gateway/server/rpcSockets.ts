@@ -56,7 +56,7 @@ function serve({ limits }: AppDeps, client: WebSocket, { caller, evm }: { caller
     if (lease === null) client.terminate();
     else client.send(text, () => lease.release());
   }
-  const connection = evm.connect({ send, drop: () => client.close(RESTARTING) });
+  const connection = evm.connect({ send, drop: () => client.close(RESTARTING) }, clientOf(caller));
 
   /** A refusal also takes CPU time, so a client over its limit is not read for a while. */
   function charge(): ApiRefusal | undefined {

@@ -22,6 +22,9 @@ export async function createTestServer(params: Partial<EvmParams> = {}) {
     mempool: [] as Bytes[],
     /** The number of transactions in each call of `submit`. */
     submissions: [] as number[],
+    /** The client of the next request, and the client of each call of `submit`. */
+    client: "",
+    clients: [] as string[],
     refusal: null as string | null,
     /** Orders each submission at once, in a block of its own. */
     automatic: false,
@@ -43,7 +46,9 @@ export async function createTestServer(params: Partial<EvmParams> = {}) {
       isCurrent: () => table.tip <= chain.tableHeight(),
       onDamage: (damage) => expect.soft(damage).toBeUndefined(),
       tableReceipt: async (id) => ({ id }),
-      async submit(txs) {
+      client: () => table.client,
+      async submit(txs, client) {
+        table.clients.push(client);
         table.submissions.push(txs.length);
         if (table.refusal !== null) return txs.map(() => table.refusal);
         for (const { payload, salt } of txs) {
