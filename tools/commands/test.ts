@@ -2,13 +2,15 @@
  * `npm test`: runs the checks and tests, cheapest first, and stops at the first step that fails. `npm test -- unit types` runs
  * only the named steps. docs/internals/testing.md describes the steps and their time budgets.
  */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
 import { runCommand } from "@/lib/cli/command";
-import { runScript, runTool } from "@/lib/cli/tools";
+import { ROOT, runScript, runTool } from "@/lib/cli/tools";
 import { findBrowser } from "@/tools/browser/browser";
 import { helpText } from "@/tools/help";
-import { affectedTests } from "@/tools/testing/affected";
+import { affectedTests, changedFiles } from "@/tools/testing/affected";
 import { lineOf, type Remark, takeRemarks } from "@/tools/testing/remarks";
 import type { Tier } from "@/tools/testing/tiers";
 
@@ -27,9 +29,13 @@ interface Plan {
 
 const vitest = (tiers: readonly Tier[], ...args: readonly string[]): Promise<number> =>
   runTool("vitest", ["run", ...tiers.map((tier) => `--project=${tier}:*`), ...args]);
+const biome = (...args: readonly string[]): Promise<number> =>
+  runTool("@biomejs/biome", ["check", "--error-on-warnings", ...args]);
 const playwright = (...args: readonly string[]): Promise<number> => runTool("@playwright/test", ["test", ...args]);
 /** Runs the second also if the first fails, so that one run shows all failures. */
 const both = async (first: Run, second: Run): Promise<number> => Math.max(await first(), await second());
+
+const exists = (path: string): boolean => existsSync(join(ROOT, path));
 
 const SAMPLE = "--seeds 20 --changes 20 --windows 5 --envelopes 10 --forgeries 3 --twins 50 --effects 100".split(" ");
 /** The chaos tests that kill a gateway, a browser or a tab, and do not depend on the machine's speed. */
@@ -37,7 +43,7 @@ const KILLS = ["chaos/gateway", "chaos/killed", "chaos/renderer"];
 
 const STEPS: readonly Step[] = [
   { name: "browser", run: announceBrowser },
-  { name: "style", run: () => runTool("@biomejs/biome", ["check", "--error-on-warnings"]) },
+  { name: "style", run: () => biome() },
   { name: "layers", run: () => runScript("tools/commands/layers.ts", ["--check"]) },
   { name: "types", run: checkTypes },
   { name: "dead", run: () => runTool("knip", ["--no-config-hints"]) },
@@ -57,6 +63,7 @@ const STEPS: readonly Step[] = [
 
 /** Steps that run only when they are named. `.ci/run` names `sim`, `system` and `kills`. */
 const OPTIONAL: readonly Step[] = [
+  { name: "changed", run: () => biome("--no-errors-on-unmatched", ...changedFiles().filter(exists)) },
   { name: "affected", run: () => vitest(["fast"], ...affectedTests()) },
   { name: "sim", run: () => runScript("tools/commands/sim.ts") },
   {

@@ -17,11 +17,13 @@ const EVERYTHING = /^(package(-lock)?\.json|vitest\.config\.ts|tools\/testing\/)
 const FIXTURE = /\/testing\/(?!.*\.tsx?$)/;
 
 /** The change is what is not yet committed, or else the last commit. */
-export function affectedTests(): readonly string[] {
+export function changedFiles(): readonly string[] {
   const uncommitted = [...git("diff", "--name-only", "HEAD"), ...git("ls-files", "--others", "--exclude-standard")];
-  const changed = uncommitted.length > 0 ? uncommitted : git("show", "--name-only", "--format=", "HEAD");
-  return affectedBy(changed, testFiles(ROOT, "fast"), readSources());
+  return uncommitted.length > 0 ? uncommitted : git("show", "--name-only", "--format=", "HEAD");
 }
+
+export const affectedTests = (): readonly string[] =>
+  affectedBy(changedFiles(), testFiles(ROOT, "fast"), readSources());
 
 export function affectedBy(changed: readonly string[], tests: readonly string[], sources: Sources): readonly string[] {
   if (changed.some((path) => EVERYTHING.test(path) || FIXTURE.test(path))) return tests;
