@@ -4,10 +4,14 @@ import type { ApiFigures } from "./api/ledger";
 import type { LoadFigures } from "./cometbftLoad";
 import { medianOf } from "./measure";
 import type { Machine, Source } from "./origin";
+import { SITE_DELAY_MS } from "./sites";
 import { figure, markdownTable } from "./table";
 
-/** How transactions reach the table: submitted inside four tabs, or sent to the gateway of four headless validators. */
-export const WAYS = ["tabs", "api"] as const;
+/**
+ * How transactions reach the table: sent to the gateway of four headless validators at distant sites, submitted inside four
+ * tabs, or sent to the gateway of four headless validators without a delay between them.
+ */
+export const WAYS = ["sites", "tabs", "api"] as const;
 
 export type Way = (typeof WAYS)[number];
 
@@ -17,6 +21,7 @@ export const PATHS = ["webServer", "gateway"] as const;
 /** Roundtable's half of a run. A stored run without a `way` is a run of the tabs. */
 export type Ours =
   | { readonly way?: "tabs"; readonly ours: LoadFigures & Pick<Figures, "roundsNullified" | "longestTaskMs"> }
+  | { readonly way: "sites"; readonly ours: ApiFigures }
   | { readonly way: "api"; readonly path: (typeof PATHS)[number]; readonly ours: ApiFigures };
 
 export type BesideRun = Source &
@@ -73,6 +78,7 @@ export function headlineTable({ runs }: Pick<BesideResults, "runs">): string {
 }
 
 function nameOf(run: BesideRun): string {
+  if (run.way === "sites") return `HTTP, sites ${SITE_DELAY_MS} ms apart`;
   if (run.way === "api") return run.path === "gateway" ? "HTTP, gateway's port" : "HTTP";
   return run.visible ? "tabs, all visible" : "tabs";
 }

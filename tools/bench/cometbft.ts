@@ -13,6 +13,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { ROOT } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { openWorkspace } from "@/tools/harness/workspace";
+import type { Sites } from "./sites";
 
 const COMETBFT_VERSION = "0.38.19";
 const MODULE = `github.com/cometbft/cometbft/cmd/cometbft@v${COMETBFT_VERSION}`;
@@ -74,9 +75,10 @@ export function settingNamesIn(config: string): readonly string[] {
 /**
  * Resolves when the first block is final.
  * @param overrides replace or extend {@link SETTINGS}
+ * @param sites puts each node at a site of its own
  * @throws Error if an override names no setting, or no block is finalized before the timeout
  */
-export async function startCometBft(program: string, overrides: Settings): Promise<CometBft> {
+export async function startCometBft(program: string, overrides: Settings, sites?: Sites): Promise<CometBft> {
   const { folder, start, close: stop } = openWorkspace("cometbft");
   try {
     await execute(program, ["testnet", "--v", String(NODES), "--o", folder, "--populate-persistent-peers=false"]);
@@ -93,8 +95,9 @@ export async function startCometBft(program: string, overrides: Settings): Promi
     const ports = await freePorts(2 * NODES);
     const rpc = (i: number): string => `127.0.0.1:${ports[i]}`;
     const p2p = (i: number): string => `127.0.0.1:${ports[NODES + i]}`;
+    const dialed = await Promise.all(ports.slice(NODES).map(async (port, i) => sites?.relay(port, i) ?? p2p(i)));
     const nodes = homes.map((home, i) => {
-      const others = ids.flatMap((id, other) => (other === i ? [] : [`${id}@${p2p(other)}`]));
+      const others = ids.flatMap((id, other) => (other === i ? [] : [`${id}@${dialed[other]}`]));
       const env = settingsOf({
         ...SETTINGS,
         ...overrides,

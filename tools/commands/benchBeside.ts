@@ -1,9 +1,11 @@
 /**
  * `npm run bench:beside`: alternates between four CometBFT nodes, four tabs, and four headless validators behind a
- * gateway, on the same machine and under the same load. Prints Roundtable's results next to those of CometBFT.
+ * gateway, on the same machine and under the same load, with and without a delay between the nodes. Prints Roundtable's
+ * results next to those of CometBFT.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
+import type { Rate } from "@/tools/bench/api/loads";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
 import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";
 import { measurePath, TX_BYTES } from "@/tools/bench/api/paths";
@@ -12,6 +14,7 @@ import { buildCometBft, parseSettings, type Settings, settingsAt, startCometBft 
 import { type LoadFigures, loadCometBft } from "@/tools/bench/cometbftLoad";
 import { machineNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
+import { type Sites, withSites } from "@/tools/bench/sites";
 import { EXIT_UNAVAILABLE } from "@/tools/browser/stage";
 import { runDemo } from "@/tools/demo/run";
 import { runWith } from "@/tools/help";
@@ -31,7 +34,7 @@ const OPTIONS = {
     what: "make all four tabs visible; by default, three are in the background",
   },
   peer: { type: "list", what: "CometBFT settings to override, such as consensus.create_empty_blocks=false" },
-  package: { ...PACKAGE_OPTION, what: `for the way api: ${PACKAGE_OPTION.what}` },
+  package: { ...PACKAGE_OPTION, what: `for the ways sites and api: ${PACKAGE_OPTION.what}` },
   json: { type: "flag", what: "print the results as JSON" },
   save: { type: "flag", what: "replace the results in bench/beside.json, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
@@ -50,17 +53,25 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
     return giveUp("--save stores results of the documented setup, so it excludes --peer and --package.", EXIT_USAGE);
   const program = await buildCometBft(console.error).catch((fault: Error) => fault);
   if (program instanceof Error) return giveUp(program.message, EXIT_UNAVAILABLE);
-  const folder = ways.value.includes("api") ? await findPackage(options.package).catch((fault: Error) => fault) : "";
+  const needsPackage = ways.value.some((way) => way !== "tabs");
+  const folder = needsPackage ? await findPackage(options.package).catch((fault: Error) => fault) : "";
   if (folder instanceof Error) return giveUp(folder.message, EXIT_UNAVAILABLE);
   const runs: BesideRun[] = [];
   for (const rate of rates.value)
     for (let time = 0; time < options.times; time++) {
-      const theirs = await runNodes(program, peer.value, rate, seconds);
+      const load = { rate, seconds };
+      /** The ways without a delay share one run of CometBFT. */
+      let near: LoadFigures | undefined;
       for (const way of ways.value) {
+        if (way !== "sites") near ??= await runNodes(program, peer.value, load);
+        const far = () => withSites((sites) => runNodes(program, peer.value, load, sites));
+        const theirs = way === "sites" || near === undefined ? await far() : near;
         const half: Ours =
           way === "tabs"
             ? await runTabs(rate, options)
-            : { way, path, ours: await measurePath(folder, path, { rate, seconds }) };
+            : way === "api"
+              ? { way, path, ours: await measurePath(folder, path, load) }
+              : { way, ours: await withSites((sites) => measurePath(folder, "gateway", load, sites)) };
         runs.push({ ...sourceNow(), rate, visible: way === "tabs" && options.visible, ...half, theirs });
         console.error(`… ${rate} tx/s, ${way}: ${summaryOf(half.ours)}; CometBFT: ${summaryOf(theirs)}`);
       }
@@ -68,13 +79,14 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
   console.log(options.json ? JSON.stringify(runs, null, 1) : besideTable({ runs }));
   // The README's ratios must all come from one run of this command, so no stored run is kept.
   if (options.save) keepFigures("beside", { ...machineNow(), runs });
-  return runs.every((run) => run.ours.lost === 0 && (run.way !== "api" || run.ours.duplicated === 0)) ? 0 : 1;
+  return runs.every((run) => run.ours.lost === 0 && !("duplicated" in run.ours && run.ours.duplicated > 0)) ? 0 : 1;
 }
 
-async function runNodes(program: string, overrides: Settings, rate: number, seconds: number): Promise<LoadFigures> {
-  const network = await startCometBft(program, { ...settingsAt(rate), ...overrides });
+/** With sites, the client is at the first one and uses only that site's node. */
+async function runNodes(program: string, overrides: Settings, load: Rate, sites?: Sites): Promise<LoadFigures> {
+  const network = await startCometBft(program, { ...settingsAt(load.rate), ...overrides }, sites);
   try {
-    return await loadCometBft(network.urls, { rate, seconds, bytes: TX_BYTES });
+    return await loadCometBft(sites ? network.urls.slice(0, 1) : network.urls, { ...load, bytes: TX_BYTES });
   } finally {
     await network.stop();
   }

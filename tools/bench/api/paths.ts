@@ -1,4 +1,5 @@
 /** Measures latency and throughput at a fixed rate, on one of the paths between a program and the gateway. */
+import type { Sites } from "@/tools/bench/sites";
 import { httpSubmitter, readStream, type Submit, sdkSubmitter, watchVerified } from "./clients";
 import { type ApiFigures, createLedger, type Ledger } from "./ledger";
 import { finish, type Rate, sendAtRate } from "./loads";
@@ -9,13 +10,15 @@ export const TX_BYTES = 250;
 
 export type Path = "gateway" | "webServer" | "sdk";
 
-export const measurePath = (packageFolder: string, path: Path, rate: Rate): Promise<ApiFigures> =>
-  withTable(packageFolder, async (table) => {
-    const ledger = createLedger(TX_BYTES);
-    const [submit, close] = await connect(table, path, ledger);
-    await sendAtRate(submit, rate);
-    return finish(ledger).finally(close);
-  });
+export const measurePath = (packageFolder: string, path: Path, rate: Rate, sites?: Sites): Promise<ApiFigures> =>
+  withTable(packageFolder, (table) => measure(table, path, rate), sites);
+
+async function measure(table: RunningTable, path: Path, rate: Rate): Promise<ApiFigures> {
+  const ledger = createLedger(TX_BYTES);
+  const [submit, close] = await connect(table, path, ledger);
+  await sendAtRate(submit, rate);
+  return finish(ledger).finally(close);
+}
 
 async function connect(table: RunningTable, path: Path, ledger: Ledger): Promise<[Submit, close: () => void]> {
   if (path !== "sdk") return [httpSubmitter(table[path], ledger), await readStream(table[path], ledger.addReader())];

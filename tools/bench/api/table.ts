@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { present } from "@/lib/base/assert";
 import type { Client } from "@/lib/sdk/api";
+import type { Sites } from "@/tools/bench/sites";
 import { freePort } from "@/tools/harness/ports";
 import { responds } from "@/tools/harness/process";
 import { createTable } from "@/tools/harness/tables";
@@ -29,8 +30,15 @@ const VALIDATORS = ["a", "b", "c", "d"];
 /** A measurement starts when this block is final. By then, all links are open. */
 const READY_HEIGHT = 12;
 
-/** Starts a new table, calls `use`, and then ends the processes and deletes their data. */
-export async function withTable<T>(packageFolder: string, use: (table: RunningTable) => Promise<T>): Promise<T> {
+/**
+ * Starts a new table, calls `use`, and then ends the processes and deletes their data.
+ * @param sites puts each validator at a site of its own. A gateway at the first site then replaces the web server's.
+ */
+export async function withTable<T>(
+  packageFolder: string,
+  use: (table: RunningTable) => Promise<T>,
+  sites?: Sites,
+): Promise<T> {
   const [port, gatewayPort] = await Promise.all([freePort(), freePort()]);
   const [server, gateway] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${gatewayPort}`];
   // Without a key, the rate limit of one address would refuse the load.
@@ -48,14 +56,25 @@ export async function withTable<T>(packageFolder: string, use: (table: RunningTa
   const workspace = openWorkspace("api");
   // Each command gets its own process group, so that its child (a gateway or a supervised validator) ends with it.
   const launch = { cwd: workspace.folder, env, stdout: "ignore", group: true } as const;
-  const start = (...args: string[]) => workspace.start(process.execPath, [commandIn(packageFolder), ...args], launch);
+  const start = (args: readonly string[], more = {}) =>
+    workspace.start(process.execPath, [commandIn(packageFolder), ...args], { ...launch, env: { ...env, ...more } });
+  async function startAt(site: number, args: readonly string[]) {
+    if (sites === undefined) return start(args);
+    const listen = await freePort();
+    const relay = await sites.relay(listen, site);
+    const started = start([...args, "--listen", `127.0.0.1:${listen}`, "--advertise", relay, "--no-webrtc"]);
+    sites.place(started.pid, site);
+    return started;
+  }
   try {
-    const web = start("start");
+    const web = start(["start"], sites && { GATEWAY_PORT: String(await freePort()) });
     await web.until("the web server", () => responds(`${server}/api/health`));
-    const code = await createTable(server, { seats: VALIDATORS.length, preset: "fast", api: true }, headers);
-    const validators = VALIDATORS.map((name) =>
-      start("validator", "--room", code, "--server", server, "--data", name, "--name", name),
+    const code = await createTable(server, { seats: VALIDATORS.length, preset: "fast", api: !sites }, headers);
+    const room = ["--room", code, "--server", server];
+    const validators = await Promise.all(
+      VALIDATORS.map((name, site) => startAt(site, ["validator", ...room, "--data", name, "--name", name])),
     );
+    if (sites !== undefined) await startAt(0, ["gateway", ...room, "--data", "gateway"]);
     const path = `/api/v1/tables/${code}`;
     for (const each of [web, ...validators])
       await each.until(`block ${READY_HEIGHT}`, () => responds(`${gateway}${path}/blocks/${READY_HEIGHT}`));
