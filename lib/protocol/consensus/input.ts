@@ -28,6 +28,8 @@ export type Input =
   | { readonly type: "peerDown"; readonly peer: PeerId }
   /** Messages reach this neighbour in little time (P35). */
   | { readonly type: "near"; readonly peer: PeerId }
+  /** This observer says that it has links to all validators (P13). */
+  | { readonly type: "linked"; readonly peer: PeerId }
   /** `lateMs`: how long after its due time the timer was delivered. */
   | { readonly type: "timer"; readonly timer: Timer; readonly lateMs: number }
   /** Answers `persist`: what the slot holds durably, which is not necessarily what was `asked` (P16). */

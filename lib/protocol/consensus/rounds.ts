@@ -115,7 +115,8 @@ export function enterHeight(
  * P13: a seat that has voted in this round decides by the votes of all others, as this one did. So Status, with the
  * certificate, goes only to the rest: to observers, and to seats that are late or may not vote, unless the proposer has
  * told them (P35). An observer sees too few votes to know which seats are late, so it tells only other observers. After a
- * change of the validator set, Status goes to every peer.
+ * change of the validator set, Status goes to every peer. An observer that has had links to all validators during this
+ * height also gets the votes, so only one validator tells it.
  */
 function tellStragglers(context: StepContext, { decision, rounds, height }: HeightState, sameSeats: boolean): void {
   const { certificate } = present(decision, "the decision of a height that votes ended");
@@ -125,8 +126,11 @@ function tellStragglers(context: StepContext, { decision, rounds, height }: Heig
     at.finalities[seat] === null &&
     at.attestations[seat] === null &&
     !isCollected(context, at);
-  for (const [peer, { seat }] of context.state.peers)
-    if (!sameSeats || seat === null || (isLate(seat) && isToTell(context, seat, height))) sendStatus(context, peer);
+  const isOwnTurn = height % context.table.n === context.state.seat;
+  for (const [peer, { seat, linkedAt }] of context.state.peers) {
+    const isTold = seat === null ? linkedAt !== height || isOwnTurn : isLate(seat) && isToTell(context, seat, height);
+    if (isTold || !sameSeats) sendStatus(context, peer);
+  }
 }
 
 export const emptyHeight = (height: Height, entry: number, pace: Pace = FIRST_PACE): HeightState => ({

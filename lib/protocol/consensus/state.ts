@@ -160,6 +160,8 @@ export interface PeerState {
   readonly seat: Seat | null;
   /** A message takes little time on its way there, and costs more at both ends (P35). */
   readonly isNear: boolean;
+  /** The last height at which this observer has said that it has links to all validators (P13). */
+  readonly linkedAt?: Height;
   /** So many rounds in a row it has proposed and not collected the votes (P35). */
   readonly uncollected: number;
   /** When that number last changed, on the monotonic clock. */

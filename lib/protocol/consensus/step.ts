@@ -20,6 +20,7 @@
  *       ({ state, effects } = step(state, await nextInput(), now(), table));
  *     }
  */
+import type { PeerId } from "@/lib/base/peer";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { answerStatus } from "./answerStatus";
 import { onAnswered, onBlockChecked } from "./blocks";
@@ -33,7 +34,7 @@ import { onMessage } from "./receive";
 import { checkOwnVotes, enterHeight, postponeIdle } from "./rounds";
 import { settle } from "./rules";
 import { changeSeats } from "./seating";
-import type { State } from "./state";
+import type { PeerState, State } from "./state";
 import { broadcastStatus, sendStatus } from "./status";
 import { beginStep, draftState, type StepContext } from "./stepContext";
 import { onTimer } from "./timers";
@@ -94,12 +95,10 @@ function apply(context: StepContext, input: Input): void {
       postponeIdle(context, context.state.current.height); // P14: a new connection counts as activity.
       return sendStatus(context, input.peer); // P13
     }
-    case "near": {
-      const peer = context.state.peers.get(input.peer);
-      if (peer === undefined) return;
-      draftState(context).peers = new Map(context.state.peers).set(input.peer, { ...peer, isNear: true });
-      return;
-    }
+    case "near":
+      return changePeer(context, input.peer, { isNear: true });
+    case "linked":
+      return changePeer(context, input.peer, { linkedAt: context.state.current.height });
     case "peerDown": {
       if (isCollector(context, input.peer)) voteToAll(context);
       const peers = new Map(context.state.peers);
@@ -116,4 +115,9 @@ function apply(context: StepContext, input: Input): void {
     case "forked":
       return onForked(context, input.certificates);
   }
+}
+
+function changePeer(context: StepContext, id: PeerId, change: Partial<PeerState>): void {
+  const peer = context.state.peers.get(id);
+  if (peer !== undefined) draftState(context).peers = new Map(context.state.peers).set(id, { ...peer, ...change });
 }

@@ -51,6 +51,21 @@ describe("P13: tells by Status that a block is final", () => {
     expect(told.slice(signers.length).filter((times) => times < 3 || times > 4)).toEqual([]);
   });
 
+  test("an observer with links to all validators by only one of them, and only at the height at which it said so", () => {
+    const told = [0, 1, 2, 3].map((seat) => {
+      const teller = createTestSeat({ seat, links: [0, 1, 2, 3].filter((other) => other !== seat) });
+      teller.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
+      teller.dispatch({ type: "linked", peer: peerOf(9) });
+      teller.hear((seat + 1) % 4, certificate);
+      const first = sentTo(teller.dispatch(decided), 9).length;
+      const next = finalized(made.blockId, QUORUM, { height: 2, round: 0 });
+      teller.hear((seat + 1) % 4, next);
+      const tip = { ...decided.tip, height: 2 };
+      return [first, sentTo(teller.dispatch({ type: "decided", tip, certificate: next }), 9).length];
+    });
+    expect(told).toEqual([0, 1, 0, 0].map((first) => [first, 1]));
+  });
+
   test("everybody where seats change hands", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, certificate);

@@ -91,3 +91,13 @@ test("a validator forwards an observer's transactions unless the observer has se
   expect(pooledTx(node.node.pool, ID)).toBe(TX);
   expect(bringsTo(node.dispatch(FLUSH), 2)).toEqual([other]);
 });
+
+test("the core learns of an observer's links to all validators from its transactions", () => {
+  const node = createTestNode();
+  node.link(ONE);
+  const linkedAt = () => [...node.node.core.peers.values()].map((peer) => peer.linkedAt);
+  node.hear(ONE, { type: "transactions", txs: [TX], after: ["none"] });
+  expect(linkedAt()).toEqual([undefined]);
+  node.hear(ONE, { type: "transactions", txs: [TX], after: ["none"], toAll: true });
+  expect(linkedAt()).toEqual([node.node.core.current.height]);
+});

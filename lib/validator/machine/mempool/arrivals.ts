@@ -15,7 +15,7 @@ import { awaitedBy, heldAfter, isHeld, offer, release } from "@/lib/protocol/mem
 import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
-import { type Context, trace } from "@/lib/validator/machine/state/context";
+import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
 import type { Delivery } from "@/lib/validator/machine/state/effect";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/state/state";
@@ -38,6 +38,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   // peer will resend the transactions with their predecessors, so keep these copies out of the mempool.
   const unnamed = node.peers.get(from)?.keepsOrder ? "unknown" : "none";
   const { pendingAt = 0, toAll } = message;
+  if (toAll && node.core.peers.get(from)?.linkedAt !== node.core.current.height)
+    feed(context, { type: "linked", peer: from });
   const isAllowed = mayDeliver(node, node.peers.get(from));
   const txs: Transaction[] = [];
   const ids: TxId[] = [];
