@@ -13,6 +13,8 @@ const run = (rate: number, ours: number, theirs: number, visible = false): Besid
   theirs: { tps: 2 * rate, lost: 0, finalityMs: { p50: theirs, p99: theirs } },
 });
 
+const API_FIGURES = { tps: 50, sent: 50, refused: 0, lost: 0, duplicated: 0 };
+
 const apiRun = (rate: number, ours: number, tps = rate): BesideRun => ({
   ...run(rate, ours, 40),
   way: "api",
@@ -50,6 +52,16 @@ test("the README's headline takes the lowest and the highest load of each way, e
     "| tabs | 1.50 × at 50 tx/s | 0.50 × at 50 tx/s offered |",
     "| HTTP | 0.50 × at 50 tx/s | 0.20 × at 8,000 tx/s offered |",
   ]);
+});
+
+test("the comparison across sites is the first row of the README's headline", () => {
+  const far: BesideRun = {
+    ...run(50, 1, 400),
+    way: "sites",
+    ours: { ...API_FIGURES, finalityMs: { p50: 300, p99: 1 } },
+  };
+  const [, , first] = headlineTable({ runs: [apiRun(50, 20), far] }).split("\n");
+  expect(first).toMatch(/^\| HTTP, sites 50 ms apart +\| 0\.75 × at 50 tx\/s /);
 });
 
 test("an override of a CometBFT setting is a name and a value, and the name includes the section", () => {
