@@ -1,14 +1,14 @@
 /**
  * Checks a host's admission queue (P19) against the requests that the host was given.
  * S25: a client's transactions are stored in the order of submission, and no client has two turns while another one waits.
- * L12: no transaction waits while the mempool has room and neither the disk nor a timer is at work.
+ * L12: no transaction waits while the mempool has room, except for the disk, a timer or the hold after a start.
  */
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import { poolSize } from "@/lib/protocol/mempool/pool";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { type AdmissionBook, fail, hostBook } from "./state";
 
-/** The mempool takes at least this many blocks of transactions. */
+/** The mempool takes this many blocks of transactions for each second of the round timeout, and at least this many. */
 const BLOCKS_AHEAD = 6;
 
 const bookOf = ({ oracle }: World, { index }: Host): AdmissionBook => hostBook(oracle, index).admission;
@@ -70,8 +70,10 @@ export function judgeAwake(world: World, host: Host): void {
   if (node === null || book.requests.size === 0) return;
   const [client] = readyClients(book);
   if (client === undefined) return;
-  if (poolSize(node.pool) >= BLOCKS_AHEAD * node.blockTxsMax) return mark(world, "a submission waited for room");
+  const capacity = BLOCKS_AHEAD * node.blockTxsMax * Math.max(1, world.table.params.roundMs / 1_000);
+  if (poolSize(node.pool) >= capacity) return mark(world, "a submission waited for room");
   const isAtWork =
+    node.holdUntilMs !== null ||
     node.admission.wakeMs !== null ||
     host.writes.some(({ purpose }) => purpose.type === "submitted") ||
     [...book.requests.values()].some(({ isReady }) => !isReady) ||
