@@ -3,6 +3,7 @@
  * because a signal would kill it on Windows. `joinParent` is the child's side.
  */
 import type { ChildProcess } from "node:child_process";
+import type { Socket } from "node:net";
 import { createRestarts } from "./restarts";
 
 type Upward<T> = { readonly type: "progress" } | { readonly type: "message"; readonly message: T };
@@ -32,8 +33,11 @@ export interface KeptChild<Down> {
   readonly pid: number | null;
   /** Starts the first run, or one more after the keeper has given up. Returns false during a run or a pause. */
   start(): boolean;
-  /** False between two runs. A message to a child that is crashing is lost, and `onExit` follows. */
-  send(message: Down): boolean;
+  /**
+   * False between two runs. A message to a child that is crashing is lost, and `onExit` follows.
+   * @param socket is then open in both processes
+   */
+  send(message: Down, socket?: Socket): boolean;
   /** Asks the child to stop, and never starts it again. Resolves when it has exited. */
   stop(): Promise<void>;
 }
@@ -84,9 +88,9 @@ export function keepChild<Up, Down>(options: KeepOptions<Up>): KeptChild<Down> {
     onCrash(exit, willRestart ? pauseMs : null);
   }
 
-  function post(said: Downward<Down>): boolean {
+  function post(said: Downward<Down>, socket?: Socket): boolean {
     // Passing a callback keeps `send` from raising an error if the channel has just closed. A failed spawn has no `send`.
-    child?.send?.(said, () => undefined);
+    child?.send?.(said, socket, { keepOpen: true }, () => undefined);
     return child !== null;
   }
 
@@ -103,7 +107,7 @@ export function keepChild<Up, Down>(options: KeepOptions<Up>): KeptChild<Down> {
       return child?.pid ?? null;
     },
     start,
-    send: (message) => post({ type: "message", message }),
+    send: (message, socket) => post({ type: "message", message }, socket),
     stop() {
       stopped ??= stop();
       return stopped;
@@ -114,7 +118,7 @@ export function keepChild<Up, Down>(options: KeepOptions<Up>): KeptChild<Down> {
 export interface ParentLink<Up, Down> {
   /** Resolves when the message has left this process. */
   send(message: Up): Promise<void>;
-  onMessage(listener: (message: Down) => void): void;
+  onMessage(listener: (message: Down, socket?: Socket) => void): void;
   /** Call after useful work, such as a final block. */
   progressed(): void;
 }
@@ -132,7 +136,9 @@ export function joinParent<Up, Down>(stop: () => void, onOrphaned = stop): Paren
   return {
     send: (message) => post({ type: "message", message }),
     onMessage(listener) {
-      process.on("message", (said: Downward<Down>) => said.type === "message" && listener(said.message));
+      process.on("message", (said: Downward<Down>, socket) => {
+        if (said.type === "message") listener(said.message, socket as Socket | undefined);
+      });
     },
     progressed() {
       if (!hasProgressed) void post({ type: "progress" });

@@ -16,7 +16,7 @@ import { createCapacity } from "./evm/capacity";
 import { createMetrics } from "./metrics";
 import { openObserverSession } from "./observerSession";
 import { createLimits } from "./server/limits";
-import { listen } from "./server/server";
+import { type GatewayServer, listen } from "./server/server";
 import type { Settings } from "./settings";
 import { tablesIn } from "./tableFolder";
 
@@ -47,6 +47,8 @@ export interface Gateway extends Pick<Catalog, "add" | "resume"> {
   /** Where its interface is, e.g. `http://127.0.0.1:3001/api/v1`. */
   readonly url: string;
   readonly port: number;
+  /** Serves a connection that the web server lends. */
+  readonly borrow: GatewayServer["borrow"];
   /** The web server has created a room, or a validator has joined one. Resolves to a refusal if no observer is left. */
   serve(room: string): Promise<Refusal | undefined>;
   close(): Promise<void>;
@@ -99,6 +101,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   return {
     url: server.url,
     port: server.port,
+    borrow: server.borrow,
     add: tables.add,
     resume: tables.resume,
     async serve(room) {

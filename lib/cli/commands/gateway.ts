@@ -12,6 +12,7 @@ import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
+import { takeLoans } from "@/lib/cli/gateway/loans";
 import type { FromGateway, ToGateway } from "@/lib/cli/gateway/messages";
 import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGateway";
 import { helpText } from "@/lib/cli/help";
@@ -190,7 +191,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
     console.error(`No table has been served from ${options.folder} before. Specify one with --room.`);
     return EXIT_USAGE;
   }
-  if (server !== null) serveParent(server, gateway, options.settings.host);
+  if (server !== null) serveParent(server, gateway, options);
   else if (process.env.ROUNDTABLE_GATEWAY_ANNOUNCED === undefined)
     console.log(`The gateway is ready: ${gateway.url}${table === null ? "" : `/tables/${table.roomCode}`}`);
   log.started(`listens at ${gateway.url}`);
@@ -215,12 +216,17 @@ function parentDirectory(server: WebServer): Directory {
   return (room) => requests.ask((id) => server.send({ type: "list", id, room }));
 }
 
-/** Serves the tables that the parent web server requests. */
-function serveParent(server: WebServer, gateway: Gateway, host: string): void {
+/** Serves the tables that the parent web server requests, and the connections that it lends. */
+function serveParent(
+  server: WebServer,
+  gateway: Gateway,
+  { origin, settings }: Pick<Wanted, "origin" | "settings">,
+): void {
   const serveRoom = async (id: number, room: string): Promise<void> =>
     server.send({ type: "served", id, refusal: (await gateway.serve(room)) ?? null });
   server.onMessage((message) => void (message.type === "serve" && serveRoom(message.id, message.room)));
-  void server.send({ type: "ready", host, port: gateway.port });
+  takeLoans(server, gateway, origin, settings.frontPass ?? "");
+  void server.send({ type: "ready", host: settings.host, port: gateway.port });
 }
 
 async function open(options: GatewayOptions, tries = TRIES): Promise<Result<Gateway, string>> {

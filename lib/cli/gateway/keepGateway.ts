@@ -12,6 +12,7 @@ import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import type { GatewayDoor, GatewayPlace } from "@/lib/network/http/gatewayDoor";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { createLoans } from "./loans";
 import type { FromGateway, ToGateway } from "./messages";
 
 export interface GatewayKeeper extends GatewayDoor {
@@ -53,6 +54,7 @@ export function keepGateway(
   let place: GatewayPlace | null = null;
   let isFirstRun = true;
   let hasGivenUp = false;
+  const loans = createLoans((message, socket) => place !== null && child.send(message, socket));
   const child = keepChild<FromGateway, ToGateway>({
     spawn: (earlierRuns) => spawnGateway(origin, folder, pass, earlierRuns, launch),
     onMessage: take,
@@ -61,6 +63,7 @@ export function keepGateway(
       // The gateway failed to start and will fail again, so callers need not wait for the restart.
       if (place === null && code === 1) waiting.settleAll(CANNOT_START);
       serving.settleAll(NO_RESPONSE);
+      loans.closeAll();
       [place, isFirstRun] = [null, false];
       return true;
     },
@@ -76,6 +79,7 @@ export function keepGateway(
 
   function take(message: FromGateway): void {
     if (message.type === "served") return serving.settle(message.id, message.refusal);
+    if (message.type === "loan") return loans.report(message.id, message.event);
     if (message.type === "list") {
       const { id, room } = message;
       const listed = directory(room).catch(() => null);
@@ -106,6 +110,8 @@ export function keepGateway(
     },
     serve: async (room) =>
       (await listening()) ?? (await serving.ask((id) => child.send({ type: "serve", id, room }))) ?? undefined,
+    // Node cannot send sockets to another process on Windows.
+    ...(process.platform !== "win32" && { lend: loans.lend }),
     end: child.stop,
   };
 }

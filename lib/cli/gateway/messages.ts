@@ -1,13 +1,17 @@
 /** The IPC messages between the web server and its gateway process. A response has its request's `id`. */
+import type { LoanEvent } from "@/lib/network/http/gatewayDoor";
 import type { ListedTable } from "@/lib/network/signaling/listedTable";
 import type { Refusal } from "@/lib/network/signaling/problem";
 
 export type ToGateway =
   | { readonly type: "serve"; readonly id: number; readonly room: string }
+  /** Comes with a socket. */
+  | { readonly type: "lend"; readonly id: number }
   /** `tables` is null if the server can't tell at present. */
   | { readonly type: "listed"; readonly id: number; readonly tables: readonly ListedTable[] | null };
 
 export type FromGateway =
   | { readonly type: "ready"; readonly host: string; readonly port: number }
   | { readonly type: "served"; readonly id: number; readonly refusal: Refusal | null }
+  | { readonly type: "loan"; readonly id: number; readonly event: LoanEvent }
   | { readonly type: "list"; readonly id: number; readonly room: string };

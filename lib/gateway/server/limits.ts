@@ -10,7 +10,7 @@ import { holderOf, type Settings } from "@/lib/gateway/settings";
 import { type BucketSize, createBuckets } from "@/lib/network/http/buckets";
 import { credentialOf } from "@/lib/network/http/credential";
 import { addressKey } from "@/lib/network/http/door";
-import { CLIENT_HEADER } from "@/lib/network/http/gatewayDoor";
+import { forwardedClient } from "@/lib/network/http/gatewayDoor";
 import { connectionOf, createMemory, type Memory, type Reader } from "./memory";
 
 /** Requests a second and at once. */
@@ -78,13 +78,7 @@ export function createLimits(
   let open = 0;
 
   function addressOf({ headers, socket }: RequestHead): string {
-    const client = headers[CLIENT_HEADER];
-    if (frontPass !== null && typeof client === "string") {
-      // The web server in front names its client, and proves with its pass that it is the web server.
-      const [pass, address] = client.split(" ");
-      if (pass === frontPass) return addressKey(address ?? "");
-    }
-    const forwarded = trustsProxy ? headers["x-forwarded-for"] : undefined;
+    const forwarded = forwardedClient(headers, frontPass) ?? (trustsProxy ? headers["x-forwarded-for"] : undefined);
     return addressKey(String(forwarded ?? socket?.remoteAddress ?? ""));
   }
 

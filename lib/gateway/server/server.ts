@@ -11,13 +11,14 @@ import { FRONT_OPTIONS, STUCK_MS } from "@/lib/network/http/serverOptions";
 import { afterAccepting } from "./accepting";
 import type { AppDeps } from "./admission";
 import { createApp } from "./app";
+import { type Borrower, createBorrower } from "./borrower";
 import { BASE_PATH } from "./endpoint";
 import { RPC_PATH, replyToRpc } from "./rpcRoute";
 import { createRpcSockets } from "./rpcSockets";
 import { targetOf } from "./submitRoutes";
 import { type DirectRoute, serveDirectly, submissionRoute } from "./submitting";
 
-export interface GatewayServer {
+export interface GatewayServer extends Pick<Borrower, "borrow"> {
   /** Of its interface. */
   readonly url: string;
   /** The one that it listens on. */
@@ -37,6 +38,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     autoCleanupIncoming: false,
   });
   function respond(request: IncomingMessage, response: ServerResponse): void {
+    if (passesBack(request, response)) return;
     const direct = directRouteOf(request);
     if (direct === null) return void route(request, response);
     inTurn(() => {
@@ -50,6 +52,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
     (request, response) => afterEarlierResponses(request, response, () => respond(request, response)),
   );
+  const { borrow, passesBack } = createBorrower(server);
   const sockets = createRpcSockets(deps);
   server.on("upgrade", sockets.upgrade);
   const inTurn = afterAccepting(server);
@@ -61,6 +64,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   const { address, port } = server.address() as AddressInfo;
   return {
     port,
+    borrow,
     url: `${originOfAddress(address, port)}${BASE_PATH}`,
     close() {
       server.close();

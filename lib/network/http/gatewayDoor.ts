@@ -3,6 +3,7 @@
  * front/forward.ts proxies the requests.
  */
 import type { IncomingMessage } from "node:http";
+import type { Socket } from "node:net";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 
 export interface GatewayDoor {
@@ -17,7 +18,12 @@ export interface GatewayDoor {
    * cannot serve another table.
    */
   serve(room: string): Promise<Refusal | undefined>;
+  /** Lends an idle connection to the gateway (lending.ts). Absent if sockets cannot be sent to the gateway's process. */
+  readonly lend?: (socket: Socket, onEvent: (event: LoanEvent) => void) => void;
 }
+
+/** What the gateway reports about a lent connection: first `taken`, and later one of the others. */
+export type LoanEvent = "taken" | "returned" | "closed";
 
 export interface GatewayPlace {
   readonly host: string;
@@ -26,8 +32,19 @@ export interface GatewayPlace {
   readonly pass: string;
 }
 
-/** The header that carries the pass, followed by the client's address, to the gateway. */
+/** The header that carries the pass, followed by the client's address, between the web server and the gateway. */
 export const CLIENT_HEADER = "x-roundtable-client";
+
+/** The client's address, if the other process has forwarded the request and proves that with the pass. */
+export function forwardedClient(
+  headers: IncomingMessage["headers"],
+  pass: string | null | undefined,
+): string | undefined {
+  const client = headers[CLIENT_HEADER];
+  if (typeof client !== "string") return undefined;
+  const [given, address = ""] = client.split(" ");
+  return given === pass ? address : undefined;
+}
 
 const PREFIX = "/api/v1/";
 

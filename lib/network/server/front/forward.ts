@@ -1,4 +1,7 @@
-/** Proxies a request to the gateway, adding the client's address, and streams the response back with backpressure. */
+/**
+ * Proxies a request to the gateway, adding the client's address, and streams the response back with backpressure. The
+ * gateway uses the same code in the other direction, for requests on a lent connection (lender.ts).
+ */
 import {
   Agent,
   type IncomingHttpHeaders,
@@ -18,15 +21,13 @@ import { answerRefusal } from "./refusals";
  */
 const agent = new Agent({ keepAlive: true, timeout: 5_000 });
 
-/** @param address the rate-limit key of the client's address */
-export const handOn = (
-  door: GatewayDoor | null,
-  address: string,
-  request: IncomingMessage,
-  response: ServerResponse,
-): void => afterEarlierResponses(request, response, () => forward(door, address, request, response));
+type Door = Pick<GatewayDoor, "place"> | null;
 
-function forward(door: GatewayDoor | null, address: string, request: IncomingMessage, response: ServerResponse): void {
+/** @param address the rate-limit key of the client's address */
+export const handOn = (door: Door, address: string, request: IncomingMessage, response: ServerResponse): void =>
+  afterEarlierResponses(request, response, () => forward(door, address, request, response));
+
+function forward(door: Door, address: string, request: IncomingMessage, response: ServerResponse): void {
   // The client may have disconnected while the request waited.
   if (response.destroyed) return;
   const place = door?.place ?? null;

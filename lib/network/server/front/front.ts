@@ -3,7 +3,8 @@
  * rate-limits requests (gate.ts), and sends refusals itself. If an address is refused too often, its responses are
  * delayed, which slows down a flood (responseDelay.ts).
  * The front serves static files (files.ts) and keep-alives (alive.ts) itself, and proxies gateway requests
- * (forward.ts). All other requests go through a queue that is fair between addresses (lanes.ts).
+ * (forward.ts) until it lends their connection to the gateway (lender.ts). All other requests go through a queue that
+ * is fair between addresses (lanes.ts).
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
@@ -12,7 +13,8 @@ import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/network/h
 import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
 import { credentialOf } from "@/lib/network/http/credential";
 import { addressKey, CHARGED_HEADER, nearestOf, receiptOf } from "@/lib/network/http/door";
-import { isForGateway } from "@/lib/network/http/gatewayDoor";
+import { CLIENT_HEADER, forwardedClient, isForGateway } from "@/lib/network/http/gatewayDoor";
+import { FORWARDED } from "@/lib/network/http/lending";
 import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
 import { ALIVE_PATH, FAULT_BUCKET } from "@/lib/network/server/costs";
 import type { Hub } from "@/lib/network/server/hub";
@@ -24,6 +26,7 @@ import { handOn } from "./forward";
 import { forwardSocket, type Handshake, refuseHandshake } from "./forwardSocket";
 import { createGate, type Gate } from "./gate";
 import { createLanes, type Lanes } from "./lanes";
+import { lendWhenBusy } from "./lender";
 import { admitPageRequest } from "./pageRequests";
 import { answerClientError, answerRefusal, answerTooBusy } from "./refusals";
 import { createResponseDelay, type ResponseDelay } from "./responseDelay";
@@ -104,6 +107,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
 }
 
 async function receive(front: Front, handle: Handle, request: IncomingMessage, response: ServerResponse) {
+  lendWhenBusy(front.hub.gateway, request, response);
   const address = identifyClient(front, request);
   request.url = originForm(request);
   const { url, headers } = request;
@@ -158,26 +162,18 @@ async function toGateway({ gateway }: Hub, address: string, request: IncomingMes
 const hostFault = ({ headers, httpVersion }: IncomingMessage): Refusal | undefined =>
   headers.host === undefined && httpVersion !== "1.0" ? refuse("malformed", "the Host header is missing") : undefined;
 
-/** Headers in which proxies describe the client. */
-const FORWARDED = [
-  "x-forwarded-for",
-  "x-forwarded-host",
-  "x-forwarded-proto",
-  "x-forwarded-port",
-  "forwarded",
-] as const;
-
 /**
  * Strips untrusted values from the forwarding headers, so that Next does not see them either.
  * @returns the rate-limit key of the client's address
  */
-function identifyClient({ trustsProxy }: Front, { headers, socket }: IncomingMessage): string {
+function identifyClient({ trustsProxy, hub }: Front, { headers, socket }: IncomingMessage): string {
   for (const name of FORWARDED) {
     const value = trustsProxy ? nearestOf(String(headers[name] ?? "")) : undefined;
     if (value === undefined) delete headers[name];
     else headers[name] = value;
   }
-  headers["x-forwarded-for"] ??= socket.remoteAddress ?? "";
+  headers["x-forwarded-for"] ??= forwardedClient(headers, hub.gateway?.place?.pass) ?? socket.remoteAddress ?? "";
+  delete headers[CLIENT_HEADER];
   return addressOf({ headers });
 }
 

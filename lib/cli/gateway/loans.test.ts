@@ -1,0 +1,23 @@
+/** The web server's record of the connections that it has lent. */
+import { expect, test, vi } from "vitest";
+import { createLoans, LOANS_MAX, type Loans } from "./loans";
+
+const socket = {} as Parameters<Loans["lend"]>[0];
+
+test("a connection beyond the limit stays with the web server, until a loan ends", () => {
+  const [send, onEvent] = [vi.fn(() => true), vi.fn()];
+  const loans = createLoans(send);
+  for (let i = 0; i <= LOANS_MAX; i++) loans.lend(socket, onEvent);
+  expect([send.mock.calls.length, onEvent.mock.calls]).toEqual([LOANS_MAX, [["returned"]]]);
+  loans.report(1, "closed");
+  loans.lend(socket, onEvent);
+  expect(send).toHaveBeenCalledTimes(LOANS_MAX + 1);
+});
+
+test("a connection stays with the web server while the gateway is not listening", () => {
+  const onEvent = vi.fn();
+  const loans = createLoans(() => false);
+  loans.lend(socket, onEvent);
+  loans.closeAll();
+  expect(onEvent.mock.calls).toEqual([["returned"]]);
+});

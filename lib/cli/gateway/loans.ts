@@ -1,0 +1,58 @@
+/** Carries lent connections over the IPC channel between the web server and its gateway (lib/network/http/lending.ts). */
+import type { Socket } from "node:net";
+import type { KeptChild, ParentLink } from "@/lib/cli/keepChild";
+import type { Gateway } from "@/lib/gateway/gateway";
+import type { Lender } from "@/lib/gateway/server/borrower";
+import type { LoanEvent } from "@/lib/network/http/gatewayDoor";
+import { handOn } from "@/lib/network/server/front/forward";
+import type { FromGateway, ToGateway } from "./messages";
+
+export interface Loans {
+  lend(socket: Socket, onEvent: (event: LoanEvent) => void): void;
+  report(id: number, event: LoanEvent): void;
+  /** Call when the gateway has exited. It may have been in the middle of a response, so no connection can be reused. */
+  closeAll(): void;
+}
+
+/**
+ * Further connections stay with the web server. For each loan, the gateway may need a connection to the web server, which
+ * accepts 2,048 from the loopback address, and the observers need some of them.
+ */
+export const LOANS_MAX = 1_024;
+
+/** The web server's side. @param send returns false if the gateway is not listening */
+export function createLoans(send: KeptChild<ToGateway>["send"]): Loans {
+  const listeners = new Map<number, (event: LoanEvent) => void>();
+  let lastId = 0;
+
+  function report(id: number, event: LoanEvent): void {
+    listeners.get(id)?.(event);
+    if (event !== "taken") listeners.delete(id);
+  }
+
+  return {
+    lend(socket, onEvent) {
+      const id = ++lastId;
+      listeners.set(id, onEvent);
+      if (listeners.size > LOANS_MAX || !send({ type: "lend", id }, socket)) report(id, "returned");
+    },
+    report,
+    closeAll() {
+      for (const id of listeners.keys()) report(id, "closed");
+    },
+  };
+}
+
+/** The gateway's side. @param origin where this process reaches the web server */
+export function takeLoans(server: ParentLink<FromGateway, ToGateway>, gateway: Gateway, origin: string, pass: string) {
+  const { hostname, port } = new URL(origin);
+  const place = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 80), pass };
+  const forward: Lender["forward"] = (request, response) =>
+    handOn({ place }, request.socket.remoteAddress ?? "", request, response);
+  server.onMessage((message, socket) => {
+    if (message.type !== "lend") return;
+    const report = (event: LoanEvent): void => void server.send({ type: "loan", id: message.id, event });
+    if (socket === undefined) report("closed");
+    else gateway.borrow(socket, { report, forward });
+  });
+}

@@ -1,0 +1,66 @@
+/**
+ * Serves the connections that the web server lends to its gateway (lib/network/http/lending.ts). After a request that is
+ * not a program's API call, or after a refusal, the gateway forwards all further requests of the connection to the web
+ * server, and returns the connection as soon as it is idle.
+ */
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+import type { LoanEvent } from "@/lib/network/http/gatewayDoor";
+import { afterExchange, isProgramCall, isTurnedAway } from "@/lib/network/http/lending";
+
+export interface Lender {
+  report(event: LoanEvent): void;
+  /** Has the web server answer the request. */
+  forward(request: IncomingMessage, response: ServerResponse): void;
+}
+
+export interface Borrower {
+  borrow(socket: Socket, lender: Lender): void;
+  /** Call this function for every request, in order. Returns true if the web server answers the request. */
+  passesBack(request: IncomingMessage, response: ServerResponse): boolean;
+}
+
+interface Loan {
+  readonly lender: Lender;
+  state: "serving" | "returning" | "returned";
+}
+
+export function createBorrower(server: Server): Borrower {
+  const loans = new WeakMap<Socket, Loan>();
+
+  function borrow(socket: Socket, lender: Lender): void {
+    const loan: Loan = { lender, state: "serving" };
+    loans.set(socket, loan);
+    lender.report("taken");
+    const close = (): void => void socket.destroy();
+    socket.once("close", () => lender.report(loan.state === "returned" ? "returned" : "closed"));
+    socket.on("error", close).setTimeout(server.keepAliveTimeout, close);
+    // The server gets the connection with its next request, because `headersTimeout` would end a new, silent connection.
+    socket.once("data", (chunk) => {
+      socket.off("timeout", close).pause().unshift(chunk);
+      server.emit("connection", socket);
+      socket.resume();
+    });
+  }
+
+  function passesBack(request: IncomingMessage, response: ServerResponse): boolean {
+    const { socket } = request;
+    const loan = loans.get(socket);
+    if (loan === undefined) return false;
+    afterExchange(request, response, (isIdle) => {
+      if (loan.state === "serving" && isTurnedAway(response)) loan.state = "returning";
+      if (loan.state !== "returning" || !isIdle) return;
+      loan.state = "returned";
+      // Closes only this process's handle, which the client does not notice.
+      socket.destroy();
+    });
+    if (loan.state === "serving" && isProgramCall(request)) return false;
+    loan.state = "returning";
+    loan.lender.forward(request, response);
+    return true;
+  }
+
+  // Without a listener, Node would respond with 417 itself, also on a lent connection.
+  server.on("checkExpectation", (request, response) => passesBack(request, response) || response.writeHead(417).end());
+  return { borrow, passesBack };
+}
