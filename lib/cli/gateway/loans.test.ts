@@ -2,16 +2,31 @@
 import { expect, test, vi } from "vitest";
 import { createLoans, LOANS_MAX, type Loans } from "./loans";
 
-const socket = {} as Parameters<Loans["lend"]>[0];
+const socket = { destroyed: false } as Parameters<Loans["lend"]>[0];
 
 test("a connection beyond the limit stays with the web server, until a loan ends", () => {
   const [send, onEvent] = [vi.fn(() => true), vi.fn()];
   const loans = createLoans(send);
-  for (let i = 0; i <= LOANS_MAX; i++) loans.lend(socket, onEvent);
+  for (let id = 1; id <= LOANS_MAX; id++) {
+    loans.lend(socket, () => undefined);
+    loans.report(id, "taken");
+  }
+  loans.lend(socket, onEvent);
   expect([send.mock.calls.length, onEvent.mock.calls]).toEqual([LOANS_MAX, [["returned"]]]);
   loans.report(1, "closed");
   loans.lend(socket, onEvent);
   expect(send).toHaveBeenCalledTimes(LOANS_MAX + 1);
+});
+
+test("a connection stays with the web server while the gateway has not yet taken the previous one", () => {
+  const [send, onEvent] = [vi.fn(() => true), vi.fn()];
+  const loans = createLoans(send);
+  loans.lend(socket, () => undefined);
+  loans.lend(socket, onEvent);
+  expect([send.mock.calls.length, onEvent.mock.calls]).toEqual([1, [["returned"]]]);
+  loans.report(1, "taken");
+  loans.lend(socket, onEvent);
+  expect(send).toHaveBeenCalledTimes(2);
 });
 
 test("a connection stays with the web server while the gateway is not listening", () => {

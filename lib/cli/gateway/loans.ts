@@ -24,17 +24,25 @@ export const LOANS_MAX = 1_024;
 export function createLoans(send: KeptChild<ToGateway>["send"]): Loans {
   const listeners = new Map<number, (event: LoanEvent) => void>();
   let lastId = 0;
+  /**
+   * The socket of loan `lastId`, until the gateway has it. Node sends one socket per turn of the gateway's event loop, so
+   * a queue of sockets would delay their requests for seconds if the gateway is busy.
+   */
+  let inTransit: Socket | null = null;
 
   function report(id: number, event: LoanEvent): void {
+    if (id === lastId) inTransit = null;
     listeners.get(id)?.(event);
     if (event !== "taken") listeners.delete(id);
   }
 
   return {
     lend(socket, onEvent) {
+      if (listeners.size >= LOANS_MAX || inTransit?.destroyed === false) return onEvent("returned");
       const id = ++lastId;
+      inTransit = socket;
       listeners.set(id, onEvent);
-      if (listeners.size > LOANS_MAX || !send({ type: "lend", id }, socket)) report(id, "returned");
+      if (!send({ type: "lend", id }, socket)) report(id, "returned");
     },
     report,
     closeAll() {
