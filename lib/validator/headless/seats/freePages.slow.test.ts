@@ -1,11 +1,12 @@
 /** A seat's file shrinks after records were removed, on a real disk. */
-import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Sqlite from "libsql";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Change } from "@/lib/validator/storage/engine";
 import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
+import { isWalDamaged } from "./walDamage";
 
 const MIB = 2 ** 20;
 const RECORDS = Array.from({ length: 160 }, (_, index) => ({
@@ -17,6 +18,16 @@ function newPath(): string {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-shrink-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   return join(folder, "seat.db");
+}
+
+/** An empty file as release 1.1.0 creates it. */
+function oldFile(): string {
+  const path = newPath();
+  const old = new Sqlite(":memory:");
+  old.exec(`attach '${path}' as seat; pragma seat.journal_mode = WAL; create table seat.records (
+    tbl text not null, key text not null, value blob not null, primary key (tbl, key)) strict; detach seat`);
+  old.close();
+  return path;
 }
 
 const write = (engine: SqliteEngine, changes: readonly Change[]) =>
@@ -55,11 +66,7 @@ test("a file shrinks while it is open", { timeout: 90_000 }, async () => {
 test("a file of 1.1.0 shrinks at its next opening, and from then on while it is open", {
   timeout: 90_000,
 }, async () => {
-  const path = newPath();
-  const old = new Sqlite(":memory:");
-  old.exec(`attach '${path}' as seat; pragma seat.journal_mode = WAL; create table seat.records (
-    tbl text not null, key text not null, value blob not null, primary key (tbl, key)) strict; detach seat`);
-  old.close();
+  const path = oldFile();
   const first = await openSqliteEngine(path);
   await fill(first);
   await prune(first);
@@ -72,4 +79,40 @@ test("a file of 1.1.0 shrinks at its next opening, and from then on while it is 
   await prune(engine);
   await expectShrunk(engine, path);
   await end(engine);
+});
+
+test("P32: the rewrite of a file leaves no second copy of a key", { timeout: 90_000 }, async () => {
+  const path = oldFile();
+  const secret = Buffer.from("a secret key of thirty-two bytes");
+  const identity = (value: Uint8Array<ArrayBuffer>): Change => ({
+    type: "put",
+    table: "marks",
+    key: "identity",
+    value,
+  });
+  const first = await openSqliteEngine(path);
+  await write(first, [identity(Buffer.concat([secret, Buffer.alloc(200)]))]);
+  await fill(first);
+  await prune(first);
+  await end(first);
+  const engine = await openSqliteEngine(path);
+  expect(statSync(path).size).toBeLessThan(2 * MIB);
+  await write(engine, [identity(new Uint8Array(1))]);
+  await end(engine);
+  expect(readFileSync(path).includes(secret)).toBe(false);
+});
+
+test("a log of more than 2 GiB, as a kill during a rewrite leaves it, can be checked", {
+  timeout: 90_000,
+}, async () => {
+  const path = newPath();
+  const engine = await openSqliteEngine(path);
+  await write(engine, [{ type: "put", table: "slots", key: "vote", value: new Uint8Array(1) }]);
+  const log = `${path}-left`;
+  copyFileSync(`${path}-wal`, log);
+  await end(engine);
+  // A damaged head ends the check early, so the test need not read the whole sparse file.
+  truncateSync(log, 2 ** 31 + MIB);
+  writeFileSync(log, "\0", { flag: "r+" });
+  expect(isWalDamaged(log)).toBe(true);
 });

@@ -72,10 +72,14 @@ export async function convertIfSparse(ask: Ask, path: string): Promise<void> {
   if (bavail * bsize < 3 * (all - free) * PAGE_BYTES) return;
   try {
     await ask("pragma temp_store = FILE");
+    // The copy takes this setting from the main database. Without it, a split page keeps a second copy of the key (P32).
+    await ask("pragma main.secure_delete = FAST");
     await ask("vacuum seat");
   } catch {
     // The rewrite is one transaction, so the file is as before.
   }
+  // A vote's commit must not depend on a folder for temporary files.
+  await ask("pragma temp_store = DEFAULT");
   await ask("pragma seat.wal_checkpoint(TRUNCATE)").catch(() => undefined);
 }
 

@@ -3,7 +3,7 @@
  * where it tore the last transaction. But if another transaction follows the torn one, the disk had it whole once, and
  * votes may be missing. Format: https://sqlite.org/fileformat2.html#the_write_ahead_log
  */
-import { existsSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 
 const HEAD_BYTES = 32;
 const FRAME_HEAD_BYTES = 24;
@@ -12,30 +12,44 @@ const MAGIC = 0x377f0682;
 
 /** @param path of the log of a file that is not open */
 export function isWalDamaged(path: string): boolean {
-  const bytes = existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
-  if (bytes.length <= HEAD_BYTES) return false;
-  const sum = checksum((bytes.readUInt32BE(0) & 1) === 1);
-  let before: Sum = sum([0, 0], bytes.subarray(0, 24));
-  const isHeadWhole = before[0] === bytes.readUInt32BE(24) && before[1] === bytes.readUInt32BE(28);
+  if (!existsSync(path)) return false;
+  const file = openSync(path, "r");
+  try {
+    return isDamaged(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Reads one frame at a time, because a kill during a rewrite (freePages.ts) leaves a log as large as all the records. */
+function isDamaged(file: number): boolean {
+  const { size } = fstatSync(file);
+  if (size <= HEAD_BYTES) return false;
+  const head = Buffer.alloc(HEAD_BYTES);
+  readSync(file, head, { position: 0 });
+  const sum = checksum((head.readUInt32BE(0) & 1) === 1);
+  let before: Sum = sum([0, 0], head.subarray(0, 24));
+  const isHeadWhole = before[0] === head.readUInt32BE(24) && before[1] === head.readUInt32BE(28);
   // The head is flushed before the first frame is written. SQLite ignores the whole log if its head is damaged.
-  if ((bytes.readUInt32BE(0) & ~1) >>> 0 !== MAGIC || !isHeadWhole) return true;
-  const salts = bytes.subarray(16, 24);
-  const step = FRAME_HEAD_BYTES + bytes.readUInt32BE(8);
+  if ((head.readUInt32BE(0) & ~1) >>> 0 !== MAGIC || !isHeadWhole) return true;
+  const salts = head.subarray(16, 24);
+  const frame = Buffer.alloc(FRAME_HEAD_BYTES + head.readUInt32BE(8));
   let isTorn = false;
   let hasEnded = false;
-  for (let at = HEAD_BYTES; at + step <= bytes.length; at += step) {
+  for (let at = HEAD_BYTES; at + frame.length <= size; at += frame.length) {
+    readSync(file, frame, { position: at });
     // Frames with other salts are left from before the log was begun anew, or damaged: then later frames tell.
-    if (!bytes.subarray(at + 8, at + 16).equals(salts)) {
+    if (!frame.subarray(8, 16).equals(salts)) {
       isTorn = true;
       continue;
     }
     if (hasEnded) return true;
     if (!isTorn) {
-      before = sum(sum(before, bytes.subarray(at, at + 8)), bytes.subarray(at + FRAME_HEAD_BYTES, at + step));
-      isTorn = before[0] !== bytes.readUInt32BE(at + 16) || before[1] !== bytes.readUInt32BE(at + 20);
+      before = sum(sum(before, frame.subarray(0, 8)), frame.subarray(FRAME_HEAD_BYTES));
+      isTorn = before[0] !== frame.readUInt32BE(16) || before[1] !== frame.readUInt32BE(20);
     }
     // The last frame of a transaction says how large the file is after it.
-    hasEnded = isTorn && bytes.readUInt32BE(at + 4) !== 0;
+    hasEnded = isTorn && frame.readUInt32BE(4) !== 0;
   }
   return false;
 }
