@@ -109,7 +109,8 @@ export const REASONS = ["fork", "stopped", "not-started", ...Object.keys(CHECKS)
 const SEAT_LOST: Readonly<Partial<Record<ObserverReason, string>>> = {
   replaced: "this key has lost its seat",
   "another-signer": "the validator has stopped voting, because another process signs with its key",
-  "memory-lost": "the validator may have lost votes, and a table of three or fewer seats cannot recover from that",
+  "memory-lost":
+    "the validator may have lost votes, and observes until its chain reaches a set of four or more validators",
   "seat-in-use": "another process is using this seat",
   storage: "the validator cannot use its store",
   "no-seat": "the table has no seat for this process: start it with --watch or --stand-in",
