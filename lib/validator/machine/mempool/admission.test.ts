@@ -25,7 +25,10 @@ function open(params: Partial<Params> = {}) {
     ask,
     give,
     settle,
-    submit: (client: number, letters: string): void => settle(ask(client, letters)),
+    submit(client: number, letters: string, thenMs = 20): void {
+      settle(ask(client, letters));
+      node.wait(thenMs);
+    },
     writes: () => effectsOf(seen, "write").map(({ batch }) => batch.pool?.map(({ id }) => letters.get(id)).join("")),
     told: (request: string) =>
       effectsOf(seen, "respond")
@@ -34,6 +37,7 @@ function open(params: Partial<Params> = {}) {
     free(count: number): void {
       removeFromPool(node.node.pool, ownIds(node.node.pool).slice(0, count));
       give({ type: "woke" });
+      node.wait(20);
     },
   };
 }
@@ -46,9 +50,9 @@ const timersIn = (effects: readonly NodeEffect[]): number[] =>
 describe("P19: on an idle node", () => {
   test("a request takes one lookup and one write, and is forwarded without a timer", () => {
     const { submit, seen, writes, told } = open();
-    for (const letters of ["abc", "d"]) submit(ADA, letters);
-    expect([effectsOf(seen, "lookUp").length, writes(), told("a")]).toEqual([2, ["abc", "d"], ["ok", "ok", "ok"]]);
-    expect(sentTo(seen, 0)).toMatchObject([{ txs: [txOf("a"), txOf("b"), txOf("c")] }, { txs: [txOf("d")] }]);
+    for (const letters of ["a", "bcd"]) submit(ADA, letters, 0);
+    expect([effectsOf(seen, "lookUp").length, writes(), told("b")]).toEqual([2, ["a", "bcd"], ["ok", "ok", "ok"]]);
+    expect(sentTo(seen, 0)).toMatchObject([{ txs: [txOf("a")] }, { txs: [txOf("b"), txOf("c"), txOf("d")] }]);
     expect(timersIn(seen)).toEqual([]);
   });
 
@@ -77,10 +81,21 @@ describe("P19: on an idle node", () => {
   });
 });
 
+test.each([
+  ["ab", 5],
+  ["abcdef", 20],
+])("P19: after a write of %s, the next write waits %i ms for more transactions", (letters, gapMs) => {
+  const { node, submit, give, seen, writes } = open({ maxBlockTxs: 10 });
+  for (const each of [letters, "X", "Y"]) submit(ADA, each, 0);
+  node.wait(gapMs);
+  give(TIMER);
+  expect([writes(), timersIn(seen)]).toEqual([[letters, "XY"], [gapMs]]);
+});
+
 test("P19: while the CPUs are busy, writes keep a distance", () => {
   const { node, submit, give, seen, writes } = open();
   node.node.latenessMs = 3;
-  for (const letter of "abc") submit(ADA, letter);
+  for (const letter of "abc") submit(ADA, letter, 0);
   expect([writes(), timersIn(seen)]).toEqual([["a"], [30]]);
   node.wait(30);
   give(TIMER);
@@ -113,7 +128,7 @@ describe("P19: while the mempool is full", () => {
     const count = LANE_LIMITS.own.bytes / maxTxBytes;
     const txs = Array.from({ length: count + 1 }, (_, i) => txOf(`${i}`, maxTxBytes - 100));
     give({ type: "submit", request: "large", client: ADA, txs });
-    submit(BEN, "X");
+    submit(BEN, "X", 0);
     expect([timersIn(seen), told("large"), told("X")]).toEqual([[15_000], undefined, undefined]);
     node.wait(15_000);
     give(TIMER);

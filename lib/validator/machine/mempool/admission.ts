@@ -26,6 +26,11 @@ const FULL_WAIT_MS = 15_000;
  * clients' requests itself, before it reads them.
  */
 const { txs: TXS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
+/**
+ * Each write costs every validator a message. So the next write waits this long for each transaction that the last write
+ * had beyond its first. A stream of more than 200 transactions per second is thus batched, and a slower one never waits.
+ */
+const GAP_MS = { perTx: 5, most: 20 };
 /** The request of a validator set change that this node submits itself. No client awaits the response. */
 const NO_REQUEST = -1;
 
@@ -109,9 +114,9 @@ export function admitWaiting(context: Context): void {
   const { admission } = node;
   if (admission.turns.size > 0 && node.holdUntilMs === null && admission.writes + admission.awaited === 0) {
     // While the CPUs are busy, fewer and larger writes leave more time for votes.
-    const dueMs = admission.wroteMs === null ? 0 : admission.wroteMs + gatherMs(node.table, node.latenessMs);
+    const dueMs = admission.nextWriteMs === null ? 0 : admission.nextWriteMs + gatherMs(node.table, node.latenessMs);
     if (now.monotonicMs >= dueMs) write(context, takeTurns(context));
-    else wakeAt(context, dueMs);
+    else if (!isBlocked(node)) wakeAt(context, dueMs);
   }
   if (admission.turns.size > 0 && isBlocked(node)) {
     for (const request of admission.withdrawn) refuseRest(context, request, NO_ROOM);
@@ -175,7 +180,8 @@ function write({ node, now, out }: Context, taken: readonly Storing[]): void {
   if (taken.length === 0) return;
   const { admission } = node;
   admission.writes++;
-  [admission.wroteMs, admission.fullSinceMs] = [now.monotonicMs, null];
+  admission.nextWriteMs = now.monotonicMs + Math.min(GAP_MS.most, GAP_MS.perTx * (taken.length - 1));
+  admission.fullSinceMs = null;
   out.push({ type: "write", batch: batchOf(node, taken), vote: null, purpose: { type: "submitted", taken } });
 }
 

@@ -27,8 +27,8 @@ export interface Admission {
   awaited: number;
   /** The writes in progress. */
   writes: number;
-  /** When the last write began; null before the first. */
-  wroteMs: number | null;
+  /** When the next write may begin if the CPUs are not busy; null before the first write. */
+  nextWriteMs: number | null;
   /** Since when the local lane has been too full for the next transaction; otherwise null. */
   fullSinceMs: number | null;
   /** When the timer `admission` is due; null if it is not running. */
@@ -79,7 +79,7 @@ export const createAdmission = (): Admission => ({
   lookUps: 0,
   awaited: 0,
   writes: 0,
-  wroteMs: null,
+  nextWriteMs: null,
   fullSinceMs: null,
   wakeMs: null,
   envelopes: null,
