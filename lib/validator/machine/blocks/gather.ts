@@ -1,11 +1,11 @@
 /**
- * P7: under CPU load, the proposer waits briefly for more transactions before it builds a block. state/gatherTime.ts
+ * P7: under CPU load, the proposer waits briefly for more transactions before it builds a block. state/pacing.ts
  * computes this batching delay.
  */
 import { poolSize } from "@/lib/protocol/mempool/pool";
 import { txsInBlock } from "@/lib/validator/machine/state/blockSize";
 import type { Context } from "@/lib/validator/machine/state/context";
-import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
+import { proposalDelayMs } from "@/lib/validator/machine/state/pacing";
 import type { Build } from "@/lib/validator/machine/state/state";
 import { buildBlock, resumeBuild } from "./blocks";
 
@@ -16,7 +16,7 @@ import { buildBlock, resumeBuild } from "./blocks";
 export function gatherBlock(context: Context, build: Build): void {
   const { node, now, out } = context;
   node.answering.isAwaited = false;
-  const wholeMs = gatherMs(node.table, node.latenessMs);
+  const wholeMs = proposalDelayMs(node);
   const leftMs = Math.ceil(Math.min(wholeMs, node.core.current.enteredAtMs + wholeMs - now.monotonicMs));
   const isFull = poolSize(node.pool) >= txsInBlock(node.table, node.blockTxsMax, build.round);
   if (leftMs <= 0 || isFull) return buildBlock(context, build);

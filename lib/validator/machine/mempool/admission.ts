@@ -12,7 +12,7 @@ import { LANE_LIMITS, ownBytes } from "@/lib/protocol/mempool/pool";
 import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
-import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
+import { writeGapMs } from "@/lib/validator/machine/state/pacing";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { envelopeQuota } from "./envelopeQuota";
@@ -114,7 +114,7 @@ export function admitWaiting(context: Context): void {
   const { admission } = node;
   if (admission.turns.size > 0 && node.holdUntilMs === null && admission.writes + admission.awaited === 0) {
     // While the CPUs are busy, fewer and larger writes leave more time for votes.
-    const dueMs = admission.nextWriteMs === null ? 0 : admission.nextWriteMs + gatherMs(node.table, node.latenessMs);
+    const dueMs = admission.nextWriteMs === null ? 0 : admission.nextWriteMs + writeGapMs(node);
     if (now.monotonicMs >= dueMs) write(context, takeTurns(context));
     else if (!isBlocked(node)) wakeAt(context, dueMs);
   }

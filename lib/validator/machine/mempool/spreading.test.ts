@@ -33,7 +33,5 @@ test("a validator with spare CPU time broadcasts each transaction at once", () =
 test("a busy validator broadcasts once per round, and batches the other transactions for the next round", () => {
   const { node, sent } = submitThree(10);
   expect(sent).toEqual([toAll(ADA), toAll(), toAll()]);
-  node.hear(0, carrying(nullified([0, 2, 3, 4, 5], { round: 0 })));
-  expect(node.node.flushScheduled).toBe(true);
-  expect(sentIn(node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 }))).toEqual(toAll(BEN, EVE));
+  expect(sentIn(node.hear(0, carrying(nullified([0, 2, 3, 4, 5], { round: 0 }))))).toEqual(toAll(BEN, EVE));
 });

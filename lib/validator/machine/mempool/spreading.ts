@@ -27,6 +27,7 @@ import {
 import type { Predecessor } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, towardsSeats } from "@/lib/validator/machine/state/context";
 import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
+import { writesByRounds } from "@/lib/validator/machine/state/pacing";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { maySubmit } from "@/lib/validator/machine/state/submitters";
 import { storeExpired } from "./window";
@@ -49,7 +50,12 @@ export function onFlush(context: Context): void {
   const { node } = context;
   node.flushScheduled = false;
   storeExpired(context);
-  if (waitsForNextRound(node)) return;
+  if (!waitsForNextRound(node)) forward(context);
+}
+
+/** Sends the transactions in the outbox. */
+function forward(context: Context): void {
+  const { node } = context;
   const small = new Map<TxId, Transaction>();
   const large: TxId[] = [];
   for (const id of new Set(node.outbox)) {
@@ -77,13 +83,12 @@ const reachesAll = ({ core, peers, table }: NodeState, to: readonly PeerId[]): b
 const waitsForNextRound = ({ hasForwarded, table, latenessMs }: NodeState): boolean =>
   hasForwarded && isLarge(table.n) && gatherMs(table, latenessMs) > 0;
 
-/**
- * Called at the start of each round. At a table with many validators, an overloaded node forwards one batch of
- * transactions per round and defers the rest. This function schedules the forwarding of the deferred transactions.
- */
+/** Releases what has waited for this round. It uses no timer, which would fire too late for the round's proposal. */
 export function onRoundBegan(context: Context): void {
-  context.node.hasForwarded = false;
-  if (context.node.outbox.length > 0) scheduleFlush(context, FORWARD_DELAY_MS);
+  const { node } = context;
+  node.hasForwarded = false;
+  if (writesByRounds(node)) node.admission.nextWriteMs = null;
+  if (node.outbox.length > 0) forward(context);
 }
 
 /** Announces to these peers the IDs of the pending transactions that {@link keptHere} returns. */

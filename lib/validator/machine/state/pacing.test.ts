@@ -1,0 +1,57 @@
+import { expect, test } from "vitest";
+import { carrying, nullified } from "@/lib/protocol/consensus/testing/testMessages";
+import { txOf } from "@/lib/validator/machine/testing/testChain";
+import { createTestNode, sentTo } from "@/lib/validator/machine/testing/testNode";
+import type { NodeEffect } from "./effect";
+import { proposalDelayMs } from "./pacing";
+
+const [ADA, BEN, EVE] = [txOf("pay ada"), txOf("pay ben"), txOf("pay eve")];
+
+/** A validator whose timer lag is `lagMs`, and which has low-latency links to `near` of the other validators. */
+function validatorAt(n: number, near: number, lagMs: number) {
+  const node = createTestNode({ n, seat: 1 });
+  for (let seat = 0; seat < n; seat++) if (seat !== 1) node.link(seat);
+  for (const peer of [...node.node.peers.keys()].slice(0, near)) node.dispatch({ type: "near", peer });
+  node.node.latenessMs = lagMs;
+  const forwarded = (effects: NodeEffect[]) =>
+    sentTo(node.settle(effects), 0).flatMap((sent) => (sent.type === "transactions" ? sent.txs : []));
+  /** Submits a transaction 100 ms after the previous one, and returns the transactions that are forwarded. */
+  function submit(tx: typeof ADA, request = 0) {
+    node.wait(100);
+    return forwarded(node.dispatch({ type: "submit", request, txs: [tx] }));
+  }
+  return { node, forwarded, submit };
+}
+
+test.each([
+  ["a little CPU load", 3, 2],
+  ["a saturated CPU and mostly distant peers", 1, 10],
+])("P19: a validator with %s does not wait for the next round", (_, near, lagMs) => {
+  expect([ADA, BEN, EVE].map(validatorAt(4, near, lagMs).submit)).toEqual([[ADA], [BEN], [EVE]]);
+});
+
+test("P19: a saturated validator with near peers forwards later submissions together when the next round begins", () => {
+  const { node, forwarded, submit } = validatorAt(4, 2, 10);
+  expect([ADA, BEN, EVE].map(submit)).toEqual([[ADA], [], []]);
+  expect(forwarded(node.hear(0, carrying(nullified([0, 2, 3], { round: 0 }))))).toEqual([BEN, EVE]);
+});
+
+test("P19: if the round does not end, the submissions wait for 300 ms at most", () => {
+  const { node, forwarded, submit } = validatorAt(4, 3, 10);
+  [ADA, BEN].forEach(submit);
+  node.wait(200);
+  expect(forwarded(node.dispatch({ type: "timer", timer: { type: "admission" }, lateMs: 10 }))).toEqual([BEN]);
+});
+
+test.each([
+  [4, 3, 30],
+  [16, 15, 120],
+  [24, 23, 150],
+  [16, 7, 75],
+])("P7: of %i saturated validators, one with %i near peers waits %i ms before it proposes", (n, near, delayMs) => {
+  const { node, submit } = validatorAt(n, near, 10);
+  // Without submissions of its own, a validator does not expect batches from the others either.
+  expect(proposalDelayMs(node.node)).toBe(75);
+  submit(ADA);
+  expect(proposalDelayMs(node.node)).toBe(delayMs);
+});

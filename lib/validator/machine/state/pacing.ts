@@ -1,0 +1,40 @@
+/**
+ * P19: lets the rounds pace submissions. Where the CPUs are saturated and the validators are near each other, a message costs
+ * more time to process than to deliver. Each validator then forwards one batch when a round begins, and the proposer waits
+ * for these batches. Slower rounds thus produce fewer and larger messages.
+ */
+import { isLarge } from "@/lib/protocol/consensus/spread";
+import { ownBytes } from "@/lib/protocol/mempool/pool";
+import { gatherMs } from "./gatherTime";
+import type { NodeState } from "./state";
+
+/** Below this timer lag the CPUs have time left, and a transaction would wait for the next round in vain. */
+const SATURATED_MS = 3;
+/** The proposer waits one batching delay for the batches of this many validators. */
+const BATCHES_PER_DELAY = 10;
+/** The proposer's longest wait, in batching delays. */
+const PROPOSAL_DELAYS_MAX = 2;
+/** The longest wait of a submission for the next round, in batching delays. A stalled table must still accept submissions. */
+const WRITE_DELAYS_MAX = 4;
+
+/** P7: how long the proposer waits for transactions, from the start of the round. */
+export function proposalDelayMs(node: NodeState): number {
+  const delays = isPaced(node) ? Math.min(PROPOSAL_DELAYS_MAX, node.table.n / BATCHES_PER_DELAY) : 1;
+  return delays * gatherMs(node.table, node.latenessMs);
+}
+
+/**
+ * True if this validator writes its submissions, and so forwards them, when a round begins. A round of a large table is too
+ * long for that: there, submissions are written sooner, and only their forwarding waits (mempool/spreading.ts).
+ */
+export const writesByRounds = (node: NodeState): boolean => !isLarge(node.table.n) && isPaced(node);
+
+/** The least time between two writes of submissions within a round. */
+export const writeGapMs = (node: NodeState): number =>
+  (writesByRounds(node) ? WRITE_DELAYS_MAX : 1) * gatherMs(node.table, node.latenessMs);
+
+/** True for a validator that has submissions of its own, a saturated CPU, and low-latency links to most validators (P35). */
+function isPaced({ core, pool, admission, table, latenessMs }: NodeState): boolean {
+  if (latenessMs < SATURATED_MS || core.seat === null || ownBytes(pool) + admission.turns.size === 0) return false;
+  return 2 * [...core.peers.values()].filter(({ seat, isNear }) => seat !== null && isNear).length >= table.n;
+}
