@@ -4,11 +4,11 @@
  * points at it, so that a click hits the right block. It has one tab stop; arrow keys move between the blocks.
  */
 import { Fragment, type KeyboardEvent, useCallback, useEffect, useRef } from "react";
+import { useIsHurried } from "@/components/motion/useIsHurried";
 import { useMotionLevel } from "@/components/motion/useMotionLevel";
 import { useSelection } from "@/components/shell/address";
 import { newestBlocks } from "@/lib/page/selectors/catchUp";
 import { type Ghost, ghostBefore } from "@/lib/page/selectors/ghosts";
-import { isHurried } from "@/lib/page/selectors/hurry";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { seatName } from "@/lib/page/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
@@ -137,7 +137,7 @@ function useSlide(tip: number) {
   const row = useRef<HTMLDivElement>(null);
   const before = useRef(tip);
   const motion = useMotionLevel();
-  const isQuick = useView(isHurried);
+  const isQuick = useIsHurried();
   useEffect(() => {
     const isNext = tip === before.current + 1;
     before.current = tip;

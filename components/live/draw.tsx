@@ -2,9 +2,9 @@
 /** The draw: the random value and its remainder, which is the proposer's seat. Both are verified by this tab. */
 import { useEffect, useRef } from "react";
 import { Tick } from "@/components/glyphs/provenance";
+import { useIsHurried } from "@/components/motion/useIsHurried";
 import { useMotionLevel } from "@/components/motion/useMotionLevel";
 import { ends } from "@/lib/page/selectors/hashes";
-import { isHurried } from "@/lib/page/selectors/hurry";
 import { useView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
 
@@ -43,7 +43,7 @@ export function Draw({ onOpen }: { readonly onOpen: () => void }) {
 function Digits({ beta }: { readonly beta: string | null }) {
   const reel = useRef<HTMLSpanElement>(null);
   const motion = useMotionLevel();
-  const isQuick = useView(isHurried);
+  const isQuick = useIsHurried();
   useEffect(() => {
     const { current } = reel;
     if (beta === null || current === null || motion !== "full" || isQuick || document.visibilityState === "hidden")

@@ -4,15 +4,15 @@
  * inside the SVG each step would repaint the whole drawing.
  */
 import { useRef } from "react";
+import { useIsHurried } from "@/components/motion/useIsHurried";
 import { cn } from "@/components/ui/cn";
-import { isHurried } from "@/lib/page/selectors/hurry";
 import { useView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
 
 export function Needle() {
   const drawn = useView((view) => currentRound(view)?.drawn ?? null);
   const n = useView(({ table }) => table?.n ?? 1);
-  const isQuick = useView(isHurried);
+  const isQuick = useIsHurried();
   const turns = useTurns(drawn?.proposer ?? null, n, drawn?.beta ?? "");
   return (
     <div

@@ -15,3 +15,8 @@ test.each<readonly [string, boolean, readonly number[]]>([
 ])("%s: hurried is %s", (_, hurried, times) => {
   expect(isHurried(blocksAt(...times))).toBe(hurried);
 });
+
+test("an overloaded page also skips the animations of slower blocks, but not those of a lecture", () => {
+  const [slow, lecture] = [blocksAt(0, 800, 1_600), blocksAt(0, 4_000, 8_000)];
+  expect([isHurried(slow), isHurried(slow, true), isHurried(lecture, true)]).toEqual([false, true, false]);
+});
