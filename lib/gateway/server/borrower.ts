@@ -37,6 +37,8 @@ export function createBorrower(server: Server): Borrower {
     socket.on("error", close).setTimeout(server.keepAliveTimeout, close);
     // The server gets the connection with its next request, because `headersTimeout` would end a new, silent connection.
     socket.once("data", (chunk) => {
+      // A stopping server has closed only the connections that it knew.
+      if (!server.listening) return close();
       socket.off("timeout", close).pause().unshift(chunk);
       server.emit("connection", socket);
       socket.resume();

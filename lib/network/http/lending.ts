@@ -48,7 +48,9 @@ export function afterExchange(
   const { socket } = request;
   const bytes = sizeOf(request);
   response.once("finish", () => {
-    const total = (answered.get(socket) ?? 0) + bytes;
+    const sum = (answered.get(socket) ?? 0) + bytes;
+    // A sum that is too high would later match when a part of the next request has been read.
+    const total = sum > socket.bytesRead ? Number.POSITIVE_INFINITY : sum;
     answered.set(socket, total);
     // Until the end of this turn, Node may still resume the socket.
     setImmediate(() => run(socket.writable && socket.bytesRead === total));
