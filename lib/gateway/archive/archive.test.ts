@@ -79,6 +79,14 @@ test("every transaction is found, and its path leads to the root of the last blo
   expect(await table.find("00".repeat(32) as TxId)).toBe(null);
 });
 
+test("a lookup takes more IDs than a statement has parameters", async () => {
+  const archived = blocks.flatMap(({ txIds }) => txIds);
+  const absent = Array.from({ length: 33_000 }, (_, i) => i.toString(16).padStart(64, "0") as TxId);
+  const table = await filled();
+  await table.flush();
+  expect(await table.among([...archived.slice(0, 5), ...absent, ...archived.slice(5)])).toEqual(new Set(archived));
+});
+
 test("a second gateway on the same file writes the same blocks, and no others", async () => {
   const second = await openArchive(folder, POSTGRES);
   const [here, there] = [await filled(), await second.open(chain.signedGenesis)];

@@ -146,14 +146,23 @@ async function findIn(database: Database, network_id: Bytes, id: TxId): Promise<
   return row === undefined ? null : { height: row.height, index: row.log_index };
 }
 
+/** SQLite allows 32,766 parameters in a statement, and Postgres 65,535. */
+const IDS_PER_QUERY = 2_048;
+
 async function idsAmong(database: Database, network_id: Bytes, ids: readonly TxId[]): Promise<ReadonlySet<string>> {
-  if (ids.length === 0) return new Set();
+  const found = new Set<string>();
+  for (let at = 0; at < ids.length; at += IDS_PER_QUERY)
+    for (const id of await selectIds(database, network_id, ids.slice(at, at + IDS_PER_QUERY))) found.add(id);
+  return found;
+}
+
+async function selectIds(database: Database, network_id: Bytes, ids: readonly TxId[]): Promise<string[]> {
   // IDs are repeated up to a power of two, so that SQLite prepares few statements.
   const length = 2 ** Math.ceil(Math.log2(ids.length));
   const wanted = Array.from({ length }, (_, at) => Buffer.from(ids[at % ids.length] ?? "", "hex"));
   const text = `select tx_id from transactions where network_id = $1 and tx_id in (${wanted.map((_, at) => `$${at + 2}`)})`;
   const { rows } = await query<{ tx_id: Stored }>(database, text, [network_id, ...wanted]);
-  return new Set(rows.map(({ tx_id }) => toHex(bytesOf(tx_id))));
+  return rows.map(({ tx_id }) => toHex(bytesOf(tx_id)));
 }
 
 async function tileIn(database: Database, network_id: Bytes, tier: number, column: number): Promise<Bytes | null> {
