@@ -82,6 +82,15 @@ test("P23: only so many bytes wait, and a stop answers all of them", async () =>
   expect(await Promise.all(waiting)).toHaveLength(40);
 });
 
+test("P19: a stop does not refuse the accepted part of a request", async () => {
+  const { one, ada } = await openSmall();
+  const asked = ada.runner.submitAll(Array.from({ length: 1_000 }, (_, i) => txOf(`${i}`)));
+  await one.until(() => ada.tables.ids.length > 0);
+  ada.runner.stop();
+  const told = (await asked).map((response) => (response.ok ? response.id : response.rejection.code));
+  expect([told.length, told.slice(0, 5), told.at(-1)]).toEqual([1_000, ada.tables.ids.slice(0, 5), "not-started"]);
+});
+
 test("P19: a submission that the own lane has no room for waits, and no smaller one overtakes it", async () => {
   const maxTxBytes = 256 * 1024;
   network = await createTestNetwork(2, { maxTxBytes, maxBlockBytes: 16 * maxTxBytes });

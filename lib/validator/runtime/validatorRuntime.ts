@@ -128,7 +128,12 @@ export function end(runtime: ValidatorRuntime): void {
   runtime.writer.stop();
   runtime.pause?.end();
   runtime.readers.settleAll([]);
-  for (const [request, { count }] of runtime.requests) answer(runtime, request, refusals(count, STOPPED));
+  for (const [request, { count }] of runtime.requests) {
+    // The first transactions of a request may be durable, or even final.
+    const given = runtime.deps.node.admission.requests.get(request)?.responses;
+    const responses = refusals(count, STOPPED).map((refusal, at) => given?.[at] ?? refusal);
+    answer(runtime, request, responses);
+  }
 }
 
 export const refusals = (count: number, rejection: Rejection): SubmitResponse[] =>
