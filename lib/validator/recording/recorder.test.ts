@@ -55,6 +55,15 @@ test("a large pool ends the recording, and the next begins when there was none f
   expect([withPool(0, 6_000), withPool(0, 9_000), withPool(0, 9_001)]).toEqual([0, 0, 1]);
 });
 
+test("no snapshot copies thousands of waiting submissions", () => {
+  const busy = createTestNode();
+  const recorder = createRecorder(() => 0);
+  busy.dispatch({ type: "submit", request: 0, txs: ids.map((id) => txOf(id)) });
+  recorder.before(busy.node);
+  recorder.after(NOW, { type: "woke" }, []);
+  expect(stepsIn(recorder)).toBe(0);
+});
+
 test("nothing is recorded while thousands of missing blocks arrive", () => {
   const { node: behind } = createTestNode();
   const recorder = createRecorder(() => 0);

@@ -54,6 +54,8 @@ export const STEPS_MAX = 2_000;
  * recording would take a third of it.
  */
 const POOL_MAX = 512;
+/** Recording stops while more submissions than this wait in the admission queue, because each snapshot would copy them. */
+const WAITING_MAX = 2_000;
 /**
  * Recording stops while this many block ranges are waiting. The state then holds thousands of blocks, and snapshots
  * would copy them every second.
@@ -92,7 +94,8 @@ export function createRecorder(seq: () => number): Recorder {
   return {
     before(node) {
       const hasOutline = node.applying?.skipped != null || node.writing?.skipped != null;
-      if (poolSize(node.pool) > POOL_MAX || node.sync.ranges.size >= RANGES_MIN || hasOutline) {
+      const isLoaded = poolSize(node.pool) > POOL_MAX || node.admission.own.txs > WAITING_MAX;
+      if (isLoaded || node.sync.ranges.size >= RANGES_MIN || hasOutline) {
         busyMs = lastMs;
         [before, current] = [null, null];
       }
