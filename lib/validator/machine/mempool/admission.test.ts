@@ -92,6 +92,17 @@ test.each([
   expect([writes(), timersIn(seen)]).toEqual([[letters, "XY"], [gapMs]]);
 });
 
+test("P23: a stream of single transactions on a fast disk makes fewer messages than a peer takes", () => {
+  const { node, give, writes } = open({ maxBlockTxs: 1_000 });
+  for (let request = 0; request < 1_000; request++) {
+    node.wait(1);
+    give({ type: "submit", request, client: ADA, txs: [txOf(`${request}`)] });
+    give(TIMER);
+  }
+  expect(writes().length).toBeGreaterThan(100);
+  expect(writes().length).toBeLessThan(300);
+});
+
 test("P19: while the CPUs are busy, writes keep a distance", () => {
   const { node, submit, give, seen, writes } = open();
   node.node.latenessMs = 3;

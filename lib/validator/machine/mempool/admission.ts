@@ -4,6 +4,7 @@
  * transactions that were taken share one write. When that write is durable, they are forwarded and their requests answered.
  */
 import { present } from "@/lib/base/assert";
+import { spend, type TokenRate } from "@/lib/base/tokenBucket";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { submissionFault } from "@/lib/protocol/chain/reserved";
@@ -31,6 +32,8 @@ const { txs: TXS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
  * had beyond its first. A stream of more than 200 transactions per second is thus batched, and a slower one never waits.
  */
 const GAP_MS = { perTx: 5, most: 20 };
+/** P23: a fast disk writes each transaction of a stream alone, but a peer takes only 400 messages a second, votes included. */
+const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /** The request of a validator set change that this node submits itself. No client awaits the response. */
 const NO_REQUEST = -1;
 
@@ -180,7 +183,8 @@ function write({ node, now, out }: Context, taken: readonly Storing[]): void {
   if (taken.length === 0) return;
   const { admission } = node;
   admission.writes++;
-  admission.nextWriteMs = now.monotonicMs + Math.min(GAP_MS.most, GAP_MS.perTx * (taken.length - 1));
+  const isTooFast = spend(admission.writeRate, WRITE_RATE, 1, now.monotonicMs) < 1;
+  admission.nextWriteMs = now.monotonicMs + Math.min(GAP_MS.most, GAP_MS.perTx * (taken.length - (isTooFast ? 0 : 1)));
   admission.fullSinceMs = null;
   out.push({ type: "write", batch: batchOf(node, taken), vote: null, purpose: { type: "submitted", taken } });
 }

@@ -1,4 +1,5 @@
 /** The state of the admission queue (mempool/admission.ts): the submissions that have no response yet (P19). */
+import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -27,6 +28,7 @@ export interface Admission {
   awaited: number;
   /** The writes in progress. */
   writes: number;
+  readonly writeRate: TokenBucket;
   /** When the next write may begin if the CPUs are not busy; null before the first write. */
   nextWriteMs: number | null;
   /** Since when the local lane has been too full for the next transaction; otherwise null. */
@@ -79,6 +81,7 @@ export const createAdmission = (): Admission => ({
   lookUps: 0,
   awaited: 0,
   writes: 0,
+  writeRate: fullBucket(),
   nextWriteMs: null,
   fullSinceMs: null,
   wakeMs: null,
