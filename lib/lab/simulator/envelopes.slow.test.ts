@@ -35,7 +35,7 @@ test("P38: if 256 heights could pass before the answers, the table waits and the
 test.each([
   [8, "a validator pruned a block whose envelopes it had answered"],
   [26, "a validator was more than 128 heights late with an answer"],
-  [78, "a validator answered after a restart"],
+  [40, "a validator answered after a restart"],
 ] as const)("P38: the run with seed %i combines envelopes with other mechanisms, and %s", (seed, mark) => {
   const { violation, marks } = run(seed, envelopesOf(seed));
   expect(violation).toBeNull();

@@ -33,7 +33,7 @@ interface Setting {
 }
 
 /** The length of a run in multiples of `roundMs`, at a table of four. */
-const LENGTHS = { load: 25, "sparse transactions": 140 } as const;
+const LENGTHS = { load: 25, "sparse transactions": 160 } as const;
 
 function dialsOf({ links, load, preset, seats, late, seed }: Setting): Dials {
   // Odd seeds run genesis version 1, and even seeds version 3.

@@ -141,8 +141,10 @@ describe("P19: an own submission", () => {
 
   test("P23: is one of so many that are followed", () => {
     const { node, tracer, tell } = traced();
-    for (let i = 0; i < TRACKED_TXS_MAX + 50; i++)
+    for (let i = 0; i < TRACKED_TXS_MAX + 50; i++) {
       tell(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
+      node.wait(5);
+    }
     expect(ofType(tracer, "tx")).toHaveLength(TRACKED_TXS_MAX);
   });
 });
