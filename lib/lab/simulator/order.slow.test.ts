@@ -22,5 +22,7 @@ test("S25, L12: the clients of a host take turns in a full mempool, and each kee
     expect(result.violation).toBeNull();
     for (const mark of Object.keys(result.marks)) marks.add(mark);
   }
-  expect([...marks]).toEqual(expect.arrayContaining(["clients took turns", "a submission waited for room"]));
+  expect([...marks]).toEqual(
+    expect.arrayContaining(["clients took turns", "a block made room for a waiting submission"]),
+  );
 });

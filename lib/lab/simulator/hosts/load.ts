@@ -1,5 +1,6 @@
 /** The load of a run: single transactions of a host's own user, and crowds of clients as a gateway has them (P19). */
 
+import { capacityOf } from "@/lib/lab/simulator/oracle/admission";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { chance, integer, pick } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
@@ -26,22 +27,27 @@ export function submit(world: World, number: number): void {
   submitTo(world, host, tx, !repeats);
 }
 
-const CROWD = { clients: 3, requests: 6, txsMax: 12, namespace: 2 };
+const CROWD = { clients: 3, requests: 6, txsMax: 12, blocksOver: 3, namespace: 2 };
 
-/** Several clients submit to one host at once, more than a small table's mempool takes. Some withdraw their requests. */
+/**
+ * Several clients submit to one host at once. Some withdraw their requests. In a healed network, the clients go on until
+ * they have submitted more than the mempool takes, so that blocks must make room for the rest (L12).
+ */
 export function crowd(world: World, number: number): void {
   const random = streamOf(world, "crowds");
   const able = ableIn(world);
   if (able.length === 0) return;
   const host = pick(random, able);
   const { maxBlockTxs, roundMs } = world.table.params;
-  for (let asked = 0; asked < CROWD.requests && host.node !== null; asked++) {
+  let missing = world.healed && host.node !== null ? capacityOf(world, host.node) + CROWD.blocksOver * maxBlockTxs : 0;
+  for (let asked = 0; (asked < CROWD.requests || missing > 0) && host.node !== null; asked++) {
     const txs = Array.from({ length: integer(random, 1, Math.min(CROWD.txsMax, 4 * maxBlockTxs)) }, (_, at) => ({
       version: 1,
       namespace: CROWD.namespace,
       salt: new Uint8Array(0),
       payload: Uint8Array.of(number, asked, at),
     }));
+    missing -= txs.length;
     const client = integer(random, 1, CROWD.clients);
     const { index, incarnation, nextRequest: request } = host;
     noteOrder(world, host, client, txIdsOf(world.table.networkId, txs));

@@ -6,10 +6,15 @@
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import { poolSize } from "@/lib/protocol/mempool/pool";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
+import type { NodeState } from "@/lib/validator/machine/state/state";
 import { type AdmissionBook, fail, hostBook } from "./state";
 
 /** The mempool takes this many blocks of transactions for each second of the round timeout, and at least this many. */
 const BLOCKS_AHEAD = 6;
+
+/** The number of pending transactions from which a node admits only its own share of them. */
+export const capacityOf = ({ table }: World, node: NodeState): number =>
+  BLOCKS_AHEAD * node.blockTxsMax * Math.max(1, table.params.roundMs / 1_000);
 
 const bookOf = ({ oracle }: World, { index }: Host): AdmissionBook => hostBook(oracle, index).admission;
 
@@ -44,6 +49,8 @@ export function judgeAdmission(world: World, host: Host, effect: NodeEffect): vo
       fail("S25", `host ${host.index} accepts a transaction after it has refused an earlier one of the request`);
   }
   if (effect.type !== "write" || effect.purpose.type !== "submitted") return;
+  if (book.fullAtHeight !== null && (host.node?.core.tip.height ?? 0) > book.fullAtHeight)
+    mark(world, "a block made room for a waiting submission");
   for (const { request: id, at } of effect.purpose.taken) {
     const request = book.requests.get(id);
     if (request === undefined) continue;
@@ -67,11 +74,14 @@ export function judgeAdmission(world: World, host: Host, effect: NodeEffect): vo
 export function judgeAwake(world: World, host: Host): void {
   const book = bookOf(world, host);
   const { node } = host;
+  book.fullAtHeight = null;
   if (node === null || book.requests.size === 0) return;
   const [client] = readyClients(book);
   if (client === undefined) return;
-  const capacity = BLOCKS_AHEAD * node.blockTxsMax * Math.max(1, world.table.params.roundMs / 1_000);
-  if (poolSize(node.pool) >= capacity) return mark(world, "a submission waited for room");
+  if (poolSize(node.pool) >= capacityOf(world, node)) {
+    book.fullAtHeight = node.core.tip.height;
+    return mark(world, "a submission waited for room");
+  }
   const isAtWork =
     node.holdUntilMs !== null ||
     node.admission.wakeMs !== null ||

@@ -33,7 +33,8 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
   const step = [1, 2, 4, 8, 16].indexOf((deadlineMs - idleExtraMs) / roundMs);
   if (step < 0) fail("L1", `a round of ${deadlineMs} ms, ${idleExtraMs} of them rest, is no doubling of ${roundMs}`);
   const sameHeight = book.height === height;
-  if (!sameHeight) world.oracle.hosts.set(host.index, { ...freshHostBook(), answered: book.answered });
+  const { admission, answered } = book;
+  if (!sameHeight) world.oracle.hosts.set(host.index, { ...freshHostBook(), admission, answered });
   const entry = hostBook(world.oracle, host.index);
   // A host restores its own proposals from disk without a trace note. So does a second tab, on its first start.
   if (cause === "restart" || cause === "start")

@@ -41,6 +41,7 @@ export const MARKS = [
   "a full disk refused a submission",
   "a submission was a duplicate",
   "a submission waited for room",
+  "a block made room for a waiting submission",
   "clients took turns",
   "a withdrawn request was refused",
   "a seat noticed that its memory was lost",

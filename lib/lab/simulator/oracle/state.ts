@@ -64,6 +64,8 @@ export interface AdmissionBook {
   readonly newest: Map<ClientId | null, number>;
   /** For each waiting client, the clients that have had a turn since its own. */
   readonly passedBy: Map<ClientId | null, Set<ClientId | null>>;
+  /** The host's height, if a client waited for room after the last input. */
+  fullAtHeight: number | null;
 }
 
 interface OpenRequest {
@@ -305,7 +307,7 @@ export function heightBook({ heights }: Oracle, height: Height): HeightBook {
 }
 
 export const freshHostBook = (): HostBook => ({
-  admission: { requests: new Map(), serial: 0, newest: new Map(), passedBy: new Map() },
+  admission: { requests: new Map(), serial: 0, newest: new Map(), passedBy: new Map(), fullAtHeight: null },
   height: 0,
   round: 0,
   enteredAtMs: 0,

@@ -150,6 +150,8 @@ function createHost(world: World, index: number, key: number | null, role: Host[
 }
 
 const REPEATED: readonly RepeatedFault[] = ["split", "crash", "pause", "clog", "death", "failWrite", "fillDisk"];
+/** The mempool grows with the round timeout (P19). With longer rounds, filling it would make a run too long. */
+const FILLABLE_ROUND_MS = 2_000;
 
 function scheduleFaults(world: World): void {
   const { dials } = world;
@@ -157,8 +159,12 @@ function scheduleFaults(world: World): void {
   const during = (share: number): number => Math.floor(share * dials.chaosMs);
   for (let number = 0; number < dials.load.transactions; number++)
     put(world.heap, during(unit(random)), { type: "submit", number });
-  for (let number = 0; number < (dials.load.crowds ?? 0); number++)
+  const { crowds = 0 } = dials.load;
+  for (let number = 0; number < crowds; number++)
     put(world.heap, during(unit(streamOf(world, "crowds"))), { type: "crowd", number });
+  // A last crowd comes after healing, when no crash empties the admission queue before the next block.
+  if (crowds > 0 && dials.params.roundMs <= FILLABLE_ROUND_MS)
+    put(world.heap, dials.chaosMs + 1, { type: "crowd", number: crowds });
   for (const type of REPEATED) again(world, type, 0);
   startPeople(world);
   scheduleAttack(world, 0);
