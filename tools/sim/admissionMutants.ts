@@ -27,4 +27,14 @@ export const ADMISSION_MUTANTS: readonly Mutant[] = [
       ),
     ],
   },
+  {
+    name: "admission: the junk of observers leaves a node no share of the mempool",
+    edits: [
+      edit(
+        "validator/machine/mempool/transactions",
+        "Math.max(most - poolSize(pool), most / table.n - own)",
+        "most - poolSize(pool)",
+      ),
+    ],
+  },
 ];

@@ -7,6 +7,7 @@
  */
 import { type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
+import { capacityOf } from "./admission";
 import { faultyMax } from "./ownCodec";
 import { keyAt, latestSet } from "./setBooks";
 
@@ -41,20 +42,35 @@ const backlogOf = ({ hosts }: World): number =>
 const unansweredOf = ({ node }: Host): number =>
   [...(node?.admission.requests.values() ?? [])].reduce((sum, { open }) => sum + open, 0);
 
+/**
+ * P19: how often a host must fill its share of the mempool to admit the transactions of a gateway's clients that still
+ * wait. While faulty observers keep the mempool full, each of these portions queues behind a new backlog.
+ */
+function portionsOf(world: World, host: Host): number {
+  const { node } = host;
+  if (node === null || !isCorrect(host)) return 0;
+  const requests = [...node.admission.requests.values()].filter(({ client }) => client !== null);
+  const waiting = requests.reduce((sum, { entries, next }) => sum + entries.length - next, 0);
+  return Math.ceil(waiting / Math.ceil(capacityOf(world, node) / latestSet(world.oracle).keys.length));
+}
+
 /** L4, for submissions that have just been made. */
 export function finalityDemand(world: World): Demand {
   const { oracle, hosts } = world;
   const unanswered = (): number => hosts.reduce((sum, host) => sum + (isCorrect(host) ? unansweredOf(host) : 0), 0);
   const isStoring = (): boolean =>
     hosts.some((host) => isCorrect(host) && host.writes.some(({ purpose }) => purpose.type === "submitted"));
+  const isAttacked = hosts.some(({ role }) => role === "faultyObserver");
+  const portions = isAttacked ? Math.max(...hosts.map((host) => portionsOf(world, host))) : 0;
   return {
     invariant: "L4",
     ms: SPREAD_MS,
-    blocks: blocksFor(world, backlogOf(world) + unanswered()),
+    blocks: blocksFor(world, (1 + portions) * backlogOf(world) + unanswered()),
     isMet: () => oracle.waiting === 0 && unanswered() === 0 && !isStoring(),
     describe() {
       const [id, host] = [...oracle.accepted].find(([id]) => !oracle.final.has(id)) ?? [];
-      return `${oracle.waiting} accepted transactions are not final, the first is ${id} of host ${host}`;
+      const first = id === undefined ? "" : `, the first is ${id} of host ${host}`;
+      return `${unanswered()} submissions have no response and ${oracle.waiting} accepted transactions are not final${first}`;
     },
   };
 }
