@@ -8,6 +8,8 @@ test("a tab joins a table of four from the checkpoint in its link, and verifies 
   network,
   browser,
 }) => {
+  // Six tabs and a handover.
+  test.slow();
   const [ada, ben, cai, dee] = (await network.open(4)) as [Actor, Actor, Actor, Actor];
   const { id } = await ada.submit("before the change");
   for (const actor of [ada, ben, cai, dee]) await expectFinal(actor, id);
