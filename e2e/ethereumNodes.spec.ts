@@ -101,6 +101,8 @@ test("tabs and a gateway agree through reloads, a late join and a killed gateway
 
   const eve = await network.tab(room, "?watch");
   await expectGuest(eve);
+  // A tab that leaves while it catches up does not answer, and the start of Eve's node can make Ada's lag.
+  await payments.expectExecuted([rpcOf(eve), rpcOf(ada)]);
   await ada.page.evaluate(() => window.roundtable?.leave());
   await payments.send(rpcOf(ada), 1);
   await payments.send(rpcOf(eve), 2);

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createFeed } from "@/lib/evm/host/feed";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
-import { type Progress, validatorSource } from "./validatorSource";
+import { LEFT, type Progress, validatorSource } from "./validatorSource";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -80,6 +80,16 @@ test("waits while the tab has left, and continues when it has rejoined", async (
   session.store.setState({ left: false });
   await pass();
   expect(heights).toEqual([1, 2, 3]);
+});
+
+test("a read that fails because the tab leaves is not reported as a fault", async () => {
+  const { feed, grow, chain, session, reports } = open();
+  chain.missing.add(1);
+  grow(1);
+  feed.appended(0);
+  session.store.setState({ left: true });
+  await pass();
+  expect(new Set(reports)).toEqual(new Set([LEFT]));
 });
 
 test("is not live while a new observer has no block, or while the validator is far behind", async () => {

@@ -53,9 +53,11 @@ export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource
     // A tab that joins late must not present the genesis as the current state.
     if (tip() === 0 && view.seat === null) return waiting(syncing(null));
     if (from > tip()) return waiting(progressAt(from - 1));
-    return readBlocks(deps, from, setOf).then((blocks) =>
-      "status" in blocks ? waiting(blocks) : { blocks, onSent: () => onProgress(progressAt(from - 1 + blocks.length)) },
-    );
+    return readBlocks(deps, from, setOf).then((blocks) => {
+      // Leaving fails a read that is in progress. The tab must still answer from the blocks that it has.
+      if ("status" in blocks) return waiting(session.store.getState().left ? LEFT : blocks);
+      return { blocks, onSent: () => onProgress(progressAt(from - 1 + blocks.length)) };
+    });
   }
 
   const stops = [
