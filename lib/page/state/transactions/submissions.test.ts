@@ -56,6 +56,13 @@ describe("own transactions", () => {
     });
   });
 
+  test("are listed newest first, also when the page hears late of an earlier one", () => {
+    const submissions = createSubmissions();
+    submissions.add(txId(8), "typed", 20, 25);
+    submissions.take([status(10, { type: "pooled", own: true })]);
+    expect(submissions.store.getState().map(({ id }) => id)).toEqual([txId(8), txId(7)]);
+  });
+
   test("have their steps in order, also when the page hears late that they are stored", () => {
     const submissions = createSubmissions();
     submissions.add(txId(7), "hello", 11, 30);

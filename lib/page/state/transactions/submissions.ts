@@ -132,7 +132,10 @@ function changed(
 ): readonly Submission[] {
   const place = all.findIndex((it) => it.id === id);
   const known = all[place];
-  return known === undefined ? [next(fresh(id, at)), ...all].slice(0, TRACKED_TXS_MAX) : all.with(place, next(known));
+  if (known !== undefined) return all.with(place, next(known));
+  // Events come in batches, so the page may learn of a program's transaction after a later one from the form.
+  const older = all.findIndex(({ submittedAt }) => submittedAt <= at);
+  return all.toSpliced(older < 0 ? all.length : older, 0, next(fresh(id, at))).slice(0, TRACKED_TXS_MAX);
 }
 
 const advanced = (all: readonly Submission[], id: TxId, status: TxStatus, at: number | null): readonly Submission[] =>
