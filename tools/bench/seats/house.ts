@@ -2,10 +2,7 @@
  * The parent's handle on a child process that runs several headless validators (residents.ts). Only one request may be
  * pending at a time.
  */
-import { fork } from "node:child_process";
-import { once } from "node:events";
-import { resolve } from "node:path";
-import { ROOT } from "@/lib/cli/tools";
+import { startProcess } from "@/tools/harness/process";
 import type { Sends } from "./sends";
 
 export interface Wanted {
@@ -62,26 +59,16 @@ export interface House {
   end(): void;
 }
 
-export async function openHouse(): Promise<House> {
-  const child = fork(resolve(ROOT, "tools/bench/seats/residents.ts"), [], { execArgv: ["--import", "tsx"] });
-  const gone = once(child, "exit").then(([code, signal]) => {
-    throw new Error(`A validator process exited with ${code ?? signal}.`);
-  });
-  gone.catch(() => undefined);
-  const next = async (): Promise<unknown> => {
-    const [{ value, fault }] = (await Promise.race([once(child, "message"), gone])) as [
-      { readonly value?: unknown; readonly fault?: string },
-    ];
-    if (fault !== undefined) throw new Error(fault);
-    return value;
-  };
-  await next();
+export function openHouse(): House {
+  const args = ["--import", "tsx", "tools/bench/seats/residents.ts"];
+  const residents = startProcess(process.execPath, args, { ipc: true, stdout: "inherit" });
   return {
-    ask(asked) {
-      child.send(asked);
-      return next() as Promise<never>;
+    async ask(asked) {
+      const { value, fault } = await residents.ask<{ readonly value: never; readonly fault?: string }>(asked);
+      if (fault !== undefined) throw new Error(fault);
+      return value;
     },
-    end: () => void child.kill("SIGKILL"),
+    end: () => void residents.end("SIGKILL"),
   };
 }
 

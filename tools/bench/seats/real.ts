@@ -59,7 +59,7 @@ type Say = (line: string) => void;
 export async function measureReal(wanted: RealWanted, say: Say): Promise<RealRun> {
   const workspace = openWorkspace("seats");
   const origin = await serveApi(workspace);
-  const houses = await Promise.all(Array.from({ length: Math.ceil(wanted.seats / RESIDENTS) }, openHouse));
+  const houses = Array.from({ length: Math.ceil(wanted.seats / RESIDENTS) }, openHouse);
   try {
     const idleLinkMs = await moveIn(houses, { ...wanted, origin, folder: workspace.folder }, say);
     return { ...(await measure(houses, wanted, say)), idleLinkMs };

@@ -129,4 +129,3 @@ process.on("message", (asked: Asked) => {
     (fault) => process.send?.({ fault: String(fault) }),
   );
 });
-process.send?.({ value: null });
