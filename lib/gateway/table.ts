@@ -3,7 +3,7 @@
  * submitting, and what is not final yet, needs it.
  */
 
-import { createHash, randomUUID } from "node:crypto";
+import { hash, randomUUID } from "node:crypto";
 import { present } from "@/lib/base/assert";
 import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -230,10 +230,7 @@ const SALT = randomUUID();
 let requests = 0;
 
 function termsOf(untilMs: number, name: string): Terms {
-  const client = createHash("sha256")
-    .update(SALT + name)
-    .digest()
-    .readUIntBE(0, 6);
+  const client = Number.parseInt(hash("sha256", SALT + name).slice(0, 12), 16);
   return { request: `${requests++}`, client, untilMs, isAsked: false, isWithdrawn: false };
 }
 

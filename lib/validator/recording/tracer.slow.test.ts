@@ -139,6 +139,15 @@ describe("P19: an own submission", () => {
     ]);
   });
 
+  test("is not followed unless its events are wanted", () => {
+    const { node, tracer, tell } = traced();
+    tracer.details = new Set();
+    tell(node.dispatch({ type: "submit", request: 1, txs: [txOf("before")] }));
+    tracer.details = new Set(["tx"]);
+    tell(node.dispatch({ type: "submit", request: 2, txs: [txOf("after")] }));
+    expect(ofType(tracer, "tx").map(({ id }) => id)).toEqual([idIn(node.table, txOf("after"))]);
+  });
+
   test("P23: is one of so many that are followed", () => {
     const { node, tracer, tell } = traced();
     for (let i = 0; i < TRACKED_TXS_MAX + 50; i++) {

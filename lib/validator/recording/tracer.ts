@@ -34,8 +34,8 @@ export interface Tracer extends Watch {
   follow(node: NodeState): void;
   /** Records the mempool changes batched since the last call: the new transactions and the mempool's size. */
   settle(): void;
-  /** If false, only messages with a checked signature are recorded: the view needs no others. */
-  recordsAllMessages: boolean;
+  /** Without `message`, only messages with a checked signature are recorded. Without `tx`, submissions are not tracked. */
+  details: ReadonlySet<TraceEvent["type"]>;
   /** Called for each recorded event. */
   onEvent: ((event: TraceEvent) => void) | null;
   /** Called when there are batched changes for `settle` to record. */
@@ -81,7 +81,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       return base;
     },
     events,
-    recordsAllMessages: true,
+    details: new Set(["message", "tx"]),
     onEvent: null,
     onGathered: null,
     record,
@@ -102,10 +102,10 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       // An anchor can skip several validator sets, and `seated` names only the newest.
       if (note.type === "checkpoint") record({ type: "sets", from: node.table.from, past: pastSetsOf(node.sets) });
       if (gathered.startsWait(node, note)) record(poolFact(node));
-      for (const fact of followed(node, note)) record(fact);
+      if (tracer.details.has("tx")) for (const fact of followed(node, note)) record(fact);
     },
     message(passage) {
-      if (node === null || (passage.verified === null && !tracer.recordsAllMessages)) return;
+      if (node === null || (passage.verified === null && !tracer.details.has("message"))) return;
       record(messageFact(node, passage, wallMs()));
       if (passage.direction === "in") cause = seq;
     },

@@ -25,7 +25,7 @@ export interface Batches {
 
 /**
  * @param isHeadless the session is in this thread and shows no events. It gets only snapshots, which cost nothing there,
- * and the trace lists all messages only while a script watches them.
+ * and the trace lists all messages and tracks submissions only while a script watches them.
  */
 export function createBatches(
   tracer: Tracer,
@@ -65,7 +65,7 @@ export function createBatches(
     schedule();
   };
   tracer.onGathered = schedule;
-  tracer.recordsAllMessages = !isHeadless;
+  if (isHeadless) tracer.details = watched;
   schedule();
   return {
     drawn() {
@@ -84,7 +84,7 @@ export function createBatches(
     },
     watch(types) {
       watched = new Set(types);
-      tracer.recordsAllMessages = !isHeadless || watched.has("message");
+      if (isHeadless) tracer.details = watched;
     },
     close() {
       cancel?.();
