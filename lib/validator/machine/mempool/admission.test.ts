@@ -103,6 +103,13 @@ test("P23: a stream of single transactions on a fast disk makes fewer messages t
   expect(writes().length).toBeLessThan(300);
 });
 
+test("P19: the delays for a large write and for busy CPUs do not add up", () => {
+  const { node, submit, seen } = open({ maxBlockTxs: 10 });
+  node.node.latenessMs = 3;
+  for (const letters of ["abcdef", "X"]) submit(ADA, letters, 0);
+  expect(timersIn(seen)).toEqual([30]);
+});
+
 test("P19: while the CPUs are busy, writes keep a distance", () => {
   const { node, submit, give, seen, writes } = open();
   node.node.latenessMs = 3;

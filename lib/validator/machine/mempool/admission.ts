@@ -4,7 +4,6 @@
  * transactions that were taken share one write. When that write is durable, they are forwarded and their requests answered.
  */
 import { present } from "@/lib/base/assert";
-import { spend, type TokenRate } from "@/lib/base/tokenBucket";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { submissionFault } from "@/lib/protocol/chain/reserved";
@@ -13,7 +12,7 @@ import { LANE_LIMITS, ownBytes } from "@/lib/protocol/mempool/pool";
 import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
-import { writeGapMs } from "@/lib/validator/machine/state/pacing";
+import { delayNextWrite } from "@/lib/validator/machine/state/pacing";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { envelopeQuota } from "./envelopeQuota";
@@ -27,13 +26,6 @@ const FULL_WAIT_MS = 15_000;
  * clients' requests itself, before it reads them.
  */
 const { txs: TXS_MAX, bytes: BYTES_MAX } = LANE_LIMITS.own;
-/**
- * Each write costs every validator a message. So the next write waits this long for each transaction that the last write
- * had beyond its first. A stream of more than 200 transactions per second is thus batched, and a slower one never waits.
- */
-const GAP_MS = { perTx: 5, most: 20 };
-/** P23: a fast disk writes each transaction of a stream alone, but a peer takes only 400 messages a second, votes included. */
-const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /** The request of a validator set change that this node submits itself. No client awaits the response. */
 const NO_REQUEST = -1;
 
@@ -116,8 +108,7 @@ export function admitWaiting(context: Context): void {
   const { node, now } = context;
   const { admission } = node;
   if (admission.turns.size > 0 && node.holdUntilMs === null && admission.writes + admission.awaited === 0) {
-    // While the CPUs are busy, fewer and larger writes leave more time for votes.
-    const dueMs = admission.nextWriteMs === null ? 0 : admission.nextWriteMs + writeGapMs(node);
+    const dueMs = admission.nextWriteMs ?? now.monotonicMs;
     if (now.monotonicMs >= dueMs) write(context, takeTurns(context));
     else if (!isBlocked(node)) wakeAt(context, dueMs);
   }
@@ -183,8 +174,7 @@ function write({ node, now, out }: Context, taken: readonly Storing[]): void {
   if (taken.length === 0) return;
   const { admission } = node;
   admission.writes++;
-  const isTooFast = spend(admission.writeRate, WRITE_RATE, 1, now.monotonicMs) < 1;
-  admission.nextWriteMs = now.monotonicMs + Math.min(GAP_MS.most, GAP_MS.perTx * (taken.length - (isTooFast ? 0 : 1)));
+  delayNextWrite(node, taken.length, now.monotonicMs);
   admission.fullSinceMs = null;
   out.push({ type: "write", batch: batchOf(node, taken), vote: null, purpose: { type: "submitted", taken } });
 }

@@ -29,7 +29,7 @@ export interface Admission {
   /** The writes in progress. */
   writes: number;
   readonly writeRate: TokenBucket;
-  /** When the next write may begin if the CPUs are not busy; null before the first write. */
+  /** When the next write may begin (pacing.ts); null means at once. */
   nextWriteMs: number | null;
   /** Since when the local lane has been too full for the next transaction; otherwise null. */
   fullSinceMs: number | null;

@@ -1,13 +1,18 @@
 /**
- * P19: lets the rounds pace submissions. Where the CPUs are saturated and the validators are near each other, a message costs
- * more time to process than to deliver. Each validator then forwards one batch when a round begins, and the proposer waits
- * for these batches. Slower rounds thus produce fewer and larger messages.
+ * P19: spaces the writes of submissions, because each write costs every validator a message. Where the CPUs are saturated and
+ * the validators are near each other, the rounds set the pace: each validator forwards one batch when a round begins, and the
+ * proposer waits for these batches. Slower rounds thus produce fewer and larger messages.
  */
+import { spend, type TokenRate } from "@/lib/base/tokenBucket";
 import { isLarge } from "@/lib/protocol/consensus/spread";
 import { ownBytes } from "@/lib/protocol/mempool/pool";
 import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
 
+/** The delay for each transaction of a write beyond its first, so that only a stream of over 200 per second is batched. */
+const GAP_MS = { perTx: 5, most: 20 };
+/** P23: a fast disk writes each transaction of a stream alone, but a peer takes only 400 messages a second, votes included. */
+const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
 /** Below this timer lag the CPUs have time left, and a transaction would wait for the next round in vain. */
 const SATURATED_MS = 3;
 /** The proposer waits one batching delay for the batches of this many validators. */
@@ -29,9 +34,13 @@ export function proposalDelayMs(node: NodeState): number {
  */
 export const writesByRounds = (node: NodeState): boolean => !isLarge(node.table.n) && isPaced(node);
 
-/** The least time between two writes of submissions within a round. */
-export const writeGapMs = (node: NodeState): number =>
-  (writesByRounds(node) ? WRITE_DELAYS_MAX : 1) * gatherMs(node.table, node.latenessMs);
+/** Call when a write of submissions begins. The next write waits for the longer of two delays: the stream's and the CPU load's. */
+export function delayNextWrite(node: NodeState, txCount: number, nowMs: number): void {
+  const isTooFast = spend(node.admission.writeRate, WRITE_RATE, 1, nowMs) < 1;
+  const streamMs = Math.min(GAP_MS.most, GAP_MS.perTx * (isTooFast ? txCount : txCount - 1));
+  const busyMs = (writesByRounds(node) ? WRITE_DELAYS_MAX : 1) * gatherMs(node.table, node.latenessMs);
+  node.admission.nextWriteMs = nowMs + Math.max(streamMs, busyMs);
+}
 
 /** True for a validator that has submissions of its own, a saturated CPU, and low-latency links to most validators (P35). */
 function isPaced({ core, pool, admission, table, latenessMs }: NodeState): boolean {
