@@ -15,7 +15,7 @@ import { databaseRefusal } from "./responses";
 import type { GivenTransaction } from "./submissions";
 
 /** What the archive knows about a list of transactions. */
-interface Found {
+export interface Found {
   /** At the position of each transaction that the archive has, its ID. Empty if the archive has none. */
   readonly archived: readonly (TxId | undefined)[];
   /** The log size up to which the archive lacks the others. Null if the archive is too far behind to tell. */
@@ -24,7 +24,7 @@ interface Found {
 
 type Txs = readonly GivenTransaction[];
 
-interface Table {
+export interface ArchivedTable {
   readonly archive: TableArchive | null;
   readonly observer: Pick<Observer, "view">;
   archived(height: Height): Promise<void>;
@@ -34,10 +34,10 @@ interface Table {
 const LISTS_MAX = 256;
 
 /** Lookups resolve in the order of the calls, which keeps the order of submissions. */
-export const createDuplicateCheck = (table: Table): ((txs: Txs) => Promise<Result<Found, ApiRefusal>>) =>
+export const createDuplicateCheck = (table: ArchivedTable): ((txs: Txs) => Promise<Result<Found, ApiRefusal>>) =>
   createBatches((lists) => lookUp(table, lists), LISTS_MAX);
 
-async function lookUp(table: Table, lists: readonly Txs[]): Promise<readonly Result<Found, ApiRefusal>[]> {
+async function lookUp(table: ArchivedTable, lists: readonly Txs[]): Promise<readonly Result<Found, ApiRefusal>[]> {
   const { archive, observer } = table;
   if (archive === null) return lists.map(() => err(BEHIND));
   const { networkId, params } = archive.config;

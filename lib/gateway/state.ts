@@ -9,7 +9,8 @@ import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
 import { prunedRefusal } from "./responses";
 import type { TransactionStateJson } from "./schemas";
-import { type GatewayTable, observerRefusal, refusalOf } from "./table";
+import type { GatewayTable } from "./table";
+import { observerRefusal, refusalOf } from "./tableRefusals";
 
 type Final = Extract<TransactionStateJson, { readonly type: "final" }>;
 /** Without the receipt of a final transaction, which takes its whole block to make. */

@@ -5,7 +5,8 @@ import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type ApiRefusal, refuse } from "./problems";
 import { whyNotReady } from "./readiness";
 import { databaseRefusal } from "./responses";
-import { type GatewayTable, observerRefusal } from "./table";
+import type { GatewayTable } from "./table";
+import { observerRefusal } from "./tableRefusals";
 
 export interface Tables {
   /** Whether the operator has chosen the tables. Behind a web server visitors create them. */

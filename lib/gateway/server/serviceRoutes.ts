@@ -11,7 +11,8 @@ import {
   poolSchema,
   readySchema,
 } from "@/lib/gateway/schemas";
-import { type GatewayTable, refusalOf, unobservedRefusal } from "@/lib/gateway/table";
+import type { GatewayTable } from "@/lib/gateway/table";
+import { refusalOf, unobservedRefusal } from "@/lib/gateway/tableRefusals";
 import { readyRefusal, type Tables, tableNamed } from "@/lib/gateway/tables";
 import { healthOf } from "@/lib/network/postgres/health";
 import { toJson } from "@/lib/protocol/lightClient/json";

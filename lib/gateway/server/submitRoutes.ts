@@ -11,7 +11,7 @@ import type { TableArchive } from "@/lib/gateway/archive/archive";
 import { type ApiRefusal, problemOf } from "@/lib/gateway/problems";
 import { receiptOf } from "@/lib/gateway/receipt";
 import { BATCH_MAX, batchResponseSchema, submissionSchema, submittedSchema } from "@/lib/gateway/schemas";
-import type { Submitted } from "@/lib/gateway/table";
+import type { Submitted } from "@/lib/gateway/tableSubmit";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { describeEndpoint } from "./describe";
 import { BASE_PATH, jsonReply, problemReply, type Reply } from "./endpoint";

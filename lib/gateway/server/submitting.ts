@@ -11,7 +11,7 @@ import { err, ok } from "@/lib/base/result";
 import { untilFinal } from "@/lib/gateway/finality";
 import { refuse } from "@/lib/gateway/problems";
 import type { GivenTransaction } from "@/lib/gateway/submissions";
-import type { Outcome, Submission } from "@/lib/gateway/table";
+import type { Outcome, Submission } from "@/lib/gateway/tableSubmit";
 import { discardBody, isUnread } from "@/lib/network/http/body";
 import { FREE } from "@/lib/network/http/budget";
 import { type AppDeps, admit, faultRefusal } from "./admission";

@@ -1,0 +1,36 @@
+/** Turns the faults of a table and of its observer into the refusals of the HTTP API. */
+import { NO_OBSERVER, OBSERVER_DOWN, type Observer } from "./observer";
+import { type ApiRefusal, isApiCode, refuse } from "./problems";
+
+export interface ObservedTable {
+  readonly room: string;
+  readonly observer: Observer;
+  faults(): { readonly halted: boolean };
+}
+
+/** After about a block's time there may be room again. */
+const RETRY_AFTER_MS = 1_000;
+
+/** Why the table takes no transactions and can't tell of pending ones; undefined if it may be asked. */
+export const observerRefusal = (table: ObservedTable): ApiRefusal | undefined =>
+  haltedRefusal(table) ?? unobservedRefusal(table);
+
+export function unobservedRefusal({ observer }: ObservedTable): ApiRefusal | undefined {
+  const later = { retryAfterMs: RETRY_AFTER_MS };
+  if (observer.fault() !== null) return refuse("table-down", OBSERVER_DOWN, later);
+  return observer.isInRoom() ? undefined : refuse("server-full", NO_OBSERVER, later);
+}
+
+export const haltedRefusal = ({ room, faults }: ObservedTable): ApiRefusal | undefined =>
+  faults().halted ? refuse("halted", `table ${room} has two final blocks at the same height`) : undefined;
+
+/** Why the validator did not answer, in the codes of this interface. @throws what is no refusal of a validator */
+export function refusalOf(fault: unknown): ApiRefusal {
+  if (!(fault instanceof Error && "code" in fault)) throw fault;
+  return refusalWith(String(fault.code), fault.message);
+}
+
+export function refusalWith(code: string, detail: string): ApiRefusal {
+  if (isApiCode(code)) return refuse(code, detail, code === "pool-full" ? { retryAfterMs: RETRY_AFTER_MS } : {});
+  return refuse("not-ready", `${code}: ${detail}`, { retryAfterMs: RETRY_AFTER_MS });
+}

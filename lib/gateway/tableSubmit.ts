@@ -1,0 +1,125 @@
+/** Passes a client's transactions to the admission queue of a table's observer (P19), and translates the responses. */
+import { hash, randomUUID } from "node:crypto";
+import { present } from "@/lib/base/assert";
+import { err, ok, type Result } from "@/lib/base/result";
+import { ENVELOPE_TAG, hasTag } from "@/lib/protocol/chain/envelopeTags";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { type ArchivedTable, BEHIND, createDuplicateCheck, type Found } from "./duplicates";
+import type { Observer } from "./observer";
+import { type ApiRefusal, refuse } from "./problems";
+import type { GivenTransaction } from "./submissions";
+import { type ObservedTable, observerRefusal, refusalOf, refusalWith } from "./tableRefusals";
+
+export interface Submitted {
+  readonly id: TxId;
+  readonly duplicate: boolean;
+}
+
+export type Outcome = Result<Submitted, ApiRefusal>;
+
+export interface Submission {
+  readonly outcomes: Promise<readonly Outcome[]>;
+  /** Refuses with `pool-full` the transactions that wait for room in the mempool, now or when they would begin to wait. */
+  withdraw(): void;
+}
+
+type Table = ObservedTable & ArchivedTable & { isCutOff(): boolean };
+
+/** One request in the observer's admission queue. */
+interface Terms {
+  readonly request: string;
+  readonly client: number;
+  readonly untilMs: number;
+  isAsked: boolean;
+  isWithdrawn: boolean;
+}
+
+/** The observer gets a client's name only as a salted hash, so the name cannot end up in a trace. */
+const SALT = randomUUID();
+let requests = 0;
+
+/** @param isUnbounded whether the table has genesis version 3, where only the archive knows older transactions */
+export function createSubmit(table: Table, isUnbounded: () => boolean) {
+  const findDuplicates = createDuplicateCheck(table);
+  return (txs: readonly GivenTransaction[], untilMs: number, name: string): Submission => {
+    const client = Number.parseInt(hash("sha256", SALT + name).slice(0, 12), 16);
+    const terms: Terms = { request: `${requests++}`, client, untilMs, isAsked: false, isWithdrawn: false };
+    const outcomes =
+      isUnbounded() && observerRefusal(table) === undefined
+        ? findDuplicates(txs).then((found) => submitNew(table, txs, terms, found))
+        : submitTo(table, txs, terms);
+    return { outcomes, withdraw: () => withdraw(table.observer, terms) };
+  };
+}
+
+function withdraw(observer: Observer, terms: Terms): void {
+  terms.isWithdrawn = true;
+  // An observer that cannot be asked has refused the request already.
+  if (terms.isAsked) observer.ask({ type: "withdraw", request: terms.request }).catch(() => undefined);
+}
+
+/** Submits only the transactions that the archive lacks. */
+async function submitNew(
+  table: Table,
+  txs: readonly GivenTransaction[],
+  terms: Terms,
+  found: Result<Found, ApiRefusal>,
+): Promise<readonly Outcome[]> {
+  if (!found.ok) return refuseAll(txs, found.error);
+  const { archived, searched } = found.value;
+  const fresh = archived.length === 0 ? txs : txs.filter((_, at) => archived[at] === undefined);
+  const outcomes =
+    searched === null || table.isCutOff()
+      ? refuseAll(fresh, searched === null ? BEHIND : CUT_OFF)
+      : await submitTo(table, fresh, terms, searched);
+  if (archived.length === 0) return outcomes;
+  let next = 0;
+  return archived.map((id) =>
+    id === undefined ? present(outcomes[next++], "an outcome of each transaction") : ok({ id, duplicate: true }),
+  );
+}
+
+/**
+ * A transaction is accepted once the observer has stored it durably. The observer forwards it, also after a crash.
+ * @param retryFrom the log size up to which the archive lacks the transactions. The observer refuses them if its window
+ * has moved past that size since the lookup.
+ */
+async function submitTo(
+  table: Table,
+  given: readonly GivenTransaction[],
+  terms: Terms,
+  retryFrom?: number,
+): Promise<readonly Outcome[]> {
+  const { observer } = table;
+  const refusal = observerRefusal(table) ?? (observer.isDurable() ? undefined : NOT_KEPT);
+  if (refusal !== undefined) return refuseAll(given, refusal);
+  const { request, client, untilMs } = terms;
+  const withinMs = Math.max(0, Math.floor(untilMs - performance.now()));
+  try {
+    const asked = observer.ask({ type: "submitAll", txs: given, request, client, withinMs, retryFrom });
+    terms.isAsked = true;
+    if (terms.isWithdrawn) withdraw(observer, terms);
+    const { results } = await asked;
+    return results.map((result, at) => {
+      if (result.ok) return ok({ id: result.id, duplicate: result.duplicate });
+      const { code, detail } = result.rejection;
+      if (code === "pool-full" && hasTag(present(given[at], "a transaction").payload, ENVELOPE_TAG))
+        return err(refuse(code, detail, { retryAfterMs: ENVELOPE_RETRY_AFTER_MS }));
+      return err(code === "expired" ? BEHIND : refusalWith(code, detail));
+    });
+  } catch (fault) {
+    return refuseAll(given, refusalOf(fault));
+  }
+}
+
+const refuseAll = (txs: readonly GivenTransaction[], refusal: ApiRefusal): readonly Outcome[] =>
+  txs.map(() => err(refusal));
+
+const NOT_KEPT = refuse("storage-full", "the gateway could not store the transaction on its disk");
+
+const CUT_OFF = refuse("not-ready", "all peers have pruned blocks that this gateway lacks; use another gateway", {
+  retryAfterMs: 5_000,
+});
+
+/** A namespace may have only one block of envelopes pending, so a longer pause would leave blocks empty. */
+const ENVELOPE_RETRY_AFTER_MS = 100;
