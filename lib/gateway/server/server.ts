@@ -16,7 +16,7 @@ import { BASE_PATH } from "./endpoint";
 import { RPC_PATH, replyToRpc } from "./rpcRoute";
 import { createRpcSockets } from "./rpcSockets";
 import { targetOf } from "./submitRoutes";
-import { type DirectRoute, serveDirectly, submissionRoute } from "./submitting";
+import { type DirectRoute, replyToSubmit, serveDirectly } from "./submitting";
 
 export interface GatewayServer extends Pick<Borrower, "borrow"> {
   /** Of its interface. */
@@ -78,5 +78,5 @@ function directRouteOf({ method, url = "", headers }: IncomingMessage): DirectRo
   if (method !== "POST") return null;
   if (rpcTableIn(url) !== null) return { path: RPC_PATH, reply: replyToRpc };
   const target = targetOf(url, headers.host);
-  return target && submissionRoute(target);
+  return target && { path: target.route.path, reply: (deps, exchange) => replyToSubmit(deps, exchange, target) };
 }

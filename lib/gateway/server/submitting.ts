@@ -32,11 +32,6 @@ export interface DirectRoute {
   reply(deps: AppDeps, exchange: Exchange): Promise<Reply>;
 }
 
-export const submissionRoute = (target: Target): DirectRoute => ({
-  path: target.route.path,
-  reply: (deps, exchange) => replyTo(deps, target, exchange),
-});
-
 export async function serveDirectly(
   deps: AppDeps,
   direct: DirectRoute,
@@ -64,7 +59,7 @@ export async function serveDirectly(
   }
 }
 
-async function replyTo(deps: AppDeps, { route, asked }: Target, exchange: Exchange): Promise<Reply> {
+export async function replyToSubmit(deps: AppDeps, exchange: Exchange, { route, asked }: Target): Promise<Reply> {
   const { request, response } = exchange;
   const caller = admit(deps, request);
   if (!caller.ok) return problemReply(caller.error);
