@@ -12,7 +12,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
+import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
@@ -56,7 +56,7 @@ export interface Runner {
   linkDown(peer: PeerId): void;
   packet(peer: PeerId, priority: Priority, bytes: Uint8Array): void;
   /** @param retryFrom for a retry of a submission that got no response: the log size before the first attempt (P19) */
-  submit(tx: Transaction, retryFrom?: number): Promise<SubmitResponse>;
+  submit(tx: Submission, retryFrom?: number): Promise<SubmitResponse>;
   submitAll(txs: readonly Submission[], terms?: SubmitTerms): Promise<readonly SubmitResponse[]>;
   /** Refuses the transactions of this request that wait for room in the mempool. */
   withdraw(request: RequestId): void;

@@ -8,7 +8,7 @@ test("the newest block is read without the store, and is the block that the stor
   const network = await createTestNetwork(4);
   onTestFinished(network.stop);
   const { runner } = present(network.hosts[0], "a validator");
-  await runner.submit({ version: 1, namespace: 0, salt: new Uint8Array(), payload: Uint8Array.of(1) });
+  await runner.submit({ namespace: 0, salt: new Uint8Array(), payload: Uint8Array.of(1) });
   await network.until(() => runner.node.log.range.size > 0);
   network.stop();
   const { height } = runner.node.core.tip;

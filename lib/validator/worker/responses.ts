@@ -5,7 +5,6 @@ import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
-import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { isOwn, poolBytes, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
@@ -78,8 +77,7 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
   const { whole: store } = runner;
   switch (question.type) {
     case "submit": {
-      const { namespace, salt, payload, retryFrom } = question;
-      const response = await runner.submit({ version: TRANSACTION_VERSION, namespace, salt, payload }, retryFrom);
+      const response = await runner.submit(question, question.retryFrom);
       if (!response.ok) return error(response.rejection.code, response.rejection.detail);
       return { type: "submit", txId: response.id, duplicate: response.duplicate };
     }
