@@ -148,6 +148,18 @@ describe("P19: an own submission", () => {
     expect(ofType(tracer, "tx").map(({ id }) => id)).toEqual([idIn(node.table, txOf("after"))]);
   });
 
+  test("is followed to the end if the script stops watching, and so makes room for later submissions", async () => {
+    const one = await createTestNetwork(1);
+    const { runner, tracer, tables } = present(one.hosts[0], "a host");
+    await runner.submitAll(Array.from({ length: TRACKED_TXS_MAX }, (_, i) => txOf(`${i}`)));
+    tracer.details = new Set();
+    await one.until(() => tables.ids.length === TRACKED_TXS_MAX);
+    tracer.details = new Set(["tx"]);
+    const { id } = await runner.submit(txOf("later"));
+    one.stop();
+    expect(tracer.view.transactions.filter(({ status }) => status.type !== "final").map((tx) => tx.id)).toEqual([id]);
+  });
+
   test("P23: is one of so many that are followed", () => {
     const { node, tracer, tell } = traced();
     for (let i = 0; i < TRACKED_TXS_MAX + 50; i++) {

@@ -34,7 +34,7 @@ export interface Tracer extends Watch {
   follow(node: NodeState): void;
   /** Records the mempool changes batched since the last call: the new transactions and the mempool's size. */
   settle(): void;
-  /** Without `message`, only messages with a checked signature are recorded. Without `tx`, submissions are not tracked. */
+  /** Without `message`, only messages with a checked signature are recorded. Without `tx`, no new submission is tracked. */
   details: ReadonlySet<TraceEvent["type"]>;
   /** Called for each recorded event. */
   onEvent: ((event: TraceEvent) => void) | null;
@@ -102,7 +102,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       // An anchor can skip several validator sets, and `seated` names only the newest.
       if (note.type === "checkpoint") record({ type: "sets", from: node.table.from, past: pastSetsOf(node.sets) });
       if (gathered.startsWait(node, note)) record(poolFact(node));
-      if (tracer.details.has("tx")) for (const fact of followed(node, note)) record(fact);
+      for (const fact of followed(node, note, tracer.details.has("tx"))) record(fact);
     },
     message(passage) {
       if (node === null || (passage.verified === null && !tracer.details.has("message"))) return;
@@ -201,7 +201,7 @@ function sizeOf(pool: Pool, id: TxId): number {
 const SAMPLE_MAX = 16;
 
 /** Tracks local submissions from the mempool to finality. Under load it tracks only a sample. */
-function createFollowed(): (node: NodeState, note: NodeNote) => TraceFact[] {
+function createFollowed(): (node: NodeState, note: NodeNote, takesNew: boolean) => TraceFact[] {
   const followed = new Set<TxId>();
 
   function follow({ pool }: NodeState, ids: readonly TxId[]): void {
@@ -210,8 +210,9 @@ function createFollowed(): (node: NodeState, note: NodeNote) => TraceFact[] {
     for (const id of ids.slice(0, Math.max(0, most - followed.size))) followed.add(id);
   }
 
-  return (node, note) => {
-    if (note.type === "pooled" && note.own) follow(node, note.ids);
+  return (node, note, takesNew) => {
+    if (!takesNew && followed.size === 0) return [];
+    if (takesNew && note.type === "pooled" && note.own) follow(node, note.ids);
     if (note.type === "expired") {
       // After a restart no transaction is tracked yet, so the newest IDs are reported as well.
       const ids = note.ids.filter((id, at) => followed.delete(id) || at >= note.ids.length - SAMPLE_MAX);
