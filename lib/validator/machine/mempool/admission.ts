@@ -8,7 +8,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { submissionFault } from "@/lib/protocol/chain/reserved";
 import { encodedTxBytes, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import { LANE_LIMITS, ownBytes } from "@/lib/protocol/mempool/pool";
+import { LANE_LIMITS, ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
 import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
@@ -174,7 +174,8 @@ function write({ node, now, out }: Context, taken: readonly Storing[]): void {
   if (taken.length === 0) return;
   const { admission } = node;
   admission.writes++;
-  delayNextWrite(node, taken.length, now.monotonicMs);
+  const txs = taken.map(({ id }) => present(pooledTx(node.pool, id), "a submission in the mempool"));
+  delayNextWrite(node, txs, now.monotonicMs);
   admission.fullSinceMs = null;
   out.push({ type: "write", batch: batchOf(node, taken), vote: null, purpose: { type: "submitted", taken } });
 }

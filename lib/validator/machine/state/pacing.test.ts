@@ -55,3 +55,32 @@ test.each([
   submit(ADA);
   expect(proposalDelayMs(node.node)).toBe(delayMs);
 });
+
+test.each([
+  ["small", 100],
+  ["announced", 2_000],
+])("P23: two validators with streams of %s transactions leave room for votes in the message limit", (_, bytes) => {
+  const at = (seat: number) => createTestNode({ seat, params: { maxBlockTxs: 1_000 } });
+  const nodes = [at(0), at(1)] as const;
+  let messages = 0;
+  function deliver(from: 0 | 1, effects: NodeEffect[]): void {
+    const to = from === 0 ? 1 : 0;
+    for (const message of sentTo([...effects, ...nodes[from].settle(effects)], to)) {
+      if (message.type !== "announce" && message.type !== "want" && message.type !== "transactions") continue;
+      if (from === 0) messages++;
+      deliver(to, nodes[to].hear(from, message));
+    }
+  }
+  nodes[0].link(1);
+  nodes[1].link(0);
+  // Each validator gets 200 submissions per second. The first second uses up the burst, and the next one is counted.
+  for (let request = 0; request < 400; request++) {
+    if (request === 200) messages = 0;
+    for (const seat of [0, 1] as const) {
+      nodes[seat].wait(5);
+      deliver(seat, nodes[seat].dispatch({ type: "submit", request, txs: [txOf(`${seat} ${request}`, bytes)] }));
+    }
+  }
+  expect(messages).toBeGreaterThan(100);
+  expect(messages).toBeLessThanOrEqual(200);
+});

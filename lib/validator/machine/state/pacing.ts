@@ -4,8 +4,10 @@
  * proposer waits for these batches. Slower rounds thus produce fewer and larger messages.
  */
 import { spend, type TokenRate } from "@/lib/base/tokenBucket";
+import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
 import { ownBytes } from "@/lib/protocol/mempool/pool";
+import { PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
 
@@ -13,6 +15,8 @@ import type { NodeState } from "./state";
 const GAP_MS = { perTx: 5, most: 20 };
 /** P23: a fast disk writes each transaction of a stream alone, but a peer takes only 400 messages a second, votes included. */
 const WRITE_RATE: TokenRate = { burst: 100, perSecond: 1_000 / GAP_MS.perTx };
+/** The messages of a write with a large transaction: the announcement, the peer's request, the response, and the small transactions. */
+const ANNOUNCED_COST = 4;
 /** Below this timer lag the CPUs have time left, and a transaction would wait for the next round in vain. */
 const SATURATED_MS = 3;
 /** The proposer waits one batching delay for the batches of this many validators. */
@@ -35,9 +39,10 @@ export function proposalDelayMs(node: NodeState): number {
 export const writesByRounds = (node: NodeState): boolean => !isLarge(node.table.n) && isPaced(node);
 
 /** Call when a write of submissions begins. The next write waits for the longer of two delays: the stream's and the CPU load's. */
-export function delayNextWrite(node: NodeState, txCount: number, nowMs: number): void {
-  const isTooFast = spend(node.admission.writeRate, WRITE_RATE, 1, nowMs) < 1;
-  const streamMs = Math.min(GAP_MS.most, GAP_MS.perTx * (isTooFast ? txCount : txCount - 1));
+export function delayNextWrite(node: NodeState, txs: readonly Transaction[], nowMs: number): void {
+  const cost = txs.some((tx) => encodedTxBytes(tx) > PUSHED_TX_BYTES_MAX) ? ANNOUNCED_COST : 1;
+  const isTooFast = spend(node.admission.writeRate, WRITE_RATE, cost, nowMs) < cost;
+  const streamMs = Math.min(GAP_MS.most, GAP_MS.perTx * (txs.length - 1 + (isTooFast ? cost : 0)));
   const busyMs = (writesByRounds(node) ? WRITE_DELAYS_MAX : 1) * gatherMs(node.table, node.latenessMs);
   node.admission.nextWriteMs = nowMs + Math.max(streamMs, busyMs);
 }
