@@ -272,6 +272,7 @@ function onLookedUp(
 ): void {
   const tip = context.node.core.tip.height;
   const places = withUnstored(context.node.unstored, ids, stored);
+  if (purpose.type === "submit") return onSubmitLookedUp(context, purpose, places);
   // The lookup checks whether transactions are already finalized. Repeat it if new blocks were finalized while it ran,
   // because it may have missed their transactions. A missed transaction would enter the mempool again, and would make
   // this validator's proposals invalid (P20).
@@ -284,8 +285,6 @@ function onLookedUp(
     if (peer !== undefined) peer.lookUps -= loadOf(ids, purpose.type === "deliver" ? purpose.txs : []);
   }
   switch (purpose.type) {
-    case "submit":
-      return onSubmitLookedUp(context, purpose.request, places);
     case "deliver":
       return onDelivered(context, purpose, ids, withinWindow(context.node, places));
     case "announce":

@@ -31,7 +31,7 @@ export function noteAdmission(world: World, host: Host, input: NodeInput): void 
   if (input.type !== "lookedUp" || input.purpose.type !== "submit") return;
   const found = book.requests.get(input.purpose.request);
   // A lookup is repeated if a block became final meanwhile.
-  if (found !== undefined) found.isReady = input.purpose.tip === host.node?.core.tip.height;
+  if (found !== undefined) found.isReady = input.purpose.tip >= (host.node?.admission.skippedTo ?? 0);
 }
 
 export function judgeAdmission(world: World, host: Host, effect: NodeEffect): void {

@@ -11,9 +11,10 @@ import { encodedTxBytes, type Transaction, txIdOf } from "@/lib/protocol/chain/t
 import { LANE_LIMITS, ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
 import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { Context } from "@/lib/validator/machine/state/context";
-import type { NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
+import type { LookUpPurpose, NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
 import { delayNextWrite } from "@/lib/validator/machine/state/pacing";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { envelopeQuota } from "./envelopeQuota";
 import { addSubmission, batchOf, confirmStored, dropUnstored, isLaneFull, nodeRefusal, roomFor } from "./transactions";
@@ -44,7 +45,8 @@ const LATE_RETRY = reject(
 );
 const NOT_WRITTEN = reject("storage-full", "got a transaction for a disk that is full");
 
-export function onSubmit({ node, out }: Context, input: Extract<NodeInput, { type: "submit" }>): void {
+export function onSubmit(context: Context, input: Extract<NodeInput, { type: "submit" }>): void {
+  const { node, out } = context;
   const { request, txs, client = null, retryFrom = null } = input;
   const { admission, table } = node;
   const { own } = admission;
@@ -71,22 +73,39 @@ export function onSubmit({ node, out }: Context, input: Extract<NodeInput, { typ
   if (queue.push(request) === 1) admission.turns.set(client, queue);
   if (client === null) [own.txs, own.bytes] = [own.txs + txs.length, own.bytes + bytes];
   admission.lookUps++;
-  const purpose = { type: "submit", request, tip: node.core.tip.height } as const;
-  out.push({ type: "lookUp", ids: entries.map(({ id }) => id), purpose });
+  lookUp(context, request, entries);
 }
 
-export function onSubmitLookedUp({ node }: Context, id: RequestId, places: readonly (TxPlace | null)[]): void {
+function lookUp({ node, out }: Context, request: RequestId, entries: readonly Entry[]): void {
+  const ids = entries.map(({ id }) => id);
+  // The store may lack the newest blocks, and they may have left the node's memory when a slow lookup ends.
+  notePlaces(node, entries, withUnstored(node.unstored, ids, Array(ids.length).fill(null)));
+  out.push({ type: "lookUp", ids, purpose: { type: "submit", request, tip: node.core.tip.height } });
+}
+
+/** New blocks do not repeat the lookup, which would never end if it took longer than a block. See {@link settleSubmissions}. */
+export function onSubmitLookedUp(
+  context: Context,
+  { request: id, tip }: Extract<LookUpPurpose, { type: "submit" }>,
+  places: readonly (TxPlace | null)[],
+): void {
+  const { node } = context;
   const { admission } = node;
+  const request = admission.requests.get(id);
+  if (request !== undefined && tip < admission.skippedTo) return lookUp(context, id, request.entries);
   admission.lookUps--;
   admission.awaited = admission.awaited > 0 ? admission.awaited - 1 : admission.lookUps;
-  const request = admission.requests.get(id);
   if (request === undefined) return;
   request.isLookedUp = true;
   request.isCovered = request.retryFrom === null || !isStale(node, request.retryFrom);
+  notePlaces(node, request.entries, places);
+}
+
+function notePlaces(node: NodeState, entries: readonly Entry[], places: readonly (TxPlace | null)[]): void {
   const inWindow = withinWindow(node, places);
-  for (const [i, entry] of request.entries.entries()) {
+  for (const [i, entry] of entries.entries()) {
     if (inWindow[i]) entry.isFinal = true;
-    else entry.oldIndex = places[i]?.index ?? -1;
+    else entry.oldIndex = Math.max(entry.oldIndex, places[i]?.index ?? -1);
   }
 }
 

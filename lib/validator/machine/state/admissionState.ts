@@ -1,6 +1,6 @@
 /** The state of the admission queue (mempool/admission.ts): the submissions that have no response yet (P19). */
 import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
-import type { TxId } from "@/lib/protocol/chain/ids";
+import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
@@ -26,6 +26,8 @@ export interface Admission {
   lookUps: number;
   /** How many of those lookups the next write waits for, so that requests that arrive together share one write. */
   awaited: number;
+  /** The height at which this node last skipped blocks (P22). A lookup that began below this height is repeated. */
+  skippedTo: Height;
   /** The writes in progress. */
   writes: number;
   readonly writeRate: TokenBucket;
@@ -80,6 +82,7 @@ export const createAdmission = (): Admission => ({
   own: { txs: 0, bytes: 0 },
   lookUps: 0,
   awaited: 0,
+  skippedTo: 0,
   writes: 0,
   writeRate: fullBucket(),
   nextWriteMs: null,

@@ -80,3 +80,16 @@ describe("P12: a block decided by votes", () => {
     expect([node.node.core.tip.height, node.tables.blocks.length]).toEqual([UNSTORED_MAX + 1, UNSTORED_MAX + 1]);
   });
 });
+
+test("P19: a submission is answered after one lookup, however many blocks become final during that lookup", () => {
+  const node = linked();
+  const [first, ...later] = CHAIN as [TestBlock, ...TestBlock[]];
+  const writes = decide(node, first);
+  const submitted = node.dispatch({ type: "submit", request: 7, txs: ["a", "b", "new"].map((each) => txOf(each)) });
+  node.settle(writes);
+  for (const block of later) node.settle(decide(node, block));
+  const effects = node.dispatch(notFound(submitted));
+  expect(effects.map(({ type }) => type)).not.toContain("lookUp");
+  const { responses } = firstOf(node.settle(effects), "respond");
+  expect(responses).toMatchObject([{ duplicate: true }, { duplicate: true }, { duplicate: false }]);
+});

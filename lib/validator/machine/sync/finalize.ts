@@ -158,6 +158,7 @@ function settleFinal(
   node.lastFinal = present(blocks.at(-1), "the last block of a final write");
   if (skipped !== null || steps !== undefined) {
     settleAll(node, skipped?.ids ?? []);
+    node.admission.skippedTo = tip.height;
     node.recentIds.clear();
     readMissing(context);
   }
