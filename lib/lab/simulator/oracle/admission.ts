@@ -30,7 +30,7 @@ export function noteAdmission(world: World, host: Host, input: NodeInput): void 
   if (request !== undefined) request.isWithdrawn = true;
   if (input.type !== "lookedUp" || input.purpose.type !== "submit") return;
   const found = book.requests.get(input.purpose.request);
-  // A lookup is repeated if a block became final meanwhile.
+  // A lookup is repeated if the node skipped blocks meanwhile.
   if (found !== undefined) found.isReady = input.purpose.tip >= (host.node?.admission.skippedTo ?? 0);
 }
 

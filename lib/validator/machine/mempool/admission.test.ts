@@ -140,6 +140,16 @@ describe("P19: while the mempool is full", () => {
     expect([writes(), requests.size + turns.size + withdrawn.size]).toEqual([["abcdef", "j"], 0]);
   });
 
+  test("a request whose transactions are all final is answered at once, and leaves the queue as it was", () => {
+    const { ask, submit, give, free, writes, told } = open();
+    submit(ADA, "abcdefg");
+    const { purpose, ids } = firstOf(ask(ADA, "X"), "lookUp");
+    give({ type: "lookedUp", purpose, ids, places: [{ height: 1, index: 0 }] });
+    expect([told("X"), told("a")]).toEqual([["ok"], undefined]);
+    free(6);
+    expect(writes()).toEqual(["abcdef", "g"]);
+  });
+
   test("all requests are refused together if the local lane stays full for 15 seconds", () => {
     const maxTxBytes = 256 * 1024;
     const { node, give, submit, seen, told } = open({ maxBlockTxs: 100, maxTxBytes, maxBlockBytes: maxTxBytes * 2 });

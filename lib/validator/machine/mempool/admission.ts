@@ -99,6 +99,10 @@ export function onSubmitLookedUp(
   request.isLookedUp = true;
   request.isCovered = request.retryFrom === null || !isStale(node, request.retryFrom);
   notePlaces(node, request.entries, places);
+  // Final transactions need no room in the mempool, and cannot overtake others.
+  if (request.entries.every(({ isFinal }) => isFinal))
+    for (const entry of removeRest(node, id))
+      answer(context, id, entry.at, { ok: true, id: entry.id, duplicate: true });
 }
 
 function notePlaces(node: NodeState, entries: readonly Entry[], places: readonly (TxPlace | null)[]): void {
@@ -240,15 +244,19 @@ function wakeAt({ node: { admission }, now, out }: Context, dueMs: number): void
 
 /** Refuses the transactions of a request that are still waiting. */
 function refuseRest(context: Context, id: RequestId, rejection: Rejection): void {
-  const { requests, turns } = context.node.admission;
+  for (const { at } of removeRest(context.node, id)) answer(context, id, at, { ok: false, id: null, rejection });
+}
+
+/** Removes a request from the queue, and returns its transactions that were still waiting. */
+function removeRest({ admission: { requests, turns } }: NodeState, id: RequestId): readonly Entry[] {
   const request = requests.get(id);
-  if (request === undefined || request.next === request.entries.length) return;
+  if (request === undefined || request.next === request.entries.length) return [];
   const queue = present(turns.get(request.client), "the queue of a request that waits");
   queue.splice(queue.indexOf(id), 1);
   if (queue.length === 0) turns.delete(request.client);
   const rest = request.entries.slice(request.next);
   request.next = request.entries.length;
-  for (const { at } of rest) answer(context, id, at, { ok: false, id: null, rejection });
+  return rest;
 }
 
 /** Responds to a request once each of its transactions has a response. */
