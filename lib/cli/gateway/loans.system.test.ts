@@ -157,6 +157,16 @@ describe.skipIf(process.platform === "win32")("a connection", { timeout: PATIENC
     expect(statusesOf([...(await client.ask(offer)), ...(await client.ask(handshake))])).toEqual([200, 404]);
   });
 
+  test.each([
+    ["headers-too-large", headOf("GET /health", { cookie: "a".repeat(20_000) })],
+    ["malformed", "not HTTP\r\n\r\n"],
+  ])("gets the problem %s during a loan, and is closed", async (code, request) => {
+    const { socket, atServer } = await lend(await open());
+    socket.write(request);
+    const [[response]] = await Promise.all([once(socket, "data"), once(atServer, "close")]);
+    expect(response).toContain(`"code":"${code}"`);
+  });
+
   test("counts at the web server until the client closes it", async () => {
     const { socket, atServer } = await lend(await open());
     expect(atServer.destroyed).toBe(false);

@@ -7,6 +7,7 @@ import { deferContinue } from "@/lib/network/http/body";
 import { rpcTableIn } from "@/lib/network/http/gatewayDoor";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
 import { originOfAddress } from "@/lib/network/http/reach";
+import { answerClientError } from "@/lib/network/http/refusals";
 import { FRONT_OPTIONS, STUCK_MS } from "@/lib/network/http/serverOptions";
 import { afterAccepting } from "./accepting";
 import type { AppDeps } from "./admission";
@@ -55,6 +56,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   const { borrow, passesBack } = createBorrower(server);
   const sockets = createRpcSockets(deps);
   server.on("upgrade", sockets.upgrade);
+  server.on("clientError", answerClientError);
   const inTurn = afterAccepting(server);
   deferContinue(server);
   // Closes connections whose reader has stopped reading; streams are pinged more often than this.

@@ -13,7 +13,7 @@ import {
 import { allowBody, discardBody, isUnread } from "@/lib/network/http/body";
 import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayDoor } from "@/lib/network/http/gatewayDoor";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
-import { answerRefusal } from "./refusals";
+import { answerRefusal } from "@/lib/network/http/refusals";
 
 /**
  * Closes idle connections long before the gateway does, so that no request is sent on a closing connection. Node disables

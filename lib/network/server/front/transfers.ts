@@ -3,10 +3,10 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { allowBody, readBody } from "@/lib/network/http/body";
 import { createBudget } from "@/lib/network/http/budget";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
+import { answerRefusal, answerTooBusy } from "@/lib/network/http/refusals";
 import { bodyBytesMax } from "@/lib/network/server/costs";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
-import { answerRefusal, answerTooBusy } from "./refusals";
 
 export interface Transfers {
   /** The request's body; null if it was refused or the client disconnected. */

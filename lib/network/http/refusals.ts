@@ -1,13 +1,13 @@
 /**
- * Refusals that the front of the server sends itself. Programs get a problem document, as from the API routes. A
+ * Refusals that a server sends before any route runs. Programs get a problem document, as from the API routes. A
  * browser that navigates to the URL gets an HTML page.
  */
 import { createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import { discardBody, isDiscarding, isUnread } from "@/lib/network/http/body";
-import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import { headersOf, type Problem, problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { discardBody, isDiscarding, isUnread } from "./body";
+import { DATA_POLICY, SECURITY_HEADERS } from "./policy";
 
 /** Roughly the time that it takes to drain a full queue. */
 const BUSY_MS = 2_000;
@@ -56,7 +56,7 @@ export function answerClientError(fault: NodeJS.ErrnoException, socket: Duplex):
 
 const CLIENT_ERRORS: Readonly<Record<string, Refusal>> = {
   HPE_HEADER_OVERFLOW: refuse("headers-too-large", "the request headers exceed the limit of 16 KiB"),
-  ERR_HTTP_REQUEST_TIMEOUT: refuse("too-slow", "the request did not arrive completely within 20 seconds"),
+  ERR_HTTP_REQUEST_TIMEOUT: refuse("too-slow", "the request did not arrive completely in time"),
 };
 
 /** The page must work without any other file, so its style is here; the colours are those of app/globals.css. */
