@@ -150,6 +150,14 @@ describe("P19: while the mempool is full", () => {
     expect(writes()).toEqual(["abcdef", "g"]);
   });
 
+  test("a repeated request for accepted transactions is answered at once, without a write", () => {
+    const { submit, writes, told } = open();
+    submit(ADA, "abcdefg");
+    submit(BEN, "bc");
+    submit(BEN, "fg");
+    expect([told("b"), told("f"), writes()]).toEqual([["ok", "ok"], undefined, ["abcdef"]]);
+  });
+
   test("all requests are refused together if the local lane stays full for 15 seconds", () => {
     const maxTxBytes = 256 * 1024;
     const { node, give, submit, seen, told } = open({ maxBlockTxs: 100, maxTxBytes, maxBlockBytes: maxTxBytes * 2 });

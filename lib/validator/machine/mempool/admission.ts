@@ -8,7 +8,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { submissionFault } from "@/lib/protocol/chain/reserved";
 import { encodedTxBytes, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import { LANE_LIMITS, ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
+import { isOwn, LANE_LIMITS, ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
 import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { LookUpPurpose, NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
@@ -99,8 +99,8 @@ export function onSubmitLookedUp(
   request.isLookedUp = true;
   request.isCovered = request.retryFrom === null || !isStale(node, request.retryFrom);
   notePlaces(node, request.entries, places);
-  // Final transactions need no room in the mempool, and cannot overtake others.
-  if (request.entries.every(({ isFinal }) => isFinal))
+  // Transactions that are final or already accepted need no room in the mempool, and cannot overtake others.
+  if (request.entries.every(({ id, isFinal }) => isFinal || (isOwn(node.pool, id) && !node.pool.unwritten.has(id))))
     for (const entry of removeRest(node, id))
       answer(context, id, entry.at, { ok: true, id: entry.id, duplicate: true });
 }

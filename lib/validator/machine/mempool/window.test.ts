@@ -155,11 +155,13 @@ describe("a submission", () => {
   test("that repeats a stored one is not stored again, so a crash after its late write brings nothing back", () => {
     const node = linked();
     submit(node, A);
-    const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, txs: [A] }), "lookUp");
+    // Without a new transaction, the request would need no write.
+    const fresh = txOf("fresh");
+    const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, txs: [A, fresh] }), "lookUp");
     const write = firstOf(node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result")), "write");
     node.settle(decide(node, largeBlock(A)));
     answerTo(write, table, node.tables);
-    expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([]);
+    expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, fresh)]);
   });
 
   test("whose write is overtaken by its block does not come back after a restart", () => {
