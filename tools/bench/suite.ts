@@ -22,7 +22,7 @@ const EVM_PARTS = "--parts transfers,latency";
 
 export const SUITE: Readonly<Record<Benchmark, Plan>> = {
   beside: {
-    minutes: 13,
+    minutes: 14,
     commands: ["bench:beside --rates 50,500,4000 --seconds 8 --times 3"],
     smoke: "bench:beside --rates 50 --seconds 1 --times 1",
   },
@@ -37,8 +37,8 @@ export const SUITE: Readonly<Record<Benchmark, Plan>> = {
     smoke: "demo --seconds 1 --rate 50",
   },
   api: {
-    minutes: 4,
-    commands: [`bench:api ${API_PARTS} --rates 2000 --seconds 5 --overload-seconds 30`],
+    minutes: 8,
+    commands: [`bench:api ${API_PARTS} --rates 2000 --overload-seconds 120`],
     smoke: `bench:api ${API_PARTS} --rates 50 --seconds 1 --times 1 --readers 20 --overload-seconds 3`,
   },
   evm: {
