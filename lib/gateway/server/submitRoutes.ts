@@ -34,7 +34,7 @@ const waiting = {
   waitMs: wholeParam(1, WAIT_MS_MAX)
     .optional()
     .openapi({
-      description: `How long to wait for room in the mempool and for finality, in milliseconds. Default and maximum: ${WAIT_MS_MAX}.`,
+      description: `How long to wait for room in the mempool and for finality, in milliseconds, 1 to ${WAIT_MS_MAX}. Default: ${WAIT_MS_MAX}.`,
     }),
 };
 const oneParameters = z.strictObject({

@@ -9,7 +9,7 @@ import { fullBucket, spend, type TokenBucket, type TokenRate } from "@/lib/base/
 import type { Clock } from "./timers";
 
 /**
- * The sustained rate. A validator forwards transactions after each write, about 50 times a second. Each height adds a
+ * The sustained rate. A validator forwards transactions after each write, at most 200 times a second. Each height adds a
  * few messages per validator, and the fastest tables decide twenty heights a second.
  */
 export const MESSAGES_PER_SECOND = 400;
