@@ -111,6 +111,7 @@ describe("an encrypted link", () => {
       };
       const ways = {
         find: () => [WAY],
+        isRelayed: () => false,
         close: () => undefined,
         send(_: string, message: Bytes) {
           const passed = side.pass(message);
@@ -119,7 +120,9 @@ describe("an encrypted link", () => {
         },
       };
       const secret = new Uint8Array(32).fill(at + 1);
-      side.link = createEncryptedLink(at === 0, events, ways, Promise.resolve(createChannelHalf(secret)));
+      side.link = createEncryptedLink(at === 0, events, ways, Promise.resolve(createChannelHalf(secret)), {
+        nowMs: () => 0,
+      });
     }
     await settled();
     return sides as [Side, Side];

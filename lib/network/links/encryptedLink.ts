@@ -7,8 +7,17 @@ import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { ChannelHalf, EncryptedChannel } from "@/lib/protocol/crypto/encryptedChannel";
 import { BUFFER_LOW_BYTES, FRAME_BYTES_MAX } from "./frames";
-import type { Link, LinkEvents } from "./ports";
+import type { Link, LinkEvents, World } from "./ports";
 import { encryptedBody } from "./sdp";
+import {
+  ACKNOWLEDGE_BYTES,
+  createSendWindow,
+  noteRead,
+  noteSent,
+  queuedBytes,
+  type SendWindow,
+  unreadBytes,
+} from "./sendWindow";
 
 /** The ways to the other end of one link, each with a name. */
 export interface Ways {
@@ -16,6 +25,8 @@ export interface Ways {
   find(): readonly string[];
   /** Returns false if the way is gone, or takes nothing more. */
   send(way: string, message: Bytes): boolean;
+  /** Whether the way leads through a neighbour, which has little room for each link that it relays. */
+  isRelayed(way: string): boolean;
   /** The link has ended. */
   close(): void;
 }
@@ -37,8 +48,6 @@ const CONTENT = { frame: 1, read: 2, end: 3 } as const;
 
 /** Ticks in which a way must be found: five seconds, since the other end may be busy. */
 const FIND_TICKS = 10;
-/** The other end says so whenever it has read this many bytes. */
-const READ_BYTES = BUFFER_LOW_BYTES / 2;
 const NOTHING = new Uint8Array(0);
 
 /** @param half resolves to this end's key */
@@ -47,11 +56,13 @@ export function createEncryptedLink(
   events: LinkEvents,
   ways: Ways,
   half: Promise<ChannelHalf>,
+  world: Pick<World, "nowMs">,
 ): EncryptedLink {
   const end: End = {
     initiator,
     events,
     ways,
+    world,
     half: null,
     remote: null,
     channel: null,
@@ -59,7 +70,7 @@ export function createEncryptedLink(
     ticks: 0,
     encrypted: 0,
     opened: 0,
-    unreadBytes: 0,
+    window: createSendWindow(),
     readBytes: 0,
     isClosed: false,
   };
@@ -75,7 +86,7 @@ export function createEncryptedLink(
     isReached: false,
     roundTripMs: null,
     get bufferedBytes() {
-      return end.unreadBytes;
+      return bufferedBytes(end);
     },
     signal(signal) {
       if (end.isClosed || signal.type === "candidate") return;
@@ -86,7 +97,7 @@ export function createEncryptedLink(
     send(frame) {
       assert(frame.length <= FRAME_BYTES_MAX, "a frame fits one send");
       if (end.isClosed) return;
-      end.unreadBytes += frame.length;
+      noteSent(end.window, frame.length, world.nowMs());
       say(end, CONTENT.frame, frame);
     },
     receive(way, message) {
@@ -108,6 +119,7 @@ interface End {
   readonly initiator: boolean;
   readonly events: LinkEvents;
   readonly ways: Ways;
+  readonly world: Pick<World, "nowMs">;
   half: ChannelHalf | null;
   /** The other end's public key. */
   remote: Bytes | null;
@@ -120,8 +132,7 @@ interface End {
   /** Numbers of the last message encrypted and of the last one decrypted; number 0 finds the way. */
   encrypted: number;
   opened: number;
-  /** Bytes of frames that the other end has not read yet, as far as it said. */
-  unreadBytes: number;
+  readonly window: SendWindow;
   /** Bytes read here since this end has said so. */
   readBytes: number;
   isClosed: boolean;
@@ -170,7 +181,7 @@ function open(end: End, channel: EncryptedChannel, encrypted: Bytes): void {
   if (plain[0] === CONTENT.read) return onRead(end, content);
   end.readBytes += content.length;
   end.events.data(content);
-  if (end.isClosed || end.readBytes < READ_BYTES) return;
+  if (end.isClosed || end.readBytes < ACKNOWLEDGE_BYTES) return;
   const read = new Uint8Array(4);
   new DataView(read.buffer).setUint32(0, end.readBytes);
   end.readBytes = 0;
@@ -178,11 +189,14 @@ function open(end: End, channel: EncryptedChannel, encrypted: Bytes): void {
 }
 
 function onRead(end: End, content: Bytes): void {
-  const before = end.unreadBytes;
+  const before = bufferedBytes(end);
   const bytes = content.length === 4 ? new DataView(content.buffer, content.byteOffset).getUint32(0) : 0;
-  end.unreadBytes = Math.max(0, before - bytes);
-  if (before > BUFFER_LOW_BYTES && end.unreadBytes <= BUFFER_LOW_BYTES) end.events.drained();
+  noteRead(end.window, bytes, end.world.nowMs());
+  if (before > BUFFER_LOW_BYTES && bufferedBytes(end) <= BUFFER_LOW_BYTES) end.events.drained();
 }
+
+const bufferedBytes = ({ ways, way, window }: End): number =>
+  way !== null && ways.isRelayed(way) ? unreadBytes(window) : queuedBytes(window);
 
 function say(end: End, kind: number, content: Uint8Array): void {
   if (end.channel === null || end.way === null) return;

@@ -41,9 +41,10 @@ export const encryptedLinks =
         direct.has(way as SessionId)
           ? say(set, way as SessionId, header, message)
           : (wires?.send(way, id, message) ?? false),
+      isRelayed: (way: string) => direct.has(way as SessionId),
       close: () => wires?.close(id),
     };
-    const link = createEncryptedLink(initiator, events, ways, deps.channelHalf());
+    const link = createEncryptedLink(initiator, events, ways, deps.channelHalf(), deps.world);
     set.encrypted.set(id, link);
     return link;
   };

@@ -58,6 +58,7 @@ async function createStage(): Promise<Stage> {
       const ways = {
         find: () => answering.flatMap((addresses) => wires.dial(addresses, ID)),
         send: (way: string, message: Uint8Array<ArrayBuffer>) => wires.send(way, ID, message),
+        isRelayed: () => false,
         close: () => wires.close(ID),
       };
       const link: EncryptedLink = createEncryptedLink(
@@ -65,6 +66,7 @@ async function createStage(): Promise<Stage> {
         events,
         ways,
         Promise.resolve(createChannelHalf(randomBytes(32))),
+        { nowMs: () => performance.now() },
       );
       every(100, () => link.tick());
       return link;
