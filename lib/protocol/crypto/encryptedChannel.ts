@@ -30,8 +30,11 @@ export interface EncryptedChannel {
   open(number: number, ciphertext: Uint8Array): Bytes | null;
 }
 
+/** ChaCha20-Poly1305 without associated data. `decrypt` throws unless the tag is right. */
+export type LinkCipher = (key: Bytes, nonce: Bytes) => Record<"encrypt" | "decrypt", (bytes: Uint8Array) => Uint8Array>;
+
 /** @param secret 32 fresh random bytes */
-export function createChannelHalf(secret: Bytes): ChannelHalf {
+export function createChannelHalf(secret: Bytes, cipher: LinkCipher = builtInCipher): ChannelHalf {
   const publicKey = new Uint8Array(x25519.getPublicKey(secret));
   return {
     publicKey,
@@ -41,12 +44,12 @@ export function createChannelHalf(secret: Bytes): ChannelHalf {
       const ends = isFirst ? [publicKey, remote] : [remote, publicKey];
       const ofFirst = taggedHash("rt/sealed-channel/first/v1", shared, ...ends);
       const ofSecond = taggedHash("rt/sealed-channel/second/v1", shared, ...ends);
-      return channel(isFirst ? ofFirst : ofSecond, isFirst ? ofSecond : ofFirst);
+      return channel(cipher, isFirst ? ofFirst : ofSecond, isFirst ? ofSecond : ofFirst);
     },
   };
 }
 
-const channel = (outgoing: Bytes, incoming: Bytes): EncryptedChannel => ({
+const channel = (aead: LinkCipher, outgoing: Bytes, incoming: Bytes): EncryptedChannel => ({
   encrypt: (number, message) => asBytes(aead(outgoing, nonceOf(number)).encrypt(message)),
   open(number, ciphertext) {
     try {
@@ -65,8 +68,7 @@ const CIPHER = "chacha20-poly1305";
 const TAG = { authTagLength: AUTH_TAG_BYTES };
 const native = nodeCrypto?.getCiphers().includes(CIPHER) ? nodeCrypto : undefined;
 
-/** `decrypt` throws unless the tag is right. */
-function aead(key: Bytes, nonce: Bytes): Record<"encrypt" | "decrypt", (bytes: Uint8Array) => Uint8Array> {
+function builtInCipher(key: Bytes, nonce: Bytes): ReturnType<LinkCipher> {
   if (native === undefined) return chacha20poly1305(key, nonce);
   return {
     encrypt(plain) {

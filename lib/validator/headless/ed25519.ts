@@ -4,18 +4,29 @@
  */
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Bytes } from "@/lib/base/bytes";
+import { SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519";
 import { pkcs8Of, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifierOn, type Verifier } from "@/lib/protocol/crypto/verifier";
+import { sodium } from "./sodium";
 
-export const createNodeVerifier = (): Verifier =>
-  createVerifierOn<KeyObject>({
+/** The validator serves its other peers while it waits for a verdict (P23), so each verdict comes in the next turn. */
+export function createNodeVerifier(library: typeof sodium | null = sodium): Verifier {
+  if (library)
+    return createVerifierOn<Bytes>({
+      importKey: async (publicKey) => publicKey.slice(),
+      // sodium-native would ignore the bytes after a signature.
+      verify: (key, signature, message) =>
+        nextTurn(signature.length === SIGNATURE_BYTES && library.crypto_sign_verify_detached(signature, message, key)),
+    });
+  return createVerifierOn<KeyObject>({
     async importKey(publicKey) {
       const x = Buffer.from(publicKey).toString("base64url");
       return createPublicKey({ format: "jwk", key: { kty: "OKP", crv: "Ed25519", x } });
     },
-    // The validator serves its other peers while it waits for the verdict (P23).
     verify: (key, signature, message) => nextTurn(verify(null, message, key, signature)),
   });
+}
 
 /** The same key, signing on the calling thread. */
 export function withNodeSigning(key: SigningKey): SigningKey {

@@ -5,6 +5,7 @@ import type { TabPlatform } from "@/lib/validator/session/platform";
 import type { SeatFolder } from "./folder";
 import { openLocalChannel } from "./localChannel";
 import { createServerFetch } from "./serverFetch";
+import { sodiumCipher } from "./sodium";
 import { createFetchStream } from "./stream";
 import { spawnHere } from "./thread";
 
@@ -40,6 +41,7 @@ export function nodePlatform(
     fetch,
     openStream: createFetchStream({ origin, fetch, after, random: Math.random }),
     rtc,
+    linkCipher: sodiumCipher,
     ...(openWires !== undefined && { openWires }),
     subtle: crypto.subtle,
     memory,

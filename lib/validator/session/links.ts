@@ -77,7 +77,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
         )),
     async channelHalf() {
       const { createChannelHalf } = await import("@/lib/protocol/crypto/encryptedChannel");
-      return createChannelHalf(platform.randomBytes(32));
+      return createChannelHalf(platform.randomBytes(32), platform.linkCipher);
     },
     openData: (id, channel, events) =>
       handOver(toWorker, id as PeerId, channel)

@@ -7,6 +7,7 @@ import type { WebRtc } from "@/lib/network/links/link";
 import type { OpenWires } from "@/lib/network/links/ports";
 import { browserStreams, createOpenStream, type OpenStream } from "@/lib/network/signaling/signalingStream";
 import type { Port } from "@/lib/port/mesh";
+import type { LinkCipher } from "@/lib/protocol/crypto/encryptedChannel";
 import type { WorkerLike } from "./node";
 
 export interface TabPlatform {
@@ -18,6 +19,8 @@ export interface TabPlatform {
   readonly rtc: WebRtc | null;
   /** Links without WebRTC, for which a browser has nothing. */
   readonly openWires?: OpenWires;
+  /** A faster cipher for encrypted links. */
+  readonly linkCipher?: LinkCipher | undefined;
   /** Undefined on plain http. */
   readonly subtle: SubtleCrypto | undefined;
   /** Storage that survives a reload of the tab; null where storage is forbidden. */

@@ -1,0 +1,43 @@
+/**
+ * libsodium, where its optional native module loads. It verifies a signature in half the time of Node's OpenSSL, and encrypts a
+ * vote in a fifth. Both give the same results, so without the module a validator is only slower.
+ */
+import Module from "node:module";
+import { AEAD_TAG_BYTES } from "@/lib/protocol/crypto/chacha";
+import type { LinkCipher } from "@/lib/protocol/crypto/encryptedChannel";
+
+type View = Uint8Array;
+
+/** The functions of sodium-native that are used here. Each throws if an argument has a wrong length. */
+interface Sodium {
+  crypto_sign_verify_detached(signature: View, message: View, publicKey: View): boolean;
+  crypto_aead_chacha20poly1305_ietf_encrypt(into: View, plain: View, aad: null, _: null, nonce: View, key: View): void;
+  /** @throws if the tag is wrong */
+  crypto_aead_chacha20poly1305_ietf_decrypt(into: View, _: null, text: View, aad: null, nonce: View, key: View): void;
+}
+
+export const sodium = load();
+
+function load(): Sodium | undefined {
+  try {
+    // The banner of the bundles already declares the name `createRequire`.
+    return Module.createRequire(import.meta.url)("sodium-native");
+  } catch {
+    return undefined;
+  }
+}
+
+export const sodiumCipher: LinkCipher | undefined =
+  sodium &&
+  ((key, nonce) => ({
+    encrypt(plain) {
+      const ciphertext = Buffer.allocUnsafe(plain.length + AEAD_TAG_BYTES);
+      sodium.crypto_aead_chacha20poly1305_ietf_encrypt(ciphertext, plain, null, null, nonce, key);
+      return ciphertext;
+    },
+    decrypt(ciphertext) {
+      const plain = Buffer.allocUnsafe(ciphertext.length - AEAD_TAG_BYTES);
+      sodium.crypto_aead_chacha20poly1305_ietf_decrypt(plain, null, ciphertext, null, nonce, key);
+      return plain;
+    },
+  }));
