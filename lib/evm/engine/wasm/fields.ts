@@ -28,6 +28,21 @@ function digitsOf(field: Hex | number | bigint): string {
 
 const lengthOf = (part: Uint8Array | string): number => (typeof part === "string" ? part.length >> 1 : part.length);
 
+/** The number of items, and then the fields of each item. */
+export const listOf = <T>(items: readonly T[], fieldsOf: (item: T) => readonly Field[]): readonly Field[] => [
+  items.length,
+  ...items.flatMap(fieldsOf),
+];
+
+/** An optional value is a list of at most one item. */
+export const optionalOf = <T>(value: T | null | undefined, fieldsOf: (value: T) => readonly Field[]) =>
+  listOf(value === null || value === undefined ? [] : [value], fieldsOf);
+
+export const flagOf = (flag: boolean | undefined): Field => (flag ? 1 : 0);
+
+/** A keyword, as its ASCII bytes. */
+export const textOf = (text: string): Field => Uint8Array.from(text, (letter) => letter.charCodeAt(0));
+
 /** Each method consumes the next field. */
 export interface FieldReader {
   hasMore(): boolean;
@@ -35,6 +50,7 @@ export interface FieldReader {
   hex(): Hex;
   text(): string;
   number(): number;
+  bigint(): bigint;
   /** Consumes the number of items, and then the items. */
   list<T>(item: () => T): T[];
 }
@@ -57,6 +73,7 @@ export function readFields(encoded: Bytes): FieldReader {
     hex: () => `0x${toHex(next())}`,
     text: () => decoder.decode(next()),
     number,
+    bigint: () => BigInt(`0x0${toHex(next())}`),
     list<T>(item: () => T): T[] {
       const items: T[] = [];
       for (let left = number(); left > 0; left--) items.push(item());

@@ -3,7 +3,7 @@
 //!
 //! Every failure is a panic or an exception of the host. The host then discards the instance.
 use core::cell::RefCell;
-use revm::primitives::{Address, B256, U256, keccak256};
+use revm::primitives::{Address, B256, Log, U256, keccak256};
 
 #[link(wasm_import_module = "host")]
 unsafe extern "C" {
@@ -13,6 +13,8 @@ unsafe extern "C" {
     fn copy(into: *mut u8);
     /// Throws an error with this message.
     fn fail(message: *const u8, length: usize);
+    /// Throws if a rehearsal has taken too long, or if it may not record so many bytes.
+    fn watch(recorded_bytes: usize);
 }
 
 thread_local! {
@@ -48,6 +50,11 @@ pub fn read(key: &[u8]) -> Vec<u8> {
     value
 }
 
+/// Lets the host end a rehearsal.
+pub fn poll(recorded_bytes: usize) {
+    unsafe { watch(recorded_bytes) }
+}
+
 pub struct Input<'a>(&'a [u8]);
 
 impl<'a> Input<'a> {
@@ -78,15 +85,34 @@ impl<'a> Input<'a> {
         self.word().to()
     }
 
+    pub fn flag(&mut self) -> bool {
+        self.number() == 1
+    }
+
+    /// An optional value is a list of at most one item.
+    pub fn optional<T>(&mut self, read: impl FnOnce(&mut Self) -> T) -> Option<T> {
+        self.flag().then(|| read(self))
+    }
+
     /// Reads the number of items, and then each item.
     pub fn list<T>(&mut self, read: impl Fn(&mut Self) -> T) -> Vec<T> {
         (0..self.number()).map(|_| read(self)).collect()
     }
 }
 
+#[derive(Default)]
 pub struct Output(Vec<u8>);
 
 impl Output {
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub fn append(&mut self, fields: &Self) -> &mut Self {
+        self.0.extend(&fields.0);
+        self
+    }
+
     pub fn bytes(&mut self, field: impl AsRef<[u8]>) -> &mut Self {
         self.0.extend(field.as_ref().len().to_le_bytes());
         self.0.extend(field.as_ref());
@@ -95,6 +121,15 @@ impl Output {
 
     pub fn number(&mut self, number: u64) -> &mut Self {
         self.bytes(number.to_be_bytes())
+    }
+
+    /// Without leading zero bytes.
+    pub fn word(&mut self, word: U256) -> &mut Self {
+        self.bytes(&word.to_be_bytes::<32>()[32 - word.byte_len()..])
+    }
+
+    pub fn log(&mut self, log: &Log) -> &mut Self {
+        self.bytes(log.address).list(log.topics().iter(), Self::bytes).bytes(&log.data.data)
     }
 
     /// Writes the number of items, and then each item.

@@ -2,11 +2,16 @@
 import { fromBytes } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
 import { Damage } from "@/lib/evm/engine/damage";
-import type { Engine, StateReader } from "@/lib/evm/engine/types";
+import type { Engine, Rehearsal, StateReader } from "@/lib/evm/engine/types";
 import { type Field, type FieldReader, LENGTH_BYTES, readFields, writeFields } from "./fields";
 import built from "./module.json" with { type: "json" };
 
-export type Invoke = (name: keyof Engine, fields: readonly Field[], reader?: StateReader) => FieldReader;
+export type Invoke = (
+  name: keyof Engine,
+  fields: readonly Field[],
+  reader?: StateReader,
+  watch?: Rehearsal["watch"],
+) => FieldReader;
 
 type Exports = Record<keyof Engine, () => number> & {
   readonly memory: WebAssembly.Memory;
@@ -16,12 +21,12 @@ type Exports = Record<keyof Engine, () => number> & {
 export async function loadModule(): Promise<Invoke> {
   const module = await WebAssembly.compile(await inflate(built.base64));
   let idle: Invoke | undefined;
-  return (name, fields, reader) => {
+  return (...request) => {
     // An exception leaves the instance's stack and heap in an unknown state, so only a call that returns gives it back.
     const invoke = idle ?? instantiate(module);
     idle = undefined;
     try {
-      const result = invoke(name, fields, reader);
+      const result = invoke(...request);
       idle = invoke;
       return result;
     } catch (cause) {
@@ -40,6 +45,7 @@ function inflate(base64: string): Promise<ArrayBuffer> {
 
 function instantiate(module: WebAssembly.Module): Invoke {
   let currentReader: StateReader | undefined;
+  let currentWatch: Rehearsal["watch"] | undefined;
   let found: Bytes = new Uint8Array();
   // A memory that grows has a new buffer. An address above 2 GiB arrives as a negative number.
   const memory = (at: number, length: number): Bytes => new Uint8Array(exported.memory.buffer, at >>> 0, length);
@@ -52,6 +58,7 @@ function instantiate(module: WebAssembly.Module): Invoke {
       return value.length;
     },
     copy: (at: number): void => memory(at, found.length).set(found),
+    watch: (recordedBytes: number): void => currentWatch?.(recordedBytes >>> 0),
     fail(at: number, length: number): never {
       const message = `The EVM engine ${new TextDecoder().decode(memory(at, length))}`;
       // host.rs checks every value that it reads, so no other panic comes from the storage.
@@ -59,11 +66,13 @@ function instantiate(module: WebAssembly.Module): Invoke {
     },
   };
   const exported = new WebAssembly.Instance(module, { host }).exports as Exports;
-  return (name, fields, reader) => {
+  return (name, fields, reader, watch) => {
     writeFields(fields, (length) => memory(exported.allocate(length), length));
     currentReader = reader;
+    currentWatch = watch;
     const at = exported[name]() >>> 0;
     currentReader = undefined;
+    currentWatch = undefined;
     const length = new DataView(exported.memory.buffer).getUint32(at, true);
     return readFields(memory(at + LENGTH_BYTES, length).slice());
   };

@@ -32,7 +32,7 @@ pub fn environment(transaction: &TxEnvelope, caller: Address) -> TxEnv {
 }
 
 /// A `SkipReason` of types.ts.
-pub fn skip_reason(error: InvalidTransaction) -> &'static str {
+pub fn skip_reason(error: &InvalidTransaction) -> &'static str {
     use InvalidTransaction::*;
     match error {
         NonceTooLow { .. } => "nonce-too-low",

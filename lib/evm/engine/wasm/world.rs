@@ -5,7 +5,7 @@ use alloy_consensus::TrieAccount;
 use alloy_eips::eip2935::{HISTORY_SERVE_WINDOW, HISTORY_STORAGE_ADDRESS};
 use alloy_trie::EMPTY_ROOT_HASH;
 use core::{convert::Infallible, mem::take};
-use revm::primitives::{Address, AddressMap, B256, KECCAK_EMPTY, U256};
+use revm::primitives::{Address, AddressMap, B256, Bytes, KECCAK_EMPTY, U256};
 use revm::state::{Account, AccountInfo, Bytecode};
 use revm::{Database, DatabaseCommit};
 use std::collections::BTreeMap;
@@ -17,6 +17,8 @@ const CODE: u8 = 2;
 
 #[derive(Default)]
 pub struct World {
+    /// Whether the state may have accounts that only an override can make.
+    pub allows_overrides: bool,
     root: B256,
     store: Store,
     accounts: BTreeMap<Address, Entry>,
@@ -49,11 +51,15 @@ impl World {
         self.entry(address).current.unwrap_or_default()
     }
 
+    pub fn exists(&mut self, address: Address) -> bool {
+        self.entry(address).current.is_some()
+    }
+
     pub fn code(&mut self, hash: B256) -> Bytecode {
         if hash == KECCAK_EMPTY {
             return Bytecode::default();
         }
-        self.codes.entry(hash).or_insert_with(|| Bytecode::new_raw(host::read(&code_key(hash)).into())).clone()
+        self.codes.entry(hash).or_insert_with(|| bytecode_of(host::read(&code_key(hash)).into())).clone()
     }
 
     pub fn slot(&mut self, address: Address, slot: B256) -> U256 {
@@ -82,11 +88,12 @@ impl World {
         self.entry(address).current.get_or_insert_default().balance += amount;
     }
 
-    /// Only for a call, which never reaches `finish`.
+    /// Only for a state that is never stored, because the nodes of a cleared storage do not become obsolete.
     pub fn override_slots(&mut self, address: Address, clears_storage: bool, slots: Vec<(B256, U256)>) {
         let entry = self.entry(address);
         if clears_storage {
             entry.current.get_or_insert_default().storage_root = EMPTY_ROOT_HASH;
+            entry.changed_slots.clear();
         }
         entry.changed_slots.extend(slots);
     }
@@ -118,6 +125,11 @@ impl World {
         }
         self.accounts.get_mut(&address).expect("the entry is missing")
     }
+}
+
+/// Code that only resembles a delegation (EIP-7702) is ordinary code with an invalid first instruction.
+pub fn bytecode_of(code: Bytes) -> Bytecode {
+    Bytecode::new_raw_checked(code.clone()).unwrap_or_else(|_| Bytecode::new_legacy(code))
 }
 
 fn code_key(hash: B256) -> Vec<u8> {
@@ -158,7 +170,8 @@ impl DatabaseCommit for World {
                 // No storage trie has to be deleted. An account with storage has a nonce, so it is not empty (EIP-161),
                 // and only the transaction that creates a contract can destroy it (EIP-6780).
                 let deleted = self.entry(address).current.take();
-                assert!(deleted.is_none_or(|deleted| deleted.storage_root == EMPTY_ROOT_HASH));
+                assert!(self.allows_overrides || deleted.is_none_or(|deleted| deleted.storage_root == EMPTY_ROOT_HASH));
+                self.entry(address).changed_slots.clear();
                 continue;
             }
             let slots = account.changed_storage_slots().map(|(slot, value)| (B256::from(*slot), value.present_value));
