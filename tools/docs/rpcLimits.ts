@@ -1,4 +1,5 @@
 /** The table of limits in docs/reference/json-rpc.md. */
+import { TARIFF } from "@/lib/evm/engine/work";
 import * as limits from "@/lib/evm/rpc/limits";
 import { table } from "./markdown";
 
@@ -15,14 +16,29 @@ const ROWS = [
     "−32003 for the remaining requests",
   ],
   ["time to start the requests of a batch", `${limits.BATCH_MS_MAX / 1_000} s`, "−32002 for the remaining requests"],
+  ["gas of a call", count(limits.CALL_GAS_MAX), "the call gets that much gas"],
   [
-    "gas of a call or an estimate",
+    "surcharge for the precompiles of a call",
+    `${count(TARIFF.surchargeMax)}; under the first rules, ${count(limits.TRANSACTION_GAS_MAX)} gas in slow precompiles`,
+    "`the call spends too much work`",
+  ],
+  [
+    "gas of an estimate",
     `${count(limits.TRANSACTION_GAS_MAX)}, or the block's gas limit if that is lower`,
     "the call gets that much gas",
   ],
   ["time of a gas estimate's search", `${limits.SEARCH_MS_MAX / 1_000} s`, "returns the least gas that has succeeded"],
   ["time to execute the sender's pending transactions first", `${limits.SEARCH_MS_MAX / 1_000} s`, "−32005"],
   ["items in each list of a call or of its state overrides", count(limits.CALL_ITEMS_MAX), "−32602"],
+  ["time of a request for traces, an access list or a simulation", `${limits.REHEARSAL_MS_MAX / 1_000} s`, "−32005"],
+  ["what the engine records for such a request", `${limits.RECORDED_BYTES_MAX / 2 ** 20} MiB`, "−32003"],
+  ["slots in all `storage` fields of a trace of instructions", count(limits.TRACED_SLOTS_MAX), "−32003"],
+  [
+    "size of a simulation",
+    `${count(limits.SIMULATED_BLOCKS_MAX)} blocks, ${count(limits.SIMULATED_CALLS_MAX)} calls, and ${count(limits.CALL_GAS_MAX)} gas in all`,
+    "−38026",
+  ],
+  ["transactions that `txpool_content` lists", `${limits.LISTED_POOL_BYTES_MAX / 2 ** 20} MiB`, "−32003"],
   ["storage keys in `eth_getProof`", `${count(limits.PROOF_SLOTS_MAX)}`, "−32602"],
   [
     "blocks in `eth_feeHistory`",

@@ -1,11 +1,15 @@
-/** Parses a call and its state overrides. A field that the engine cannot apply is an error. */
+/** Parses a call with its overrides, and completes it for the block in which it runs. */
 import type { EvmChain } from "@/lib/evm/chain/types";
-import type { AccountOverride, Authorization, Call } from "@/lib/evm/engine/types";
+import type { Authorization, BlockContext, Call, State } from "@/lib/evm/engine/types";
+import { TARIFF, type Tariff } from "@/lib/evm/engine/work";
+import { SKIP_TEXTS } from "./admission";
 import { invalidParams, refused } from "./errors";
-import { CALL_ITEMS_MAX, TRANSACTION_GAS_MAX } from "./limits";
+import { CALL_GAS_MAX, CALL_ITEMS_MAX, TRANSACTION_GAS_MAX } from "./limits";
+import { parseBlockOverrides, parseStateOverrides } from "./overrides";
 import {
   invalid,
   isAbsent,
+  optionalIn,
   parseAddress,
   parseCount,
   parseData,
@@ -13,14 +17,21 @@ import {
   parseList,
   parseQuantity,
   parseRecord,
+  parseUnsigned,
 } from "./params";
+import { effectiveGasPrice } from "./transaction";
 
 export interface CallRequest {
-  readonly call: Required<Omit<Call, "gasPrice">>;
+  readonly call: Required<Omit<Call, "gas" | "gasPrice" | "seesBaseFee" | "tariff" | "rawBytes">>;
+  /** The type of the transaction that has the request's fields. */
+  readonly type: 0 | 1 | 2 | 4;
+  readonly gas: number | null;
   /** 0 if the request names no fee. */
   readonly feeCap: bigint;
   readonly tipCap: bigint;
   readonly nonce: bigint | null;
+  /** The overridden fields of the block. */
+  readonly context: Partial<BlockContext>;
 }
 
 export function parseCall(
@@ -29,11 +40,10 @@ export function parseCall(
   stateOverrides?: unknown,
   blockOverrides?: unknown,
 ): CallRequest {
-  if (Object.keys(parseRecord(blockOverrides ?? {}, "block overrides")).length > 0)
-    throw invalidParams("block overrides are not supported");
+  // Since the merge, no instruction reads the difficulty.
+  const { context, blobBaseFee } = parseBlockOverrides(blockOverrides, ["difficulty"]);
   const request = parseRecord(value, "transaction");
-  const optional = <T>(name: string, parse: (value: unknown, name: string) => T) =>
-    isAbsent(request[name]) ? undefined : parse(request[name], name);
+  const optional = optionalIn(request);
   const amount = (name: string) => optional(name, parseQuantity);
   if ([request.blobVersionedHashes, request.blobs].some((list) => Array.isArray(list) && list.length > 0))
     throw invalidParams("blobs are not supported");
@@ -53,22 +63,56 @@ export function parseCall(
     to: optional("to", parseAddress) ?? null,
     data: input ?? data ?? "0x",
     value: amount("value") ?? 0n,
-    gas: Math.min(Number(amount("gas") ?? 0n) || TRANSACTION_GAS_MAX, TRANSACTION_GAS_MAX, chain.head().gasLimit),
     accessList: optional("accessList", parseAccessList) ?? [],
     authorizations: optional("authorizationList", parseAuthorizations) ?? [],
-    overrides: parseOverrides(stateOverrides),
+    ...parseStateOverrides(stateOverrides),
+    blobBaseFee,
   } satisfies CallRequest["call"];
   if (call.to === null && call.authorizations.length > 0)
     throw refused("EIP-7702 transaction cannot be used to create contract");
   const nonce = optional("nonce", parseCount);
   if (nonce !== undefined && !Number.isSafeInteger(nonce)) throw invalid("nonce", "a number below 2^53");
+  const legacyType = isAbsent(request.accessList) ? 0 : 1;
+  const gas = amount("gas");
   return {
     call,
+    type: call.authorizations.length > 0 ? 4 : price === undefined ? 2 : legacyType,
+    gas: gas === undefined ? null : Number(gas),
+    context,
     feeCap: price ?? maxFee ?? 0n,
     tipCap: price ?? maxTip ?? 0n,
     nonce: nonce === undefined ? null : BigInt(nonce),
   };
 }
+
+/** The call as `eth_call` runs it. */
+export function callIn(chain: EvmChain, request: CallRequest, state: State, context: BlockContext): Call {
+  const { call, feeCap } = request;
+  const gasPrice = effectiveGasPrice(request, context.baseFeePerGas);
+  if (gasPrice >= 2n ** 128n) throw refused(SKIP_TEXTS["insufficient-funds"]);
+  let gas = request.gas || CALL_GAS_MAX;
+  // A request without gas must not fail only because its sender cannot pay for more gas than any transaction can have.
+  if (!request.gas && feeCap > 0n) {
+    const affordable = Number((balanceOf(chain, request, state) - call.value) / feeCap);
+    gas = Math.max(affordable, Math.min(TRANSACTION_GAS_MAX, context.gasLimit));
+  }
+  const tariff = chain.rules.metering === null ? UNMETERED_TARIFF : CALL_TARIFF;
+  return { ...call, gas: Math.min(gas, CALL_GAS_MAX), gasPrice, tariff };
+}
+
+const balanceOf = (chain: EvmChain, { call }: CallRequest, state: State): bigint =>
+  call.overrides.findLast(({ address }) => address === call.from)?.balance ??
+  chain.engine.account(state, call.from).balance;
+
+/** A call stores nothing. */
+const CALL_TARIFF: Tariff = { ...TARIFF, byteWork: 0 };
+
+/** Where the chain counts no work, the slow precompiles of a call get as much gas as those of a transaction can have. */
+const UNMETERED_TARIFF: Tariff = {
+  byteWork: 0,
+  surchargeMax: TRANSACTION_GAS_MAX,
+  weights: TARIFF.weights.map(([address]) => [address, 2]),
+};
 
 function parseAccessList(value: unknown, name: string) {
   return parseList(value, name, CALL_ITEMS_MAX).map((item) => {
@@ -82,55 +126,14 @@ function parseAccessList(value: unknown, name: string) {
 function parseAuthorizations(value: unknown, name: string): Authorization[] {
   return parseList(value, name, CALL_ITEMS_MAX).map((item) => {
     const fields = parseRecord(item, name);
-    const number = (field: string, bits = 256n) => parseUnsigned(fields[field], `${name}.${field}`, bits);
+    const number = (field: string, bits = 256) => parseUnsigned(fields[field], `${name}.${field}`, bits);
     return {
       chainId: number("chainId"),
       address: parseAddress(fields.address),
-      nonce: number("nonce", 64n),
-      yParity: number("yParity", 8n),
+      nonce: number("nonce", 64),
+      yParity: number("yParity", 8),
       r: number("r"),
       s: number("s"),
     };
   });
-}
-
-const OVERRIDE_FIELDS = ["balance", "nonce", "code", "state", "stateDiff"];
-
-function parseOverrides(value: unknown): AccountOverride[] {
-  return entriesOf(value ?? {}, "state overrides").map(([key, item]) => {
-    const address = parseAddress(key);
-    const fields = parseRecord(item, "state override");
-    const other = Object.keys(fields).find((name) => !OVERRIDE_FIELDS.includes(name) && !isAbsent(fields[name]));
-    if (other !== undefined) throw invalidParams(`the state override ${other.slice(0, 100)} is not supported`);
-    const { balance, nonce, code, state, stateDiff } = fields;
-    if (!isAbsent(state) && !isAbsent(stateDiff))
-      throw invalidParams(`account ${address} has both 'state' and 'stateDiff'`);
-    // The engine would still run the precompile.
-    if (!isAbsent(code) && isPrecompile(BigInt(address)))
-      throw invalidParams(`the code of the precompile ${address} cannot be overridden`);
-    return {
-      address,
-      balance: isAbsent(balance) ? null : parseQuantity(balance, "balance"),
-      nonce: isAbsent(nonce) ? null : parseUnsigned(nonce, "nonce", 64n),
-      code: isAbsent(code) ? null : parseData(code, "code"),
-      clearsStorage: !isAbsent(state),
-      slots: entriesOf(state ?? stateDiff ?? {}, "storage override").map(
-        ([slot, word]) => [parseHash(slot, "storage key"), parseHash(word, "storage value")] as const,
-      ),
-    };
-  });
-}
-
-const isPrecompile = (address: bigint): boolean => (address >= 1n && address <= 0x11n) || address === 0x100n;
-
-function entriesOf(value: unknown, name: string): [string, unknown][] {
-  const entries = Object.entries(parseRecord(value, name));
-  if (entries.length > CALL_ITEMS_MAX) throw invalid(name, `at most ${CALL_ITEMS_MAX} entries`);
-  return entries;
-}
-
-function parseUnsigned(value: unknown, name: string, bits: bigint): bigint {
-  const number = parseQuantity(value, name);
-  if (number >> bits > 0n) throw invalid(name, `a number of at most ${bits} bits`);
-  return number;
 }

@@ -1,6 +1,8 @@
 import { createWalletClient, custom, getContractAddress, numberToHex, publicActions } from "viem";
 import { expect, test } from "vitest";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
+import { defaultRules } from "@/lib/protocol/chain/evmParams";
+import { SKIP_TEXTS } from "./admission";
 import { createTestServer, STORE_CODE } from "./testing/testServer";
 
 const [alice, bob] = ACCOUNTS;
@@ -44,14 +46,61 @@ test("an estimate uses the sender's overridden balance", async () => {
 
 test.each([
   ["has both", [{ [store]: { state: {}, stateDiff: {} } }]],
-  ["movePrecompileToAddress is not supported", [{ [store]: { movePrecompileToAddress: stranger } }]],
-  ["cannot be overridden", [{ [numberToHex(1, { size: 20 })]: { code: "0x00" } }]],
+  ["is not a precompile", [{ [store]: { movePrecompileToAddress: stranger } }]],
+  ["the state override storage is not supported", [{ [store]: { storage: {} } }]],
   ["at most 64 bits", [{ [store]: { nonce: numberToHex(2n ** 64n) } }]],
   ["invalid opcode", [{ [store]: { code: "0xef0100" } }]],
-  ["block overrides are not supported", [null, { time: "0x1" }]],
+  ["the block override withdrawals is not supported", [null, { withdrawals: [] }]],
 ])("a call with overrides fails with: %s", async (text, overrides) => {
   const { call } = await setUp();
   await expect(call("eth_call", get, "latest", ...overrides)).rejects.toThrow(text);
+});
+
+test("a call replaces a precompile by code, and moves the precompile", async () => {
+  const { call } = await setUp();
+  const identity = numberToHex(4, { size: 20 });
+  const overrides = { [identity]: { code: "0x60205ff3", movePrecompileToAddress: stranger } };
+  expect(await call("eth_call", { to: identity, data: "0x1234" }, "latest", overrides)).toBe(word(0));
+  expect(await call("eth_call", { to: stranger, data: "0x1234" }, "latest", overrides)).toBe("0x1234");
+});
+
+test.each([
+  ["number", "43"],
+  ["time", "42"],
+  ["gasLimit", "45"],
+  ["prevRandao", "44"],
+  ["baseFeePerGas", "48"],
+  ["blobBaseFee", "4a"],
+])("a call and an estimate see the block override %s", async (name, opcode) => {
+  const { call } = await setUp();
+  // Reverts unless the instruction gives 0x123456.
+  const code = { [stranger]: { code: `0x${opcode}6212345614600c575f5ffd5b` } };
+  const request = { from: alice.address, to: stranger, gasPrice: numberToHex(1e10) };
+  for (const method of ["eth_call", "eth_estimateGas"]) {
+    await expect(call(method, request, "latest", code)).rejects.toThrow("execution reverted");
+    expect(await call(method, request, "latest", code, { [name]: word(0x123456) })).toMatch(/^0x/);
+  }
+});
+
+test("a call gets 50 million gas, or less if its sender cannot pay for that", async () => {
+  const { call } = await setUp();
+  const overrides = { [stranger]: { code: "0x5a5f5260205ff3", balance: numberToHex(2n * 10n ** 17n) } };
+  const gasOf = async (more: object) => Number(await call("eth_call", { to: stranger, ...more }, "latest", overrides));
+  expect(await gasOf({})).toBe(50_000_000 - 21_002);
+  expect(await gasOf({ gas: "0xffffffff" })).toBe(50_000_000 - 21_002);
+  expect(await gasOf({ from: stranger, gasPrice: numberToHex(1e10) })).toBe(20_000_000 - 21_002);
+});
+
+test("a call stops before too much work in precompiles, and an estimate also counts stored bytes", async () => {
+  const { call } = await createTestServer({ rules: defaultRules() });
+  const hashing = { to: numberToHex(9, { size: 20 }), data: `0x00fa0000${"00".repeat(209)}` };
+  for (const method of ["eth_call", "debug_traceCall", "eth_createAccessList"])
+    await expect(call(method, hashing)).rejects.toThrow("too much work in precompiles");
+  // Logs 500,000 bytes.
+  const logging = { data: "0x6207a1205fa0" };
+  expect(await call("eth_call", logging)).toBe("0x");
+  for (const request of [hashing, logging])
+    await expect(call("eth_estimateGas", request)).rejects.toThrow(SKIP_TEXTS["too-much-work"]);
 });
 
 test("viem estimates and sends a transaction that calls the code which it delegates to", async () => {

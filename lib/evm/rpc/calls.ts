@@ -1,16 +1,17 @@
 /** `eth_call` and `eth_estimateGas`. Both run untrusted code, so gas bounds each run and time bounds the search. */
 import type { Hex } from "ox/Hex";
 import type { EvmChain } from "@/lib/evm/chain/types";
-import type { AccountOverride, CallResult } from "@/lib/evm/engine/types";
+import type { AccountOverride, Call, CallResult, SkipReason } from "@/lib/evm/engine/types";
+import { TARIFF } from "@/lib/evm/engine/work";
 import { SKIP_TEXTS } from "./admission";
-import { type CallRequest, parseCall } from "./callFields";
+import { type CallRequest, callIn, parseCall } from "./callFields";
+import { encodeUnsigned } from "./encodings";
 import { CODES, RpcError, refused } from "./errors";
 import { SUGGESTED_TIP } from "./fees";
 import { SEARCH_MS_MAX, TRANSACTION_GAS_MAX } from "./limits";
 import { type NextBlock, nextBlock, type Setting } from "./nextBlock";
 import { bytesOf, isLatest, type Methods, parseState, quantity } from "./params";
 import type { Pool } from "./pool";
-import { effectiveGasPrice } from "./transaction";
 
 const TRANSFER_GAS = 21_000;
 const CALL_STIPEND = 2300;
@@ -20,25 +21,27 @@ const ESTIMATE_ERROR = 0.015;
 type Run = (gas: number) => CallResult;
 
 export function callMethods(chain: EvmChain, pool: Pool): Methods {
-  function prepare([transaction, block, ...overrides]: readonly unknown[], inNextBlock: boolean) {
-    const request = parseCall(chain, transaction, ...overrides);
+  function prepare([transaction, block, ...overrides]: readonly unknown[], inNextBlock: boolean, isEstimate: boolean) {
+    const request = parseCall(chain, transaction, overrides[0], overrides[1]);
     const { header, state } = parseState(chain, block);
     const pending = () => pool.pendingOf(request.call.from, Number(request.nonce ?? Number.POSITIVE_INFINITY));
     const next: NextBlock | null = inNextBlock ? nextBlock(chain, state, pending()) : null;
-    const runIn = (setting: Setting) => runner(chain, request, setting, inNextBlock);
+    // An estimate refuses a transaction that the chain would skip for its surcharge (E11).
+    const metered = isEstimate && chain.rules.metering ? { tariff: TARIFF, rawBytes: rawBytesOf(chain, request) } : {};
+    const runIn = (setting: Setting) => runner(chain, request, setting, inNextBlock, metered);
     const later = next && (() => runIn(next.later()).run);
     return { request, later, ...runIn(next ?? { state, context: header }) };
   }
 
   return {
     eth_call(params) {
-      const { request, run } = prepare(params, params[1] === "pending");
-      const result = run(request.call.gas);
+      const { run, gas } = prepare(params, params[1] === "pending", false);
+      const result = run(gas);
       if (result.type !== "success") throw errorOf(result);
       return result.output;
     },
     eth_estimateGas(params) {
-      const { request, balance, run, later } = prepare(params, isLatest(params[1]));
+      const { request, balance, run, later } = prepare(params, isLatest(params[1]), true);
       const allowance = allowanceOf(chain, request, balance);
       const deadline = performance.now() + SEARCH_MS_MAX;
       const first = run(allowance);
@@ -46,6 +49,7 @@ export function callMethods(chain: EvmChain, pool: Pool): Methods {
         (first.type === "halt" && first.detail.includes("out of gas")) ||
         (first.type === "invalid" && first.reason === "intrinsic-gas");
       if (lacksGas) throw refused(`gas required exceeds allowance (${allowance})`);
+      if (first.type === "invalid") throw refused(SKIP_TEXTS[first.reason]);
       if (first.type !== "success") throw errorOf(first);
       const gas = search(run, first, allowance, deadline);
       // Blocks can share a second, and many contracts do more work if time has passed since their last call.
@@ -62,15 +66,16 @@ export function callMethods(chain: EvmChain, pool: Pool): Methods {
  * As in geth, a call without a fee sees a gas price and a base fee of zero. No transaction does, so in the next block such a
  * call gets the suggested price, and its sender gets the ether for that gas.
  */
-function runner(chain: EvmChain, request: CallRequest, { state, context }: Setting, inNextBlock: boolean) {
+function runner(chain: EvmChain, request: CallRequest, setting: Setting, inNextBlock: boolean, more: Partial<Call>) {
   const { call, feeCap, nonce } = request;
+  const { state } = setting;
+  const context = { ...setting.context, ...request.context };
+  const complete = { ...callIn(chain, request, state, context), ...more };
   const own = call.overrides.findLast(({ address }) => address === call.from);
   const account = chain.engine.account(state, call.from);
   const balance = own?.balance ?? account.balance;
   const isSponsored = inNextBlock && feeCap === 0n;
-  const { baseFeePerGas } = context;
-  const gasPrice = isSponsored ? baseFeePerGas + SUGGESTED_TIP : effectiveGasPrice(request, baseFeePerGas);
-  if (gasPrice >= 2n ** 128n) throw refused(SKIP_TEXTS["insufficient-funds"]);
+  const gasPrice = isSponsored ? context.baseFeePerGas + SUGGESTED_TIP : complete.gasPrice;
   const run: Run = (gas) => {
     const funded = balance + BigInt(gas) * gasPrice;
     const sender: AccountOverride = {
@@ -80,15 +85,23 @@ function runner(chain: EvmChain, request: CallRequest, { state, context }: Setti
       nonce: own?.nonce ?? (nonce !== null && nonce > account.nonce ? nonce : null),
     };
     const overrides = inNextBlock ? [...call.overrides, sender] : call.overrides;
-    return chain.engine.call(state, context, { ...call, gas, gasPrice, overrides });
+    return chain.engine.call(state, context, { ...complete, gas, gasPrice, overrides });
   };
-  return { run, balance };
+  return { run, balance, gas: complete.gas };
 }
 
+/** A signature, and the fees and the nonce that a request can leave out. */
+const UNKNOWN_BYTES_MAX = 100;
+
+const rawBytesOf = ({ chainId }: EvmChain, request: CallRequest): number =>
+  encodeUnsigned(chainId, request, 0n, TRANSACTION_GAS_MAX).length / 2 + UNKNOWN_BYTES_MAX;
+
 /** The most gas that the transaction can have and its sender can pay. */
-function allowanceOf(chain: EvmChain, { call, feeCap }: CallRequest, balance: bigint): number {
+function allowanceOf(chain: EvmChain, request: CallRequest, balance: bigint): number {
+  const { call, feeCap, context } = request;
+  const gasMax = Math.min(TRANSACTION_GAS_MAX, context.gasLimit ?? chain.head().gasLimit);
   // Like geth, it ignores a gas limit that no transaction can have.
-  const gas = call.gas < TRANSFER_GAS ? Math.min(TRANSACTION_GAS_MAX, chain.head().gasLimit) : call.gas;
+  const gas = request.gas === null || request.gas < TRANSFER_GAS ? gasMax : Math.min(request.gas, gasMax);
   if (feeCap === 0n) return gas;
   const available = balance - call.value;
   if (available < feeCap * BigInt(TRANSFER_GAS)) throw refused(SKIP_TEXTS["insufficient-funds"]);
@@ -130,10 +143,18 @@ const HALT_TEXTS = new Map([
 ]);
 
 function errorOf(result: CallResult): RpcError {
-  if (result.type === "invalid") return refused(SKIP_TEXTS[result.reason]);
+  if (result.type === "invalid") return refused(reasonText(result.reason));
   if (result.type === "halt") return refused(HALT_TEXTS.get(result.detail) ?? result.detail);
-  const reason = revertReason(result.output);
-  return new RpcError(CODES.reverted, `execution reverted${reason === null ? "" : `: ${reason}`}`, result.output);
+  return revertError(result.output);
+}
+
+/** Why a call is invalid. */
+export const reasonText = (reason: SkipReason): string =>
+  reason === "too-much-work" ? "the call spends too much work in precompiles; split it" : SKIP_TEXTS[reason];
+
+export function revertError(output: Hex): RpcError {
+  const reason = revertReason(output);
+  return new RpcError(CODES.reverted, `execution reverted${reason === null ? "" : `: ${reason}`}`, output);
 }
 
 const PANICS = new Map([
@@ -150,7 +171,7 @@ const PANICS = new Map([
 ]);
 
 /** Decodes Solidity's `Error(string)` and `Panic(uint256)`. */
-function revertReason(output: Hex): string | null {
+export function revertReason(output: Hex): string | null {
   const body = output.slice(10);
   /** NaN if the output ends before the word does. */
   const word = (at: number) =>

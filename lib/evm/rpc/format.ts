@@ -174,7 +174,7 @@ function addToBloom(term: Hex): void {
   for (const bit of bloomBits(term)) bloom[bit >> 3] = (bloom[bit >> 3] ?? 0) | (0x80 >> (bit & 7));
 }
 
-function bloomOf(logs: readonly Log[]): Hex {
+export function bloomOf(logs: readonly Log[]): Hex {
   bloom.fill(0);
   for (const { address, topics } of logs) {
     addToBloom(address);

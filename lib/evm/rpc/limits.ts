@@ -10,7 +10,21 @@ export const BATCH_MS_MAX = 3000;
 /** Of one search: for logs, for a gas estimate, or through the fees of past blocks. Also of a sender's pending transactions. */
 export const SEARCH_MS_MAX = 1000;
 
-/** EIP-7825. It also bounds `eth_call` and `eth_estimateGas`. */
+/** Of one request for traces, an access list or a simulation. A full block of jumps takes more than half a second to replay. */
+export const REHEARSAL_MS_MAX = 1500;
+/** Of what the engine records for such a request. The JSON is about twice as large. */
+export const RECORDED_BYTES_MAX = 8 * MIB;
+/** The slots in all `storage` fields of a trace of instructions, each of which takes 138 characters. */
+export const TRACED_SLOTS_MAX = 100_000;
+export const SIMULATED_BLOCKS_MAX = 256;
+/** More transfers than this would not fit into {@link CALL_GAS_MAX}. */
+export const SIMULATED_CALLS_MAX = 2500;
+/** The encoded transactions that `txpool_content` lists. */
+export const LISTED_POOL_BYTES_MAX = 4 * MIB;
+
+/** Of a call, and of all calls of a simulation together. It is geth's default, and takes about 0.9 s in a loop of jumps. */
+export const CALL_GAS_MAX = 50_000_000;
+/** EIP-7825. It also bounds `eth_estimateGas`. */
 export const TRANSACTION_GAS_MAX = 2 ** 24;
 export const TRANSACTION_BYTES_MAX = 128 * 1024;
 /** Of each list in a call: addresses and keys of the access list, authorizations, overridden accounts and slots. */

@@ -3,11 +3,14 @@
  * the sender's transactions in the pool. Nothing here is stored.
  */
 import { keccak256 } from "ox/Hash";
-import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { EvmChain } from "@/lib/evm/chain/types";
-import type { BlockContext, Engine, SignedTransaction, State } from "@/lib/evm/engine/types";
+import type { BlockContext, SignedTransaction, State } from "@/lib/evm/engine/types";
 import { overLimit } from "./errors";
 import { SEARCH_MS_MAX } from "./limits";
+import { createOverlay } from "./rehearsing";
+
+/** About half a second. The deadline is checked only between blocks. */
+const BLOCK_WORK_MAX = 30_000_000;
 
 /** What a call sees. */
 export interface Setting {
@@ -23,31 +26,29 @@ export interface NextBlock extends Setting {
 /** @param pending the sender's earlier transactions, in nonce order @throws RpcError */
 export function nextBlock(chain: EvmChain, headState: State, pending: readonly SignedTransaction[]): NextBlock {
   const deadline = performance.now() + SEARCH_MS_MAX;
-  const { engine } = chain;
+  const overlay = createOverlay(headState);
+  const metering = chain.rules.metering ? { ...chain.rules.metering, workMax: BLOCK_WORK_MAX } : undefined;
+  /** `left` are the transactions that did not fit into the block. */
+  function execute({ state, context }: Setting, transactions: readonly SignedTransaction[]) {
+    const execution = chain.engine.execute(state, context, transactions, [], metering);
+    return { state: overlay(execution), left: transactions.slice(execution.outcomes.length) };
+  }
   let context = chain.nextContext(Date.now());
-  let { state, left } = execute(engine, { state: headState, context }, pending);
+  let { state, left } = execute({ state: headState, context }, pending);
   while (left.length > 0) {
     if (performance.now() > deadline)
       throw overLimit("the sender's pending transactions take too long to execute; try again later");
     context = following(context, chain.genesis.params.blockSeconds);
-    ({ state, left } = execute(engine, { state, context }, left));
+    ({ state, left } = execute({ state, context }, left));
   }
   return {
     state,
     context,
     later() {
       const delayed = pending.length > 0 ? following(context, 1) : { ...context, timestamp: context.timestamp + 1 };
-      return { state: execute(engine, { state, context: delayed }, []).state, context: delayed };
+      return { state: execute({ state, context: delayed }, []).state, context: delayed };
     },
   };
-}
-
-/** `left` are the transactions that did not fit into the block. */
-function execute(engine: Engine, { state, context }: Setting, transactions: readonly SignedTransaction[]) {
-  const { stateRoot, changes, outcomes } = engine.execute(state, context, transactions);
-  const written = new Map(changes.written.map(([key, value]) => [toHex(key), value]));
-  const reader = { get: (key: Bytes) => written.get(toHex(key)) ?? state.reader.get(key) };
-  return { state: { root: stateRoot, reader }, left: transactions.slice(outcomes.length) };
 }
 
 /** The hashes of blocks that do not exist yet are unknown, so placeholders stand for them. */

@@ -38,6 +38,18 @@ export function parseQuantity(value: unknown, name: string): bigint {
   return BigInt(value);
 }
 
+export function parseUnsigned(value: unknown, name: string, bits: number): bigint {
+  const number = parseQuantity(value, name);
+  if (number >> BigInt(bits) > 0n) throw invalid(name, `a number of at most ${bits} bits`);
+  return number;
+}
+
+/** Returns a function that parses a field of the record, unless the field is absent. */
+export const optionalIn =
+  (fields: Readonly<Record<string, unknown>>) =>
+  <T>(name: string, parse: (value: unknown, name: string) => T): T | undefined =>
+    isAbsent(fields[name]) ? undefined : parse(fields[name], name);
+
 /** For the parameters that clients send as a JSON number or as a quantity. */
 export const parseCount = (value: unknown, name: string): number =>
   typeof value === "number" && Number.isSafeInteger(value) && value >= 0 ? value : Number(parseQuantity(value, name));
