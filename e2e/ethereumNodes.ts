@@ -28,7 +28,7 @@ export interface Payments {
 }
 
 export async function paymentsOn(actor: Actor): Promise<Payments> {
-  const chainId = chainIdOf((await actor.status()).networkId ?? "");
+  const chainId = chainIdOf((await actor.status()).networkId ?? "", EVM.evm);
   const nonces: [number, number, number] = [0, 0, 0];
   let paid = 0n;
   return {

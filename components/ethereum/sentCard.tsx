@@ -18,7 +18,7 @@ const STAGES = {
   skipped: {
     tone: "warn",
     text: "Skipped",
-    note: "its nonce, fee or funds did not fit; it is public, and anyone can submit it again",
+    note: "its nonce, fee or funds did not fit, or the chain was overloaded; it is now public",
   },
 } as const;
 

@@ -159,6 +159,15 @@ export const tableSchema = z
           blockSeconds: count,
           faucet: z.boolean(),
           accounts: z.array(z.object({ address: z.string(), balance: z.string() })),
+          rules: z
+            .object({
+              chainId: count,
+              workPerSecond: count,
+              idleSeconds: count,
+              keyless: z.boolean(),
+              development: z.boolean(),
+            })
+            .optional(),
         })
         .optional(),
     }),

@@ -21,6 +21,10 @@ export interface Settings {
   /** The bounds of the Ethereum chains; undefined for the defaults of evm/capacity.ts. */
   readonly evmChains: number | undefined;
   readonly evmDiskMib: number | undefined;
+  /** How long a replaced state of an Ethereum chain stays readable; undefined for the chain's default. */
+  readonly evmStateSeconds: number | undefined;
+  /** Set by a devnet, whose gateway is a development node: how it logs each Ethereum transaction. */
+  readonly devnet: (typeof DEVNET_LOGS)[number] | undefined;
   /** A Postgres database in place of the SQLite file. */
   readonly databaseUrl: string | undefined;
 }
@@ -33,6 +37,7 @@ export function holderOf({ keys }: Pick<Settings, "keys">, authorization: string
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
+const DEVNET_LOGS = ["text", "json", "quiet"] as const;
 const KEY_CHARS_MIN = 16;
 const PORT_MAX = 65_535;
 
@@ -53,6 +58,8 @@ export function readSettings(env: Environment, portDefault: number): Result<Sett
   if (!evmChains.ok) return evmChains;
   const evmDiskMib = readCount("GATEWAY_EVM_DISK_MIB", env.GATEWAY_EVM_DISK_MIB, 1);
   if (!evmDiskMib.ok) return evmDiskMib;
+  const evmStateSeconds = readStateSeconds(env.GATEWAY_EVM_STATE_SECONDS);
+  if (!evmStateSeconds.ok) return evmStateSeconds;
   const databaseUrl = env.DATABASE_URL || undefined;
   const target = databaseUrl === undefined ? undefined : readTarget(databaseUrl, env);
   if (target?.ok === false) return target;
@@ -68,6 +75,8 @@ export function readSettings(env: Environment, portDefault: number): Result<Sett
     restarts: Number(env.ROUNDTABLE_GATEWAY_RESTARTS || 0),
     evmChains: evmChains.value,
     evmDiskMib: evmDiskMib.value,
+    evmStateSeconds: evmStateSeconds.value,
+    devnet: DEVNET_LOGS.find((log) => log === env.ROUNDTABLE_DEVNET),
     databaseUrl,
   });
 }
@@ -78,6 +87,12 @@ function readCount(name: string, given: string | undefined, min: number): Result
   return /^\d+$/.test(text) && Number(text) >= min
     ? ok(Number(text))
     : err(`got ${name} ${text}, want an integer of at least ${min}`);
+}
+
+function readStateSeconds(given: string | undefined): Result<number | undefined, string> {
+  if (given?.trim().toLowerCase() === "forever") return ok(Number.POSITIVE_INFINITY);
+  const seconds = readCount("GATEWAY_EVM_STATE_SECONDS", given, 0);
+  return seconds.ok ? seconds : err(`${seconds.error}, or "forever"`);
 }
 
 const partsOf = (list: string): string[] =>

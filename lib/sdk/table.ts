@@ -87,6 +87,6 @@ export function tableView({ table, first }: OpenTable): Table {
     maxTxBytes,
     first,
     ...(sealedMax ? { sealedMax } : {}),
-    ...(evm && { evm: { namespace: evm.namespace } }),
+    ...(evm && { evm: { namespace: evm.namespace, rules: evm.rules ? 2 : 1 } }),
   };
 }

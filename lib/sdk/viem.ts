@@ -4,6 +4,8 @@ import { type ClientOptions, createClient } from "./index";
 import { endpointOf, evmOf } from "./viemEndpoint";
 import { createSender } from "./viemSender";
 
+const MULTICALL3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
+
 /**
  * Reads the viem definition of a table's Ethereum chain. With it, viem polls every 500 ms instead of every 4 seconds.
  *
@@ -12,14 +14,15 @@ import { createSender } from "./viemSender";
  */
 export async function getChain(options: ClientOptions): Promise<Chain> {
   const table = await createClient(options).getTable();
-  evmOf(table);
+  const { rules } = evmOf(table);
   // Unlike the table's code, the network ID never names another chain later.
   const { url, transport } = endpointOf(options, table.networkId);
   return {
     id: Number(await transport({}).request({ method: "eth_chainId" })),
     name: `Roundtable ${table.roomCode}`,
     nativeCurrency: { name: "Test ether", symbol: "ETH", decimals: 18 },
-    rpcUrls: { default: { http: [url] } },
+    rpcUrls: { default: { http: [url], webSocket: [url.replace(/^http/, "ws")] } },
+    ...(rules === 2 && { contracts: { multicall3: { address: MULTICALL3, blockCreated: 0 } } }),
     // viem polls at half of this time, but at most every 500 ms.
     blockTime: 1_000,
     testnet: true,

@@ -68,7 +68,7 @@ export function createSender(client: Client, rpc: Rpc, timeoutMs = WAIT_MS) {
 
 async function execute(sending: Sending): Promise<RpcTransactionReceipt> {
   const { client, rpc, raw, waitMs } = sending;
-  const { namespace } = evmOf(await client.getTable());
+  const { namespace, rules } = evmOf(await client.getTable());
   await awaitTurn(sending);
   await checkExecutable(sending);
   const hash = keccak256(raw);
@@ -87,7 +87,9 @@ async function execute(sending: Sending): Promise<RpcTransactionReceipt> {
   if (receipt !== null) return receipt;
   throw new RoundtableError(
     "skipped",
-    `the chain skipped ${hash}; it is now public, and any reader can submit it again`,
+    rules === 2
+      ? `the chain skipped ${hash}, and will never execute it; sign it again with another gas limit`
+      : `the chain skipped ${hash}; it is now public, and any reader can submit it again`,
   );
 }
 

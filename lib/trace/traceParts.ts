@@ -4,7 +4,7 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
+import { type EvmParams, type EvmRules, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, LogRoot, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { type Params, paramsFault } from "@/lib/protocol/chain/params";
@@ -55,6 +55,9 @@ const evm = record<EvmParams>({
   faucet: flag,
   accounts: list(
     record<FundedAccount>({ address: kind<FundedAccount["address"]>("an address", isEvmAddress), balance: text }),
+  ),
+  rules: maybe(
+    record<EvmRules>({ chainId: whole, workPerSecond: whole, idleSeconds: whole, keyless: flag, development: flag }),
   ),
 });
 

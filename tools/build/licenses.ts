@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { build, type Metafile } from "esbuild";
 import { ROOT } from "@/lib/cli/tools";
+import multicall3 from "@/lib/evm/chain/multicall3.json" with { type: "json" };
 import { WASM_MODULES } from "./wasm";
 
 const SQLITE = "@sqlite.org/sqlite-wasm";
@@ -27,6 +28,8 @@ export function licensesOf(files: readonly string[]): string {
     .filter(({ folder }) => files.some((file) => resolve(ROOT, file) === join(folder, "module.json")))
     .map(({ folder }) => readText(join(folder, "LICENSES.txt")));
   if (crates.length > 0) crates.push(RUST_LIBRARY);
+  if (files.some((file) => file.endsWith("/multicall3.json")))
+    crates.push(`===== ${multicall3.source} =====\n\n${multicall3.license}`);
   const terms = readText(join(ROOT, "LICENSE")).replace(/^.*?(?=Permission)/s, "");
   const mit = `===== The MIT license, for the entries above that only name it =====\n\n${terms}`;
   return `${[...new Set([...all].toSorted().map(entryOf)), ...crates, mit].join("\n\n")}\n`;

@@ -1,9 +1,17 @@
 /** Fuzzes the derivation of the Ethereum chain: two nodes get the same table blocks, and must derive the same blocks. */
 import { type Hex, numberToHex } from "viem";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
+import { controlPayload, TIMESTAMP_MAX } from "@/lib/evm/chain/controls";
 import { faucetRequest, GRANTS_MAX } from "@/lib/evm/chain/faucet";
 import { createSealedTable } from "@/lib/evm/chain/testing/sealedTable";
-import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, sign, tableBlock } from "@/lib/evm/chain/testing/testChain";
+import {
+  ACCOUNTS,
+  createTestChain,
+  GENESIS_TIME_MS,
+  secondRules,
+  sign,
+  tableBlock,
+} from "@/lib/evm/chain/testing/testChain";
 import type { EvmChain, TableBlock } from "@/lib/evm/chain/types";
 import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
 import { hexOf } from "@/lib/evm/rpc/params";
@@ -27,7 +35,8 @@ export const DERIVATION: Target = {
   name: "derive an Ethereum chain",
   every: 250,
   async attack(draw) {
-    const params = { blockSeconds: pick([0, 1] as const, draw), gasLimit: 1_000_000, faucet: draw(7) > 0 };
+    const rules = draw(1) === 0 ? {} : secondRules({ workPerSecond: 10_000_000, development: draw(1) === 0 });
+    const params = { blockSeconds: pick([0, 1] as const, draw), gasLimit: 1_000_000, faucet: draw(7) > 0, ...rules };
     const { chain } = await createTestChain(params);
     const traffic = createTraffic(draw, chain);
     const sources: TableBlock[] = [];
@@ -47,11 +56,21 @@ export const DERIVATION: Target = {
       if (draw(1) === 0 && restarts-- > 0) other = second.reopen();
     }
     if (other.head().hash !== chain.head().hash) return "two nodes derived different blocks";
-    // Sealing takes more CPU time than the rest.
-    if (draw(3) === 0 && (await deriveSealed(draw, params, sources)).head().hash !== chain.head().hash)
+    // Sealing takes more CPU time than the rest. Under the second rules it can change the blocks (E13).
+    if (
+      !("rules" in params) &&
+      draw(3) === 0 &&
+      (await deriveSealed(draw, params, sources)).head().hash !== chain.head().hash
+    )
       return "sealing changed the blocks";
 
     const blocks = Array.from({ length: other.head().number + 1 }, (_, number) => other.block(number));
+    if (
+      blocks.some(
+        (block, at) => at > 0 && (block?.timestamp ?? 0) < (blocks[at - 1]?.timestamp ?? 0) + params.blockSeconds,
+      )
+    )
+      return "a timestamp is too early";
     const included = blocks.flatMap((block) => block?.transactions ?? []).map(({ raw }) => hexOf(raw));
     if (new Set(included).size < included.length) return "executed a transaction twice";
     return included.every((raw) => traffic.genuine.has(raw)) ? undefined : "executed a mutated or foreign transaction";
@@ -119,6 +138,11 @@ function createTraffic(draw: Draw, chain: EvmChain) {
   }
 
   const flood = () => Array.from({ length: GRANTS_MAX - 1 }, (_, at) => faucetRequest(addressOf(1_000 + at)));
+  function anyControl(): Bytes {
+    const type = pick(["mine", "increaseTime", "setNextTimestamp"] as const, draw);
+    const amount = type === "mine" ? draw(3) : pick([0, 60, chain.head().timestamp + draw(2), TIMESTAMP_MAX], draw);
+    return controlPayload({ type, amount, tag: "00".repeat(8) });
+  }
   const kinds: readonly (() => Promise<Bytes[]> | Bytes[])[] = [
     valid,
     valid,
@@ -128,6 +152,8 @@ function createTraffic(draw: Draw, chain: EvmChain) {
     () => [sampleBytes(draw, draw(40))],
     () => (draw(15) === 0 ? flood() : [faucetRequest(anyAddress(draw))]),
     () => [mutate(faucetRequest(anyAddress(draw)), draw)],
+    () => [anyControl()],
+    () => [mutate(anyControl(), draw)],
     () => (earlier.length === 0 ? [] : [pick(earlier, draw)]),
   ];
 

@@ -26,6 +26,7 @@ import { createTimedCalls } from "@/lib/cli/timedCalls";
 import { typed } from "@/lib/cli/tools";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
+import { STATE_SECONDS_DEFAULT } from "@/lib/evm/chain/states";
 import type { Directory } from "@/lib/gateway/directory";
 import { BOUNDS } from "@/lib/gateway/evm/capacity";
 import type { Gateway, GatewayOptions } from "@/lib/gateway/gateway";
@@ -58,6 +59,10 @@ const ENVIRONMENT = [
   ["GATEWAY_KEY_FILE", "the default of --key; also read by the web server's gateway"],
   ["GATEWAY_EVM_CHAINS", `most Ethereum chains at once, 0 for none (default ${BOUNDS.chains}; standalone: no limit)`],
   ["GATEWAY_EVM_DISK_MIB", `size at which an Ethereum chain stops (default ${BOUNDS.diskMib}; standalone: no limit)`],
+  [
+    "GATEWAY_EVM_STATE_SECONDS",
+    `how long old Ethereum states stay readable, or "forever" (default ${STATE_SECONDS_DEFAULT})`,
+  ],
   ...PASSPHRASE_VARIABLES,
   ["API_KEYS", "API keys as name=secret,…; a request with a key has ten times the rate limit"],
   ["API_WRITE", 'set to "keys" to require an API key for submitting (default: no key is required)'],

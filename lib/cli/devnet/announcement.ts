@@ -2,7 +2,9 @@
 import { withControl } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
-import { BALANCE_ETHER, DEVELOPMENT_ACCOUNTS } from "./ethereum";
+import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
+import { RPC_ALIAS } from "@/lib/network/http/gatewayDoor";
+import { BALANCE_ETHER } from "./ethereum";
 import type { KeptTable } from "./keptTable";
 
 /** The output of `--json`. */
@@ -21,15 +23,15 @@ export interface Announcement {
   readonly accounts?: readonly { readonly address: `0x${string}`; readonly privateKey: `0x${string}` }[];
 }
 
-export const announcementOf = (url: string, { code, networkId, secret, evm }: KeptTable): Announcement => ({
+export const announcementOf = (url: string, { code, networkId, secret, evm, chainId }: KeptTable): Announcement => ({
   url,
   link: `${url}/r/${code}#${withControl(networkId, secret)}`,
   api: `${url}/api/v1/tables/${code}`,
   networkId,
   code,
   ...(evm && {
-    rpc: `${url}/api/v1/tables/${code}/rpc`,
-    chainId: chainIdOf(networkId),
+    rpc: url + RPC_ALIAS,
+    chainId: chainId ?? chainIdOf(networkId, {}),
     accounts: DEVELOPMENT_ACCOUNTS,
   }),
 });

@@ -25,7 +25,7 @@ import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import { announcementOf, announcementText } from "./announcement";
 import { createControl } from "./control";
-import { EVM_PARAMS } from "./ethereum";
+import { evmParamsOf } from "./ethereum";
 import { type DevnetFolder, openDevnetFolder } from "./folder";
 import { keepValidators, type Validators } from "./keepValidators";
 import type { KeptTable } from "./keptTable";
@@ -94,6 +94,7 @@ async function run(devnet: Devnet): Promise<number> {
     hub,
     trustsProxy: process.env.TRUST_PROXY === "1",
     pages: pagesOnDemand(listening),
+    rpcTable: table.value.evm && code,
     endpoints: new Map([[CONTROL_PATH, createControl(secret, validators)]]),
   });
   try {
@@ -115,7 +116,7 @@ async function run(devnet: Devnet): Promise<number> {
 
 async function createTable(
   hub: Hub,
-  { seats, preset, evm, sealing }: Wanted,
+  { seats, preset, evm, sealing, chainId, workPerSecond }: Wanted,
   origin: string,
 ): Promise<Result<PlannedTable, string>> {
   const { sealedMax } = withSealing(PRESETS.live, seats);
@@ -125,11 +126,17 @@ async function createTable(
     preset,
     version: 3,
     api: true,
-    params: { ...(evm && EVM_PARAMS), ...(sealing && { sealedMax }) },
+    params: { ...(evm && evmParamsOf({ chainId, workPerSecond })), ...(sealing && { sealedMax }) },
   });
   const created = asked.ok ? await createRoom(hub, asked.value, origin) : asked;
   if (!created.ok) return err(`The table cannot be created: ${created.error.detail}.`);
-  return ok({ code: created.value.code, seats, preset, secret: created.value.starter, ...(evm && { evm }) });
+  return ok({
+    code: created.value.code,
+    seats,
+    preset,
+    secret: created.value.starter,
+    ...(evm && { evm, chainId, workPerSecond }),
+  });
 }
 
 function pagesOnDemand(listening: Listening): Handle {

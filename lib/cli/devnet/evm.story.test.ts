@@ -10,6 +10,7 @@ import Sqlite from "libsql";
 import solc from "solc";
 import {
   createPublicClient,
+  createTestClient,
   createWalletClient,
   type Hex,
   http,
@@ -17,17 +18,19 @@ import {
   parseAbi,
   parseEther,
   publicActions,
+  walletActions,
   webSocket,
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
+import { foundry } from "viem/chains";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT } from "@/lib/cli/tools";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
-import { EVM_PARAMS } from "./ethereum";
 
 const SOURCE = `contract Counter {
   uint public count;
@@ -143,14 +146,36 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     // 77 and 200 are coprime, so each nonce occurs once.
     const nonces = Array.from({ length: 200 }, (_, at) => (77 * at + 13) % 200);
     const hashes = await Promise.all(nonces.map((nonce) => client.sendTransaction({ to, value: 1n, nonce })));
-    // Concurrent waits of one viem client can miss the last block (docs/guides/ethereum.md).
-    const last = present(hashes[nonces.indexOf(199)], "the last transaction");
-    await client.waitForTransactionReceipt({ hash: last, checkReplacement: false });
     const statuses = await Promise.all(
-      hashes.map(async (hash) => (await client.getTransactionReceipt({ hash })).status),
+      hashes.map(async (hash) => (await client.waitForTransactionReceipt({ hash })).status),
     );
     expect(statuses).toEqual(nonces.map(() => "success"));
     expect(await client.getBalance({ address: to })).toBe(200n);
+  });
+
+  test("is a development node at /rpc: it signs, has a receipt at once, travels in time, and has Multicall3", async () => {
+    expect(devnet).toMatchObject({ rpc: `${devnet.url}/rpc`, chainId: foundry.id });
+    const node = createTestClient({ mode: "anvil", chain: foundry, transport: http(devnet.rpc, { retryCount: 0 }) })
+      .extend(publicActions)
+      .extend(walletActions);
+    const account = present((await node.getAddresses())[9], "the last account");
+    const deployed = await node.getTransactionReceipt({ hash: await node.deployContract({ abi, bytecode, account }) });
+    const count = {
+      abi,
+      address: present(deployed.contractAddress ?? undefined, "an address"),
+      functionName: "count",
+    } as const;
+    const multicallAddress = "0xcA11bde05977b3631167028862bE2a173976CA11";
+    expect(await node.multicall({ contracts: [count, count], multicallAddress, allowFailure: false })).toEqual([
+      0n,
+      0n,
+    ]);
+    const before = await node.getBlock();
+    await node.increaseTime({ seconds: 86_400 });
+    await node.mine({ blocks: 3 });
+    const after = await node.getBlock();
+    expect(after.number).toBeGreaterThanOrEqual(before.number + 3n);
+    expect(after.timestamp).toBeGreaterThanOrEqual(before.timestamp + 86_400n);
   });
 
   test("runs the programs of the guide", async () => {
@@ -201,7 +226,7 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     database.exec("pragma busy_timeout = 10000; begin immediate");
     const closed = once(socket, "close");
     // The worker fails when it stores the block of this transaction, which is submitted without JSON-RPC.
-    const body = JSON.stringify({ payload: signed.slice(2), namespace: EVM_PARAMS.evm.namespace });
+    const body = JSON.stringify({ payload: signed.slice(2), namespace: defaultEvm().namespace });
     await fetch(`${devnet.api}/transactions`, { method: "POST", body });
     expect((await closed)[0]).toBe(1012);
     await expect(client.getBlock()).rejects.toMatchObject({ code: -32_002 });
@@ -219,6 +244,7 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     const client = clientOf(2);
     const hash = await client.sendTransaction({ to: client.account.address, value: 1n });
     const { blockNumber } = await client.waitForTransactionReceipt({ hash });
-    expect(await client.getBlock({ blockNumber })).toMatchObject({ parentHash: before.hash });
+    expect(blockNumber).toBeGreaterThan(before.number);
+    expect(await client.getBlock({ blockNumber: before.number + 1n })).toMatchObject({ parentHash: before.hash });
   });
 });

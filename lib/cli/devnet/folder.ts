@@ -72,11 +72,14 @@ function readResumed(path: string, wanted: Wanted): Result<KeptTable, string> {
   const kept = readKept(readFileSync(join(path, FILE), "utf8"));
   if (!kept.ok) return err(`${join(path, FILE)} cannot be read: ${kept.error}. ${ELSEWHERE}`);
   const table = kept.value;
-  const other = wanted.given.find((name) => wanted[name] !== table[name]);
-  if (other !== undefined)
+  const other = wanted.given.find(({ field }) => wanted[field] !== table[field]);
+  if (other !== undefined) {
+    const { option, field } = other;
+    const made = table[field] === undefined ? "without that option" : `with --${option} ${table[field]}`;
     return err(
-      `Got --${other} ${wanted[other]}, but the table in ${path} was made with --${other} ${table[other]}. Omit the option to resume that table, or choose another folder with --data.`,
+      `Got --${option} ${wanted[field]}, but the table in ${path} was made ${made}. Omit the option to resume that table, or choose another folder with --data.`,
     );
+  }
   if (wanted.evm && !table.evm)
     return err(`Got --evm, but the table in ${path} was made without that option. ${ELSEWHERE}`);
   const lost = Array.from({ length: table.seats }, (_, at) => validatorFolder(path, at)).find((it) => !existsSync(it));

@@ -10,9 +10,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT } from "@/lib/cli/tools";
+import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
-import { DEVELOPMENT_ACCOUNTS } from "./ethereum";
 import { installTools } from "./testing/installTools";
 
 const FOUNDRY_VERSION = "1.7.1";

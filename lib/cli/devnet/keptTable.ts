@@ -14,6 +14,9 @@ const keptSchema = z.object({
   preset: z.enum(Object.keys(PRESETS)),
   /** Absent unless the table has an Ethereum chain. */
   evm: z.optional(z.literal(true)),
+  /** Of an Ethereum chain with the second rules. */
+  chainId: z.optional(z.int()),
+  workPerSecond: z.optional(z.int()),
   /** The secret in the link, so that the link stays valid. */
   secret: starterField,
 });

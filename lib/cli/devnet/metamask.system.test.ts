@@ -21,10 +21,10 @@ import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { walletChain } from "@/lib/page/selectors/walletChain";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
-import { DEVELOPMENT_ACCOUNTS } from "./ethereum";
 import { installTools } from "./testing/installTools";
 import type { FromWallet, WalletRequest, WalletSetup } from "./testing/metamaskWallet";
 

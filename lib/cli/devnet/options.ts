@@ -3,16 +3,24 @@ import { hostname as machineName } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
-import { LOG_VARIABLES } from "@/lib/cli/log";
+import { LOG_VARIABLES, readLogSettings } from "@/lib/cli/log";
 import { readTcpOnly } from "@/lib/cli/peerOptions";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { listenAddress } from "@/lib/network/http/reach";
 import { readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
+import { defaultRules, EVM_RULES_RANGES } from "@/lib/protocol/chain/evmParams";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { DEVNET_CHAIN_ID } from "./ethereum";
 
 /** All validators share one thread, and the number of their links grows with the square. */
 export const SEATS_MAX = 16;
+
+const [, CHAIN_ID_MAX] = EVM_RULES_RANGES.chainId;
+const [WORK_MIN, WORK_MAX] = EVM_RULES_RANGES.workPerSecond;
+
+/** The options that a kept table records. */
+const KEPT = { seats: "seats", preset: "preset", "chain-id": "chainId", "work-per-second": "workPerSecond" } as const;
 
 const OPTIONS = {
   seats: { type: "integer", what: "number of validators", min: 1, max: SEATS_MAX, default: 4 },
@@ -21,6 +29,20 @@ const OPTIONS = {
   evm: {
     type: "flag",
     what: "add an Ethereum chain with JSON-RPC and funded accounts; the default preset is then fast",
+  },
+  "chain-id": {
+    type: "integer",
+    what: "with --evm: the chain ID",
+    min: 1,
+    max: CHAIN_ID_MAX,
+    default: DEVNET_CHAIN_ID,
+  },
+  "work-per-second": {
+    type: "integer",
+    what: "with --evm: the chain's allowance, in gas with surcharges",
+    min: WORK_MIN,
+    max: WORK_MAX,
+    default: defaultRules().workPerSecond,
   },
   "no-sealing": { type: "flag", what: "make a new table that takes no sealed transactions" },
   "no-webrtc": { type: "flag", what: "open no UDP socket; browser tabs cannot follow the table then" },
@@ -37,10 +59,12 @@ export interface Wanted {
   readonly seats: number;
   readonly preset: string;
   /** The options that the command line has, as opposed to defaults. A resumed table must agree with them. */
-  readonly given: readonly ("seats" | "preset")[];
+  readonly given: readonly { readonly option: string; readonly field: (typeof KEPT)[keyof typeof KEPT] }[];
   /** Null for a temporary folder. */
   readonly folder: string | null;
   readonly evm: boolean;
+  readonly chainId: number;
+  readonly workPerSecond: number;
   /** Whether a new table of 4 to 16 seats takes sealed transactions. */
   readonly sealing: boolean;
   readonly isTcpOnly: boolean;
@@ -52,13 +76,19 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (!parsed.ok) return parsed;
   const tcpOnly = readTcpOnly(process.env);
   if (!tcpOnly.ok) return tcpOnly;
-  const { data, "no-sealing": noSealing, "no-webrtc": noWebRtc, ...options } = parsed.value;
-  const given = (["seats", "preset"] as const).filter((name) => args.some((arg) => arg.split("=")[0] === `--${name}`));
-  const preset = options.evm && !given.includes("preset") ? "fast" : options.preset;
+  const { data, "no-sealing": noSealing, "no-webrtc": noWebRtc, ...rest } = parsed.value;
+  const { "chain-id": chainId, "work-per-second": workPerSecond, ...options } = rest;
+  const has = (option: string): boolean => args.some((arg) => arg.split("=")[0] === `--${option}`);
+  if (!options.evm && (has("chain-id") || has("work-per-second")))
+    return err("--chain-id and --work-per-second need --evm");
+  const given = Object.entries(KEPT).flatMap(([option, field]) => (has(option) ? [{ option, field }] : []));
+  const preset = options.evm && !has("preset") ? "fast" : options.preset;
   return ok({
     ...options,
     preset,
     given,
+    chainId,
+    workPerSecond,
     sealing: !noSealing,
     isTcpOnly: noWebRtc || tcpOnly.value,
     folder: data === "" ? null : data,
@@ -72,6 +102,13 @@ export interface Environment {
   readonly settings: Settings;
   /** The variables of the gateway's process. */
   readonly gatewayEnv: NodeJS.ProcessEnv;
+}
+
+/** How the gateway logs the Ethereum chain's transactions. */
+function transactionLogOf(env: NodeJS.ProcessEnv): Settings["devnet"] & string {
+  const log = readLogSettings(env);
+  if (!log.ok || log.value.level === "warn" || log.value.level === "error") return "quiet";
+  return log.value.isJson ? "json" : "text";
 }
 
 export function readEnvironment(env: NodeJS.ProcessEnv): Result<Environment, string> {
@@ -92,6 +129,8 @@ export function readEnvironment(env: NodeJS.ProcessEnv): Result<Environment, str
     DATABASE_URL: "",
     // The printed curl line has no API key.
     API_WRITE: "",
+    ROUNDTABLE_DEVNET: transactionLogOf(env),
+    GATEWAY_EVM_STATE_SECONDS: env.GATEWAY_EVM_STATE_SECONDS || "forever",
     // The gateway's progress would bury the printed link.
     LOG_LEVEL: /^\s*(info)?\s*$/i.test(env.LOG_LEVEL ?? "") ? "warn" : env.LOG_LEVEL,
   };

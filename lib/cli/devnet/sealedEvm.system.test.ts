@@ -29,12 +29,12 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { createClient } from "@/lib/sdk/index";
 import { getChain, type SealedOptions, sealedTransport } from "@/lib/sdk/viem";
 import { packSdk } from "@/tools/build/sdkPackage";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
-import { EVM_PARAMS } from "./ethereum";
 
 const abi = parseAbi([
   "function buy(uint256 minTokens) payable returns (uint256)",
@@ -100,7 +100,7 @@ describe.skipIf(!isWebRtcInstalled())("sealed transactions of viem", { timeout: 
       ...{ to: address, value: parseEther("5"), data: encodeFunctionData({ ...swap, args: [0n] }) },
     });
     const direct = createClient({ url: devnet.url, table: devnet.networkId });
-    onSubmitted = () => direct.submit(hexToBytes(rival), EVM_PARAMS.evm.namespace);
+    onSubmitted = () => direct.submit(hexToBytes(rival), defaultEvm().namespace);
     const client = await sealing(1);
     const hash = await client.writeContract({ ...swap, gas: 200_000n });
     onSubmitted = async () => undefined;
@@ -192,6 +192,7 @@ describe.skipIf(!isWebRtcInstalled())("sealed transactions of viem", { timeout: 
     await start();
     const client = await sealing(6);
     const { blockNumber } = await client.getTransactionReceipt({ hash: await client.sendTransaction(PAYMENT) });
-    expect(await client.getBlock({ blockNumber })).toMatchObject({ parentHash: before.hash });
+    expect(blockNumber).toBeGreaterThan(before.number);
+    expect(await client.getBlock({ blockNumber: before.number + 1n })).toMatchObject({ parentHash: before.hash });
   });
 });

@@ -44,6 +44,17 @@ test("the file and the summary have the funded accounts, in order", async () => 
 });
 
 test.each([
+  ["--evm --param evm.chainId=4242 --param evm.idleSeconds=0", { chainId: 4_242, idleSeconds: 0, keyless: true }],
+  [`--evm --no-faucet --fund ${LOW}=1`, { chainId: 0, keyless: false }],
+  [`--evm --no-faucet --fund ${LOW}=1 --param evm.keyless=true`, { keyless: true }],
+])("%s gives the rules %j", (options, rules) => {
+  expect(pinnedOf(options).genesis.params.evm?.rules).toMatchObject({ ...rules, development: false });
+});
+
+test.each([
+  ["--evm --param evm.development=1", "unknown parameter"],
+  ["--evm --param evm.keyless=maybe", "keyless"],
+  ["--evm --param evm.chainId=2147483648", "got evm.chainId"],
   [`--fund ${LOW}=1`, "need --evm"],
   ["--no-faucet", "need --evm"],
   ["--param evm.gasLimit=2000000", "need --evm"],

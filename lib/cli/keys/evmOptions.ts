@@ -5,7 +5,22 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
 
 /** The fields of the parameter `evm` that `--param` can replace. */
-export const EVM_PARAMETERS = ["evm.namespace", "evm.gasLimit", "evm.blockSeconds"];
+const OF_CHAIN = ["namespace", "gasLimit", "blockSeconds"];
+const OF_RULES = ["chainId", "workPerSecond", "idleSeconds", "keyless"];
+export const EVM_PARAMETERS = [...OF_CHAIN, ...OF_RULES].map((name) => `evm.${name}`);
+
+/** The parameter with these fields replaced, whose types are not checked yet. Keyless deployments need a faucet, or the option. */
+export function withEvmFields(evm: EvmParams, given: readonly (readonly [string, number | string])[]): object {
+  const flags: Readonly<Record<string, boolean>> = { true: true, false: false, 1: true, 0: false };
+  const among = (names: readonly string[]) =>
+    Object.fromEntries(
+      given
+        .map(([name, value]) => [name.slice("evm.".length), value] as const)
+        .filter(([name]) => names.includes(name))
+        .map(([name, value]) => [name, name === "keyless" && Object.hasOwn(flags, value) ? flags[value] : value]),
+    );
+  return { ...evm, ...among(OF_CHAIN), rules: { ...evm.rules, keyless: evm.faucet, ...among(OF_RULES) } };
+}
 
 /** Reads `ADDRESS=ETHER`. A genesis cannot be changed, so an address in mixed case must have its checksum (EIP-55). */
 export function readFunding(text: string): Result<FundedAccount, string> {

@@ -14,7 +14,7 @@ import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { readParams } from "@/lib/validator/headless/keys/genesisFile";
 import { parseIdentity } from "@/lib/validator/headless/keys/identityLine";
-import { EVM_PARAMETERS, readFunding } from "./evmOptions";
+import { EVM_PARAMETERS, readFunding, withEvmFields } from "./evmOptions";
 
 export const USAGE = helpText("genesis", "FILE [options]", [
   ["FILE", "the genesis file to write; an existing file is never overwritten"],
@@ -23,7 +23,7 @@ export const USAGE = helpText("genesis", "FILE [options]", [
   ["--name <text>", "name of the table (default: Table and the room code)"],
   ["--preset <name>", `timing (${Object.keys(PRESETS).join(", ")}; default live)`],
   ["--param <name=value>", "sets a parameter, such as dedupWindow=65536 or sealedMax=256; repeatable"],
-  ["--evm", "give the table an Ethereum chain with a faucet; --param then also takes evm.gasLimit and others"],
+  ["--evm", "give the table an Ethereum chain with a faucet; --param then also takes evm.chainId and others"],
   ["--fund <address=ether>", "an account that the Ethereum chain funds at its start; repeatable (default: none)"],
   ["--no-faucet", "give the Ethereum chain no faucet, so that only the funded accounts have ether"],
   ["--api", "open the table to programs through the web server's gateway"],
@@ -133,9 +133,8 @@ function chainOf(values: Values, given: readonly Parameter[]): Result<object, st
     return err(`got the unknown parameter ${unknown[0].slice(0, 40)}, want ${EVM_PARAMETERS.join(", ")}`);
   const accounts = readEach(fund, readFunding);
   if (!accounts.ok) return accounts;
-  const fields = Object.fromEntries(given.map(([name, value]) => [name.slice("evm.".length), value]));
   const chosen = sortedEvm({ ...defaultEvm(), faucet: !noFaucet, accounts: accounts.value });
-  return ok({ maxTxBytes: EVM_MAX_TX_BYTES, evm: { ...chosen, ...fields } });
+  return ok({ maxTxBytes: EVM_MAX_TX_BYTES, evm: withEvmFields(chosen, given) });
 }
 
 function readParameter(text: string): Result<Parameter, string> {

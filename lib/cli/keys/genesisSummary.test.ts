@@ -13,14 +13,14 @@ test("the summary shows every value of a genesis file", () => {
   const pinned = { api: false, genesis: { ...genesis, params: { ...genesis.params, evm: defaultEvm() } } };
   const { format: _format, api: _api, validators, params, ...named } = genesisJson(pinned);
   const { submitters = [], evm: _evm, ...values } = params;
-  const { accounts: _accounts, faucet: _faucet, ...chain } = defaultEvm();
+  const { accounts: _accounts, faucet: _faucet, rules, ...chain } = defaultEvm();
   const summary = genesisSummary(pinned).join("\n");
   for (const text of [
     ...Object.values(named),
     ...validators.map(({ name, identity }) => `${name} ${identity}`),
     ...submitters,
     ...Object.entries(values).map((entry) => entry.join("=")),
-    ...Object.entries(chain).map((entry) => `evm.${entry.join("=")}`),
+    ...Object.entries({ ...chain, ...rules }).map((entry) => `evm.${entry.join("=")}`),
   ])
     expect(summary).toContain(text);
 });

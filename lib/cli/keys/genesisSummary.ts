@@ -10,13 +10,13 @@ import { evmRows } from "./evmOptions";
 export function genesisSummary(pinned: PinnedGenesis): readonly string[] {
   const { networkId, roomCode, name, genesisTime, api, validators, params } = genesisJson(pinned);
   const { submitters, evm, ...values } = params;
-  const { accounts: _accounts, faucet: _faucet, ...evmValues } = evm ?? {};
+  const { accounts: _accounts, faucet: _faucet, rules, ...evmValues } = evm ?? {};
   const n = validators.length;
   const allowed =
     submitters === undefined ? ["every peer"] : submitters.length === 0 ? ["validators only"] : submitters;
   const parameters = [
     ...Object.entries({ ...values, sealedMax: values.sealedMax ?? 0 }).map(([key, value]) => `${key}=${value}`),
-    ...Object.entries(evmValues).map(([key, value]) => `evm.${key}=${value}`),
+    ...Object.entries({ ...evmValues, ...rules }).map(([key, value]) => `evm.${key}=${value}`),
   ];
   const rows: readonly (readonly [string, string])[] = [
     ["Network ID", networkId],
@@ -25,7 +25,7 @@ export function genesisSummary(pinned: PinnedGenesis): readonly string[] {
     ["HTTP API", api ? "open to programs" : "closed"],
     ...validators.map((validator, seat) => [`Seat ${seat}`, `${validator.name} ${validator.identity}`] as const),
     ...allowed.map((key) => ["Submitter", key] as const),
-    ...(evm === undefined ? [["Ethereum", "no chain"] as const] : evmRows(evm, chainIdOf(networkId))),
+    ...(evm === undefined ? [["Ethereum", "no chain"] as const] : evmRows(evm, chainIdOf(networkId, evm))),
     ["Created", genesisTime],
     [
       "Quorum",

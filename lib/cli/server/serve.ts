@@ -10,7 +10,7 @@ import { offerPackages } from "@/lib/network/server/front/packages";
 import { routes } from "@/lib/network/server/instance";
 import { answerNotYet, type Listening } from "./listen";
 
-export interface Served extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts"> {
+export interface Served extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable"> {
   readonly pages: Handle;
   /** Handlers for further paths under /api, which only this command offers. */
   readonly endpoints?: ReadonlyMap<string, Handle>;

@@ -8,7 +8,7 @@ import { createMemoryStorage } from "./memoryStorage";
 import { ACCOUNTS, createTestChain, sign, tableBlock, testGenesis } from "./testing/testChain";
 
 const [alice, bob] = ACCOUNTS;
-const chainId = chainIdOf(testGenesis().networkId);
+const chainId = chainIdOf(testGenesis().networkId, {});
 const GAS_MAX = 2n ** 24n;
 const signAll = (count: number, fields: { to?: Hex; data?: Hex; gas: bigint }) =>
   Promise.all(

@@ -1,4 +1,4 @@
-/** Opens the Ethereum chain of a table on a storage. derive.ts has the rules; this file stores and reads their results. */
+/** Opens the Ethereum chain of a table on a storage. rules.ts names the rules; this file stores and reads their results. */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { type Bytes, toHex } from "@/lib/base/bytes";
@@ -7,15 +7,8 @@ import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine, SignedTransaction } from "@/lib/evm/engine/types";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { type Batch, createBatch } from "./batch";
-import {
-  contextAfter,
-  type Derivation,
-  type Draft,
-  deriveFrom,
-  deriveGenesis,
-  QUEUE_LENGTH_MAX,
-  type Tip,
-} from "./derive";
+import { UNSTEERED } from "./controls";
+import { contextAfter, type Derivation, type Draft, deriveGenesis, QUEUE_LENGTH_MAX, type Tip } from "./derive";
 import { refusalOf } from "./faucet";
 import { baseFeeAfter, encodeHeader, FIXED_HEADER } from "./header";
 import {
@@ -28,13 +21,16 @@ import {
   MARK,
   NETWORK_ID,
   NUMBER,
+  PACING,
   PROGRESS,
   QUEUED,
   type Queued,
   queueKey,
   transactionHashKey,
 } from "./records";
-import { stateIn, withStateCache } from "./states";
+import { type Rules, rulesOf } from "./rules";
+import { timestampAt } from "./secondRules";
+import { STATE_SECONDS_DEFAULT, stateIn, withStateCache } from "./states";
 import type { Derived, EvmBlock, EvmChain, EvmGenesis, EvmHeader, Storage, TableBlock } from "./types";
 
 /** Table blocks that change nothing cause one write per so many heights. After a restart the host appends the rest again. */
@@ -46,23 +42,30 @@ const CACHED_BLOCKS_MAX = 32;
 
 /**
  * Continues the chain in `storage`, or starts it if the storage is empty. Only one open chain may append to a storage.
+ * @param stateSeconds how long a replaced state stays readable
  * @throws Damage if the storage belongs to another table, has another format version or is damaged; and what the storage throws
  */
-export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGenesis): EvmChain {
+export function openChain(
+  engine: Engine,
+  plainStorage: Storage,
+  genesis: EvmGenesis,
+  stateSeconds = STATE_SECONDS_DEFAULT,
+): EvmChain {
   const storage = withStateCache(plainStorage);
-  const recover = cachingRecover(engine);
+  const senders = cachingRecover(engine);
+  const rules = rulesOf(genesis);
   const { blockSeconds, faucet: hasFaucet } = genesis.params;
-  const derivation: Derivation = { engine, recover, blockSeconds, hasFaucet };
+  const hasSealing = genesis.sealing !== undefined;
+  const derivation: Derivation = { engine, ...senders, blockSeconds, hasFaucet, hasSealing, stateSeconds };
   const recent = new Map<number, EvmBlock>();
-  let tip =
-    storage.get("marks", MARK.version) === undefined ? start(engine, storage, genesis) : resume(storage, genesis);
+  const isNew = storage.get("marks", MARK.version) === undefined;
+  let tip = isNew ? start(engine, storage, genesis, rules) : resume(storage, genesis, rules);
   let storedHeight = tip.tableHeight;
   let tableTimeMs = 0;
 
-  function append(sources: readonly TableBlock[]): Derived {
-    const draft: Draft = { ...tip, batch: createBatch(storage), blocks: [], skipped: [], faucetRefusals: [] };
-    for (const source of sources) deriveFrom(derivation, draft, source);
-    const { batch, blocks, skipped, faucetRefusals, ...next } = draft;
+  function* appendInSteps(sources: readonly TableBlock[]): Generator<void, Derived> {
+    const draft = yield* derive(rules, derivation, { ...tip, batch: createBatch(storage) }, sources);
+    const { batch, blocks, skipped, faucetRefusals, controls, reverts, ...next } = draft;
     setQueue(batch, tip.queue, next.queue);
     if (next.faucet !== tip.faucet) batch.set("marks", MARK.faucet, FAUCET.encode(next.faucet));
     if (batch.changes().length > 0 || next.tableHeight - storedHeight >= UNSTORED_HEIGHTS_MAX) {
@@ -73,16 +76,72 @@ export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGen
     tip = next;
     tableTimeMs = sources.at(-1)?.timestampMs ?? tableTimeMs;
     for (const added of blocks) remember(recent, added.number, added, CACHED_BLOCKS_MAX);
-    return { blocks, skipped, faucetRefusals };
+    return { blocks, skipped, faucetRefusals, controls, reverts };
   }
 
+  const clockAt = (nowMs: number): number => Math.max(nowMs, tip.pacing?.nowMs ?? tableTimeMs);
+
+  return {
+    genesis,
+    chainId: tip.head.chainId,
+    rules,
+    engine,
+    tableHeight: () => tip.tableHeight,
+    settledHeight: () => (tip.queue[0]?.tableHeight ?? tip.tableHeight + 1) - 1,
+    append: (sources) => finish(appendInSteps(sources)),
+    appendInSteps,
+    steering: () => tip.pacing ?? UNSTEERED,
+    recover: senders.recover,
+    head: () => tip.head,
+    nextBaseFee: () => baseFeeAfter(tip.head),
+    nextContext(nowMs) {
+      const timestamp = Math.max(
+        timestampAt(tip.pacing ?? UNSTEERED, clockAt(nowMs)),
+        tip.head.timestamp + blockSeconds,
+      );
+      const placeholder = keccak256(tip.head.hash).slice(2);
+      return contextAfter(tip.head, { seed: placeholder, blockId: placeholder }, timestamp);
+    },
+    faucetRefusal: (address, nowMs) => refusalOf(tip.faucet, address, clockAt(nowMs)),
+    ...readsOf(storage, recent, () => tip),
+  };
+}
+
+function* derive(
+  rules: Rules,
+  derivation: Derivation,
+  from: Tip & Pick<Draft, "batch">,
+  sources: readonly TableBlock[],
+) {
+  const draft: Draft = { ...from, blocks: [], skipped: [], faucetRefusals: [], controls: [], reverts: new Map() };
+  for (const source of sources) {
+    if (source.height !== draft.tableHeight + 1)
+      throw new RangeError(`got the table's block ${source.height}, want block ${draft.tableHeight + 1}`);
+    draft.tableHeight = source.height;
+    yield* rules.apply(derivation, draft, source);
+  }
+  return draft;
+}
+
+function finish<T>(steps: Generator<void, T>): T {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}
+
+function readsOf(
+  storage: Storage,
+  recent: Map<number, EvmBlock>,
+  tip: () => Tip,
+): Pick<EvmChain, "header" | "block" | "locate" | "stateAt"> {
   function header(which: number | Hex): EvmHeader | null {
     if (typeof which === "string") {
       const number = storage.get("hashes", blockHashKey(which));
       return number === undefined ? null : header(NUMBER.decode(number));
     }
-    if (!Number.isInteger(which) || which < 0 || which > tip.head.number) return null;
-    return which === tip.head.number ? tip.head : HEADER.decode(storage.get("headers", NUMBER.encode(which)));
+    if (!Number.isInteger(which) || which < 0 || which > tip().head.number) return null;
+    return which === tip().head.number ? tip().head : HEADER.decode(storage.get("headers", NUMBER.encode(which)));
   }
 
   function block(which: number | Hex): EvmBlock | null {
@@ -96,21 +155,6 @@ export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGen
   }
 
   return {
-    genesis,
-    chainId: tip.head.chainId,
-    engine,
-    tableHeight: () => tip.tableHeight,
-    settledHeight: () => (tip.queue[0]?.tableHeight ?? tip.tableHeight + 1) - 1,
-    append,
-    recover,
-    head: () => tip.head,
-    nextBaseFee: () => baseFeeAfter(tip.head),
-    nextContext(nowMs) {
-      const timestampMs = Math.max(nowMs, tableTimeMs, 1000 * (tip.head.timestamp + blockSeconds));
-      const placeholder = keccak256(tip.head.hash).slice(2);
-      return contextAfter(tip.head, { timestampMs, seed: placeholder, blockId: placeholder });
-    },
-    faucetRefusal: (address, nowMs) => refusalOf(tip.faucet, address, Math.max(nowMs, tableTimeMs)),
     header,
     block,
     locate(hash) {
@@ -118,28 +162,36 @@ export function openChain(engine: Engine, plainStorage: Storage, genesis: EvmGen
       return location === undefined ? null : LOCATION.decode(location);
     },
     stateAt(number) {
-      const found = number < tip.oldestState ? null : header(number);
+      const found = number < tip().oldestState ? null : header(number);
       return found && stateIn(storage, found.stateRoot);
     },
   };
 }
 
-function cachingRecover(engine: Engine): Engine["recover"] {
+function cachingRecover(engine: Engine): Pick<Derivation, "recover" | "recall"> {
   // The entries leave out the transactions' bytes, so that all have the same small size.
   const senders = new Map<string, Omit<SignedTransaction, "raw">>();
-  return (raw: Bytes) => {
-    const id = toHex(sha256(raw));
+  const idOf = (raw: Bytes): string => toHex(sha256(raw));
+  function recall(raw: Bytes, id = idOf(raw)): SignedTransaction | null {
     const known = senders.get(id);
-    if (known !== undefined) return { raw, hash: known.hash, from: known.from };
-    const recovered = engine.recover(raw);
-    if (recovered !== null) remember(senders, id, { hash: recovered.hash, from: recovered.from }, CACHED_SENDERS_MAX);
-    return recovered;
+    return known === undefined ? null : { raw, hash: known.hash, from: known.from };
+  }
+  return {
+    recall,
+    recover(raw) {
+      const id = idOf(raw);
+      const known = recall(raw, id);
+      if (known !== null) return known;
+      const recovered = engine.recover(raw);
+      if (recovered !== null) remember(senders, id, { hash: recovered.hash, from: recovered.from }, CACHED_SENDERS_MAX);
+      return recovered;
+    },
   };
 }
 
-function start(engine: Engine, storage: Storage, genesis: EvmGenesis): Tip {
+function start(engine: Engine, storage: Storage, genesis: EvmGenesis, rules: Rules): Tip {
   const batch = createBatch(storage);
-  const tip = deriveGenesis(engine, genesis, batch);
+  const tip = deriveGenesis(engine, genesis, rules, batch);
   batch.set("marks", MARK.version, NUMBER.encode(EVM_STORAGE_VERSION));
   batch.set("marks", MARK.networkId, NETWORK_ID.encode(genesis.networkId));
   batch.set("marks", MARK.faucet, FAUCET.encode(tip.faucet));
@@ -148,7 +200,7 @@ function start(engine: Engine, storage: Storage, genesis: EvmGenesis): Tip {
   return tip;
 }
 
-function resume(storage: Storage, genesis: EvmGenesis): Tip {
+function resume(storage: Storage, genesis: EvmGenesis, rules: Rules): Tip {
   const version = NUMBER.decode(storage.get("marks", MARK.version));
   if (version !== EVM_STORAGE_VERSION)
     throw new Damage(
@@ -169,10 +221,13 @@ function resume(storage: Storage, genesis: EvmGenesis): Tip {
     throw new Damage(
       "the storage of the Ethereum chain is damaged: the newest header or a queued transaction does not match its hash",
     );
-  return { tableHeight, head: header, oldestState, queue, faucet: FAUCET.decode(storage.get("marks", MARK.faucet)) };
+  const faucet = FAUCET.decode(storage.get("marks", MARK.faucet));
+  const pacing = rules.firstPacing && PACING.decode(storage.get("marks", MARK.pacing));
+  return { tableHeight, head: header, oldestState, queue, faucet, pacing };
 }
 
-function setProgress(batch: Batch, { tableHeight, head, oldestState }: Tip): void {
+function setProgress(batch: Batch, { tableHeight, head, oldestState, pacing }: Tip): void {
+  if (pacing !== null) batch.set("marks", MARK.pacing, PACING.encode(pacing));
   batch.set("marks", MARK.progress, PROGRESS.encode({ tableHeight, head: head.number, oldestState }));
 }
 

@@ -1,12 +1,18 @@
 /**
- * The derivation (docs/specification/evm.md): which Ethereum blocks follow from a genesis and from the table's blocks.
- * It changes only a draft and the draft's batch; chain.ts writes the batch.
+ * The parts of the derivation (docs/specification/evm.md) that both versions of the rules share: block 0, the queue and the step.
+ * They change only a draft and the draft's batch; chain.ts writes the batch.
  */
 import type { Hex } from "ox/Hex";
 import { assert, present } from "@/lib/base/assert";
-import type { BlockContext, Engine, Execution, SignedTransaction, StateChanges } from "@/lib/evm/engine/types";
+import type {
+  BlockContext,
+  Engine,
+  Execution,
+  Metering,
+  SignedTransaction,
+  StateChanges,
+} from "@/lib/evm/engine/types";
 import type { Batch } from "./batch";
-import { chainIdOf } from "./chainId";
 import {
   afterPayment,
   type Faucet,
@@ -20,13 +26,23 @@ import {
 import { baseFeeAfter, completeHeader, EMPTY_ROOT, GENESIS_BASE_FEE, sizeInBlock } from "./header";
 import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, type Queued, transactionHashKey } from "./records";
 import { addState, pruneStates, stateIn } from "./states";
-import type { Derived, EvmBlock, EvmBody, EvmGenesis, EvmHeader, EvmTransaction, TableBlock } from "./types";
+import type {
+  ChainRules,
+  Derived,
+  EvmBlock,
+  EvmBody,
+  EvmGenesis,
+  EvmHeader,
+  EvmTransaction,
+  Pacing,
+  TableBlock,
+} from "./types";
 
 /** EIP-7934 allows a block 8 MiB, of which 16 KiB are left for the header, the withdrawals and the lists' prefixes (E5). */
 const TRANSACTION_BYTES_MAX = 8 * 1024 * 1024 - 16 * 1024;
 
 /** Bounds the time, and the memory for logs and new state, that one table block takes (E4). */
-const TABLE_BLOCK_GAS_MAX = 250_000_000;
+export const TABLE_BLOCK_GAS_MAX = 250_000_000;
 
 /** Of the transactions that wait for a later table block (E6). */
 export const QUEUE_LENGTH_MAX = 20_000;
@@ -41,6 +57,8 @@ export interface Tip {
   readonly oldestState: number;
   readonly queue: readonly Queued[];
   readonly faucet: Faucet;
+  /** Null under the first rules. */
+  readonly pacing: Pacing | null;
 }
 
 /** A tip while table blocks are applied to it, and what has been derived so far. */
@@ -49,25 +67,33 @@ export type Draft = { -readonly [K in keyof Tip]: Tip[K] } & {
   readonly blocks: EvmBlock[];
   readonly skipped: Derived["skipped"][number][];
   readonly faucetRefusals: FaucetRefusal[];
+  readonly controls: Derived["controls"][number][];
+  readonly reverts: Map<Hex, Hex>;
 };
 
 export interface Derivation {
   readonly engine: Pick<Engine, "execute">;
   readonly recover: Engine["recover"];
+  /** A transaction that this node has recovered before. Nodes differ in that, so the result may only be reported. */
+  readonly recall: Engine["recover"];
   readonly blockSeconds: 0 | 1;
   readonly hasFaucet: boolean;
+  readonly hasSealing: boolean;
+  /** How long this node keeps a replaced state. */
+  readonly stateSeconds: number;
 }
 
 /** Adds block 0 and its state to the batch (E2). */
-export function deriveGenesis(engine: Engine, genesis: EvmGenesis, batch: Batch): Tip {
+export function deriveGenesis(engine: Engine, genesis: EvmGenesis, rules: ChainRules, batch: Batch): Tip {
   const { accounts, gasLimit } = genesis.params;
   const { stateRoot, changes } = engine.genesis(
     accounts.map(({ address, balance }) => ({ address, balance: BigInt(balance) })),
+    rules.contracts,
   );
   const body = { transactions: [], withdrawals: [] };
   const head = completeHeader(
     {
-      chainId: chainIdOf(genesis.networkId),
+      chainId: rules.chainId,
       number: 0,
       parentHash: ZERO_HASH,
       coinbase: `0x${"00".repeat(20)}`,
@@ -87,36 +113,25 @@ export function deriveGenesis(engine: Engine, genesis: EvmGenesis, batch: Batch)
     body,
   );
   addBlock(batch, head, body, changes);
-  return { tableHeight: 0, head, oldestState: 0, queue: [], faucet: UNUSED_FAUCET };
+  return { tableHeight: 0, head, oldestState: 0, queue: [], faucet: UNUSED_FAUCET, pacing: rules.firstPacing };
 }
 
-/** Applies the table's next block (E4). */
-export function deriveFrom(derivation: Derivation, draft: Draft, source: TableBlock): void {
-  if (source.height !== draft.tableHeight + 1)
-    throw new RangeError(`got the table's block ${source.height}, want block ${draft.tableHeight + 1}`);
-  draft.tableHeight = source.height;
-  draft.queue = draft.queue.concat(signedIn(source, derivation.recover));
-  if (derivation.hasFaucet) decideRequests(draft, source);
-
-  const hasWork = () => draft.queue.length > 0 || draft.faucet.unpaid.length > 0;
-  const isTime = () => derivation.blockSeconds === 0 || secondOf(source.timestampMs) > draft.head.timestamp;
-  let expected = draft.queue.length;
-  for (let gas = 0; hasWork() && gas < TABLE_BLOCK_GAS_MAX && isTime(); ) {
-    const { outcomes, gasUsed } = executeNext(derivation, draft, source, expected);
-    gas += gasUsed;
-    expected = outcomes.length;
-  }
-
-  // E6
-  const kept = Math.min(QUEUE_LENGTH_MAX, countWithin(draft.queue, QUEUE_BYTES_MAX));
-  for (const queued of draft.queue.slice(kept))
-    draft.skipped.push({ transaction: signed(queued), reason: "queue-full" });
-  draft.queue = draft.queue.slice(0, kept);
+/** The payload at this index as a transaction of the queue; null if it is no Ethereum transaction (E3). */
+export function queuedOf({ recover }: Derivation, source: TableBlock, tableIndex: number): Queued | null {
+  const { id, payload } = present(source.transactions[tableIndex], "a transaction of the table block");
+  const transaction = sizeInBlock(payload) <= TRANSACTION_BYTES_MAX ? recover(payload) : null;
+  if (transaction === null) return null;
+  const { raw, hash, from } = transaction;
+  return { raw, hash, from, tableId: id, tableHeight: source.height, tableIndex };
 }
 
 /** E9 */
-function decideRequests(draft: Draft, { transactions, timestampMs }: TableBlock): void {
-  for (const { payload } of transactions) {
+export function decideRequests(
+  { hasFaucet }: Derivation,
+  draft: Draft,
+  { transactions, timestampMs }: TableBlock,
+): void {
+  for (const { payload } of hasFaucet ? transactions : []) {
     const address = requestedAddress(payload);
     if (address === null) continue;
     const refusal = refusalOf(draft.faucet, address, timestampMs);
@@ -125,21 +140,33 @@ function decideRequests(draft: Draft, { transactions, timestampMs }: TableBlock)
   }
 }
 
-/** Leaves out the payloads that are no Ethereum transactions (E3). */
-function signedIn(source: TableBlock, recover: Engine["recover"]): Queued[] {
-  return source.transactions.flatMap(({ id, payload }, tableIndex) => {
-    const transaction = sizeInBlock(payload) <= TRANSACTION_BYTES_MAX ? recover(payload) : null;
-    if (transaction === null) return [];
-    const { raw, hash, from } = transaction;
-    return [{ raw, hash, from, tableId: id, tableHeight: source.height, tableIndex }];
-  });
+/** E6 */
+export function cutQueue(draft: Draft): void {
+  const kept = Math.min(QUEUE_LENGTH_MAX, countWithin(draft.queue, QUEUE_BYTES_MAX));
+  skipQueued(draft, (_, at) => at >= kept);
+}
+
+/** Removes transactions from the queue without a step. */
+export function skipQueued(draft: Draft, isSkipped: (queued: Queued, at: number) => boolean): void {
+  const skipped = draft.queue.filter(isSkipped);
+  for (const queued of skipped) draft.skipped.push({ transaction: signed(queued), reason: "queue-full" });
+  if (skipped.length > 0) draft.queue = draft.queue.filter((queued, at) => !isSkipped(queued, at));
+}
+
+export interface Step {
+  readonly timestamp: number;
+  /** About how many transactions the step will take. It affects only the speed. */
+  readonly expected: number;
+  readonly metering?: Metering;
+  /** Whether the step makes a block also without a transaction or a grant. */
+  readonly isDue?: boolean;
 }
 
 /** Takes one block's worth of transactions from the queue, and adds a block if one is valid or a grant is unpaid (E5). */
-function executeNext(derivation: Derivation, draft: Draft, source: TableBlock, expected: number): Execution {
-  const context = contextAfter(draft.head, source);
+export function takeStep(derivation: Derivation, draft: Draft, source: TableBlock, step: Step): Execution {
+  const context = contextAfter(draft.head, source, step.timestamp);
   const candidates = draft.queue;
-  const execution = executeCandidates(derivation, draft, context, 2 * expected);
+  const execution = executeCandidates(derivation, draft, context, step.metering, Math.max(1, 2 * step.expected));
   assert(
     execution.outcomes.length > 0 || candidates.length === 0,
     "the engine includes or skips the first transaction",
@@ -154,12 +181,13 @@ function executeNext(derivation: Derivation, draft: Draft, source: TableBlock, e
     } else {
       const { success, gasUsed, logs } = outcome;
       const { raw, hash, from, tableId } = queued;
+      if (outcome.revertData !== "0x") draft.reverts.set(hash, outcome.revertData);
       transactions.push({ raw, hash, from, tableId, success, gasUsed, logs });
     }
   }
   const body = { transactions, withdrawals: withdrawalsOf(draft.faucet) };
   // Without a block, the changes of the system calls are discarded too.
-  if (transactions.length === 0 && body.withdrawals.length === 0) return execution;
+  if (transactions.length === 0 && body.withdrawals.length === 0 && !step.isDue) return execution;
 
   const { stateRoot, transactionsRoot, receiptsRoot, withdrawalsRoot, logsBloom, gasUsed } = execution;
   draft.head = completeHeader(
@@ -178,7 +206,7 @@ function executeNext(derivation: Derivation, draft: Draft, source: TableBlock, e
   if (body.withdrawals.length > 0) draft.faucet = afterPayment(draft.faucet);
   addBlock(draft.batch, draft.head, body, execution.changes);
   draft.blocks.push({ ...draft.head, ...body });
-  draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head);
+  draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head, derivation.stateSeconds);
   return execution;
 }
 
@@ -186,25 +214,32 @@ function executeNext(derivation: Derivation, draft: Draft, source: TableBlock, e
  * Has the result of executing all candidates of E5. Copying them all to the engine for each block would take quadratic
  * time, so the engine gets only the first `count`, and starts again with more if these do not fill the block.
  */
-function executeCandidates(derivation: Derivation, draft: Draft, context: BlockContext, count: number): Execution {
+function executeCandidates(
+  derivation: Derivation,
+  draft: Draft,
+  context: BlockContext,
+  metering: Metering | undefined,
+  count: number,
+): Execution {
   const first = draft.queue.slice(0, count);
   const candidates = first.slice(0, countWithin(first, TRANSACTION_BYTES_MAX));
   const state = stateIn(draft.batch, draft.head.stateRoot);
-  const execution = derivation.engine.execute(state, context, candidates, withdrawalsOf(draft.faucet));
+  const execution = derivation.engine.execute(state, context, candidates, withdrawalsOf(draft.faucet), metering);
   const isComplete = execution.outcomes.length < count || count >= draft.queue.length;
-  return isComplete ? execution : executeCandidates(derivation, draft, context, 8 * count);
+  return isComplete ? execution : executeCandidates(derivation, draft, context, metering, 8 * count);
 }
 
 /** E7 */
 export const contextAfter = (
   parent: EvmHeader,
-  source: Pick<TableBlock, "timestampMs" | "seed" | "blockId">,
+  source: Pick<TableBlock, "seed" | "blockId">,
+  timestamp: number,
 ): BlockContext => ({
   chainId: parent.chainId,
   number: parent.number + 1,
   parentHash: parent.hash,
   coinbase: parent.coinbase,
-  timestamp: secondOf(source.timestampMs),
+  timestamp,
   gasLimit: parent.gasLimit,
   baseFeePerGas: baseFeeAfter(parent),
   prevRandao: `0x${source.seed}`,
@@ -233,4 +268,4 @@ function countWithin(queue: readonly Queued[], bytesMax: number): number {
 }
 
 const signed = ({ raw, hash, from }: Queued): SignedTransaction => ({ raw, hash, from });
-const secondOf = (timeMs: number): number => Math.floor(timeMs / 1000);
+export const secondOf = (timeMs: number): number => Math.floor(timeMs / 1000);

@@ -50,7 +50,7 @@ test("E9: only the first block of a table block pays the grants", async () => {
 });
 
 test("E9: requests of another length, and requests to a chain without a faucet, are ignored", async () => {
-  const nothing = { blocks: [], skipped: [], faucetRefusals: [] };
+  const nothing = { blocks: [], skipped: [], faucetRefusals: [], controls: [], reverts: new Map() };
   expect((await createTestChain()).order([ask(1).slice(0, -1), Uint8Array.of(...ask(1), 0)])).toEqual(nothing);
   expect((await createTestChain({ faucet: false })).order([ask(1)])).toEqual(nothing);
 });

@@ -48,5 +48,5 @@ test.each([
   ["12345678", 0x9234_5678],
   ["ffffffff", 0xffff_ffff],
 ])("E1: a network ID that starts with %s gives the chain ID %i", (start, chainId) => {
-  expect(chainIdOf(start.padEnd(64, "a"))).toBe(chainId);
+  expect(chainIdOf(start.padEnd(64, "a"), {})).toBe(chainId);
 });

@@ -26,7 +26,12 @@ export function completeHeader(header: UnhashedHeader, { transactions, withdrawa
   const encoded = encodeHeader(header, FIXED_HEADER);
   const transactionBytes = transactions.reduce((sum, { raw }) => sum + sizeInBlock(raw), 0);
   const paid = encodeRlp(
-    withdrawals.map(({ index, address, amountGwei }) => [integer(index), integer(0), address, integer(amountGwei)]),
+    withdrawals.map(({ index, address, amountGwei }) => [
+      rlpInteger(index),
+      rlpInteger(0),
+      address,
+      rlpInteger(amountGwei),
+    ]),
   );
   // The empty list of uncles takes one byte.
   const size = withRlpPrefix(bytesIn(encoded) + withRlpPrefix(transactionBytes) + 1 + bytesIn(paid));
@@ -48,25 +53,25 @@ export function encodeHeader(
     header.transactionsRoot,
     header.receiptsRoot,
     header.logsBloom,
-    integer(fixed.difficulty),
-    integer(header.number),
-    integer(header.gasLimit),
-    integer(header.gasUsed),
-    integer(header.timestamp),
+    rlpInteger(fixed.difficulty),
+    rlpInteger(header.number),
+    rlpInteger(header.gasLimit),
+    rlpInteger(header.gasUsed),
+    rlpInteger(header.timestamp),
     fixed.extraData,
     header.prevRandao,
     fixed.nonce,
-    integer(header.baseFeePerGas),
+    rlpInteger(header.baseFeePerGas),
     header.withdrawalsRoot,
-    integer(fixed.blobGasUsed),
-    integer(fixed.excessBlobGas),
+    rlpInteger(fixed.blobGasUsed),
+    rlpInteger(fixed.excessBlobGas),
     header.parentBeaconBlockRoot,
     fixed.requestsHash,
   ]);
 }
 
 /** RLP writes an integer without leading zero bytes, and so zero as no bytes. */
-function integer(value: number | bigint | Hex): Hex {
+export function rlpInteger(value: number | bigint | Hex): Hex {
   const digits = BigInt(value) === 0n ? "" : BigInt(value).toString(16);
   return `0x${digits.length % 2 === 0 ? "" : "0"}${digits}`;
 }

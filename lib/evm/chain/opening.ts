@@ -35,7 +35,9 @@ function opened(block: TableBlock, openings: readonly (Opening | null)[] | undef
   const transactions = openings.flatMap((opening, at) => {
     const transaction = present(block.transactions[at], "the transaction of each opening");
     if (opening === null) return [transaction];
-    return opening.state === "opened" ? [{ id: transaction.id, payload: opening.payload }] : [];
+    return opening.state === "opened"
+      ? [{ id: transaction.id, payload: opening.payload, isOpened: true as const }]
+      : [];
   });
   return { ...block, transactions };
 }

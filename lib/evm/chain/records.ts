@@ -16,7 +16,7 @@ import {
   u64,
 } from "@/lib/protocol/chain/codec";
 import type { Faucet, Grant } from "./faucet";
-import type { EvmBody, EvmHeader, EvmTransaction } from "./types";
+import type { EvmBody, EvmHeader, EvmTransaction, Pacing } from "./types";
 
 export const EVM_STORAGE_VERSION = 2;
 
@@ -44,6 +44,7 @@ export const MARK = {
   queueStart: Uint8Array.of(3),
   queueEnd: Uint8Array.of(4),
   faucet: Uint8Array.of(5),
+  pacing: Uint8Array.of(6),
 } as const;
 
 export const queueKey = (queued: Queued): Bytes =>
@@ -52,6 +53,7 @@ export const queueKey = (queued: Queued): Bytes =>
 /** Keys of the table `hashes`. */
 export const blockHashKey = (hash: Hex): Bytes => fromHex(`00${hash.slice(2).toLowerCase()}`);
 export const transactionHashKey = (hash: Hex): Bytes => fromHex(`01${hash.slice(2).toLowerCase()}`);
+export const openedKey = (hash: Hex): Bytes => fromHex(`02${hash.slice(2)}`);
 
 /** The rules of the derivation bound every length, so the records need no bounds of their own. */
 const LENGTH_MAX = 2 ** 32 - 1;
@@ -134,6 +136,26 @@ export const BODY = record(
 const grants = listUpTo(LENGTH_MAX, struct<Grant>({ address, atMs: u64 }));
 
 export const FAUCET = record("faucet", struct<Faucet>({ paidCount: u64, unpaid: grants, paid: grants }));
+
+const signedNumber = mapped(
+  struct<{ isNegative: boolean; size: number }>({ isNegative: flag, size: u64 }),
+  ({ isNegative, size }) => (isNegative ? -size : size),
+  (value: number) => ({ isNegative: value < 0, size: Math.abs(value) }),
+);
+
+export const PACING = record(
+  "pacing",
+  struct<Pacing>({
+    tableMs: u64,
+    nowMs: u64,
+    builtAtMs: u64,
+    allowance: signedNumber,
+    offsetMs: signedNumber,
+    nextTimestamp: u64,
+    owedBlocks: u32,
+    arrivals: listUpTo(LENGTH_MAX, struct<Pacing["arrivals"][number]>({ tableHeight: u64, atMs: u64 })),
+  }),
+);
 
 /** A codec for bytes that this node has written: a record that is missing or does not decode is an error. */
 function record<T>(name: string, part: Part<T>) {

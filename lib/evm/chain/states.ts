@@ -9,7 +9,7 @@ import type { EvmHeader, Storage } from "./types";
 
 /** A state is kept until both have passed since the next block replaced it. Wallets ask for blocks that are not the newest. */
 const KEPT_BLOCKS = 128;
-const KEPT_SECONDS = 600;
+export const STATE_SECONDS_DEFAULT = 600;
 /** More than one, so that pruning catches up after a burst of blocks; few, so that no block waits long for it. */
 const PRUNED_PER_BLOCK_MAX = 4;
 
@@ -33,11 +33,11 @@ export function addState(batch: Batch, number: number, { written, obsolete }: St
 }
 
 /** Deletes the oldest states that need not be kept. @returns the number of the oldest state that is left */
-export function pruneStates(batch: Batch, oldestState: number, head: EvmHeader): number {
+export function pruneStates(batch: Batch, oldestState: number, head: EvmHeader, keptSeconds: number): number {
   let oldest = oldestState;
   while (oldest < oldestState + PRUNED_PER_BLOCK_MAX && head.number - oldest > KEPT_BLOCKS) {
     const successor = NUMBER.encode(oldest + 1);
-    if (head.timestamp - HEADER.decode(batch.get("headers", successor)).timestamp <= KEPT_SECONDS) break;
+    if (head.timestamp - HEADER.decode(batch.get("headers", successor)).timestamp <= keptSeconds) break;
     for (const key of JOURNAL.decode(batch.get("obsolete", successor))) {
       const stored = batch.get("state", key);
       // If a later block has written the key again, a later state needs it.

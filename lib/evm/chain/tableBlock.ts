@@ -37,6 +37,7 @@ export function tableBlockOf(
     blockId,
     timestampMs: header.timestampMs,
     seed: header.seedAfter,
+    isEmpty: header.txCount === 0,
     transactions: own.body.map(({ payload }, at) => ({
       id: present(own.txIds[at], "the ID of each transaction"),
       payload,

@@ -5,6 +5,7 @@ import type {
   BlockContext,
   Engine,
   Log,
+  Metering,
   SignedTransaction,
   SkipReason,
   State,
@@ -12,6 +13,7 @@ import type {
 } from "@/lib/evm/engine/types";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import type { Params } from "@/lib/protocol/chain/params";
+import type { Steering } from "./controls";
 import type { FaucetRefusal } from "./faucet";
 
 /** What the derivation needs of a table's genesis. */
@@ -23,13 +25,44 @@ export interface EvmGenesis {
   readonly sealing?: Params;
 }
 
+/** What follows from the version of the rules (rules.ts). */
+export interface ChainRules {
+  readonly chainId: number;
+  /** The contracts of block 0 besides the system contracts (E2). */
+  readonly contracts: NonNullable<Parameters<Engine["genesis"]>[1]>;
+  /** Null if the chain counts no work (E11). */
+  readonly metering: Pick<Metering, "keyless"> | null;
+  readonly firstPacing: Pacing | null;
+}
+
+/** E12 */
+export interface Clock {
+  /** The timestamp of the last table block. */
+  readonly tableMs: number;
+  /** Never behind `tableMs`, and at most a minute ahead. */
+  readonly nowMs: number;
+}
+
+/** What the second rules remember between table blocks. */
+export interface Pacing extends Clock, Steering {
+  /** The work that the chain may do now. Negative after a step that took more than was left. */
+  readonly allowance: number;
+  /** The clock when the head was built. */
+  readonly builtAtMs: number;
+  /** The clock at each table block that has transactions in the queue, oldest first. */
+  readonly arrivals: readonly { readonly tableHeight: number; readonly atMs: number }[];
+}
+
 /** A verified final block of the table, with the transactions of the EVM's namespace. IDs have no `0x`. */
 export interface TableBlock {
   readonly height: number;
   readonly blockId: string;
   readonly timestampMs: number;
   readonly seed: string;
-  readonly transactions: readonly { readonly id: string; readonly payload: Bytes }[];
+  /** Whether the table block has no transaction in any namespace. */
+  readonly isEmpty: boolean;
+  /** `isOpened` marks the payload of an envelope (E10). */
+  readonly transactions: readonly { readonly id: string; readonly payload: Bytes; readonly isOpened?: true }[];
 }
 
 export interface EvmTransaction extends SignedTransaction {
@@ -65,9 +98,16 @@ export interface EvmBlock extends EvmHeader, EvmBody {}
 /** What one `append` has added. */
 export interface Derived {
   readonly blocks: readonly EvmBlock[];
-  /** Signed transactions that were ordered but not executed. For `queue-full`, see E6. */
-  readonly skipped: readonly { readonly transaction: SignedTransaction; readonly reason: SkipReason | "queue-full" }[];
+  /** Signed transactions that were ordered but not executed. For `queue-full`, see E6, and for `opened-before`, E13. */
+  readonly skipped: readonly {
+    readonly transaction: SignedTransaction;
+    readonly reason: SkipReason | "queue-full" | "opened-before";
+  }[];
   readonly faucetRefusals: readonly FaucetRefusal[];
+  /** The outcome of each control (E14). */
+  readonly controls: readonly { readonly tag: string; readonly refusal: string | null }[];
+  /** The beginning of what each reverted transaction has returned, by its hash. It is not stored. */
+  readonly reverts: ReadonlyMap<Hex, Hex>;
 }
 
 /** Ordered bytes by table and key. A host implements it on SQLite or in memory. */
@@ -90,6 +130,7 @@ export type StorageTable = (typeof STORAGE_TABLES)[number];
 export interface EvmChain {
   readonly genesis: EvmGenesis;
   readonly chainId: number;
+  readonly rules: ChainRules;
   readonly engine: Engine;
   /** The last height of the table that has been appended. After a restart it may be lower than before. */
   tableHeight(): number;
@@ -100,6 +141,10 @@ export interface EvmChain {
    * @throws if the storage fails; the chain is then unchanged
    */
   append(blocks: readonly TableBlock[]): Derived;
+  /** As `append`, but yields after each step. Until the end, reads see the chain as it was. No other append may run meanwhile. */
+  appendInSteps(blocks: readonly TableBlock[]): Generator<void, Derived>;
+  /** What the controls of a development chain have changed (E14). */
+  steering(): Steering;
   /** As `engine.recover`, and remembers the result so that the derivation need not recover the sender again. */
   recover(raw: Bytes): SignedTransaction | null;
   head(): EvmHeader;

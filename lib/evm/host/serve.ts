@@ -8,14 +8,17 @@ import type { EvmGenesis, EvmHeader, Storage } from "@/lib/evm/chain/types";
 import type { Engine } from "@/lib/evm/engine/types";
 import { createRpc, type Rpc, type RpcDeps } from "@/lib/evm/rpc/rpc";
 import type { EthereumHead, FromWorker, ToWorker } from "./messages";
+import { createSlices } from "./slices";
 
 type Connection = ReturnType<Rpc["connect"]>;
 
-export interface ServeDeps extends Pick<RpcDeps, "onDamage"> {
+export interface ServeDeps extends Pick<RpcDeps, "onDamage" | "extend"> {
   readonly engine: Engine;
   readonly storage: Storage;
   readonly genesis: EvmGenesis;
   readonly openBlocks: OpenBlocks;
+  /** How long a replaced state stays readable. Default: that of `openChain`. */
+  readonly stateSeconds?: number | undefined;
   say(message: FromWorker): void;
   /** Called for the first request of each socket. */
   connect(rpc: Rpc, socket: number): Connection;
@@ -24,7 +27,7 @@ export interface ServeDeps extends Pick<RpcDeps, "onDamage"> {
 }
 
 export interface Served {
-  /** @throws if a block cannot be executed or stored */
+  /** @throws if a block cannot be executed or stored. After the first slice of a long append, a promise is rejected instead. */
   take(message: ToWorker): void;
   close(): void;
 }
@@ -33,13 +36,14 @@ export interface Served {
 export function serveChain(deps: ServeDeps): Served {
   const { engine, storage, genesis, say } = deps;
   const { namespace } = genesis.params;
-  const chain = openChain(engine, storage, genesis);
+  const chain = openChain(engine, storage, genesis, deps.stateSeconds);
   const submissions = createCalls<readonly (string | null)[]>();
   const receipts = createCalls<unknown>();
   const sockets = new Map<number, Connection>();
   let tableTip = chain.tableHeight();
   let isCurrent = false;
   let client = "";
+  const slices = createSlices();
   /** Ahead of the chain while an envelope waits. */
   let fedHeight = chain.tableHeight();
   const rpc = createRpc({
@@ -59,17 +63,19 @@ export function serveChain(deps: ServeDeps): Served {
     tableTip: () => tableTip,
     isCurrent: () => isCurrent,
     onDamage: deps.onDamage,
+    extend: deps.extend,
   });
 
-  function append(blocks: readonly FedBlock[]): void {
+  function* append(blocks: readonly FedBlock[]): Generator<void, void> {
     for (const block of blocks) {
       // One at a time, because an append holds all of its results in memory.
       for (const opened of deps.openBlocks(block)) {
-        const derived = chain.append([opened]);
+        const derived = yield* chain.appendInSteps([opened]);
         rpc.onDerived(derived);
         if (derived.blocks.length > 0) deps.onGrown?.();
       }
       fedHeight = block.height;
+      yield;
     }
     say({ type: "appended", tableHeight: fedHeight, head: headOf(chain.head()) });
   }
@@ -78,7 +84,7 @@ export function serveChain(deps: ServeDeps): Served {
     switch (message.type) {
       case "append":
         tableTip = message.tableTip;
-        return append(message.blocks);
+        return slices.run(append(message.blocks));
       case "request": {
         const { id, socket } = message;
         isCurrent = message.isCurrent;
@@ -103,8 +109,14 @@ export function serveChain(deps: ServeDeps): Served {
     }
   }
 
-  append([]);
-  return { take, close: rpc.close };
+  slices.run(append([]));
+  return {
+    take,
+    close() {
+      slices.close();
+      rpc.close();
+    },
+  };
 }
 
 const headOf = ({ number, hash, stateRoot, tableHeight }: EvmHeader): EthereumHead => ({

@@ -21,8 +21,9 @@ export function admit(chain: EvmChain, raw: Bytes): { readonly signed: SignedTra
   if (raw.length > TRANSACTION_BYTES_MAX)
     throw refused(`oversized data: transaction size ${raw.length}, limit ${TRANSACTION_BYTES_MAX}`);
   const fields = decodeFields(raw);
-  if (fields.chainId === null) throw refused("only replay-protected (EIP-155) transactions allowed over RPC");
-  if (fields.chainId !== BigInt(chain.chainId))
+  if (fields.chainId === null && !chain.rules.metering?.keyless)
+    throw refused("only replay-protected (EIP-155) transactions allowed over RPC");
+  if (fields.chainId !== null && fields.chainId !== BigInt(chain.chainId))
     throw refused(`invalid sender: invalid chain id for signer: have ${fields.chainId} want ${chain.chainId}`);
   if (fields.tipCap > fields.feeCap) throw refused("max priority fee per gas higher than max fee per gas");
   if (fields.feeCap < FEE_CAP_MIN)
@@ -61,4 +62,6 @@ export const SKIP_TEXTS = {
   "wrong-chain": "invalid chain id for signer",
   invalid: "invalid transaction",
   "queue-full": "too many transactions wait for a block",
+  "too-much-work": "the transaction calls too many precompiles or stores too many bytes; split it",
+  "opened-before": "these bytes were already ordered in an envelope; sign the transaction again with another gas limit",
 } as const;

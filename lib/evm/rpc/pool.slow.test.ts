@@ -149,7 +149,13 @@ test("pauses after a full queue, and gives up on a transaction that is always sk
   await sendAll(raw);
   const transaction = present(chain.recover(raw), "the transaction");
   for (let count = 1; count <= limits.SKIPS_MAX; count++) {
-    rpc().onDerived({ blocks: [], faucetRefusals: [], skipped: [{ transaction, reason: "queue-full" }] });
+    rpc().onDerived({
+      blocks: [],
+      faucetRefusals: [],
+      controls: [],
+      reverts: new Map(),
+      skipped: [{ transaction, reason: "queue-full" }],
+    });
     await pass(limits.QUEUE_PAUSE_MS - 1);
     expect(table.submissions.length).toBe(count);
     await pass(500);

@@ -33,8 +33,16 @@ export interface Pool {
   add(raw: Bytes): Promise<Hex>;
   get(hash: Hex): SignedTransaction | undefined;
   nextNonce(address: Hex): number;
+  /** False unless the pool has the transaction, and need not hold it for a missing nonce or a low fee cap. */
+  isSubmittable(hash: Hex): boolean;
   /** The sender's transactions from the account's nonce on, up to a gap or to the nonce `until`. */
   pendingOf(address: Hex, until: number): readonly SignedTransaction[];
+  /** `isPending` unless a lower nonce of the sender is missing. */
+  content(): readonly {
+    readonly transaction: SignedTransaction;
+    readonly nonce: number;
+    readonly isPending: boolean;
+  }[];
   onDerived(derived: Derived): void;
   close(): void;
 }
@@ -76,6 +84,14 @@ export function openPool(deps: PoolDeps, events: PoolEvents): Pool {
     get: held.get,
     nextNonce: held.nextNonce,
     pendingOf: held.pendingOf,
+    isSubmittable(hash) {
+      const entry = held.get(hash);
+      if (entry === undefined) return false;
+      return (
+        entry.flight !== null || (entry.feeCap >= deps.chain.nextBaseFee() && entry.nonce < held.nextNonce(entry.from))
+      );
+    },
+    content: () => contentOf(held),
     onDerived: (derived) => onDerived(pool, derived),
     close() {
       pool.closed = true;
@@ -84,6 +100,17 @@ export function openPool(deps: PoolDeps, events: PoolEvents): Pool {
       for (const { settle } of pool.arrivals.splice(0)) settle(refused("the server is closing"));
     },
   };
+}
+
+function contentOf(held: Held): ReturnType<Pool["content"]> {
+  const entries = [...held.all()];
+  const senders = new Set(entries.map(({ from }) => from));
+  const gaps = new Map([...senders].map((from) => [from, held.nextNonce(from)]));
+  return entries.map((entry) => ({
+    transaction: entry,
+    nonce: entry.nonce,
+    isPending: entry.nonce < (gaps.get(entry.from) ?? 0),
+  }));
 }
 
 function add(pool: PoolState, raw: Bytes): Promise<Hex> {

@@ -10,14 +10,29 @@ import { createFunds } from "./funds";
 import { answer } from "./jsonRpc";
 import { PENDING_RECEIPT_MS } from "./limits";
 import { type Methods, parseHash } from "./params";
-import { openPool, type PoolDeps } from "./pool";
+import { openPool, type Pool, type PoolDeps } from "./pool";
 import { accountMethods, blockMethods, nodeMethods, type TableReader } from "./reads";
 import { createWaiters, sendingMethods } from "./sending";
 import { createSubscriptions } from "./subscriptions";
+import { toolMethods } from "./tools";
 
 export interface RpcDeps extends PoolDeps, TableReader {
   /** A request has found the storage damaged. The client gets an internal error. */
   onDamage(damage: Damage): void;
+  /** Adds and replaces methods, as a devnet does. */
+  readonly extend?: ((server: Extended) => Extension) | undefined;
+}
+
+export interface Extended extends PoolDeps {
+  readonly pool: Pool;
+  readonly methods: Methods;
+}
+
+export interface Extension {
+  readonly methods: Methods;
+  /** Called after the pool has taken the same result. */
+  onDerived(derived: Derived): void;
+  close(): void;
 }
 
 export interface Rpc {
@@ -53,15 +68,17 @@ export function createRpc(deps: RpcDeps): Rpc {
     ...accountMethods(chain, pool),
     ...feeMethods(chain),
     ...callMethods(chain, pool),
+    ...toolMethods(chain, pool),
     ...sendingMethods(pool, waiters),
     ...filters.methods,
     ...funds.methods,
   };
+  const extension = deps.extend?.({ ...deps, pool, methods: shared });
   let closed = false;
 
   function lookup(own: Methods, name: string) {
     if (closed) throw refused("the server is closing");
-    const method = [own, shared].find((methods) => Object.hasOwn(methods, name))?.[name];
+    const method = [own, extension?.methods ?? {}, shared].find((methods) => Object.hasOwn(methods, name))?.[name];
     if (method !== undefined && !deps.isCurrent() && needsNewestBlock(name)) throw catchingUp();
     return method;
   }
@@ -97,6 +114,7 @@ export function createRpc(deps: RpcDeps): Rpc {
       }
       pool.onDerived(derived);
       funds.onDerived(derived);
+      extension?.onDerived(derived);
     },
     close() {
       closed = true;
@@ -104,6 +122,7 @@ export function createRpc(deps: RpcDeps): Rpc {
       waiters.close();
       funds.close();
       subscriptions.close();
+      extension?.close();
     },
   };
 }

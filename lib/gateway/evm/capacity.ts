@@ -8,6 +8,8 @@ export interface Capacity {
   readonly diskMib: number;
   /** Of one worker's JavaScript heap; undefined for Node's own limit. */
   readonly heapMib: number | undefined;
+  /** What the operator has chosen for every chain. */
+  readonly node: Partial<Pick<Settings, "evmStateSeconds" | "devnet">>;
   /**
    * Reserves a place for the chain. Chains with requests get places in the order of their first refusal. If no place is
    * free, such a chain stops an unused chain, or else the chain that has run longest, once that chain has had its turn.
@@ -34,10 +36,11 @@ export const TURN_MS = 5 * 60_000;
 export const WAITING_MS = 60_000;
 
 export function createCapacity(
-  given: Partial<Pick<Settings, "evmChains" | "evmDiskMib">>,
+  given: Partial<Pick<Settings, "evmChains" | "evmDiskMib" | "evmStateSeconds" | "devnet">>,
   isStandalone: boolean,
 ): Capacity {
-  const defaults = isStandalone ? UNBOUNDED : BOUNDS;
+  // The only user of a devnet is its operator.
+  const defaults = isStandalone || given.devnet ? UNBOUNDED : BOUNDS;
   const chains = given.evmChains ?? defaults.chains;
   /** When each chain got its place, oldest first. */
   const running = new Map<Runner, number>();
@@ -47,6 +50,7 @@ export function createCapacity(
     chains,
     diskMib: given.evmDiskMib ?? defaults.diskMib,
     heapMib: defaults.heapMib,
+    node: { evmStateSeconds: given.evmStateSeconds, devnet: given.devnet },
     take(chain, isRequested) {
       const nowMs = performance.now();
       for (const [id, askedMs] of waiting) if (nowMs - askedMs >= WAITING_MS) waiting.delete(id);

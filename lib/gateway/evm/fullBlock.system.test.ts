@@ -25,7 +25,7 @@ test("one table block of 10,000 payments is executed whole", { tags: "long", tim
   // The table stands still until every mempool has all payments.
   const pairs = network.hosts.flatMap((a) => network.hosts.slice(a.seat + 1).map((b) => [a.seat, b.seat] as const));
   for (const pair of pairs) network.cut(...pair);
-  const chainId = chainIdOf(network.table.networkId);
+  const chainId = chainIdOf(network.table.networkId, {});
   const submissions = [];
   for (let nonce = 0; nonce < COUNT; nonce++) {
     const payload = await sign(alice, { chainId, nonce, to: recipientOf(nonce), value: 1n });

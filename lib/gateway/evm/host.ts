@@ -211,6 +211,7 @@ function planOf({ signedGenesis, config: { networkId } }: TableArchive, state: S
     file: join(state.folder, `evm-${networkId}.db`),
     fileBytesMax: state.capacity.diskMib * 2 ** 20,
     isDamaged: state.file === "damaged",
+    ...state.capacity.node,
   };
 }
 

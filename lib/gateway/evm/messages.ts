@@ -1,9 +1,10 @@
 /** What a gateway adds to the messages of lib/evm/host. */
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { FromWorker, ToWorker } from "@/lib/evm/host/messages";
+import type { Settings } from "@/lib/gateway/settings";
 import type { Interlock } from "./interlock";
 
-export interface WorkerPlan {
+export interface WorkerPlan extends Partial<Pick<Settings, "evmStateSeconds" | "devnet">> {
   readonly genesis: EvmGenesis;
   /** The path of the SQLite file. */
   readonly file: string;

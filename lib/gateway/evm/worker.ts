@@ -22,10 +22,16 @@ const port = present(parentPort, "the port of a worker thread");
 const say = (message: FromThread): void => port.postMessage(message);
 // A thread without a plan is the second thread of another worker.
 if (workerData === null) await serveRecovery(await loadEngine(), port);
-const { genesis, file, fileBytesMax, isDamaged, interlock }: WorkerData = workerData;
+const { genesis, file, fileBytesMax, isDamaged, interlock, evmStateSeconds, devnet }: WorkerData = workerData;
 
 const { engine, prepare } = createRecovery(await loadEngine(), () => spawnWorker({ workerData: null }));
 const openBlocks = await loadOpening(genesis);
+// Only a devnet loads the public keys, and the code that signs with them.
+const extend =
+  devnet &&
+  (await import("@/lib/evm/development/development")).developmentNode(devnet, (text) =>
+    process.stdout.write(`${text}\n`),
+  );
 const inLibsql = <T>(call: () => T): T => uninterrupted(interlock, call);
 const rescued = isDamaged ? inLibsql(() => setAside(file, engine)) : [];
 const database = inLibsql(() => openChainFile(file));
@@ -46,6 +52,8 @@ const served = serveChain({
   openBlocks,
   say,
   connect: (rpc, socket) => rpc.connect(notifier.senderFor(socket), { delaysReceipts: true }),
+  stateSeconds: evmStateSeconds,
+  extend,
   onGrown: exitIfFull,
   onDamage: endWith,
 });

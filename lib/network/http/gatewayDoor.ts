@@ -54,13 +54,22 @@ export const isForGateway = (url: string): boolean => url.startsWith(PREFIX);
 export const rpcTableIn = (url: string): string | null =>
   /^\/api\/v1\/tables\/([\w-]+)\/rpc(\?|$)/.exec(url)?.[1] ?? null;
 
+/** Where a devnet also serves its table's JSON-RPC endpoint, so that the URL is the same at every start. */
+export const RPC_ALIAS = "/rpc";
+
+const ALIASED = /^\/rpc\/?(?=\?|$)/;
+
+/** @param table the table behind {@link RPC_ALIAS}, if there is one */
+export const withoutRpcAlias = (url: string, table: string | undefined): string =>
+  table === undefined ? url : url.replace(ALIASED, `${PREFIX}tables/${table}/rpc`);
+
 /** What a JSON-RPC request costs in the rate limits. Ethereum tools send about ten requests for each transaction. */
 export const RPC_COST = 1 / 20;
 
 /** Whether the request opens a WebSocket to a JSON-RPC endpoint. */
 export const isRpcUpgrade = ({ method, headers }: IncomingMessage, url: string): boolean =>
   method === "GET" &&
-  rpcTableIn(url) !== null &&
+  (rpcTableIn(url) !== null || ALIASED.test(url)) &&
   headers.upgrade?.toLowerCase() === "websocket" &&
   /\bupgrade\b/i.test(headers.connection ?? "");
 

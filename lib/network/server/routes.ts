@@ -91,6 +91,8 @@ async function createHandler(hub: Hub, request: ApiRequest): Reply {
   const body = await bodyOf(hub, request, ENDPOINT_COST.rooms);
   const asked = body.ok ? parse(createRoomSchema, body.value) : body;
   if (!asked.ok) return asked;
+  if (asked.value.params?.evm?.rules?.development)
+    return err(refuse("bad-parameter", "got evm.rules.development, which only a devnet can set"));
   if (asked.value.api && hub.gateway === null) return err(GATEWAY_DOWN);
   const created = await createRoom(hub, asked.value, originOf(request));
   if (!created.ok) return created;

@@ -1,10 +1,20 @@
 /** The JSON of the parameter `evm`. `paramsFault` checks its ranges and the order of its accounts. */
 import * as z from "zod/mini";
-import { EVM_ACCOUNTS_MAX, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
+import { defaultRules, EVM_ACCOUNTS_MAX, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
+
+const DEFAULTS = defaultRules();
 
 const accountSchema = z.strictObject({
   address: z.custom<FundedAccount["address"]>(isEvmAddress, "want 0x and 40 lower-case hexadecimal digits"),
   balance: z.string().check(z.maxLength(39)),
+});
+
+const rulesSchema = z.strictObject({
+  chainId: z._default(z.int(), DEFAULTS.chainId),
+  workPerSecond: z._default(z.int(), DEFAULTS.workPerSecond),
+  idleSeconds: z._default(z.int(), DEFAULTS.idleSeconds),
+  keyless: z._default(z.boolean(), false),
+  development: z._default(z.boolean(), false),
 });
 
 export const evmField = z.strictObject({
@@ -14,4 +24,5 @@ export const evmField = z.strictObject({
   blockSeconds: z.literal([0, 1]),
   faucet: z._default(z.boolean(), false),
   accounts: z.readonly(z.array(accountSchema).check(z.maxLength(EVM_ACCOUNTS_MAX))),
+  rules: z.optional(rulesSchema),
 });

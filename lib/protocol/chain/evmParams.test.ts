@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
-import { toHex } from "@/lib/base/bytes";
-import { type EvmParams, evmPart } from "./evmParams";
+import { fromHex, toHex } from "@/lib/base/bytes";
+import { ascii } from "@/lib/protocol/crypto/hash";
+import { defaultRules, type EvmParams, evmPart } from "./evmParams";
 import { pack, unpack } from "./packing";
 import { PRESETS, paramsFault, unboundedParams } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
@@ -28,8 +29,20 @@ test("is sorted, and survives the encoding of a genesis", () => {
   expect(unpack(unboundedParamsPart, pack(unboundedParamsPart, params))).toEqual(params);
 });
 
+test("the second rules are a named parameter of their own, which needs a chain", () => {
+  const params = { ...base, evm: { ...evm, rules: { ...defaultRules(), chainId: 31_337 } } };
+  const bytes = pack(unboundedParamsPart, params);
+  expect(unpack(unboundedParamsPart, bytes)).toEqual(params);
+  expect(toHex(bytes)).toMatch(new RegExp(`${toHex(ascii("evmRules"))}0000000e00007a69017d78400000000a0100$`));
+  const entry = toHex(bytes).slice(-2 * (4 + "evmRules".length + 4 + 14));
+  const alone = toHex(pack(unboundedParamsPart, base)).replace(/00000000$/, `00000001${entry}`);
+  expect(() => unpack(unboundedParamsPart, fromHex(alone))).toThrow("only with evm");
+});
+
 test.each<[Partial<EvmParams>, RegExp]>([
   [{ namespace: 2 ** 32 - 1 }, /namespace/],
+  [{ rules: { ...defaultRules(), chainId: 2 ** 31 } }, /chainId/],
+  [{ rules: { ...defaultRules(), workPerSecond: 0 } }, /workPerSecond/],
   [{ gasLimit: 999_999 }, /gasLimit/],
   [{ accounts: [account("ab"), account("ab")] }, /repeated/],
   [{ accounts: [account("AB")] }, /malformed/],

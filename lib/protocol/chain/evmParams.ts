@@ -13,7 +13,38 @@ export interface EvmParams {
   readonly faucet: boolean;
   /** The funded accounts, in ascending order of their addresses. */
   readonly accounts: readonly FundedAccount[];
+  /** If present, the chain follows the second rules of the derivation. */
+  readonly rules?: EvmRules | undefined;
 }
+
+export interface EvmRules {
+  /** 0 derives the chain ID from the network ID (E1). */
+  readonly chainId: number;
+  /** The allowance of work for each second (E11). */
+  readonly workPerSecond: number;
+  /** An empty block follows after this many seconds without a block (E12); 0 for never. */
+  readonly idleSeconds: number;
+  /** Whether transactions without a chain ID are executed. Such a transaction can be replayed on every chain. */
+  readonly keyless: boolean;
+  /** Whether every submitter can make blocks and move the time (E14). Only a devnet sets it. */
+  readonly development: boolean;
+}
+
+/** The default allowance takes less than half of a CPU. */
+export const defaultRules = (): EvmRules => ({
+  chainId: 0,
+  workPerSecond: 25_000_000,
+  idleSeconds: 10,
+  keyless: true,
+  development: false,
+});
+
+/** Smallest and largest accepted values, both inclusive. Indexers keep a chain ID in a signed 32-bit column. */
+export const EVM_RULES_RANGES = {
+  chainId: [0, 2 ** 31 - 1],
+  workPerSecond: [10_000_000, 4_000_000_000],
+  idleSeconds: [0, 86_400],
+} as const;
 
 export interface FundedAccount {
   /** `0x` and 40 lower-case hexadecimal digits. */
@@ -31,6 +62,7 @@ export const defaultEvm = (): EvmParams => ({
   blockSeconds: 0,
   faucet: true,
   accounts: [],
+  rules: defaultRules(),
 });
 
 /** The table's `maxTxBytes`. geth accepts transactions of 128 KiB, and the table adds a few bytes to each. */
@@ -54,7 +86,7 @@ const isBalance = (text: string): boolean =>
   /^[1-9]\d{0,38}$/.test(text) && BigInt(text) < 2n ** BigInt(8 * BALANCE_BYTES);
 
 /** What is wrong with this parameter, or undefined. */
-export function evmFault({ namespace, gasLimit, accounts }: EvmParams): string | undefined {
+export function evmFault({ namespace, gasLimit, accounts, rules }: EvmParams): string | undefined {
   if (!Number.isInteger(namespace) || namespace < 0 || namespace > NAMESPACE_MAX)
     return `got evm.namespace ${namespace}, want an integer from 0 to ${NAMESPACE_MAX}`;
   const [min, max] = GAS_LIMIT_RANGE;
@@ -68,6 +100,15 @@ export function evmFault({ namespace, gasLimit, accounts }: EvmParams): string |
       return "got evm.accounts that are repeated or out of order, want ascending addresses";
     if (!isBalance(balance))
       return `got the balance ${balance.slice(0, 50)} for ${address}, want a decimal integer from 1 to 2^128 - 1`;
+  }
+  return rules && rulesFault(rules);
+}
+
+function rulesFault(rules: EvmRules): string | undefined {
+  for (const [name, [min, max]] of Object.entries(EVM_RULES_RANGES)) {
+    const value = rules[name as keyof typeof EVM_RULES_RANGES];
+    if (!Number.isInteger(value) || value < min || value > max)
+      return `got evm.${name} ${value}, want an integer from ${min} to ${max}`;
   }
   return undefined;
 }
@@ -106,7 +147,16 @@ const accountPart = struct<FundedAccount>({
   ),
 });
 
-export const evmPart: Part<EvmParams> = struct<EvmParams>({
+export const evmRulesPart: Part<EvmRules> = struct<EvmRules>({
+  chainId: u32,
+  workPerSecond: u32,
+  idleSeconds: u32,
+  keyless: flag,
+  development: flag,
+});
+
+/** The rules are a named parameter of their own, at which an earlier release stops and asks for an upgrade. */
+export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules">>({
   namespace: u32,
   fork: choiceOf("evm.fork", ["osaka"]),
   gasLimit: u32,

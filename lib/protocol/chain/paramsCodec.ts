@@ -5,7 +5,7 @@
  */
 import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { bytesUpTo, codec, hexOf, listUpTo, mapped, type Part, refine, struct, textUpTo, u8, u32, u64 } from "./codec";
-import { evmPart } from "./evmParams";
+import { type EvmRules, evmPart, evmRulesPart } from "./evmParams";
 import type { PublicKey } from "./ids";
 import { pack, unpack } from "./packing";
 import { DEDUP_WINDOW, type Delegation, type Params, SUBMITTERS_MAX, UNBOUNDED_LOG_SIZE } from "./params";
@@ -40,7 +40,9 @@ export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: numbe
 
 export const paramsCodec = codec("parameters", paramsPart);
 
-type Named = Pick<Params, "dedupWindow" | "evm" | "sealedMax" | "submitters">;
+type Named = Pick<Params, "dedupWindow" | "evm" | "sealedMax" | "submitters"> & {
+  readonly evmRules?: EvmRules | undefined;
+};
 type Name = keyof Named;
 type Values = { [K in Name]: NonNullable<Named[K]> };
 
@@ -48,6 +50,7 @@ type Values = { [K in Name]: NonNullable<Named[K]> };
 const VALUES: { readonly [K in Name]: Part<Values[K]> } = {
   dedupWindow: u64,
   evm: evmPart,
+  evmRules: evmRulesPart,
   sealedMax: refine(u32, (value) => (value === 0 ? "got the default of sealedMax, want it omitted" : undefined)),
   submitters: listUpTo(SUBMITTERS_MAX, hexOf<PublicKey>(32)),
 };
@@ -82,7 +85,7 @@ function isDefault(name: Name, value: Bytes): boolean {
 const entriesOf = (named: Named): Entry[] =>
   NAMES.flatMap((name) => {
     if (name === "sealedMax" && named.sealedMax === 0) return [];
-    const value = encodeValue(name, named);
+    const value = encodeValue(name, { ...named, evmRules: named.evm?.rules });
     return value === null || isDefault(name, value) ? [] : [{ name, value }];
   });
 
@@ -102,7 +105,10 @@ function namedOf(entries: readonly Entry[]): Named {
     decodeInto(named, name, entry.value);
     previous = name;
   }
-  return named;
+  const { evmRules: rules, ...others } = named;
+  if (rules === undefined) return others;
+  if (others.evm === undefined) throw new RangeError("got the parameter evmRules, want it only with evm");
+  return { ...others, evm: { ...others.evm, rules } };
 }
 
 const namedPart = mapped(entriesPart, namedOf, entriesOf);

@@ -36,9 +36,9 @@ export const withAnvil = <T>(chainId: number, blockSeconds: number, use: (client
 
 export type Devnet = Required<Announcement> & { readonly client: RpcClient };
 
-/** Runs `roundtable devnet --evm` with these further arguments, but without building the page. */
+/** Runs `roundtable devnet --evm` with these further arguments, the largest allowance, no log and no page. */
 export async function withDevnet<T>(args: readonly string[], use: (devnet: Devnet) => Promise<T>): Promise<T> {
-  const { ready, stop } = startEvmDevnet(["--evm", ...args]);
+  const { ready, stop } = startEvmDevnet(["--evm", "--work-per-second", "4000000000", ...args], { LOG_LEVEL: "warn" });
   try {
     const announcement = await ready;
     return await use({ ...announcement, client: createRpcClient(announcement.rpc) });

@@ -3,9 +3,9 @@
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { EVM_PARAMS } from "@/lib/cli/devnet/ethereum";
 import { ROOT } from "@/lib/cli/tools";
 import { EVM_STORAGE_VERSION } from "@/lib/evm/chain/records";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import { withWorkspace } from "@/tools/harness/workspace";
 import type { RpcClient } from "./client";
@@ -32,7 +32,7 @@ const PART = 10_000;
 
 /** Fills a devnet through its RPC. That takes minutes, so the folders stay in .cache. */
 export async function findHistories(transfers: number): Promise<Histories> {
-  const inputs = JSON.stringify([transfers, EVM_PARAMS, EVM_STORAGE_VERSION, RULES_VERSION]);
+  const inputs = JSON.stringify([transfers, defaultEvm(), EVM_STORAGE_VERSION, RULES_VERSION]);
   const root = join(ROOT, ".cache", "bench-evm", createHash("sha256").update(inputs).digest("hex").slice(0, 16));
   const [short, long, heads] = [join(root, "short"), join(root, "long"), join(root, "heads.json")];
   if (!existsSync(heads)) {

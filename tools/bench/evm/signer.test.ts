@@ -1,6 +1,6 @@
 import { hexToBytes } from "viem";
 import { expect, test } from "vitest";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/cli/devnet/ethereum";
+import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import { signTransfers } from "./token";
 

@@ -4,8 +4,8 @@ import Module from "node:module";
 import { join } from "node:path";
 import { concat, getContractAddress, type Hex, numberToHex, pad, parseGwei } from "viem";
 import { present } from "@/lib/base/assert";
-import { DEVELOPMENT_ACCOUNTS } from "@/lib/cli/devnet/ethereum";
 import { ROOT } from "@/lib/cli/tools";
+import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import type { RpcClient } from "./client";
 import { type Signed, sign } from "./signer";
 

@@ -23,7 +23,8 @@ const ANVIL_BLOCK_SECONDS = [0.02, 0.05, 0.1];
 /** Transfers before the timed ones. They create the recipients' balances and warm up the compilers. */
 const WARM_UP = 1_000;
 const BATCH = 100;
-const REQUESTS = 4;
+/** The devnet responds when a batch has its receipts, so enough requests must be open to reach {@link PENDING_MAX}. */
+const REQUESTS = 20;
 /** No request starts while this many transactions have no receipt. */
 const PENDING_MAX = 2_000;
 const POLL_MS = 10;

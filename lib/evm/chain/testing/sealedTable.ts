@@ -47,9 +47,16 @@ export async function createSealedTable(params: Partial<EvmParams> = {}) {
   });
 
   /** Adds a block with the height, ID, time and seed of `source`. Returns a function that gives a seat's answer to it. */
-  function add({ height, blockId: id, timestampMs, seed }: TableBlock, body: readonly Transaction[]) {
+  function add({ height, blockId: id, timestampMs, seed, isEmpty }: TableBlock, body: readonly Transaction[]) {
     const [deciding, blockId] = [set, id as BlockId];
-    const header = { ...HEADER, height, timestampMs, seedAfter: seed as Seed, seatsAfter: set.setHash };
+    const header = {
+      ...HEADER,
+      height,
+      timestampMs,
+      seedAfter: seed as Seed,
+      seatsAfter: set.setHash,
+      txCount: isEmpty ? 0 : 1,
+    };
     const txIds = body.map((tx) => txIdOf(set.networkId, tx));
     blocks.push(tableBlockOf({ header, blockId, txIds, body }, genesis, () => deciding));
     return (seat: number): Transaction[] => {

@@ -8,7 +8,7 @@ import { chainIdOf } from "@/lib/evm/chain/chainId";
 import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
 import type { Derived, EvmGenesis, TableBlock } from "@/lib/evm/chain/types";
 import { loadEngine } from "@/lib/evm/engine/engine";
-import type { EvmParams } from "@/lib/protocol/chain/evmParams";
+import { defaultRules, type EvmParams, type EvmRules } from "@/lib/protocol/chain/evmParams";
 import { ascii, taggedHash } from "@/lib/protocol/crypto/hash";
 
 const idOf = (text: string): string => toHex(taggedHash("test", ascii(text)));
@@ -42,10 +42,13 @@ export const testGenesis = (params: Partial<EvmParams> = {}): EvmGenesis => ({
   },
 });
 
-/** Signs a transaction. Default: type 2, for the test chain, with 21,000 gas and a fee cap of 100 gwei. */
+/** The parameter for the second rules. */
+export const secondRules = (rules: Partial<EvmRules> = {}) => ({ rules: { ...defaultRules(), ...rules } });
+
+/** Signs a transaction. Default: type 2, for a test chain with the first rules, with 21,000 gas and a fee cap of 100 gwei. */
 export async function sign(from: (typeof ACCOUNTS)[number], fields: TransactionSerializable): Promise<Bytes> {
   const fees = fields.gasPrice === undefined ? { maxFeePerGas: parseGwei("100") } : {};
-  const transaction = Object.assign({ chainId: chainIdOf(NETWORK_ID), gas: 21_000n }, fees, fields);
+  const transaction = Object.assign({ chainId: chainIdOf(NETWORK_ID, {}), gas: 21_000n }, fees, fields);
   return fromHex((await from.signer.signTransaction(transaction)).slice(2));
 }
 
@@ -59,6 +62,7 @@ export const tableBlock = (
   blockId: idOf(`block ${height}`),
   timestampMs,
   seed: idOf(`seed ${height}`),
+  isEmpty: payloads.length === 0,
   transactions: payloads.map((payload, index) => ({ id: idOf(`transaction ${height} ${index}`), payload })),
 });
 

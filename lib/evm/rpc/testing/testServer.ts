@@ -5,7 +5,7 @@ import { expect, onTestFinished } from "vitest";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { createTestChain, tableBlock } from "@/lib/evm/chain/testing/testChain";
 import { hexOf } from "@/lib/evm/rpc/params";
-import { createRpc } from "@/lib/evm/rpc/rpc";
+import { createRpc, type RpcDeps } from "@/lib/evm/rpc/rpc";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 
 export const requestOf = (method: string, params: unknown = [], id: unknown = 1) => ({
@@ -15,7 +15,7 @@ export const requestOf = (method: string, params: unknown = [], id: unknown = 1)
   params,
 });
 
-export async function createTestServer(params: Partial<EvmParams> = {}) {
+export async function createTestServer(params: Partial<EvmParams> = {}, more: Pick<RpcDeps, "extend"> = {}) {
   const { chain, storage } = await createTestChain(params);
   const seen = new Set<string>();
   const table = {
@@ -40,6 +40,7 @@ export async function createTestServer(params: Partial<EvmParams> = {}) {
 
   const open = () =>
     createRpc({
+      ...more,
       chain,
       storage,
       tableTip: () => table.tip,

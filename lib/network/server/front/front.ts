@@ -13,7 +13,7 @@ import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/network/h
 import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
 import { credentialOf } from "@/lib/network/http/credential";
 import { addressKey, CHARGED_HEADER, nearestOf, receiptOf } from "@/lib/network/http/door";
-import { CLIENT_HEADER, forwardedClient, isForGateway } from "@/lib/network/http/gatewayDoor";
+import { CLIENT_HEADER, forwardedClient, isForGateway, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
 import { FORWARDED } from "@/lib/network/http/lending";
 import { answerClientError, answerRefusal, answerTooBusy } from "@/lib/network/http/refusals";
 import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
@@ -41,6 +41,8 @@ export interface FrontDeps {
   readonly hsts?: string | null;
   /** Serves static files. If absent, Next serves them. */
   readonly answerFile?: AnswerFile;
+  /** The table whose JSON-RPC endpoint is also served at `/rpc`. */
+  readonly rpcTable?: string | undefined;
   readonly socketsPerAddressMax?: number;
   /** If a response makes no progress for this long, its connection is closed. */
   readonly stuckMs?: number;
@@ -109,7 +111,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
 async function receive(front: Front, handle: Handle, request: IncomingMessage, response: ServerResponse) {
   lendWhenBusy(front.hub.gateway, request, response);
   const address = identifyClient(front, request);
-  request.url = originForm(request);
+  request.url = withoutRpcAlias(originForm(request), front.rpcTable);
   const { url, headers } = request;
   // Browsers ignore this header over plain http (RFC 6797 §8.1), and https always comes through a proxy.
   if (front.hsts && headers["x-forwarded-proto"] === "https")
@@ -241,7 +243,9 @@ async function upgrade(front: Front, handshake: Handshake): Promise<void> {
   const { gateway } = front.hub;
   socket.on("error", () => socket.destroy());
   const address = identifyClient(front, request);
-  request.url = originForm(request);
+  request.url = withoutRpcAlias(originForm(request), front.rpcTable);
+  if (!isForGateway(request.url))
+    return refuseHandshake(socket, refuse("unknown-endpoint", "only a devnet serves /rpc"));
   const paid = front.gate({ url: request.url, address, contentLength: undefined });
   if (!paid.ok) return refuseHandshake(socket, paid.error);
   await gateway?.start?.();

@@ -46,7 +46,7 @@ const START_MS = 30_000;
 const HEALTHY_MS = 60_000;
 
 export function openFullNode(deps: FullNodeDeps): FullNode {
-  const chainId = chainIdOf(deps.genesis.networkId);
+  const chainId = chainIdOf(deps.genesis.networkId, deps.genesis.params);
   const store = createStore<EthereumState>(() => ({ ...STARTING, durable: true, chainId, head: null, peers: [] }));
   const front = createProvider(chainId, (text, method) => send(node, text, method));
   const slot = rememberedSlot(deps);

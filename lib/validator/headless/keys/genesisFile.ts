@@ -54,6 +54,7 @@ export function readParams(given: Readonly<Record<string, unknown>>): Result<Par
     return err(`got the unknown parameter ${JSON.stringify(unknown.slice(0, 40))}, want ${PARAMETERS.join(", ")}`);
   const parsed = parse(paramsSchema, given);
   if (!parsed.ok) return err(parsed.error.detail.replace(/^body\./, "parameter "));
+  if (parsed.value.evm?.rules?.development) return err("got evm.rules.development, which only a devnet can set");
   return ok(unboundedParams({ ...parsed.value, maxLogSize: 0 }));
 }
 

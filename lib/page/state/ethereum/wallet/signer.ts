@@ -2,11 +2,11 @@
 import { fromString, type Hex } from "ox/Hex";
 import { getSignPayload as messageHash } from "ox/PersonalMessage";
 import * as z from "zod/mini";
+import { typedDataHash, typedDataSchema } from "@/lib/evm/signing/typedData";
 import type { Account } from "@/lib/page/state/ethereum/account";
 import type { Signer } from "@/lib/page/state/ethereum/node";
 import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
 import { addressField, hexField, quantityField } from "./responses";
-import { typedDataHash, typedDataSchema } from "./typedData";
 
 const optional = <T>(field: z.ZodMiniType<T>) =>
   z.pipe(

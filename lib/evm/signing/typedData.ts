@@ -1,5 +1,5 @@
 /**
- * The EIP-712 hash of a page's request. ox converts a value that does not fit its type: it hashes a missing string as
+ * The EIP-712 hash of a request to sign. ox converts a value that does not fit its type: it hashes a missing string as
  * "undefined", and drops the first byte of hex without `0x`. The account must sign only what the request says.
  */
 import type { Hex } from "ox/Hex";

@@ -1,0 +1,203 @@
+/** The second rules, on the real engine. */
+import { keccak256, parseGwei, recoverTransactionAddress, serializeTransaction } from "viem";
+import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { type Bytes, fromHex } from "@/lib/base/bytes";
+import type { EvmParams, EvmRules } from "@/lib/protocol/chain/evmParams";
+import { type Control, controlPayload, TIMESTAMP_MAX } from "./controls";
+import { faucetRequest } from "./faucet";
+import { createSealedTable } from "./testing/sealedTable";
+import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, secondRules, sign, tableBlock } from "./testing/testChain";
+import type { Derived, EvmChain } from "./types";
+
+const [alice, bob, carol] = ACCOUNTS;
+const chainId = 1_234;
+const SECOND = GENESIS_TIME_MS / 1000;
+const paramsOf = (rules: Partial<EvmRules> = {}) => secondRules({ chainId, ...rules });
+const open = (rules: Partial<EvmRules> = {}, more: Partial<EvmParams> = {}) =>
+  createTestChain({ ...paramsOf(rules), ...more });
+const pay = (from: typeof alice, nonce: number, more = {}) =>
+  sign(from, { chainId, nonce, to: carol.address, ...more });
+/** The opcode INVALID uses up all gas in no time. */
+const burn = (from: typeof alice, nonce: number) =>
+  sign(from, { chainId, nonce, gas: 15_000_000n, data: "0xfe", maxFeePerGas: parseGwei("10000") });
+const burns = (from: typeof alice, count: number) =>
+  Promise.all(Array.from({ length: count }, (_, nonce) => burn(from, nonce)));
+const has = (chain: EvmChain, raw: Bytes): boolean => chain.locate(keccak256(raw)) !== null;
+const gasOf = ({ blocks }: Derived): number => blocks.reduce((sum, { gasUsed }) => sum + gasUsed, 0);
+
+test("E1, E2: the chain ID is chosen or below 2³¹, and block 0 never changes", async () => {
+  const { chain } = await open();
+  expect(chain.chainId).toBe(chainId);
+  expect(chain.head().hash).toBe("0x4a42c05c5240ee2a7de08ec9bbdc8e1ae594f710b6423e0ef22727fd5266c0ab");
+  const derived = (await open({ chainId: 0 })).chain.chainId;
+  expect([derived >= 2 ** 30, derived < 2 ** 31]).toEqual([true, true]);
+});
+
+test.each([true, false])("E5: with keyless %s, a transaction without a chain ID", async (keyless) => {
+  const { chain, order } = await open({ keyless });
+  const word = `0x${"33".repeat(32)}` as const;
+  const fields = { type: "legacy", gasPrice: 10n ** 11n, gas: 100_000n, data: "0x60015ff3" } as const;
+  const serializedTransaction = serializeTransaction(fields, { r: word, s: word, v: 27n });
+  const to = await recoverTransactionAddress({ serializedTransaction });
+  const raw = fromHex(serializedTransaction.slice(2));
+  order([await pay(alice, 0, { to, value: 10n ** 17n }), raw]);
+  expect(has(chain, raw)).toBe(keyless);
+});
+
+describe("E11: the allowance", () => {
+  test("bounds the gas of a flood, and a payment after the flood waits six seconds at most", async () => {
+    const { chain, order } = await open();
+    const [flood, payment] = [await burns(alice, 100), await pay(bob, 0)];
+    let gas = gasOf(order(flood, GENESIS_TIME_MS + 100)) + gasOf(order([payment], GENESIS_TIME_MS + 150));
+    let waitedMs = 0;
+    while (!has(chain, payment) && waitedMs < 20_000) {
+      waitedMs += 250;
+      gas += gasOf(order([], GENESIS_TIME_MS + 150 + waitedMs));
+    }
+    expect(waitedMs).toBeLessThanOrEqual(6_500);
+    expect(gas).toBeGreaterThan(200_000_000);
+    expect(gas).toBeLessThan(25_000_000 * (4 + waitedMs / 1000) + 31_000_000);
+    expect(chain.settledHeight()).toBe(chain.tableHeight());
+  });
+
+  test("stops decoding a flood of junk, and reports a known transaction that it has not decoded", async () => {
+    const { chain, order } = await open({ workPerSecond: 10_000_000 });
+    const payment = await pay(bob, 0);
+    chain.recover(payment);
+    const junk = Array.from({ length: 12_000 }, (_, at) => Uint8Array.of(2, at >> 8, at));
+    expect(order([...junk, payment], GENESIS_TIME_MS + 100).skipped).toMatchObject([
+      { transaction: { hash: keccak256(payment) }, reason: "queue-full" },
+    ]);
+    order([payment], GENESIS_TIME_MS + 4_200);
+    expect(has(chain, payment)).toBe(true);
+  });
+
+  test("gives the same blocks after a restart in the middle of a backlog", async () => {
+    const [steady, restarted] = [await open(), await open()];
+    const [flood, payment] = [await burns(alice, 40), await pay(bob, 0)];
+    const sources = Array.from({ length: 40 }, (_, at) =>
+      tableBlock(at + 1, [flood, [payment]][at] ?? [], GENESIS_TIME_MS + 300 * (at + 1)),
+    );
+    steady.chain.append(sources);
+    for (let until = 1; until <= sources.length; until++) {
+      const chain = restarted.reopen();
+      chain.append(sources.slice(chain.tableHeight(), until));
+    }
+    expect(restarted.reopen().head()).toEqual(steady.chain.head());
+    expect(has(steady.chain, payment)).toBe(true);
+  });
+
+  test("lets reads see the old head between the steps of a table block", async () => {
+    const { chain } = await open();
+    const heads = Array.from(chain.appendInSteps([tableBlock(1, await burns(alice, 6))]), () => chain.head().number);
+    expect(heads).toEqual([0, 0, 0]);
+    expect(chain.head().number).toBe(3);
+  });
+});
+
+describe("E12: time", () => {
+  test.each([
+    [10, [10, 20]],
+    [0, []],
+  ])("with idleSeconds %i, an idle chain has blocks at %j", async (idleSeconds, seconds) => {
+    const { order } = await open({ idleSeconds });
+    const blocks = Array.from({ length: 25 }, () => order([]).blocks).flat();
+    expect(blocks.map(({ timestamp }) => timestamp - SECOND)).toEqual(seconds);
+  });
+
+  test("a raised base fee falls by an eighth each second", async () => {
+    const { chain, order } = await open({ idleSeconds: 0, workPerSecond: 100_000_000 });
+    order(await burns(alice, 16));
+    expect(chain.nextBaseFee()).toBeGreaterThan(parseGwei("2"));
+    const blocks = Array.from({ length: 20 }, () => order([]).blocks.length);
+    expect(chain.nextBaseFee()).toBeLessThanOrEqual(parseGwei("1"));
+    expect(blocks.join("")).toMatch(/^1{6,7}0+$/);
+  });
+
+  test("a fast clock does not stop a chain with one block a second, and the chain's time returns to the table's", async () => {
+    const { chain, order } = await open({ idleSeconds: 1 }, { blockSeconds: 1 });
+    const aheadMs = GENESIS_TIME_MS + 55_000;
+    order([], aheadMs);
+    const payment = await pay(bob, 0);
+    for (let at = 1; at <= 5; at++) order(at === 1 ? [payment] : [], aheadMs + at);
+    expect(has(chain, payment)).toBe(true);
+    for (let at = 6; at <= 1_000; at++) order([], aheadMs + at);
+    // The clock has stopped a minute ahead of the table.
+    expect(chain.head().timestamp).toBe(SECOND + 55 + 60);
+    for (let at = 1; at <= 130; at++) order([], aheadMs + 1_000 + 1_000 * at);
+    expect(chain.head().timestamp).toBe(SECOND + 56 + 130);
+  });
+});
+
+describe("E13: an opened transaction", () => {
+  /** Orders the plain payloads and then the envelope, and then the later payloads in one table block each. */
+  async function play(before: readonly Bytes[], sealed: Bytes, later: readonly (readonly Bytes[])[], params = {}) {
+    const table = await createSealedTable({ ...paramsOf(), ...params });
+    const answer = table.add(tableBlock(1, [sealed]), [...before.map((raw) => table.plain(raw)), table.seal(sealed)]);
+    for (const [at, payloads] of later.entries())
+      table.add(tableBlock(at + 2, payloads), [
+        ...payloads.map((raw) => table.plain(raw)),
+        ...(at === 0 ? [0, 1].flatMap(answer) : []),
+      ]);
+    const first = await table.start();
+    first.feed(2);
+    const { chain, feed } = await table.start(first.storage);
+    feed();
+    return chain;
+  }
+  const pause = Array.from({ length: 12 }, () => []);
+
+  test("executes at its place", async () => {
+    const payment = await pay(bob, 0);
+    expect((await play([], payment, [[]])).locate(keccak256(payment))).toEqual({ number: 1, index: 0 });
+  });
+
+  test.each([
+    ["a raised base fee", 6, { maxFeePerGas: parseGwei("1.1") }],
+    ["an exhausted allowance", 10, {}],
+  ])("is never executed after %s has skipped it, but its sender can sign again", async (_, count, fees) => {
+    const [payment, again] = [await pay(bob, 0, fees), await pay(bob, 0, { ...fees, gas: 21_001n })];
+    const chain = await play(await burns(alice, count), payment, [...pause, [payment, again]]);
+    expect([has(chain, payment), has(chain, again)]).toEqual([false, true]);
+  });
+
+  test("is not executed from a copy that waits in the same queue", async () => {
+    const [early, missing] = [await pay(bob, 1), await pay(bob, 0)];
+    const chain = await play(await burns(alice, 4), early, [[missing, early], ...pause], { blockSeconds: 1 });
+    expect([has(chain, missing), has(chain, early)]).toEqual([true, false]);
+  });
+});
+
+describe("E14: controls", () => {
+  const control = (type: Control["type"], amount: number) => controlPayload({ type, amount, tag: "ab".repeat(8) });
+
+  test("make blocks and move the time", async () => {
+    const { chain, order } = await open({ development: true });
+    expect(order([control("increaseTime", 3_600), control("mine", 2)]).blocks).toMatchObject([
+      { timestamp: SECOND + 3_601 },
+      { timestamp: SECOND + 3_601 },
+    ]);
+    order([control("setNextTimestamp", SECOND + 9_000)]);
+    for (let at = 0; at < 20; at++) order([]);
+    expect(chain.nextContext(0).timestamp).toBe(SECOND + 9_000);
+    expect(order([await pay(bob, 0)]).blocks).toMatchObject([{ number: 3, timestamp: SECOND + 9_000 }]);
+    expect(order([faucetRequest(bob.address)]).blocks).toMatchObject([{ timestamp: SECOND + 9_001 }]);
+  });
+
+  test.each([
+    ["mine", 1_001, "at most 1000"],
+    ["increaseTime", TIMESTAMP_MAX, "must not exceed"],
+    ["setNextTimestamp", SECOND, "not later"],
+  ] as const)("%s by %i is refused", async (type, amount, reason) => {
+    const { chain, order } = await open({ development: true });
+    const before = { ...chain.steering() };
+    expect(present(order([control(type, amount)]).controls[0], "an outcome").refusal).toContain(reason);
+    expect(chain.steering()).toMatchObject({ offsetMs: before.offsetMs, nextTimestamp: 0, owedBlocks: 0 });
+  });
+
+  test("do nothing on another chain", async () => {
+    const { order } = await open();
+    expect(order([control("mine", 1)])).toMatchObject({ blocks: [], controls: [] });
+  });
+});

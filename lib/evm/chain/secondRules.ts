@@ -1,0 +1,157 @@
+/**
+ * The second rules of the derivation, for a genesis with `evm.rules`: an allowance of work (E11), a clock and empty blocks (E12),
+ * one place for each opened transaction (E13), and the controls of a development chain (E14).
+ */
+import { present } from "@/lib/base/assert";
+import type { EvmRules } from "@/lib/protocol/chain/evmParams";
+import { clockAfter } from "./clock";
+import { controlIn, type Steering, steer, UNSTEERED } from "./controls";
+import {
+  cutQueue,
+  type Derivation,
+  type Draft,
+  decideRequests,
+  queuedOf,
+  secondOf,
+  skipQueued,
+  TABLE_BLOCK_GAS_MAX,
+  takeStep,
+} from "./derive";
+import { requestedAddress } from "./faucet";
+import { baseFeeAfter, GENESIS_BASE_FEE } from "./header";
+import { NUMBER, openedKey, type Queued } from "./records";
+import type { Clock, Pacing, TableBlock } from "./types";
+
+type Paced = { -readonly [K in keyof Pacing]: Pacing[K] };
+
+/** The allowance saves up this many seconds of work. Arriving payloads can overdraw it by as many. */
+const BURST_SECONDS = 4;
+/** Decoding a payload, hashing it and recovering its sender. */
+const RECOVERY_WORK = { fixed: 8_000, perByte: 2 };
+/** The system calls, the header and the write of one block. */
+const STEP_WORK = 100_000;
+/** A step may take this much work however little allowance is left, so that a busy chain still makes full blocks. */
+const STEP_WORK_MIN = 40_000_000;
+/** More than the payments that fit into a block of the default size. */
+const EXPECTED_MAX = 2_000;
+/** The newest transactions outlast the older ones, so that the first transaction after a flood gets its turn. */
+const WAIT_MS_MAX = { older: 5_000, newest: 8_000 };
+/** While the base fee is above that of block 0, an empty block follows after this time, and lowers it. */
+const COOLING_MS = 1_000;
+/** A step yields by itself, and arriving payloads yield after about this many milliseconds' worth. */
+const PAYLOADS_PER_SLICE = 512;
+
+export const startPacing = ({ workPerSecond }: EvmRules, clock: Clock): Pacing => ({
+  ...clock,
+  ...UNSTEERED,
+  allowance: BURST_SECONDS * workPerSecond,
+  builtAtMs: clock.nowMs,
+  arrivals: [],
+});
+
+/** The timestamp of a block that is built when the clock shows `nowMs`. */
+export const timestampAt = ({ nextTimestamp, offsetMs }: Steering, nowMs: number): number =>
+  nextTimestamp || secondOf(nowMs + offsetMs);
+
+/** E4 */
+export function* applySecondRules(rules: EvmRules, derivation: Derivation, draft: Draft, source: TableBlock) {
+  const pacing = refilled(rules, present(draft.pacing, "the pacing of the second rules"), source);
+  draft.pacing = pacing;
+  yield* takeArrivals(rules, derivation, draft, pacing, source);
+  decideRequests(derivation, draft, { ...source, timestampMs: pacing.nowMs });
+  expire(draft, pacing);
+  yield* takeSteps(rules, derivation, draft, pacing, source);
+  // E13: later table blocks are made by validators that have read the transaction, and would influence its execution.
+  if (derivation.blockSeconds === 0) skipQueued(draft, (queued) => isOpenedIn(source, queued));
+  cutQueue(draft);
+  const [first, last] = [draft.queue[0]?.tableHeight ?? Number.POSITIVE_INFINITY, draft.queue.at(-1)?.tableHeight ?? 0];
+  pacing.arrivals = pacing.arrivals.filter(({ tableHeight }) => tableHeight >= first && tableHeight <= last);
+}
+
+/** E11 */
+function refilled({ workPerSecond }: EvmRules, before: Pacing, source: TableBlock): Paced {
+  const clock = clockAfter(before, source);
+  // The products stay exact, because the time is bounded first.
+  const earned = Math.floor((Math.min(clock.nowMs - before.nowMs, 60_000) * workPerSecond) / 1000);
+  return { ...before, ...clock, allowance: Math.min(before.allowance + earned, BURST_SECONDS * workPerSecond) };
+}
+
+function* takeArrivals(rules: EvmRules, derivation: Derivation, draft: Draft, pacing: Paced, source: TableBlock) {
+  const arrived: Queued[] = [];
+  for (const [at, { payload, isOpened }] of source.transactions.entries()) {
+    if (at % PAYLOADS_PER_SLICE === PAYLOADS_PER_SLICE - 1) yield;
+    if (requestedAddress(payload) !== null || (rules.development && applyControl(draft, pacing, payload))) continue;
+    // Opening a payload has cost more than its recovery, and E13 needs its hash.
+    if (!isOpened && pacing.allowance <= -BURST_SECONDS * rules.workPerSecond) {
+      const known = derivation.recall(payload);
+      if (known !== null) draft.skipped.push({ transaction: known, reason: "queue-full" });
+      continue;
+    }
+    const work = RECOVERY_WORK.fixed + RECOVERY_WORK.perByte * payload.length;
+    pacing.allowance = Math.max(
+      pacing.allowance - work,
+      Math.min(pacing.allowance, -BURST_SECONDS * rules.workPerSecond),
+    );
+    const queued = queuedOf(derivation, source, at);
+    if (queued === null) continue;
+    if (derivation.hasSealing && draft.batch.get("hashes", openedKey(queued.hash)) !== undefined) {
+      draft.skipped.push({ transaction: queued, reason: "opened-before" });
+      continue;
+    }
+    if (isOpened) draft.batch.set("hashes", openedKey(queued.hash), NUMBER.encode(source.height));
+    arrived.push(queued);
+  }
+  if (arrived.length === 0) return;
+  draft.queue = draft.queue.concat(arrived);
+  pacing.arrivals = [...pacing.arrivals, { tableHeight: source.height, atMs: pacing.nowMs }];
+}
+
+/** E14. Returns false if the payload is no control. */
+function applyControl(draft: Draft, pacing: Paced, payload: TableBlock["transactions"][number]["payload"]): boolean {
+  const control = controlIn(payload);
+  if (control === null) return false;
+  const steered = steer(pacing, control, pacing.nowMs, draft.head.timestamp);
+  if (typeof steered !== "string") Object.assign(pacing, steered);
+  draft.controls.push({ tag: control.tag, refusal: typeof steered === "string" ? steered : null });
+  return true;
+}
+
+/** E6 */
+function expire(draft: Draft, { arrivals, nowMs }: Paced): void {
+  const waitMs = (at: number) => WAIT_MS_MAX[at === arrivals.length - 1 ? "newest" : "older"];
+  const expired = arrivals.findLast(({ atMs }, at) => nowMs - atMs >= waitMs(at));
+  if (expired !== undefined) skipQueued(draft, ({ tableHeight }) => tableHeight <= expired.tableHeight);
+}
+
+function* takeSteps(rules: EvmRules, derivation: Derivation, draft: Draft, pacing: Paced, source: TableBlock) {
+  const hasWork = () => draft.queue.length > 0 || draft.faucet.unpaid.length > 0;
+  let expected = Math.min(draft.queue.length, EXPECTED_MAX);
+  for (let gas = 0; pacing.allowance > 0 && gas < TABLE_BLOCK_GAS_MAX; yield) {
+    const timestamp = timestampAt(pacing, pacing.nowMs);
+    const isDue = pacing.owedBlocks > 0 || isIdle(rules, draft, pacing);
+    if (!(isDue || hasWork()) || (derivation.blockSeconds === 1 && timestamp <= draft.head.timestamp)) return;
+    const metering = { keyless: rules.keyless, workMax: Math.max(pacing.allowance, STEP_WORK_MIN) };
+    const parent = draft.head;
+    const { outcomes, gasUsed, work } = takeStep(derivation, draft, source, { timestamp, expected, metering, isDue });
+    pacing.allowance -= STEP_WORK + work;
+    gas += gasUsed;
+    expected = outcomes.length;
+    if (draft.head === parent) continue;
+    if (pacing.nextTimestamp > 0) pacing.offsetMs = 1000 * timestamp - pacing.nowMs;
+    pacing.nextTimestamp = 0;
+    pacing.owedBlocks = Math.max(0, pacing.owedBlocks - 1);
+    pacing.builtAtMs = pacing.nowMs;
+  }
+}
+
+/** E12: whether a block is due because time has passed. A timestamp that a developer has set is kept for the developer's block. */
+function isIdle({ idleSeconds }: EvmRules, { head }: Draft, { nowMs, builtAtMs, nextTimestamp }: Paced): boolean {
+  if (nextTimestamp > 0) return false;
+  const idleMs = nowMs - builtAtMs;
+  return (
+    (idleSeconds > 0 && idleMs >= 1000 * idleSeconds) || (idleMs >= COOLING_MS && baseFeeAfter(head) > GENESIS_BASE_FEE)
+  );
+}
+
+const isOpenedIn = (source: TableBlock, { tableHeight, tableIndex }: Queued): boolean =>
+  tableHeight === source.height && source.transactions[tableIndex]?.isOpened === true;

@@ -1,0 +1,112 @@
+/** A development node on the real chain, through viem. */
+import {
+  createTestClient,
+  custom,
+  type Hex,
+  parseEther,
+  publicActions,
+  verifyMessage,
+  verifyTypedData,
+  walletActions,
+} from "viem";
+import { privateKeyToAccount } from "viem/accounts";
+import { expect, test } from "vitest";
+import { secondRules } from "@/lib/evm/chain/testing/testChain";
+import { createTestServer, STORE_ABI, STORE_CODE, ZERO_ERROR } from "@/lib/evm/rpc/testing/testServer";
+import { developmentNode } from "./development";
+import { DEVELOPMENT_ACCOUNTS } from "./keys";
+import { logLines } from "./log";
+
+const [{ address: account }, { address: to, privateKey }] = DEVELOPMENT_ACCOUNTS;
+const chain = null;
+
+async function openNode(development = true) {
+  const lines: string[] = [];
+  const accounts = [{ address: account.toLowerCase() as Hex, balance: String(parseEther("100")) }];
+  const extend = developmentNode("text", (text) => lines.push(...text.split("\n")));
+  const server = await createTestServer({ accounts, ...secondRules({ development }) }, { extend });
+  server.table.automatic = true;
+  const transport = custom(server.provider, { retryCount: 0 });
+  const node = createTestClient({ mode: "anvil", transport }).extend(publicActions).extend(walletActions);
+  return { server, node, lines };
+}
+
+test("signs each type of transaction, and has the receipt when it returns the hash", async () => {
+  const { server, node } = await openNode();
+  const authorization = { address: account, chainId: server.chain.chainId, nonce: 0 };
+  const authorizationList = [await privateKeyToAccount(privateKey).signAuthorization(authorization)];
+  const accessList = [{ address: to, storageKeys: [] }];
+  const gasPrice = 10n ** 10n;
+  const hashes = await Promise.all([
+    node.sendTransaction({ account, chain, to, value: 1n, gasPrice }),
+    node.sendTransaction({ account, chain, to, value: 2n, gasPrice, accessList }),
+    node.sendTransaction({ account, chain, to, value: 4n }),
+    node.sendTransaction({ account, chain, to, value: 8n, authorizationList }),
+  ]);
+  expect(await Promise.all(hashes.map((hash) => node.getTransactionReceipt({ hash })))).toMatchObject(
+    ["legacy", "eip2930", "eip1559", "eip7702"].map((type) => ({ type, status: "success" })),
+  );
+  expect(await node.getBalance({ address: to })).toBe(15n);
+  expect(await node.getCode({ address: to })).toBe(`0xef0100${account.slice(2).toLowerCase()}`);
+});
+
+test("returns the hash of a transaction behind a missing nonce at once, and refuses other senders", async () => {
+  const { node } = await openNode();
+  const hash = await node.sendTransaction({ account, chain, to, nonce: 3, gas: 21_000n });
+  expect(await node.getTransaction({ hash })).toMatchObject({ blockNumber: null });
+  await expect(node.sendTransaction({ account: `0x${"11".repeat(20)}`, chain, to })).rejects.toThrow("unknown account");
+});
+
+test("signs messages and typed data", async () => {
+  const { node } = await openNode();
+  const signature = await node.signMessage({ account, message: "hello" });
+  expect(await verifyMessage({ address: account, message: "hello", signature })).toBe(true);
+  const typed = {
+    domain: { name: "Shop" },
+    types: { Order: [{ name: "count", type: "uint256" }] },
+    primaryType: "Order",
+    message: { count: 2n },
+  } as const;
+  const signed = await node.signTypedData({ account, ...typed });
+  expect(await verifyTypedData({ address: account, ...typed, signature: signed })).toBe(true);
+});
+
+test("gives a revert's data for a failed estimate, and logs the reason of an executed one", async () => {
+  const { server, node, lines } = await openNode();
+  const hash = await node.deployContract({ account, chain, abi: STORE_ABI, bytecode: STORE_CODE });
+  const address = (await node.getTransactionReceipt({ hash })).contractAddress as Hex;
+  const failing = { account, chain, address, abi: STORE_ABI, functionName: "set", args: [0n] } as const;
+  await expect(node.writeContract(failing)).rejects.toThrow("zero");
+  await node.writeContract({ ...failing, gas: 100_000n });
+  expect(lines).toEqual([
+    expect.stringContaining(`Block 1: ${hash}`),
+    expect.stringMatching(/Block 2: .* reverted: "zero"$/),
+  ]);
+
+  const block = server.chain.block(2) as NonNullable<ReturnType<typeof server.chain.block>>;
+  const hostile = ZERO_ERROR.replace("7a65726f", "1b0ac29b") as Hex;
+  const reverts = new Map(block.transactions.map((tx) => [tx.hash, hostile]));
+  const [line] = logLines(
+    { blocks: [block], skipped: [], faucetRefusals: [], controls: [], reverts },
+    "text",
+    new Date(0),
+  );
+  expect(line).toMatch(/^[ -~]+$/);
+});
+
+test("makes blocks and moves the time through the table", async () => {
+  const { server, node } = await openNode();
+  const { timestamp } = await node.getBlock();
+  expect(await server.call("evm_increaseTime", "3600")).toBe(3_600);
+  await node.mine({ blocks: 2 });
+  expect(await node.getBlock()).toMatchObject({ number: 2n, timestamp: timestamp + 3_602n });
+  await server.call("evm_mine", Number(timestamp) + 9_000);
+  expect(await node.getBlock()).toMatchObject({ number: 3n, timestamp: timestamp + 9_000n });
+  await expect(node.setNextBlockTimestamp({ timestamp })).rejects.toThrow("not later than");
+  await expect(server.call("evm_increaseTime", -1)).rejects.toMatchObject({ code: -32_602 });
+});
+
+test("refuses time travel on a table whose genesis does not allow it", async () => {
+  const { node } = await openNode(false);
+  await expect(node.mine({ blocks: 1 })).rejects.toThrow("does not allow");
+});
