@@ -16,6 +16,7 @@ import { gatherBlock } from "@/lib/validator/machine/blocks/gather";
 import { clearBlocks } from "@/lib/validator/machine/blocks/sealed";
 import { hear, noteVoter } from "@/lib/validator/machine/membership/absence";
 import { pumpAnswering } from "@/lib/validator/machine/mempool/answering";
+import { pushProposed } from "@/lib/validator/machine/mempool/offers";
 import { onRoundBegan } from "@/lib/validator/machine/mempool/spreading";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
@@ -122,12 +123,14 @@ function onBehind(context: Context, peer: PeerId, height: Height): void {
 }
 
 /** P16: stores a vote together with the blocks and certificates that justify the vote, in one database transaction. */
-function persist({ node, out }: Context, { vote, certificates, blocks }: Persist): void {
+function persist(context: Context, { vote, certificates, blocks }: Persist): void {
+  const { node, out } = context;
   const candidates = blocks
     .filter((blockId) => !node.durableBlocks.has(blockId))
     .map((blockId) => assembled(node.assembly, blockId))
     .filter((block) => block !== null);
   for (const { blockId } of candidates) node.durableBlocks.add(blockId);
+  if (vote.type === "propose" && vote.carriedFrom === null) pushProposed(context, candidates[0]?.txIds ?? []);
   // Omit empty lists from the batch, because the store does extra reads for each field that is present.
   const batch = {
     ...(certificates.length > 0 ? { certificates } : {}),

@@ -47,6 +47,7 @@ import {
   onTransactions,
 } from "@/lib/validator/machine/mempool/arrivals";
 import { endHoldIfDue } from "@/lib/validator/machine/mempool/hold";
+import { offerToProposer } from "@/lib/validator/machine/mempool/offers";
 import {
   FORWARD_DELAY_MS,
   onFlush,
@@ -102,6 +103,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   pumpHistory(context);
   endHoldIfDue(context, node.core.tip.height > height);
   admitWaiting(context);
+  offerToProposer(context);
   if (node.wantsChanged) askAgain(context);
   scheduleRetry(context);
   scheduleRemind(context);

@@ -28,6 +28,7 @@ export const MARKS = [
   "a table at rest was roused",
   "a certificate came before its block",
   "a body was fetched from a neighbour",
+  "a transaction was sent to the proposer alone",
   "a crash came between persist and send",
   "a write survived a crash unheard",
   "a crash took a block that was final",

@@ -29,6 +29,7 @@ import { connect, connectAll, greetAll, onLinkDown, onLinkUp } from "@/lib/lab/s
 import { peerOf } from "@/lib/lab/simulator/network/network";
 import { recordLink } from "@/lib/lab/simulator/traces/recording";
 import { seatOf } from "@/lib/protocol/chain/genesis";
+import { isLarge } from "@/lib/protocol/consensus/spread";
 import { isDeafTo } from "@/lib/validator/faults/tamper";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -199,8 +200,13 @@ function onTimer(world: World, host: Host, { timer, dueMs }: Extract<Incarnation
     else if (timer.timer.kind === "deadline" && lateMs > 1_000) mark(world, "a tab slept through a deadline");
     else if (timer.timer.kind === "hold") mark(world, "a block was held until its time came");
   }
-  dispatch(world, host, { type: "timer", timer, lateMs });
+  dispatch(world, host, { type: "timer", timer, lateMs: lateMs + (isBusy(world) ? BUSY_LAG_MS : 0) });
 }
+
+/** Computation takes no simulated time, so half of the large tables with near validators report the timer lag of busy CPUs. */
+const isBusy = ({ dials, seed }: World): boolean =>
+  dials.network.near === true && isLarge(dials.seats) && seed % 2 === 1;
+const BUSY_LAG_MS = 6;
 
 /**
  * Completes the oldest pending write. If the disk is full, a submission is rejected. Any other failure restarts the

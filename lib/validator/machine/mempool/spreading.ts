@@ -27,7 +27,7 @@ import {
 import type { Predecessor } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, towardsSeats } from "@/lib/validator/machine/state/context";
 import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
-import { writesByRounds } from "@/lib/validator/machine/state/pacing";
+import { mayOffer, writesByRounds } from "@/lib/validator/machine/state/pacing";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { maySubmit } from "@/lib/validator/machine/state/submitters";
 import { storeExpired } from "./window";
@@ -50,11 +50,11 @@ export function onFlush(context: Context): void {
   const { node } = context;
   node.flushScheduled = false;
   storeExpired(context);
-  if (!waitsForNextRound(node)) forward(context);
+  if (!waitsForNextRound(node) && !mayOffer(node)) forward(context);
 }
 
 /** Sends the transactions in the outbox. */
-function forward(context: Context): void {
+export function forward(context: Context): void {
   const { node } = context;
   const small = new Map<TxId, Transaction>();
   const large: TxId[] = [];
@@ -88,7 +88,7 @@ export function onRoundBegan(context: Context): void {
   const { node } = context;
   node.hasForwarded = false;
   if (writesByRounds(node)) node.admission.nextWriteMs = null;
-  if (node.outbox.length > 0) forward(context);
+  if (node.outbox.length > 0 && !mayOffer(node)) forward(context);
 }
 
 /** Announces to these peers the IDs of the pending transactions that {@link keptHere} returns. */

@@ -45,8 +45,8 @@ test("P19: if the round does not end, the submissions wait for 300 ms at most", 
 
 test.each([
   [4, 3, 30],
-  [16, 15, 120],
-  [24, 23, 150],
+  [7, 6, 52.5],
+  [16, 15, 75],
   [16, 7, 75],
 ])("P7: of %i saturated validators, one with %i near peers waits %i ms before it proposes", (n, near, delayMs) => {
   const { node, submit } = validatorAt(n, near, 10);

@@ -6,7 +6,7 @@
 import { spend, type TokenRate } from "@/lib/base/tokenBucket";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
-import { ownBytes } from "@/lib/protocol/mempool/pool";
+import { ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
 import { PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
@@ -21,14 +21,16 @@ const ANNOUNCED_COST = 4;
 const SATURATED_MS = 3;
 /** The proposer waits one batching delay for the batches of this many validators. */
 const BATCHES_PER_DELAY = 10;
-/** The proposer's longest wait, in batching delays. */
-const PROPOSAL_DELAYS_MAX = 2;
 /** The longest wait of a submission for the next round, in batching delays. A stalled table must still accept submissions. */
 const WRITE_DELAYS_MAX = 4;
+/** Above this many transactions in a batch, the fixed cost of a broadcast's messages no longer matters. */
+export const OFFERED_TXS_MAX = 8;
+/** A transaction that this many proposers have left out is broadcast. */
+const OFFERS_MAX = 2;
 
 /** P7: how long the proposer waits for transactions, from the start of the round. */
 export function proposalDelayMs(node: NodeState): number {
-  const delays = isPaced(node) ? Math.min(PROPOSAL_DELAYS_MAX, node.table.n / BATCHES_PER_DELAY) : 1;
+  const delays = isPaced(node) ? Math.min(1, node.table.n / BATCHES_PER_DELAY) : 1;
   return delays * gatherMs(node.table, node.latenessMs);
 }
 
@@ -37,6 +39,20 @@ export function proposalDelayMs(node: NodeState): number {
  * long for that: there, submissions are written sooner, and only their forwarding waits (mempool/spreading.ts).
  */
 export const writesByRounds = (node: NodeState): boolean => !isLarge(node.table.n) && isPaced(node);
+
+/** True if transactions travel through the proposer, because the table is large, its validators near, and the CPUs busy. */
+export const goesThroughProposer = (node: NodeState): boolean =>
+  isLarge(node.table.n) && node.core.seat !== null && gatherMs(node.table, node.latenessMs) > 0 && isNearMost(node);
+
+/** True if the outbox goes to the round's proposer instead of all validators (mempool/offers.ts). */
+export function mayOffer(node: NodeState): boolean {
+  const { outbox, offers, pool, core } = node;
+  if (core.current.round > 0 || outbox.length > OFFERED_TXS_MAX || !goesThroughProposer(node)) return false;
+  return outbox.every((id) => {
+    const tx = pooledTx(pool, id);
+    return tx === undefined || (encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX && (offers.get(id) ?? 0) <= OFFERS_MAX);
+  });
+}
 
 /** Call when a write of submissions begins. The next write waits for the longer of two delays: the stream's and the CPU load's. */
 export function delayNextWrite(node: NodeState, txs: readonly Transaction[], nowMs: number): void {
@@ -48,7 +64,12 @@ export function delayNextWrite(node: NodeState, txs: readonly Transaction[], now
 }
 
 /** True for a validator that has submissions of its own, a saturated CPU, and low-latency links to most validators (P35). */
-function isPaced({ core, pool, admission, table, latenessMs }: NodeState): boolean {
-  if (latenessMs < SATURATED_MS || core.seat === null || ownBytes(pool) + admission.turns.size === 0) return false;
-  return 2 * [...core.peers.values()].filter(({ seat, isNear }) => seat !== null && isNear).length >= table.n;
+function isPaced(node: NodeState): boolean {
+  const { core, pool, admission, latenessMs } = node;
+  return (
+    latenessMs >= SATURATED_MS && core.seat !== null && ownBytes(pool) + admission.turns.size > 0 && isNearMost(node)
+  );
 }
+
+const isNearMost = ({ core, table }: NodeState): boolean =>
+  2 * [...core.peers.values()].filter(({ seat, isNear }) => seat !== null && isNear).length >= table.n;

@@ -105,6 +105,8 @@ export interface NodeState {
   outbox: TxId[];
   /** True if this node has already forwarded transactions in the current round. */
   hasForwarded: boolean;
+  /** To how many proposers each transaction of the outbox has been sent. */
+  offers: ReadonlyMap<TxId, number>;
   flushScheduled: boolean;
   /** The transactions to announce again when the `remind` timer fires; null if that timer is not running. */
   toRemind: readonly TxId[] | null;
@@ -298,6 +300,7 @@ export function createNodeState(
     peers: new Map(),
     outbox: [],
     hasForwarded: false,
+    offers: new Map(),
     flushScheduled: false,
     toRemind: null,
     retryScheduled: false,

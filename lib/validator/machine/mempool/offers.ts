@@ -1,0 +1,49 @@
+/**
+ * P19: at a large table whose validators are near each other and short of CPU time, a few small transactions travel through the
+ * proposer. If each of n validators broadcast them, a round would take n / 4 times as many messages as its votes do.
+ */
+import { proposerOf } from "@/lib/protocol/chain/delegation";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
+import { type Pool, pooledTx } from "@/lib/protocol/mempool/pool";
+import { PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
+import { type Context, seatedPeers } from "@/lib/validator/machine/state/context";
+import { goesThroughProposer, mayOffer, OFFERED_TXS_MAX } from "@/lib/validator/machine/state/pacing";
+import { forward, sendBodies } from "./spreading";
+
+/**
+ * Runs after every input. Sends the outbox to the round's proposer, once that is known and has not yet proposed. The
+ * transactions stay in the outbox until they are final or broadcast.
+ */
+export function offerToProposer(context: Context): void {
+  const { node } = context;
+  if (node.outbox.length === 0 || node.hasForwarded) return;
+  if (!mayOffer(node)) return node.flushScheduled ? undefined : forward(context);
+  const { rounds, round, decision } = node.core.current;
+  const { commitment = null, proposal = null } = rounds.get(round) ?? {};
+  if (commitment === null || proposal !== null || decision !== null) return;
+  const bodies = smallAmong(node.pool, node.outbox);
+  node.outbox = [...bodies.keys()];
+  node.offers = new Map(node.outbox.map((id) => [id, (node.offers.get(id) ?? 0) + 1]));
+  const proposer = proposerOf(node.table, commitment.beta);
+  const to = seatedPeers(context, (seat) => seat === proposer);
+  if (!mayOffer(node) || (to.length === 0 && proposer !== node.core.seat)) return forward(context);
+  sendBodies(context, to, bodies);
+  node.hasForwarded = bodies.size > 0;
+}
+
+/** The proposer sends a small block's transactions ahead of its proposal, which saves each validator a request. */
+export function pushProposed(context: Context, ids: readonly TxId[]): void {
+  const { node } = context;
+  if (ids.length <= OFFERED_TXS_MAX * node.table.n && goesThroughProposer(node))
+    sendBodies(context, seatedPeers(context), smallAmong(node.pool, ids));
+}
+
+function smallAmong(pool: Pool, ids: readonly TxId[]): Map<TxId, Transaction> {
+  const bodies = new Map<TxId, Transaction>();
+  for (const id of ids) {
+    const tx = pooledTx(pool, id);
+    if (tx !== undefined && encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX) bodies.set(id, tx);
+  }
+  return bodies;
+}
