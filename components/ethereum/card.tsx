@@ -35,3 +35,26 @@ export const Refusal = ({ text }: { readonly text: string | null }) =>
       {text}
     </p>
   );
+
+export const SELECT =
+  "touchable h-9 w-full min-w-0 rounded-md border border-edge/70 bg-page px-2 text-ink text-sm transition-colors hover:border-edge";
+
+interface SealProps {
+  /** What is sealed, such as "payment". */
+  readonly what: string;
+  readonly isOn: boolean;
+  readonly onChange: (isOn: boolean) => void;
+}
+
+export const SealSwitch = ({ what, isOn, onChange }: SealProps) => (
+  <label className="touchable mb-2 flex items-start gap-2 text-sm">
+    <input type="checkbox" checked={isOn} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
+    <span>
+      <span className="font-medium">Seal</span>
+      <span className="block text-muted text-xs">
+        No validator can read the {what} until its place is final. A dishonest validator can still front-run it, by
+        making the chain skip it and submitting it again.
+      </span>
+    </span>
+  </label>
+);

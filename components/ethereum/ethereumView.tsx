@@ -1,11 +1,12 @@
 "use client";
-/** The Ethereum view: this tab's node, its account, and the explorer. */
+/** The Ethereum view: this tab's node, its account, the visitor's contracts, and the explorer. */
 import { Loading } from "@/components/ui/loading";
 import { Scroller } from "@/components/ui/scroller";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useWallet } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { AccountCard } from "./accountCard";
+import { ContractsCard } from "./contracts/contractsCard";
 import { EthereumExplorer } from "./explorer/explorer";
 import { NodeCard, NodeLine } from "./nodeStatus";
 import { PaymentCard } from "./paymentCard";
@@ -34,7 +35,7 @@ export function EthereumView() {
 
 const PAIR = "grid @2xl:grid-cols-2 grid-cols-1 gap-4";
 
-function OwnAccount({ node: { wallet } }: { readonly node: EthereumNode }) {
+function OwnAccount({ node: { wallet, provider } }: { readonly node: EthereumNode }) {
   const state = useWallet(wallet);
   return (
     <>
@@ -43,6 +44,7 @@ function OwnAccount({ node: { wallet } }: { readonly node: EthereumNode }) {
         <PaymentCard wallet={wallet} state={state} />
       </div>
       {state.sent.length > 0 && <SentCard sent={state.sent} />}
+      <ContractsCard wallet={wallet} state={state} provider={provider} />
     </>
   );
 }

@@ -10,7 +10,7 @@ import { type Token, tokenTransfer } from "@/lib/page/state/ethereum/wallet/toke
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import type { WalletState } from "@/lib/page/state/ethereum/wallet/wallet";
 import type { WalletProps } from "./accountCard";
-import { Card, Refusal } from "./card";
+import { Card, Refusal, SELECT, SealSwitch } from "./card";
 
 export function PaymentCard({ wallet, state: { balance, tokens, others } }: WalletProps) {
   const [form, setForm] = useState({ to: "", amount: "", asset: "", isSealed: false, isTried: false });
@@ -73,7 +73,9 @@ export function PaymentCard({ wallet, state: { balance, tokens, others } }: Wall
           </Field>
           <AssetField tokens={tokens} chosen={form.asset} onChoose={(address) => change({ asset: address })} />
         </div>
-        {wallet.canSeal && <SealSwitch isOn={form.isSealed} onChange={(isSealed) => change({ isSealed })} />}
+        {wallet.canSeal && (
+          <SealSwitch what="payment" isOn={form.isSealed} onChange={(isSealed) => change({ isSealed })} />
+        )}
         <Button
           type="submit"
           variant={balance ? "primary" : "secondary"}
@@ -87,19 +89,6 @@ export function PaymentCard({ wallet, state: { balance, tokens, others } }: Wall
     </Card>
   );
 }
-
-const SealSwitch = ({ isOn, onChange }: { readonly isOn: boolean; readonly onChange: (isOn: boolean) => void }) => (
-  <label className="touchable mb-2 flex items-start gap-2 text-sm">
-    <input type="checkbox" checked={isOn} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
-    <span>
-      <span className="font-medium">Seal</span>
-      <span className="block text-muted text-xs">
-        No validator can read the payment until its place is final. A dishonest validator can still front-run it, by
-        making the chain skip it and submitting it again.
-      </span>
-    </span>
-  </label>
-);
 
 interface ChoiceProps {
   readonly onChoose: (address: string) => void;
@@ -124,12 +113,7 @@ const AssetField = ({
 }: ChoiceProps & { readonly tokens: readonly Token[]; readonly chosen: string }) => (
   <Field label="Asset">
     {(aria) => (
-      <select
-        {...aria}
-        value={chosen}
-        onChange={({ target }) => onChoose(target.value)}
-        className="touchable h-9 w-full min-w-0 rounded-md border border-edge/70 bg-page px-2 text-ink text-sm transition-colors hover:border-edge"
-      >
+      <select {...aria} value={chosen} onChange={({ target }) => onChoose(target.value)} className={SELECT}>
         <option value="">ETH</option>
         {chosen !== "" && !tokens.some(({ address }) => address === chosen) && (
           <option value={chosen}>Unlisted token</option>

@@ -25,30 +25,37 @@ const STAGES = {
 export const SentCard = ({ sent }: { readonly sent: readonly Sent[] }) => (
   <Card title="Your transactions">
     <ol aria-live="polite" className="-my-2 divide-y divide-line text-sm">
-      {sent.map(({ hash, title, envelope, stage }) => (
-        <li key={hash} className="flex flex-wrap items-center gap-x-3 gap-y-1 py-2">
-          <span className="min-w-0 @2xl:flex-1 basis-full break-words">{title}</span>
-          {envelope !== undefined && <Badge>Sealed</Badge>}
-          <Badge tone={STAGES[stage.type].tone}>{STAGES[stage.type].text}</Badge>
-          {/* In a narrow card, only "in block #n" fits beside the badges. */}
-          <span
-            className={cn(
-              "min-w-0 text-muted empty:hidden",
-              !("blockNumber" in stage) && "@max-2xl:order-last @max-2xl:basis-full",
-            )}
-          >
-            {STAGES[stage.type].note}
-            {stage.type === "void" &&
-              (stage.reason === "former-set"
-                ? "the validators changed; send it again"
-                : `its envelope did not open (${stage.reason})`)}
-            {"blockNumber" in stage && <BlockLink number={stage.blockNumber} />}
-          </span>
-          <span className="ml-auto">
-            <TransactionLink hash={hash} />
-          </span>
+      {sent.map((it) => (
+        <li key={it.hash} className="flex flex-wrap items-center gap-x-3 gap-y-1 py-2">
+          <span className="min-w-0 @2xl:flex-1 basis-full break-words">{it.title}</span>
+          <Progress sent={it} />
         </li>
       ))}
     </ol>
   </Card>
+);
+
+/** The stage and the hash, as the items of a wrapping row. */
+export const Progress = ({ sent: { hash, envelope, stage } }: { readonly sent: Sent }) => (
+  <>
+    {envelope !== undefined && <Badge>Sealed</Badge>}
+    <Badge tone={STAGES[stage.type].tone}>{STAGES[stage.type].text}</Badge>
+    {/* In a narrow card, only "in block #n" fits beside the badges. */}
+    <span
+      className={cn(
+        "min-w-0 text-muted empty:hidden",
+        !("blockNumber" in stage) && "@max-2xl:order-last @max-2xl:basis-full",
+      )}
+    >
+      {STAGES[stage.type].note}
+      {stage.type === "void" &&
+        (stage.reason === "former-set"
+          ? "the validators changed; send it again"
+          : `its envelope did not open (${stage.reason})`)}
+      {"blockNumber" in stage && <BlockLink number={stage.blockNumber} />}
+    </span>
+    <span className="ml-auto">
+      <TransactionLink hash={hash} />
+    </span>
+  </>
 );

@@ -14,7 +14,7 @@ export interface RowProps {
 
 export const Row = ({ name, children, from }: RowProps) => (
   <div className="flex min-h-9 items-baseline gap-3 py-2">
-    <dt className="w-28 shrink-0 text-muted">{name}</dt>
+    <dt className="w-28 shrink-0 break-words text-muted">{name}</dt>
     <dd className="flex min-w-0 flex-1 items-baseline gap-1.5 break-words">
       <span className="min-w-0 flex-1">{children}</span>
       {from !== undefined && <Tick of={from} className="size-3.5 self-center" />}

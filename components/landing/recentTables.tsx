@@ -5,7 +5,7 @@ import Link from "next/link";
 import { useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { localMemory } from "@/lib/page/state/browser/storages";
-import { removeKeys } from "@/lib/page/state/ethereum/storedKeys";
+import { removeContracts, removeKeys } from "@/lib/page/state/ethereum/storedKeys";
 import { removeUnlistedStores } from "@/lib/page/state/ethereum/unlistedStores";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { forgetTable, type RecentTable, recentTables } from "@/lib/page/state/joining/recentTables";
@@ -25,7 +25,10 @@ export function RecentTables() {
     // The button disappears with its line, so the focus moves to the list, or to the page if the list is empty.
     (tables.length > 1 ? list.current : document.querySelector("main"))?.focus({ preventScroll: true });
     forgetTable(localMemory(), code);
-    if (networkId !== null) void removeKeys(localMemory(), navigator.locks, networkId);
+    if (networkId !== null) {
+      void removeKeys(localMemory(), navigator.locks, networkId);
+      removeContracts(localMemory(), networkId);
+    }
     void removeUnlistedStores(navigator, recentTables(localMemory()));
     setTables(recentTables(localMemory()));
   }

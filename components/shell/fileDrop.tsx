@@ -1,12 +1,18 @@
 "use client";
+/**
+ * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and a
+ * contract's artifact in the Ethereum view.
+ */
 import { useState } from "react";
 import { useReplayActions } from "@/components/replay/replayControls";
 import { Dialog } from "@/components/ui/dialog";
 import { later } from "@/components/ui/later";
-/** Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page. */
 import { Loading } from "@/components/ui/loading";
 import { toast } from "@/components/ui/toaster";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
+import { beginsLikeArtifact, offerArtifact } from "@/lib/page/state/ethereum/artifactFile";
+import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useViewId } from "./address";
 import { Guarded } from "./errorBoundary";
 
 const FileCheck = later(
@@ -17,8 +23,15 @@ const FileCheck = later(
 export function FileDrop() {
   const [dropped, setDropped] = useState<File | null>(null);
   const replay = useReplayActions();
+  const hasEthereum = useHasEthereum();
+  const [, openView] = useViewId();
   async function take(file: File): Promise<void> {
-    if (!(await isTrace(file))) return setDropped(file);
+    const kind = await kindOf(file);
+    if (kind === "artifact" && hasEthereum) {
+      offerArtifact(file);
+      return openView("ethereum");
+    }
+    if (kind !== "trace") return setDropped(file);
     if (replay !== null) return replay.open(file);
     toast(`${file.name} is a trace`, {
       description: "Drop it on the Replay page. This table keeps running.",
@@ -40,15 +53,14 @@ export function FileDrop() {
   );
 }
 
-/**
- * Recognised by its first line, even if it was renamed. Unreadable files are left to the check of proofs, which reports
- * them.
- */
-async function isTrace(file: File): Promise<boolean> {
-  if (/\.ndjson$/i.test(file.name)) return true;
+/** Recognised by its beginning, even if it was renamed. The check of proofs reports unreadable and unknown files. */
+async function kindOf(file: File): Promise<"trace" | "artifact" | "proof"> {
+  if (/\.ndjson$/i.test(file.name)) return "trace";
   const start = await file
     .slice(0, 1_000)
     .text()
     .catch(() => "");
-  return /"(roundtable-trace|run)"/.test(start);
+  // Before traces, because a contract can have a function "run".
+  if (beginsLikeArtifact(start)) return "artifact";
+  return /"(roundtable-trace|run)"/.test(start) ? "trace" : "proof";
 }

@@ -230,6 +230,13 @@ export const LAYERS = {
     packages: ["ox"],
     tests: ["evm/rpc/testing"],
   },
+  "lib/page/contracts": {
+    what: "a visitor's own contracts on the Ethereum chain: artifacts, forms, results, events, and their storage",
+    program: "page",
+    folders: ["base", "protocol/lightClient", "page/selectors", "page/state", "page/explorer"],
+    packages: ["zustand", "react", "ox", "zod"],
+    tests: ["evm/rpc/testing"],
+  },
   "lib/cli": {
     what: "the product's commands, which `roundtable --help` lists",
     program: "page",
@@ -270,6 +277,7 @@ export const LAYERS = {
       "page/selectors",
       "page/state",
       "page/explorer",
+      "page/contracts",
     ],
     packages: [
       "react",

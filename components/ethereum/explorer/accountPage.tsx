@@ -3,6 +3,8 @@
 import { useCallback, useMemo, useState } from "react";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
+import { contractAt } from "@/lib/page/contracts/book";
+import { useContracts } from "@/lib/page/contracts/useContracts";
 import { type Account, createHistorySearch, readAccount } from "@/lib/page/explorer/accounts";
 import { addressWords } from "@/lib/page/explorer/address";
 import type { Provider } from "@/lib/page/explorer/rpc";
@@ -20,6 +22,7 @@ export function AccountPage({ address }: { readonly address: Hex }) {
     useCallback((provider: Provider) => readAccount(provider, address), [address]),
     LIVE,
   );
+  const own = contractAt(useContracts(), address);
   if (reading.type !== "read") return <Unread reading={reading} />;
   const { balance, nonce, code, delegate, token, supply } = reading.value;
   const text = addressWords(address);
@@ -31,6 +34,11 @@ export function AccountPage({ address }: { readonly address: Hex }) {
         <Row name="Address">
           <Copyable text={text} label="Copy the account's address" />
         </Row>
+        {own && (
+          <Row name="Your contract">
+            <bdi>{own.name}</bdi>
+          </Row>
+        )}
         <Row name="Balance">{etherWords(balance)}</Row>
         <Row name="Nonce">{wholeWords(nonce)}</Row>
         {delegate !== null && (

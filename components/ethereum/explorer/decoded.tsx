@@ -2,6 +2,9 @@
 /** Decoded calls, logs and token amounts. A token chooses its own symbol, so the symbol always links to the contract. */
 import { useCallback } from "react";
 import { Row, Rows } from "@/components/inspect/rows";
+import { contractAt } from "@/lib/page/contracts/book";
+import { decodeEvent, type Shown } from "@/lib/page/contracts/codec";
+import { useContracts } from "@/lib/page/contracts/useContracts";
 import { type Argument, type Decoded, decodeLog } from "@/lib/page/explorer/decode";
 import type { Log, Provider } from "@/lib/page/explorer/rpc";
 import { amountWords, readPoolToken, readToken } from "@/lib/page/explorer/tokens";
@@ -49,8 +52,28 @@ function Value({ argument, contract }: { readonly argument: Argument; readonly c
   return <TokenAmount contract={contract} amount={argument.value} isPool={argument.kind === "poolTokens"} />;
 }
 
+/** Values that were decoded with the ABI of one of the visitor's contracts. */
+export const ShownRows = ({ values }: { readonly values: readonly Shown[] }) =>
+  [...values.entries()].map(([position, value]) => (
+    <Row key={position} name={value.label}>
+      <ShownValue value={value} />
+    </Row>
+  ));
+
+export function ShownValue({ value: { kind, text } }: { readonly value: Shown }) {
+  if (kind === "address") return <AddressLink address={`0x${text.slice(2).toLowerCase()}`} whole />;
+  return (
+    <>
+      {kind === "hash" && <span className="text-muted">hash </span>}
+      <bdi className="wrap-anywhere font-mono text-xs">{text}</bdi>
+    </>
+  );
+}
+
 export function LogItem({ log }: { readonly log: Log }) {
-  const decoded = decodeLog(log);
+  const contract = contractAt(useContracts(), log.address);
+  const own = contract && decodeEvent(contract.abi, log);
+  const decoded = own ? null : decodeLog(log);
   const index = Number(log.logIndex);
   const raw = (
     <>
@@ -68,16 +91,18 @@ export function LogItem({ log }: { readonly log: Log }) {
     <li className="py-3">
       <p className="flex flex-wrap items-baseline gap-x-2">
         <span className="font-mono text-muted text-xs">{index}</span>
-        <span className="font-medium">{decoded?.name ?? "Unknown event"}</span>
+        <span className="wrap-anywhere font-medium">{(own ?? decoded)?.name ?? "Unknown event"}</span>
         <span className="text-muted">emitted by</span>
+        {contract && <bdi className="wrap-anywhere">{contract.name}</bdi>}
         <AddressLink address={log.address} />
       </p>
-      {decoded === null ? (
+      {!own && decoded === null ? (
         raw
       ) : (
         <>
           <Rows>
-            <Arguments decoded={decoded} contract={log.address} />
+            {own && <ShownRows values={own.args} />}
+            {decoded && <Arguments decoded={decoded} contract={log.address} />}
           </Rows>
           <details>
             <summary className="cursor-pointer py-1 text-muted text-xs">Topics and data</summary>

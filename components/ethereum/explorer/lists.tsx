@@ -5,6 +5,8 @@ import { type ReactNode, useCallback } from "react";
 import { Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import { Skeleton } from "@/components/ui/skeleton";
+import { functionName } from "@/lib/page/contracts/book";
+import { useContracts } from "@/lib/page/contracts/useContracts";
 import type { Grant, Transfer } from "@/lib/page/explorer/accounts";
 import type { Provider } from "@/lib/page/explorer/rpc";
 import { actionWords, hasFailed, readTransaction } from "@/lib/page/explorer/transactions";
@@ -31,6 +33,7 @@ function TransactionLine({ hash }: { readonly hash: Hex }) {
     useCallback((provider: Provider) => readTransaction(provider, hash), [hash]),
     ONCE,
   );
+  const contracts = useContracts();
   const link = <TransactionLink hash={hash} />;
   if (reading.type !== "read" || reading.value === null)
     return <Line name={link} parties={<Skeleton className="h-5 w-48" />} amount={null} />;
@@ -41,7 +44,9 @@ function TransactionLine({ hash }: { readonly hash: Hex }) {
       name={
         <>
           {link}
-          <Badge>{actionWords(transaction)}</Badge>
+          <Badge className="max-w-40">
+            <span className="truncate">{functionName(contracts, transaction) ?? actionWords(transaction)}</span>
+          </Badge>
           {isFailed && <Badge tone="fail">failed</Badge>}
         </>
       }

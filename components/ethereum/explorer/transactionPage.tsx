@@ -4,6 +4,9 @@ import { useCallback } from "react";
 import { Missing } from "@/components/inspect/missing";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
+import { contractAt } from "@/lib/page/contracts/book";
+import { decodeSelected } from "@/lib/page/contracts/codec";
+import { useContracts } from "@/lib/page/contracts/useContracts";
 import { readSummary } from "@/lib/page/explorer/blocks";
 import { decodeCall } from "@/lib/page/explorer/decode";
 import type { Provider, Receipt, Transaction } from "@/lib/page/explorer/rpc";
@@ -12,13 +15,13 @@ import {
   hasFailed,
   type Outcome,
   readCarrier,
-  readFailure,
   readTransaction,
   typeWords,
 } from "@/lib/page/explorer/transactions";
 import { countWords, etherWords, gasWords, gweiWords, shortHex, wholeWords } from "@/lib/page/selectors/etherWords";
 import { shortHash } from "@/lib/page/selectors/hashes";
-import { Arguments, LogItem } from "./decoded";
+import { Arguments, LogItem, ShownRows } from "./decoded";
+import { Calls, Reason } from "./execution";
 import { AddressLink, BlockLink, TableLink } from "./links";
 import { BlockTime, Bytes, Copyable, Paged, Title, Unread } from "./parts";
 import { ONCE, useRead } from "./useRead";
@@ -95,6 +98,7 @@ function Known({ transaction, receipt }: Outcome) {
         {receipt !== null && <Row name="Fee">{etherWords(feeOf(receipt))}</Row>}
       </Rows>
       <Input transaction={transaction} />
+      {receipt !== null && <Calls hash={hash} />}
       {receipt !== null && receipt.logs.length > 0 && (
         <Section title={countWords(receipt.logs.length, "log")}>
           <Paged what="logs" items={receipt.logs}>
@@ -142,37 +146,24 @@ function Position({ transaction: { hash }, receipt }: Executed) {
   );
 }
 
-const NO_REASON = {
-  pruned: "The reason is unknown: this tab has pruned the state in which the transaction ran.",
-  unknown: "The reason is unknown: repeating the call does not reproduce the failure.",
-} as const;
-
-function Reason({ transaction, receipt }: Executed) {
-  const reading = useRead(
-    useCallback((provider: Provider) => readFailure(provider, transaction, receipt), [transaction, receipt]),
-    ONCE,
-  );
-  if (reading.type !== "read") return null;
-  const failure = reading.value;
-  if (failure.type !== "repeated") return <Missing>{NO_REASON[failure.type]}</Missing>;
-  return (
-    <div className="rounded-md border border-fail/45 p-3">
-      <p className="wrap-anywhere font-mono text-fail text-sm">
-        <bdi>{failure.message}</bdi>
-      </p>
-      {failure.data !== null && <Bytes label="Revert data" hex={failure.data} />}
-      <p className="mt-1 text-muted text-xs">
-        {`A receipt has no reason. This is the result of repeating the call on the state after block #${failure.state}.`}
-      </p>
-    </div>
-  );
-}
-
 function Input({ transaction: { to, input } }: { readonly transaction: Transaction }) {
+  const contract = contractAt(useContracts(), to);
   if (input === "0x") return null;
-  const decoded = to === null ? null : decodeCall(input);
+  const own = contract && decodeSelected(contract.abi.functions, input);
+  const decoded = to === null || own ? null : decodeCall(input);
   return (
     <Section title="Input">
+      {own && (
+        <Rows>
+          <Row name="Function">
+            <span className="font-medium">{own.name}</span>
+            <span className="text-muted">
+              , by your ABI of <bdi>{contract.name}</bdi>
+            </span>
+          </Row>
+          <ShownRows values={own.args} />
+        </Rows>
+      )}
       {decoded !== null && to !== null && (
         <Rows>
           <Row name="Function">

@@ -59,7 +59,20 @@ export interface Log {
   readonly logIndex: Hex;
 }
 
+/** A call in the result of geth's `callTracer`. */
+export interface CallFrame {
+  readonly type: string;
+  readonly to?: Hex;
+  readonly value?: Hex;
+  readonly gasUsed: Hex;
+  readonly input: Hex;
+  readonly output?: Hex;
+  readonly error?: string;
+  readonly calls?: readonly CallFrame[];
+}
+
 interface Results {
+  readonly debug_traceTransaction: CallFrame | null;
   readonly eth_blockNumber: Hex;
   readonly eth_getBlockByNumber: Block | null;
   readonly eth_getBlockByHash: Block | null;

@@ -1,4 +1,4 @@
-/** Names and deletes the items in which the browser stores a table's Ethereum keys. Loads no cryptography. */
+/** Names and deletes the items in which the browser stores a table's Ethereum keys and contracts. Loads no cryptography. */
 
 export interface LockRequests {
   request(name: string, options: LockOptions, onLock: (lock: unknown) => Promise<void> | undefined): Promise<unknown>;
@@ -8,6 +8,9 @@ type Items = Pick<Storage, "key" | "length">;
 
 /** With an address appended, this is the name of an item, and of the lock that a tab holds while it uses the key. */
 export const keyPrefix = (networkId: string): string => `roundtable/ethereum/${networkId}/`;
+
+/** With an address or a transaction hash appended, this is the name of an item. */
+export const contractPrefix = (networkId: string): string => `roundtable/contracts/${networkId}/`;
 
 export const itemsWith = (local: Items | null, prefix: string): string[] =>
   Array.from({ length: local?.length ?? 0 }, (_, at) => local?.key(at) ?? "").filter((name) => name.startsWith(prefix));
@@ -27,4 +30,8 @@ export async function removeKeys(
     // If the browser refuses locks, no tab holds one.
     else await locks.request(name, { ifAvailable: true }, (lock) => (lock ? remove() : undefined)).catch(remove);
   }
+}
+
+export function removeContracts(local: (Items & Pick<Storage, "removeItem">) | null, networkId: string): void {
+  for (const name of itemsWith(local, contractPrefix(networkId))) local?.removeItem(name);
 }

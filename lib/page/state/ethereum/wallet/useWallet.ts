@@ -26,7 +26,8 @@ export interface Action {
   run(task: () => Promise<unknown>): void;
 }
 
-export function useAction(): Action {
+/** @param words turns a failure into a sentence */
+export function useAction(words: (cause: unknown) => string = refusalWords): Action {
   const [isRunning, setRunning] = useState(false);
   const [failure, setFailure] = useState<{ readonly cause: unknown } | null>(null);
   // A refusal for a rate limit is shown until the limit has passed.
@@ -38,7 +39,7 @@ export function useAction(): Action {
   }, [failure]);
   return {
     isRunning,
-    refusal: failure && refusalWords(failure.cause),
+    refusal: failure && words(failure.cause),
     run(task) {
       if (isRunning) return;
       setRunning(true);

@@ -1,0 +1,71 @@
+"use client";
+/** A contract's newest events, whichever account has caused them. */
+import { memo, useMemo } from "react";
+import { ShownValue } from "@/components/ethereum/explorer/decoded";
+import { BlockLink, TransactionLink } from "@/components/ethereum/explorer/links";
+import { Unread } from "@/components/ethereum/explorer/parts";
+import { LIVE, useRead } from "@/components/ethereum/explorer/useRead";
+import { Scroller } from "@/components/ui/scroller";
+import type { Abi } from "@/lib/page/contracts/abi";
+import { decodeEvent } from "@/lib/page/contracts/codec";
+import { createLogSearch } from "@/lib/page/contracts/events";
+import type { Log } from "@/lib/page/explorer/rpc";
+
+export function EventList({ address, abi }: { readonly address: `0x${string}`; readonly abi: Abi }) {
+  const reading = useRead(
+    useMemo(() => createLogSearch(address), [address]),
+    LIVE,
+  );
+  const recent = reading.type === "read" ? reading.value : null;
+  return (
+    <div className="min-w-0 text-sm">
+      <h5 className="mb-1.5 font-medium text-muted text-xs">Events, newest first</h5>
+      {reading.type !== "read" && <Unread reading={reading} />}
+      {recent?.logs.length === 0 && (
+        <p className="border-line border-t py-2 text-muted">
+          {recent.isAll ? "No events yet." : "No events in recent blocks."} New ones appear here.
+        </p>
+      )}
+      {recent !== null && recent.logs.length > 0 && (
+        <Scroller
+          label="Events of the contract"
+          className="relative max-h-[32rem] overflow-y-auto border-line border-y"
+        >
+          <ol className="divide-y divide-line">
+            {recent.logs.map((log) => (
+              <EventItem key={`${log.blockNumber} ${log.logIndex}`} log={log} abi={abi} />
+            ))}
+          </ol>
+          {!recent.isAll && <p className="border-line border-t py-2 text-muted">Older events are not listed.</p>}
+        </Scroller>
+      )}
+    </div>
+  );
+}
+
+const EventItem = memo(function EventItem({ log, abi }: { readonly log: Log; readonly abi: Abi }) {
+  const event = decodeEvent(abi, log);
+  return (
+    <li className="py-2">
+      <p className="flex flex-wrap items-baseline gap-x-3">
+        <span className="wrap-anywhere mr-auto font-medium">{event?.name ?? "Event that does not fit the ABI"}</span>
+        <span className="text-muted">
+          block <BlockLink number={Number(log.blockNumber)} />
+        </span>
+        <TransactionLink hash={log.transactionHash} />
+      </p>
+      {event !== null && event.args.length > 0 && (
+        <dl className="mt-1 grid grid-cols-[fit-content(40%)_minmax(0,1fr)] items-baseline gap-x-3 gap-y-1">
+          {[...event.args.entries()].map(([position, value]) => (
+            <div key={position} className="contents">
+              <dt className="wrap-anywhere text-muted">{value.label}</dt>
+              <dd>
+                <ShownValue value={value} />
+              </dd>
+            </div>
+          ))}
+        </dl>
+      )}
+    </li>
+  );
+});

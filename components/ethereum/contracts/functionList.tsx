@@ -1,0 +1,154 @@
+"use client";
+/** A contract's functions, each of which opens into its form and its result. */
+import { ChevronRight, Play, Send } from "lucide-react";
+import { useCallback, useMemo, useState } from "react";
+import type { WalletProps } from "@/components/ethereum/accountCard";
+import { Refusal } from "@/components/ethereum/card";
+import { ShownRows, ShownValue } from "@/components/ethereum/explorer/decoded";
+import { LIST } from "@/components/ethereum/explorer/parts";
+import { LIVE, useRead } from "@/components/ethereum/explorer/useRead";
+import { Rows } from "@/components/inspect/rows";
+import { Badge } from "@/components/ui/badge";
+import type { AbiFunction } from "@/lib/page/contracts/abi";
+import { type Contract, errorsOf } from "@/lib/page/contracts/book";
+import { callOf, readResult } from "@/lib/page/contracts/calls";
+import type { Shown } from "@/lib/page/contracts/codec";
+import { sendRefusal } from "@/lib/page/contracts/reverts";
+import { useContracts } from "@/lib/page/contracts/useContracts";
+import type { Provider } from "@/lib/page/explorer/rpc";
+import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
+import { CallForm } from "./callForm";
+import { Outcome } from "./outcome";
+
+type Hex = `0x${string}`;
+
+export interface ContractProps extends WalletProps {
+  readonly contract: Contract;
+}
+
+interface FunctionProps extends ContractProps {
+  readonly called: AbiFunction;
+}
+
+interface ListProps extends ContractProps {
+  readonly title: string;
+  readonly functions: readonly AbiFunction[];
+}
+
+export const FunctionList = ({ title, functions, ...props }: ListProps) =>
+  functions.length > 0 && (
+    <div>
+      <h5 className="mb-1.5 font-medium text-muted text-xs">{title}</h5>
+      <ul aria-label={`${title} functions`} className={LIST}>
+        {functions.map((called) => (
+          <FunctionItem key={called.signature} {...props} called={called} />
+        ))}
+      </ul>
+    </div>
+  );
+
+function FunctionItem(props: FunctionProps) {
+  const { name, signature, isRead, isPayable } = props.called;
+  // Null until the first opening. Afterwards the form stays, so that closing it keeps what was typed.
+  const [isOpen, setOpen] = useState<boolean | null>(null);
+  return (
+    <li>
+      <details className="group" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+        <summary className="touchable flex list-none items-center gap-1.5 py-2 [&::-webkit-details-marker]:hidden">
+          <ChevronRight className="size-4 shrink-0 text-muted group-open:rotate-90" />
+          <span className="wrap-anywhere min-w-0 flex-1 font-mono">
+            <span className="font-medium">{name}</span>
+            <span className="text-muted">{signature.slice(name.length).replaceAll(",", ", ")}</span>
+          </span>
+          {isPayable && <Badge>payable</Badge>}
+        </summary>
+        {isOpen !== null && (
+          <div className="flex flex-col gap-3 pb-3 pl-5.5">
+            {isRead ? <Reader {...props} isOpen={isOpen} /> : <Writer {...props} />}
+          </div>
+        )}
+      </details>
+    </li>
+  );
+}
+
+function Reader({ isOpen, ...props }: FunctionProps & { readonly isOpen: boolean }) {
+  const hasInputs = props.called.inputs.length > 0;
+  const [args, setArgs] = useState<Hex | null>(hasInputs ? null : "0x");
+  return (
+    <>
+      {hasInputs && (
+        <CallForm
+          callable={props.called}
+          balance={null}
+          onSubmit={(encoded) => setArgs(encoded.args)}
+          onEdit={() => setArgs(null)}
+        >
+          <Play /> Call
+        </CallForm>
+      )}
+      <div role="status" className="empty:sr-only">
+        {isOpen && args !== null && <LiveResult {...props} args={args} />}
+      </div>
+    </>
+  );
+}
+
+/** Repeats the call after each block. */
+function LiveResult({ wallet, contract: { id: to, abi }, called, args }: FunctionProps & { readonly args: Hex }) {
+  const contracts = useContracts();
+  const errors = useMemo(() => errorsOf(contracts, abi), [contracts, abi]);
+  const from = wallet.account.address;
+  const reading = useRead(
+    useCallback((it: Provider) => readResult(it, { from, to, called, args, errors }), [from, to, called, args, errors]),
+    LIVE,
+  );
+  if (reading.type === "loading") return <p className="py-2 text-muted">Calling …</p>;
+  if (reading.type === "failed") return <Refusal text={`This tab's Ethereum node cannot respond: ${reading.detail}`} />;
+  return reading.value.ok ? <Values values={reading.value.value} /> : <Refusal text={reading.value.error} />;
+}
+
+function Values({ values }: { readonly values: readonly Shown[] }) {
+  const [first] = values;
+  return (
+    <div className="rounded-md border border-line bg-page px-3">
+      {values.length > 1 ? (
+        <Rows>
+          <ShownRows values={values} />
+        </Rows>
+      ) : (
+        <p className="py-2">
+          {first === undefined ? "The call succeeded, and has no result." : <ShownValue value={first} />}
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Writer({ wallet, state, contract, called }: FunctionProps) {
+  const contracts = useContracts();
+  const sending = useAction((cause) => sendRefusal(cause, errorsOf(contracts, contract.abi)));
+  const [hash, setHash] = useState<Hex | null>(null);
+  return (
+    <>
+      <CallForm
+        callable={called}
+        balance={state.balance}
+        canSeal={wallet.canSeal}
+        isRunning={sending.isRunning}
+        onSubmit={(encoded, isSealed) =>
+          sending.run(async () => {
+            setHash(null);
+            setHash(
+              await wallet.send(`Call ${contract.name}.${called.name}`, callOf(contract.id, called, encoded), isSealed),
+            );
+          })
+        }
+      >
+        <Send /> Send
+      </CallForm>
+      <Refusal text={sending.refusal} />
+      {hash !== null && <Outcome hash={hash} sent={state.sent} />}
+    </>
+  );
+}

@@ -1,0 +1,75 @@
+import { expect, test } from "vitest";
+import { contractPrefix, removeContracts } from "@/lib/page/state/ethereum/storedKeys";
+import { type Book, CONTRACTS_MAX, contractAt, hasRoom, isDeployed, openBook } from "./book";
+import { abiOf } from "./testing/abis";
+
+const ADDRESS = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
+const HASH = `0x${"ab".repeat(32)}` as const;
+const abi = abiOf("function f((uint8 a, string b)[] list) view returns (bool)", "event E(address indexed a)");
+
+function browser() {
+  const items = new Map<string, string>();
+  let nowMs = 0;
+  const local = {
+    getItem: (key: string) => items.get(key) ?? null,
+    setItem: (key: string, value: string) => void items.set(key, value),
+    removeItem: (key: string) => void items.delete(key),
+    key: (at: number) => [...items.keys()][at] ?? null,
+    get length() {
+      return items.size;
+    },
+  };
+  return { local, open: (table = "table") => openBook(local, table, () => nowMs++) };
+}
+
+const names = ({ store }: Book) => store.getState().map(({ name }) => name);
+
+test("contracts survive a reload at their own table, until they are removed or the table is forgotten", () => {
+  const { local, open } = browser();
+  const [ada, ben] = [open(), open()];
+  ada.add(ADDRESS, { name: "First", abi });
+  ben.add(HASH, { name: "Second", abi });
+  open("another").add(ADDRESS, { name: "Elsewhere", abi });
+  expect(names(open())).toEqual(["Second", "First"]);
+  expect(contractAt(open().store.getState(), ADDRESS)).toMatchObject({ abi, isKept: true });
+  ada.remove(HASH);
+  ben.refresh();
+  expect(names(ben)).toEqual(["First"]);
+  removeContracts(local, "table");
+  expect([names(open()), names(open("another"))]).toEqual([[], ["Elsewhere"]]);
+});
+
+test("a deployment gets its address after a reload, unless it has been removed", () => {
+  const { open } = browser();
+  open().add(HASH, { name: "Mine", abi });
+  const book = open();
+  expect(book.store.getState().map(isDeployed)).toEqual([false]);
+  book.settle(HASH, ADDRESS);
+  expect(open().store.getState()).toMatchObject([{ id: ADDRESS.toLowerCase(), name: "Mine", addedAtMs: 0 }]);
+  book.remove(`0x${ADDRESS.slice(2).toLowerCase()}`);
+  book.settle(HASH, ADDRESS);
+  expect(names(book)).toEqual([]);
+});
+
+test("an address has one ABI, and a table has a limited number of contracts", () => {
+  const book = browser().open();
+  for (const name of ["Old", "New"]) book.add(ADDRESS, { name, abi });
+  expect(names(book)).toEqual(["New"]);
+  for (let count = 1; count < CONTRACTS_MAX; count++) {
+    expect(hasRoom(book.store.getState())).toBe(true);
+    book.add(`0x${String(count).padStart(40, "0")}`, { name: "More", abi });
+  }
+  expect(hasRoom(book.store.getState())).toBe(false);
+});
+
+test("a full storage leaves the contract in memory, and damaged items are ignored", () => {
+  const { local, open } = browser();
+  local.setItem(contractPrefix("table") + HASH, "{");
+  local.setItem(`${contractPrefix("table")}name`, JSON.stringify({ name: "A", abi: [], addedAtMs: 1 }));
+  local.setItem = () => {
+    throw new DOMException("full", "QuotaExceededError");
+  };
+  const book = open();
+  book.add(ADDRESS, { name: "Mine", abi });
+  expect(book.store.getState()).toMatchObject([{ name: "Mine", isKept: false }]);
+});
