@@ -1,7 +1,6 @@
 /** Two visitors share a contract of their own, through the page alone. */
 import { expect, type Locator, type Page } from "@playwright/test";
 import GUESTBOOK from "@/lib/page/contracts/testing/guestbook.json" with { type: "json" };
-import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
 import { expectRole, JOIN_MS, test } from "./actors";
 import { expectAccessible } from "./axe";
 import { EVM } from "./ethereumNodes";
@@ -28,7 +27,7 @@ test("a visitor deploys an artifact and calls it, and another attaches to it and
   network,
   browser,
 }) => {
-  const code = await network.room({ seats: 1, params: { ...EVM, sealedMax: SEALED_MAX_DEFAULT } });
+  const code = await network.room({ seats: 1, params: EVM });
   const ada = await network.tab(code, "?new");
   await expectRole(ada, "validating");
   // The tabs of one browser share their contracts.
@@ -66,9 +65,8 @@ test("a visitor deploys an artifact and calls it, and another attaches to it and
   await press(sign, "Send");
   await expect(sign.getByRole("alert")).toContainText("TooLong(length: 18, limit: 12)");
   await sign.getByLabel("text").fill("<b>Hello</b>");
-  await sign.getByRole("checkbox", { name: /^Seal/ }).check();
   await press(sign, "Send");
-  await expect(sign.getByRole("status")).toContainText(/Sealed.*Executed/);
+  await expect(sign.getByRole("status")).toContainText("Executed");
   await expect(card(ben.page, "Events of the contract")).toContainText(/Signed.*"<b>Hello<\/b>"/);
   await expect(totals.getByRole("definition").first()).toHaveText("1");
 
