@@ -47,7 +47,10 @@ export function ContractPanel({ onRemove, ...props }: ContractProps & { readonly
           <EventList address={id} abi={abi} />
         </div>
       ) : (
-        <Outcome hash={id} sent={state.sent} />
+        <div>
+          <h5 className="mb-1.5 font-medium text-muted text-xs">Deployment</h5>
+          <Outcome hash={id} sent={state.sent} />
+        </div>
       )}
     </>
   );

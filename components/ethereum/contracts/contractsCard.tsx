@@ -101,7 +101,7 @@ function DropArea({ isOver }: { readonly isOver: boolean }) {
       <div className="min-w-0 flex-1 basis-64">
         <p className="text-sm">Drop a Foundry or Hardhat artifact, or an ABI, to deploy or use a contract.</p>
         <p className="mt-0.5 text-faint text-xs">
-          {`For example out/Counter.sol/Counter.json, up to ${FILE_MIB_MAX} MiB. This browser keeps up to ${CONTRACTS_MAX} contracts for each table.`}
+          {`Such as out/X.sol/X.json, up to ${FILE_MIB_MAX} MiB. The browser keeps ${CONTRACTS_MAX} contracts per table.`}
         </p>
       </div>
       <Button className="@max-md:grow" onClick={() => input.current?.click()}>

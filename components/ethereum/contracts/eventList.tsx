@@ -1,7 +1,6 @@
 "use client";
 /** A contract's newest events, whichever account has caused them. */
 import { memo, useMemo } from "react";
-import { ShownValue } from "@/components/ethereum/explorer/decoded";
 import { BlockLink, TransactionLink } from "@/components/ethereum/explorer/links";
 import { Unread } from "@/components/ethereum/explorer/parts";
 import { LIVE, useRead } from "@/components/ethereum/explorer/useRead";
@@ -10,6 +9,7 @@ import type { Abi } from "@/lib/page/contracts/abi";
 import { decodeEvent } from "@/lib/page/contracts/codec";
 import { createLogSearch } from "@/lib/page/contracts/events";
 import type { Log } from "@/lib/page/explorer/rpc";
+import { ValueList } from "./valueList";
 
 export function EventList({ address, abi }: { readonly address: `0x${string}`; readonly abi: Abi }) {
   const reading = useRead(
@@ -18,7 +18,7 @@ export function EventList({ address, abi }: { readonly address: `0x${string}`; r
   );
   const recent = reading.type === "read" ? reading.value : null;
   return (
-    <div className="min-w-0 text-sm">
+    <div className="top-0 min-w-0 text-sm @2xl:sticky">
       <h5 className="mb-1.5 font-medium text-muted text-xs">Events, newest first</h5>
       {reading.type !== "read" && <Unread reading={reading} />}
       {recent?.logs.length === 0 && (
@@ -46,7 +46,7 @@ export function EventList({ address, abi }: { readonly address: `0x${string}`; r
 const EventItem = memo(function EventItem({ log, abi }: { readonly log: Log; readonly abi: Abi }) {
   const event = decodeEvent(abi, log);
   return (
-    <li className="py-2">
+    <li className="flex flex-col gap-1 py-2">
       <p className="flex flex-wrap items-baseline gap-x-3">
         <span className="wrap-anywhere mr-auto font-medium">{event?.name ?? "Event that does not fit the ABI"}</span>
         <span className="text-muted">
@@ -54,18 +54,7 @@ const EventItem = memo(function EventItem({ log, abi }: { readonly log: Log; rea
         </span>
         <TransactionLink hash={log.transactionHash} />
       </p>
-      {event !== null && event.args.length > 0 && (
-        <dl className="mt-1 grid grid-cols-[fit-content(40%)_minmax(0,1fr)] items-baseline gap-x-3 gap-y-1">
-          {[...event.args.entries()].map(([position, value]) => (
-            <div key={position} className="contents">
-              <dt className="wrap-anywhere text-muted">{value.label}</dt>
-              <dd>
-                <ShownValue value={value} />
-              </dd>
-            </div>
-          ))}
-        </dl>
-      )}
+      {event !== null && <ValueList values={event.args} />}
     </li>
   );
 });

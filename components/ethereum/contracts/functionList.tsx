@@ -4,10 +4,9 @@ import { ChevronRight, Play, Send } from "lucide-react";
 import { useCallback, useMemo, useState } from "react";
 import type { WalletProps } from "@/components/ethereum/accountCard";
 import { Refusal } from "@/components/ethereum/card";
-import { ShownRows, ShownValue } from "@/components/ethereum/explorer/decoded";
+import { ShownValue } from "@/components/ethereum/explorer/decoded";
 import { LIST } from "@/components/ethereum/explorer/parts";
 import { LIVE, useRead } from "@/components/ethereum/explorer/useRead";
-import { Rows } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import type { AbiFunction } from "@/lib/page/contracts/abi";
 import { type Contract, errorsOf } from "@/lib/page/contracts/book";
@@ -19,6 +18,7 @@ import type { Provider } from "@/lib/page/explorer/rpc";
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { CallForm } from "./callForm";
 import { Outcome } from "./outcome";
+import { ValueList } from "./valueList";
 
 type Hex = `0x${string}`;
 
@@ -103,7 +103,7 @@ function LiveResult({ wallet, contract: { id: to, abi }, called, args }: Functio
     useCallback((it: Provider) => readResult(it, { from, to, called, args, errors }), [from, to, called, args, errors]),
     LIVE,
   );
-  if (reading.type === "loading") return <p className="py-2 text-muted">Calling …</p>;
+  if (reading.type === "loading") return <p className="py-0.5 text-muted">Calling …</p>;
   if (reading.type === "failed") return <Refusal text={`This tab's Ethereum node cannot respond: ${reading.detail}`} />;
   return reading.value.ok ? <Values values={reading.value.value} /> : <Refusal text={reading.value.error} />;
 }
@@ -111,16 +111,9 @@ function LiveResult({ wallet, contract: { id: to, abi }, called, args }: Functio
 function Values({ values }: { readonly values: readonly Shown[] }) {
   const [first] = values;
   return (
-    <div className="rounded-md border border-line bg-page px-3">
-      {values.length > 1 ? (
-        <Rows>
-          <ShownRows values={values} />
-        </Rows>
-      ) : (
-        <p className="py-2">
-          {first === undefined ? "The call succeeded, and has no result." : <ShownValue value={first} />}
-        </p>
-      )}
+    <div className="border-edge border-l-2 py-0.5 pl-3">
+      {first === undefined && "The call succeeded, and has no result."}
+      {first !== undefined && (values.length === 1 ? <ShownValue value={first} /> : <ValueList values={values} />)}
     </div>
   );
 }

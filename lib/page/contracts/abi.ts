@@ -58,7 +58,7 @@ export type AbiType = { readonly text: string } & (
 );
 
 /** The browser stores the ABIs of all tables in about 5 million characters. The ABI of an ERC-20 token has 2,000. */
-export const ABI_CHARS_MAX = 100_000;
+const ABI_CHARS_MAX = 100_000;
 
 /** The error is a phrase that says what is wrong. */
 export function parseAbi(json: unknown): Result<Abi, string> {

@@ -74,7 +74,9 @@ test("deploys with arguments and ether, calls both overloads, and reads results 
     { label: "tips", text: "1500000000000000000" },
   ]);
   expect(unwrap(await read("entry(uint256)", "1"))).toMatchObject([
-    { text: `{author: ${ALICE.signer.address}, text: "two", marks: [9007199254740993]}` },
+    { label: "author", text: ALICE.signer.address },
+    { label: "text", text: '"two"' },
+    { label: "marks", text: "[9007199254740993]" },
   ]);
   const { logs } = await createLogSearch(to)(provider);
   expect(logs.map((log) => decodeEvent(abi, log)?.args.map(({ text }) => text))).toEqual([

@@ -5,7 +5,7 @@ import { safeLine } from "@/lib/page/explorer/decode";
 import { ask, type Provider, requireResponse } from "@/lib/page/explorer/rpc";
 import type { TransactionRequest } from "@/lib/page/state/ethereum/account";
 import type { AbiFunction, Item } from "./abi";
-import { decodeValues, type Shown } from "./codec";
+import { decodeResult, type Shown } from "./codec";
 import { type Encoded, readAddress } from "./inputs";
 import { callRefusal } from "./reverts";
 
@@ -38,7 +38,7 @@ export async function readResult(provider: Provider, query: Query): Promise<Resu
     requireResponse(cause);
     return err(callRefusal(cause, errors));
   }
-  const values = decodeValues(called.outputs, output);
+  const values = decodeResult(called.outputs, output);
   if (values !== null) return ok(values);
   if (output === "0x") return err("The contract returned nothing. The ABI may belong to another contract.");
   return err(`The result is too large or does not fit the ABI: ${safeLine(output, 202)}`);

@@ -37,17 +37,25 @@ export const encodeValues = (parameters: readonly Parameter[], values: readonly 
 
 /** Null if the data does not fit the parameters. */
 export function decodeValues(parameters: readonly Parameter[], data: Hex): readonly Shown[] | null {
-  if (data.length > 2 + 2 * DECODED_BYTES_MAX) return null;
   const values = canonicalValues(parameters, data);
-  return (
-    values &&
-    parameters.map(({ name, type }, at) => ({
-      label: labelOf(name, at),
-      kind: type.kind,
-      text: safeLine(textOf(type, present(values[at], "a value for each parameter")), SHOWN_CHARS_MAX),
-    }))
-  );
+  return values && shownOf(parameters, values);
 }
+
+/** Like {@link decodeValues}, but a single struct is listed by its fields. */
+export function decodeResult(outputs: readonly Parameter[], data: Hex): readonly Shown[] | null {
+  const values = canonicalValues(outputs, data);
+  const [type, first] = [outputs[0]?.type, values?.[0]];
+  if (outputs.length === 1 && type?.kind === "tuple" && typeof first === "object")
+    return shownOf(type.components, first);
+  return values && shownOf(outputs, values);
+}
+
+const shownOf = (parameters: readonly Parameter[], values: readonly Value[]): readonly Shown[] =>
+  parameters.map(({ name, type }, at) => ({
+    label: labelOf(name, at),
+    kind: type.kind,
+    text: safeLine(textOf(type, present(values[at], "a value for each parameter")), SHOWN_CHARS_MAX),
+  }));
 
 export const labelOf = (name: string, at: number): string => name || `#${at + 1}`;
 
@@ -85,6 +93,7 @@ function decodeAs({ name, inputs }: AbiEvent, topics: readonly Hex[], data: Hex)
 const isHashed = ({ kind, text }: AbiType): boolean => ["string", "array", "tuple"].includes(kind) || text === "bytes";
 
 function canonicalValues(parameters: readonly Parameter[], data: Hex): readonly Value[] | null {
+  if (data.length > 2 + 2 * DECODED_BYTES_MAX) return null;
   try {
     const values = decode(codecParameters(parameters), data, { checksumAddress: false }) as readonly Value[];
     return encodeValues(parameters, values) === data.toLowerCase() ? values : null;

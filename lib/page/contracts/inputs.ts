@@ -149,7 +149,7 @@ function readNumber(
 function sizeOf(text: string, decimals: number): Result<bigint, string> {
   if (/^0x[0-9a-f]{1,99}$/.test(text)) return ok(BigInt(text) * 10n ** BigInt(decimals));
   const [, whole, fraction = "", exponent = 0, unit = "wei"] = DECIMAL.exec(text) ?? [];
-  if (whole === undefined) return err("Enter a number, such as 42, 1e18 or 1.5 ether.");
+  if (whole === undefined) return err("Enter a number without commas, such as 42 or 0x2a.");
   const scaled = BigInt(whole + fraction) * 10n ** BigInt(Number(exponent) + (UNIT_DIGITS[unit] ?? 0) + decimals);
   const divisor = 10n ** BigInt(fraction.length);
   if (scaled % divisor === 0n) return ok(scaled / divisor);
