@@ -63,8 +63,11 @@ function readTrace(result: FieldReader, first: string, hasAccounts: boolean): Re
   let ended: Frame | undefined;
   for (let event = first; event !== "result"; event = text()) {
     if (event === "invalid") return { type: "invalid", reason: text() as SkipReason };
-    if (event === "step") steps.push(readStep(result, open.length));
-    else if (event === "log") present(open.at(-1), "the frame of a log").children.push(readLog(result));
+    if (event === "step") {
+      const [step, frame] = [readStep(result, open.length), open.at(-1)];
+      // revm runs empty init code as one STOP, and geth runs nothing.
+      if (!(frame?.kind.startsWith("CREATE") && frame.input === "0x")) steps.push(step);
+    } else if (event === "log") present(open.at(-1), "the frame of a log").children.push(readLog(result));
     else if (event === "exit")
       ended = Object.assign(present(open.pop(), "the frame that ends"), {
         error: text(),

@@ -190,7 +190,7 @@ export interface Recording {
   readonly innerData?: boolean;
   /** Needs `innerCalls`. */
   readonly logs?: boolean;
-  /** Each instruction, and with the next three flags also its surroundings. */
+  /** Each instruction, and with the next three flags also its surroundings. Needs the first three flags. */
   readonly steps?: boolean;
   readonly stack?: boolean;
   readonly memory?: boolean;
@@ -245,7 +245,7 @@ export interface Step {
   readonly gas: number;
   /** Includes the gas that a call passes on, but not the gas that a creation passes on. */
   readonly gasCost: number;
-  /** From 1. Needs `innerCalls`. */
+  /** From 1. */
   readonly depth: number;
   readonly stack: readonly bigint[];
   readonly memory: Hex;

@@ -135,6 +135,7 @@ function search(
 const HALT_TEXTS = new Map([
   ["opcode not found", "invalid opcode"],
   ["invalid 0xFE opcode", "invalid opcode: INVALID"],
+  ["out of gas: reentrancy sentry", "out of gas: not enough gas for reentrancy sentry"],
   ["out of offset", "return data out of bounds"],
   ["stack overflow", "stack limit reached"],
   ["create collision", "contract address collision"],

@@ -6,11 +6,11 @@ import { PROXY, STORE, serverWithContracts, setting, word } from "./testing/cont
 const [alice, bob] = ACCOUNTS;
 
 test("an access list names what a call touches besides its recipient, and the gas with that list", async () => {
-  const { call, provider, include } = await serverWithContracts();
+  const { call, chain, provider, include } = await serverWithContracts();
   const request = { to: PROXY, data: setting(9) };
   const { accessList, gasUsed } = await createPublicClient({ transport: custom(provider) }).createAccessList(request);
   expect(accessList).toEqual([{ address: STORE, storageKeys: [word(0)] }]);
-  const [hash] = await include({ ...request, accessList });
+  const [hash] = await include({ ...request, accessList, type: "eip1559", chainId: chain.chainId });
   expect(BigInt((await call("eth_getTransactionReceipt", hash)).gasUsed)).toBe(gasUsed);
   expect(await call("eth_createAccessList", { to: STORE, data: setting(0) }, "pending")).toMatchObject({
     accessList: [],
@@ -41,5 +41,5 @@ test("the raw encodings match the hashes, the size and the root in the header", 
   expect(fromRlp(block)[0]).toEqual(fromRlp(header));
   expect(chain.engine.listRoot(await call("debug_getRawReceipts", "latest"))).toBe(head.receiptsRoot);
   expect(keccak256(await call("debug_getRawTransaction", hash))).toBe(hash);
-  expect(await call("debug_getRawBlock", "0x99")).toBeNull();
+  expect(await call("debug_getRawBlock", "0x99")).toBe("0x");
 });

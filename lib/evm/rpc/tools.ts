@@ -60,11 +60,11 @@ function rawMethods(chain: EvmChain, pool: Pool): Methods {
   return {
     debug_getRawHeader([id]) {
       const header = chain.header(parseBlock(chain, id));
-      return header && encodeHeader(header, FIXED_HEADER);
+      return header ? encodeHeader(header, FIXED_HEADER) : "0x";
     },
     debug_getRawBlock([id]) {
       const block = chain.block(parseBlock(chain, id));
-      return block && encodeBlock(block, block.transactions, block.withdrawals);
+      return block ? encodeBlock(block, block.transactions, block.withdrawals) : "0x";
     },
     debug_getRawReceipts([id]) {
       const block = chain.block(parseBlock(chain, id));

@@ -165,6 +165,8 @@ function structLogger(flag: Flags): Tracer {
   return {
     recording: {
       innerCalls: true,
+      data: true,
+      innerData: true,
       steps: true,
       stack,
       memory: flag("enableMemory"),

@@ -1,13 +1,14 @@
 /** An independent check of the Ethereum chain: stock geth executes its blocks, and must answer requests alike. */
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
-import { assert } from "@/lib/base/assert";
+import { assert, present } from "@/lib/base/assert";
 import { faucetRequest } from "@/lib/evm/chain/faucet";
 import { ACCOUNTS, GENESIS_TIME_MS, tableBlock } from "@/lib/evm/chain/testing/testChain";
 import type { EvmChain } from "@/lib/evm/chain/types";
 import { CODES } from "@/lib/evm/rpc/errors";
 import { hexOf, quantity } from "@/lib/evm/rpc/params";
 import { createTestServer, requestOf } from "@/lib/evm/rpc/testing/testServer";
+import { defaultRules } from "@/lib/protocol/chain/evmParams";
 import { findGeth, startGeth } from "./node";
 import { addressOf } from "./programs";
 import {
@@ -21,6 +22,7 @@ import {
   sendRequests,
   stateRequests,
 } from "./requests";
+import { alignTraces, callToolRequests, otherToolRequests, traceRequests } from "./toolRequests";
 import { actionOf, at, createTraffic, randomOf } from "./traffic";
 
 const COUNT = Number(process.env.ROUNDTABLE_GETH_TRANSACTIONS ?? 10_000);
@@ -28,11 +30,16 @@ const COUNT = Number(process.env.ROUNDTABLE_GETH_TRANSACTIONS ?? 10_000);
 const OPTIONS = { tags: "long", timeout: 30 * 60_000 };
 /** Each server's estimate is at most 1.5 % too high. */
 const ESTIMATE_ERROR = 0.015;
+const CALL_METHODS = /^(eth_(call|estimateGas|createAccessList|simulateV1)|debug_traceCall)$/;
+/** geth keeps the states of the newest 128 blocks. */
+const TRACED_BLOCKS = 60;
 
 test("geth accepts every block of random transactions, and gives the same responses", OPTIONS, async ({ skip }) => {
   const program = await findGeth();
   if (program === null) return skip("This test needs Go on the PATH, or the path of a geth executable in GETH.");
-  const server = await createTestServer({ blockSeconds: 1 });
+  // geth's pool refuses a transaction without a chain ID, and the traffic relies on such a transaction being skipped.
+  const rules = { ...defaultRules(), workPerSecond: 4_000_000_000, keyless: false };
+  const server = await createTestServer({ blockSeconds: 1, rules });
   const { chain } = server;
   const geth = await startGeth(program, chain);
   const random = randomOf(1);
@@ -59,8 +66,10 @@ test("geth accepts every block of random transactions, and gives the same respon
       // geth has no such field.
       if (method.startsWith("eth_getBlockBy")) delete ours.result?.tableHeight;
       // For a failed call, geth surrounds the reason with addresses and amounts.
-      const failedCall = /^eth_(call|estimateGas)$/.test(method) && ours.error?.code === CODES.refused;
-      if (failedCall && theirs.error?.message.includes(ours.error.message)) theirs.error.message = ours.error.message;
+      const failedCall = CALL_METHODS.test(method) && ours.error !== undefined && ours.error.code !== CODES.reverted;
+      if (failedCall && theirs.error?.message.includes(ours.error.message.replace(/^.*(failed|transaction): /, "")))
+        theirs.error.message = ours.error.message;
+      alignTraces(ours, theirs);
       for (const line of differences(ours, theirs, method))
         found.set(line.replace(/\b(0x[\da-f]+|\d+)\b/gi, "N"), `${line} for ${JSON.stringify(params).slice(0, 240)}`);
     }
@@ -79,8 +88,12 @@ test("geth accepts every block of random transactions, and gives the same respon
     await compare((await delegatingCalls(chain)).map((call) => [method, call, quantity(head)]));
     await compare(OVERRIDES.map(([call, overrides]) => [method, call, quantity(head), overrides]));
   }
+  await compare(blocks.slice(1).slice(-TRACED_BLOCKS).flatMap(traceRequests));
+  await compare([...calls.slice(0, -100), ...(await delegatingCalls(chain))].flatMap(callToolRequests));
+  await compare(otherToolRequests(present(blocks.at(-1), "the head"), calls.slice(-30)));
   const nonce = Number(await server.call("eth_getTransactionCount", ACCOUNTS[0].address, "latest"));
   await compare(await sendRequests(chain, nonce));
+  await compare([["txpool_status"], ["txpool_content"], ["txpool_contentFrom", ACCOUNTS[0].address]]);
   expect([...found.values()].join("\n")).toBe("");
 });
 

@@ -35,7 +35,7 @@ export async function findGeth(): Promise<string | null> {
 const BLOCK_FORKS = "homestead eip150 eip155 eip158 byzantium constantinople petersburg istanbul berlin london";
 
 /** Follows E2 of the specification, and takes nothing from the chain's own block 0. */
-function genesisOf({ chainId, genesis: { networkId, genesisTimeMs, params } }: EvmChain) {
+function genesisOf({ chainId, rules, genesis: { networkId, genesisTimeMs, params } }: EvmChain) {
   return {
     config: {
       chainId,
@@ -53,7 +53,10 @@ function genesisOf({ chainId, genesis: { networkId, genesisTimeMs, params } }: E
     mixHash: `0x${networkId}`,
     alloc: Object.fromEntries([
       ...params.accounts.map(({ address, balance }) => [address, { balance }]),
-      ...SYSTEM_CONTRACTS.map(({ address, nonce, code }) => [address, { balance: "0", nonce: quantity(nonce), code }]),
+      ...[...SYSTEM_CONTRACTS, ...rules.contracts].map(({ address, nonce, code }) => [
+        address,
+        { balance: "0", nonce: quantity(nonce), code },
+      ]),
     ]),
   };
 }
@@ -67,7 +70,7 @@ DiscoveryV5 = false
 `;
 
 const FLAGS = `--nodiscover --maxpeers=0 --nat=none --bootnodes= --ipcdisable --pcscdpath= --syncmode=full --cache=128
-  --http --http.addr=127.0.0.1 --http.port=0 --http.api=eth,net --authrpc.addr=127.0.0.1 --authrpc.port=0
+  --http --http.addr=127.0.0.1 --http.port=0 --http.api=eth,net,debug,txpool --authrpc.addr=127.0.0.1 --authrpc.port=0
   --rpc.txfeecap=0 --datadir.minfreedisk=0 --datadir=data --config=config.toml --override.genesis=genesis.json
   --authrpc.jwtsecret=secret`.split(/\s+/);
 

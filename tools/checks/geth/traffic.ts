@@ -112,7 +112,7 @@ export function createTraffic(random: Random, chain: EvmChain) {
     const fees = { maxFeePerGas: price, maxPriorityFeePerGas: pick([0n, BigInt(below(3e9)), price]) };
     const accessList = pick([[], [{ address: at("slots"), storageKeys: [words(below(24)), words(below(24))] }]]);
     const type = below(10);
-    if (type < 2) return sign(from, { ...action, type: "legacy", gasPrice: price });
+    if (type < 2) return sign(from, { ...action, chainId: chain.chainId, type: "legacy", gasPrice: price });
     const typed = { ...action, chainId: chain.chainId, accessList };
     if (type < 4) return sign(from, { ...typed, type: "eip2930", gasPrice: price });
     if (type < 9 || action.to === undefined) return sign(from, { ...typed, ...fees, type: "eip1559" });
