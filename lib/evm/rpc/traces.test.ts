@@ -108,6 +108,8 @@ test.each([
   ["instructions that repeat ever more slots", "0x5b5a54505f56", {}],
 ])("a trace of %s is too large", async (_, code, options) => {
   const { call } = await serverWithContracts();
+  // On a busy machine, the time limit could come first.
+  vi.spyOn(performance, "now").mockReturnValue(0);
   const stateOverrides = { [SCRATCH]: { code } };
   const tracing = call("debug_traceCall", { to: SCRATCH, gas: "0x280000" }, "latest", { ...options, stateOverrides });
   await expect(tracing).rejects.toMatchObject({ code: -32003 });
