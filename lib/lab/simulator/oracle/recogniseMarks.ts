@@ -40,7 +40,12 @@ export function markEffect(world: World, host: Host, effect: NodeEffect): void {
   if (effect.message.type === "vote" && effect.message.vote.seat !== host.seat)
     mark(world, "votes of others were relayed");
   if (effect.message.type === "wantBlock") mark(world, "a certificate came before its block");
-  if (effect.message.type === "transactions" && effect.to.length === 1 && host.node?.offers.size)
+  if (
+    effect.message.type === "transactions" &&
+    effect.to.length === 1 &&
+    host.node?.roundsHeld.size &&
+    host.node.hasForwarded
+  )
     mark(world, "a transaction was sent to the proposer alone");
   if (effect.message.type === "want") mark(world, "a body was fetched from a neighbour");
 }

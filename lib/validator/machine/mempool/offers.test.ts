@@ -6,6 +6,7 @@ import { carrying, commitment, nullified, peerOf } from "@/lib/protocol/consensu
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, sentTo } from "@/lib/validator/machine/testing/testNode";
+import { onRoundBegan } from "./spreading";
 
 const OWN = 3;
 const OTHERS = [0, 1, 2, 4, 5, 6];
@@ -51,11 +52,15 @@ test("broadcasts if it has no link to the proposer", () => {
   expect([submit(ADA), draw(5)]).toEqual([[], [0, 1, 2, 4, 6]]);
 });
 
-test("broadcasts a transaction that two proposers have left out", () => {
-  const { node, submit, draw } = busyValidator();
+test("broadcasts a transaction that is not final after two whole rounds, also if it never knew a proposer in time", () => {
+  const { node, receiversOf, submit } = busyValidator();
   submit(ADA);
-  node.node.offers = new Map(node.node.outbox.map((id) => [id, 2]));
-  expect(draw(5)).toEqual(OTHERS);
+  function beginRound(): number[] {
+    const out: NodeEffect[] = [];
+    onRoundBegan({ node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] });
+    return receiversOf(out);
+  }
+  expect([beginRound(), beginRound(), beginRound()]).toEqual([[], [], OTHERS]);
 });
 
 test("broadcasts a held transaction when the CPUs have time again", () => {

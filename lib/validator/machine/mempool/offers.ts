@@ -24,10 +24,9 @@ export function offerToProposer(context: Context): void {
   if (commitment === null || proposal !== null || decision !== null) return;
   const bodies = smallAmong(node.pool, node.outbox);
   node.outbox = [...bodies.keys()];
-  node.offers = new Map(node.outbox.map((id) => [id, (node.offers.get(id) ?? 0) + 1]));
   const proposer = proposerOf(node.table, commitment.beta);
   const to = seatedPeers(context, (seat) => seat === proposer);
-  if (!mayOffer(node) || (to.length === 0 && proposer !== node.core.seat)) return forward(context);
+  if (to.length === 0 && proposer !== node.core.seat) return forward(context);
   sendBodies(context, to, bodies);
   node.hasForwarded = bodies.size > 0;
 }

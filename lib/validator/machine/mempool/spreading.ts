@@ -65,6 +65,7 @@ export function forward(context: Context): void {
     else large.push(id);
   }
   node.outbox = [];
+  if (node.roundsHeld.size > 0) node.roundsHeld = new Map();
   const to = towardsSeats(context);
   sendBodies(context, to, small, reachesAll(node, to));
   announce(context, to, large);
@@ -88,7 +89,10 @@ export function onRoundBegan(context: Context): void {
   const { node } = context;
   node.hasForwarded = false;
   if (writesByRounds(node)) node.admission.nextWriteMs = null;
-  if (node.outbox.length > 0 && !mayOffer(node)) forward(context);
+  if (node.outbox.length === 0) return;
+  node.outbox = node.outbox.filter((id) => pooledTx(node.pool, id) !== undefined);
+  node.roundsHeld = new Map(node.outbox.map((id) => [id, (node.roundsHeld.get(id) ?? 0) + 1]));
+  if (!mayOffer(node)) forward(context);
 }
 
 /** Announces to these peers the IDs of the pending transactions that {@link keptHere} returns. */

@@ -25,8 +25,8 @@ const BATCHES_PER_DELAY = 10;
 const WRITE_DELAYS_MAX = 4;
 /** Above this many transactions in a batch, the fixed cost of a broadcast's messages no longer matters. */
 export const OFFERED_TXS_MAX = 8;
-/** A transaction that this many proposers have left out is broadcast. */
-const OFFERS_MAX = 2;
+/** A transaction that is not final after this many whole rounds is broadcast. */
+const ROUNDS_HELD_MAX = 2;
 
 /** P7: how long the proposer waits for transactions, from the start of the round. */
 export function proposalDelayMs(node: NodeState): number {
@@ -46,11 +46,13 @@ export const goesThroughProposer = (node: NodeState): boolean =>
 
 /** True if the outbox goes to the round's proposer instead of all validators (mempool/offers.ts). */
 export function mayOffer(node: NodeState): boolean {
-  const { outbox, offers, pool, core } = node;
+  const { outbox, roundsHeld, pool, core } = node;
   if (core.current.round > 0 || outbox.length > OFFERED_TXS_MAX || !goesThroughProposer(node)) return false;
   return outbox.every((id) => {
     const tx = pooledTx(pool, id);
-    return tx === undefined || (encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX && (offers.get(id) ?? 0) <= OFFERS_MAX);
+    return (
+      tx === undefined || (encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX && (roundsHeld.get(id) ?? 0) <= ROUNDS_HELD_MAX)
+    );
   });
 }
 

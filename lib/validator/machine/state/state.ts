@@ -105,8 +105,8 @@ export interface NodeState {
   outbox: TxId[];
   /** True if this node has already forwarded transactions in the current round. */
   hasForwarded: boolean;
-  /** To how many proposers each transaction of the outbox has been sent. */
-  offers: ReadonlyMap<TxId, number>;
+  /** How many rounds have begun while each transaction was in the outbox. */
+  roundsHeld: ReadonlyMap<TxId, number>;
   flushScheduled: boolean;
   /** The transactions to announce again when the `remind` timer fires; null if that timer is not running. */
   toRemind: readonly TxId[] | null;
@@ -300,7 +300,7 @@ export function createNodeState(
     peers: new Map(),
     outbox: [],
     hasForwarded: false,
-    offers: new Map(),
+    roundsHeld: new Map(),
     flushScheduled: false,
     toRemind: null,
     retryScheduled: false,
