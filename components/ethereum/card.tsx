@@ -1,6 +1,7 @@
 /** The parts that the panels of the Ethereum view share. */
 import { type ReactNode, useId } from "react";
 import { CopyButton } from "@/components/ui/copyButton";
+import { useTabState } from "@/lib/page/state/useTab";
 
 export function Card({ title, children }: { readonly title: string; readonly children: ReactNode }) {
   const id = useId();
@@ -46,15 +47,20 @@ interface SealProps {
   readonly onChange: (isOn: boolean) => void;
 }
 
-export const SealSwitch = ({ what, isOn, onChange }: SealProps) => (
-  <label className="touchable mb-2 flex items-start gap-2 text-sm">
-    <input type="checkbox" checked={isOn} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
-    <span>
-      <span className="font-medium">Seal</span>
-      <span className="block text-muted text-xs">
-        No validator can read the {what} until its place is final. A dishonest validator can still front-run it, by
-        making the chain skip it and submitting it again.
+export function SealSwitch({ what, isOn, onChange }: SealProps) {
+  const hasFirstRules = useTabState(({ record }) => record?.genesis.params.evm?.rules === undefined);
+  return (
+    <label className="touchable mb-2 flex items-start gap-2 text-sm">
+      <input type="checkbox" checked={isOn} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
+      <span>
+        <span className="font-medium">Seal</span>
+        <span className="block text-muted text-xs">
+          No validator can read the {what} until its place is final.{" "}
+          {hasFirstRules
+            ? "A dishonest validator can still front-run it, by making the chain skip it and submitting it again."
+            : "It then executes at that place or never."}
+        </span>
       </span>
-    </span>
-  </label>
-);
+    </label>
+  );
+}

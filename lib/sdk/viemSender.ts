@@ -88,7 +88,7 @@ async function execute(sending: Sending): Promise<RpcTransactionReceipt> {
   throw new RoundtableError(
     "skipped",
     rules === 2
-      ? `the chain skipped ${hash}, and will never execute it; sign it again with another gas limit`
+      ? `the chain skipped ${hash}, and will never execute it; its content is now public, and a retry needs other bytes`
       : `the chain skipped ${hash}; it is now public, and any reader can submit it again`,
   );
 }

@@ -10,10 +10,10 @@ test("the committed WebAssembly was made of today's sources; else run `npm run w
   expect(evm.sources).toBe(wasmSourcesFingerprint(WASM_MODULES.evm.folder));
 });
 
-test("the EVM's module can only read the state and fail, so it has no clock and no random bytes", () => {
+test("the EVM's module can only read the state, fail and be stopped, so it has no clock and no random bytes", () => {
   const module = new WebAssembly.Module(gunzipSync(Buffer.from(evm.base64, "base64")));
   const names = WebAssembly.Module.imports(module).map(({ name }) => name);
-  expect(names.toSorted()).toEqual(["copy", "fail", "find"]);
+  expect(names.toSorted()).toEqual(["copy", "fail", "find", "watch"]);
 });
 
 test("the curve's module can call nothing but the source of random bytes", () => {

@@ -153,20 +153,18 @@ export function skipQueued(draft: Draft, isSkipped: (queued: Queued, at: number)
   if (skipped.length > 0) draft.queue = draft.queue.filter((queued, at) => !isSkipped(queued, at));
 }
 
-export interface Step {
-  readonly timestamp: number;
-  /** About how many transactions the step will take. It affects only the speed. */
-  readonly expected: number;
-  readonly metering?: Metering;
-  /** Whether the step makes a block also without a transaction or a grant. */
-  readonly isDue?: boolean;
-}
-
-/** Takes one block's worth of transactions from the queue, and adds a block if one is valid or a grant is unpaid (E5). */
-export function takeStep(derivation: Derivation, draft: Draft, source: TableBlock, step: Step): Execution {
-  const context = contextAfter(draft.head, source, step.timestamp);
+/**
+ * Removes a step's transactions from the queue, and adds a block if one is valid or a grant is unpaid (E5).
+ * @param isDue whether the step makes a block in any case
+ */
+export function applyStep(
+  derivation: Derivation,
+  draft: Draft,
+  context: BlockContext,
+  execution: Execution,
+  isDue = false,
+): void {
   const candidates = draft.queue;
-  const execution = executeCandidates(derivation, draft, context, step.metering, Math.max(1, 2 * step.expected));
   assert(
     execution.outcomes.length > 0 || candidates.length === 0,
     "the engine includes or skips the first transaction",
@@ -187,7 +185,7 @@ export function takeStep(derivation: Derivation, draft: Draft, source: TableBloc
   }
   const body = { transactions, withdrawals: withdrawalsOf(draft.faucet) };
   // Without a block, the changes of the system calls are discarded too.
-  if (transactions.length === 0 && body.withdrawals.length === 0 && !step.isDue) return execution;
+  if (transactions.length === 0 && body.withdrawals.length === 0 && !isDue) return;
 
   const { stateRoot, transactionsRoot, receiptsRoot, withdrawalsRoot, logsBloom, gasUsed } = execution;
   draft.head = completeHeader(
@@ -199,7 +197,7 @@ export function takeStep(derivation: Derivation, draft: Draft, source: TableBloc
       withdrawalsRoot,
       logsBloom,
       gasUsed,
-      tableHeight: source.height,
+      tableHeight: draft.tableHeight,
     },
     body,
   );
@@ -207,27 +205,29 @@ export function takeStep(derivation: Derivation, draft: Draft, source: TableBloc
   addBlock(draft.batch, draft.head, body, execution.changes);
   draft.blocks.push({ ...draft.head, ...body });
   draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head, derivation.stateSeconds);
-  return execution;
 }
 
-/**
- * Has the result of executing all candidates of E5. Copying them all to the engine for each block would take quadratic
- * time, so the engine gets only the first `count`, and starts again with more if these do not fill the block.
- */
-function executeCandidates(
-  derivation: Derivation,
+/** E5: the first transactions of the queue that fit into a block, and at most `count`. */
+export function candidatesOf({ queue }: Draft, count: number): readonly Queued[] {
+  const first = queue.slice(0, count);
+  return first.slice(0, countWithin(first, TRANSACTION_BYTES_MAX));
+}
+
+/** Runs the engine on the head's state, and changes nothing. */
+export const executeStep = (
+  { engine }: Derivation,
   draft: Draft,
   context: BlockContext,
-  metering: Metering | undefined,
-  count: number,
-): Execution {
-  const first = draft.queue.slice(0, count);
-  const candidates = first.slice(0, countWithin(first, TRANSACTION_BYTES_MAX));
-  const state = stateIn(draft.batch, draft.head.stateRoot);
-  const execution = derivation.engine.execute(state, context, candidates, withdrawalsOf(draft.faucet), metering);
-  const isComplete = execution.outcomes.length < count || count >= draft.queue.length;
-  return isComplete ? execution : executeCandidates(derivation, draft, context, metering, 8 * count);
-}
+  candidates: readonly Queued[],
+  metering?: Metering,
+): Execution =>
+  engine.execute(
+    stateIn(draft.batch, draft.head.stateRoot),
+    context,
+    candidates,
+    withdrawalsOf(draft.faucet),
+    metering,
+  );
 
 /** E7 */
 export const contextAfter = (

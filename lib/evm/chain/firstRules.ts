@@ -1,13 +1,17 @@
 /** The first rules of the derivation, for a genesis without `evm.rules`. They must never change a block hash. */
+import type { BlockContext, Execution } from "@/lib/evm/engine/types";
 import {
+  applyStep,
+  candidatesOf,
+  contextAfter,
   cutQueue,
   type Derivation,
   type Draft,
   decideRequests,
+  executeStep,
   queuedOf,
   secondOf,
   TABLE_BLOCK_GAS_MAX,
-  takeStep,
 } from "./derive";
 import type { TableBlock } from "./types";
 
@@ -20,9 +24,21 @@ export function* applyFirstRules(derivation: Derivation, draft: Draft, source: T
   const isTime = () => derivation.blockSeconds === 0 || timestamp > draft.head.timestamp;
   let expected = draft.queue.length;
   for (let gas = 0; hasWork() && gas < TABLE_BLOCK_GAS_MAX && isTime(); yield) {
-    const { outcomes, gasUsed } = takeStep(derivation, draft, source, { timestamp, expected });
-    gas += gasUsed;
-    expected = outcomes.length;
+    const context = contextAfter(draft.head, source, timestamp);
+    const execution = executeAll(derivation, draft, context, 2 * expected);
+    applyStep(derivation, draft, context, execution);
+    gas += execution.gasUsed;
+    expected = execution.outcomes.length;
   }
   cutQueue(draft);
+}
+
+/**
+ * Has the result of executing all candidates of E5. Copying them all to the engine for each block would take quadratic
+ * time, so the engine gets only the first `count`, and starts again with more if these do not fill the block.
+ */
+function executeAll(derivation: Derivation, draft: Draft, context: BlockContext, count: number): Execution {
+  const execution = executeStep(derivation, draft, context, candidatesOf(draft, count));
+  const isComplete = execution.outcomes.length < count || count >= draft.queue.length;
+  return isComplete ? execution : executeAll(derivation, draft, context, 8 * count);
 }

@@ -3,11 +3,22 @@ import { keccak256, parseGwei, recoverTransactionAddress, serializeTransaction }
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
+import { loadEngine } from "@/lib/evm/engine/engine";
 import type { EvmParams, EvmRules } from "@/lib/protocol/chain/evmParams";
+import { openChain } from "./chain";
 import { type Control, controlPayload, TIMESTAMP_MAX } from "./controls";
 import { faucetRequest } from "./faucet";
+import { createMemoryStorage } from "./memoryStorage";
 import { createSealedTable } from "./testing/sealedTable";
-import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, secondRules, sign, tableBlock } from "./testing/testChain";
+import {
+  ACCOUNTS,
+  createTestChain,
+  GENESIS_TIME_MS,
+  secondRules,
+  sign,
+  tableBlock,
+  testGenesis,
+} from "./testing/testChain";
 import type { Derived, EvmChain } from "./types";
 
 const [alice, bob, carol] = ACCOUNTS;
@@ -46,7 +57,7 @@ test.each([true, false])("E5: with keyless %s, a transaction without a chain ID"
 });
 
 describe("E11: the allowance", () => {
-  test("bounds the gas of a flood, and a payment after the flood waits six seconds at most", async () => {
+  test("bounds the gas of a flood, and a payment after the flood waits eight seconds at most", async () => {
     const { chain, order } = await open();
     const [flood, payment] = [await burns(alice, 100), await pay(bob, 0)];
     let gas = gasOf(order(flood, GENESIS_TIME_MS + 100)) + gasOf(order([payment], GENESIS_TIME_MS + 150));
@@ -55,7 +66,7 @@ describe("E11: the allowance", () => {
       waitedMs += 250;
       gas += gasOf(order([], GENESIS_TIME_MS + 150 + waitedMs));
     }
-    expect(waitedMs).toBeLessThanOrEqual(6_500);
+    expect(waitedMs).toBeLessThanOrEqual(8_000);
     expect(gas).toBeGreaterThan(200_000_000);
     expect(gas).toBeLessThan(25_000_000 * (4 + waitedMs / 1000) + 31_000_000);
     expect(chain.settledHeight()).toBe(chain.tableHeight());
@@ -71,6 +82,26 @@ describe("E11: the allowance", () => {
     ]);
     order([payment], GENESIS_TIME_MS + 4_200);
     expect(has(chain, payment)).toBe(true);
+  });
+
+  test("gives the engine each transaction once, also after a step that ended early", async () => {
+    const real = await loadEngine();
+    let executed = 0;
+    const execute: typeof real.execute = (...args) => {
+      const execution = real.execute(...args);
+      executed += execution.outcomes.length;
+      return execution;
+    };
+    const chain = openChain(
+      { ...real, execute },
+      createMemoryStorage(),
+      testGenesis({ ...paramsOf(), gasLimit: 1_000_000 }),
+    );
+    const payments = Array.from({ length: 20 }, (_, nonce) =>
+      pay(bob, nonce, { gas: nonce === 1 ? 1_000_000n : 21_000n }),
+    );
+    chain.append([tableBlock(1, await Promise.all(payments))]);
+    expect(executed).toBe(20);
   });
 
   test("gives the same blocks after a restart in the middle of a backlog", async () => {
@@ -162,10 +193,10 @@ describe("E13: an opened transaction", () => {
     expect([has(chain, payment), has(chain, again)]).toEqual([false, true]);
   });
 
-  test("is not executed from a copy that waits in the same queue", async () => {
-    const [early, missing] = [await pay(bob, 1), await pay(bob, 0)];
-    const chain = await play(await burns(alice, 4), early, [[missing, early], ...pause], { blockSeconds: 1 });
-    expect([has(chain, missing), has(chain, early)]).toEqual([true, false]);
+  test("does not wait for a later second, whose block a reader of the transaction could influence", async () => {
+    const payment = await pay(bob, 0);
+    const chain = await play(await burns(alice, 4), payment, [[payment], ...pause], { blockSeconds: 1 });
+    expect([chain.head().number > 1, has(chain, payment)]).toEqual([true, false]);
   });
 });
 

@@ -7,15 +7,18 @@ import type { EvmRules } from "@/lib/protocol/chain/evmParams";
 import { clockAfter } from "./clock";
 import { controlIn, type Steering, steer, UNSTEERED } from "./controls";
 import {
+  applyStep,
+  candidatesOf,
+  contextAfter,
   cutQueue,
   type Derivation,
   type Draft,
   decideRequests,
+  executeStep,
   queuedOf,
   secondOf,
   skipQueued,
   TABLE_BLOCK_GAS_MAX,
-  takeStep,
 } from "./derive";
 import { requestedAddress } from "./faucet";
 import { baseFeeAfter, GENESIS_BASE_FEE } from "./header";
@@ -28,14 +31,14 @@ type Paced = { -readonly [K in keyof Pacing]: Pacing[K] };
 const BURST_SECONDS = 4;
 /** Decoding a payload, hashing it and recovering its sender. */
 const RECOVERY_WORK = { fixed: 8_000, perByte: 2 };
-/** The system calls, the header and the write of one block. */
-const STEP_WORK = 100_000;
+/** The system calls, the header and the write of one block, and copying the candidates to the engine. */
+const STEP_WORK = { fixed: 100_000, perCandidate: 64, bytesPerUnit: 8 };
 /** A step may take this much work however little allowance is left, so that a busy chain still makes full blocks. */
 const STEP_WORK_MIN = 40_000_000;
 /** More than the payments that fit into a block of the default size. */
-const EXPECTED_MAX = 2_000;
+const CANDIDATES_MAX = 2_048;
 /** The newest transactions outlast the older ones, so that the first transaction after a flood gets its turn. */
-const WAIT_MS_MAX = { older: 5_000, newest: 8_000 };
+const WAIT_MS_MAX = { older: 5_000, newest: 9_000 };
 /** While the base fee is above that of block 0, an empty block follows after this time, and lowers it. */
 const COOLING_MS = 1_000;
 /** A step yields by itself, and arriving payloads yield after about this many milliseconds' worth. */
@@ -59,10 +62,10 @@ export function* applySecondRules(rules: EvmRules, derivation: Derivation, draft
   draft.pacing = pacing;
   yield* takeArrivals(rules, derivation, draft, pacing, source);
   decideRequests(derivation, draft, { ...source, timestampMs: pacing.nowMs });
-  expire(draft, pacing);
   yield* takeSteps(rules, derivation, draft, pacing, source);
+  expire(draft, pacing);
   // E13: later table blocks are made by validators that have read the transaction, and would influence its execution.
-  if (derivation.blockSeconds === 0) skipQueued(draft, (queued) => isOpenedIn(source, queued));
+  skipQueued(draft, (queued) => isOpenedIn(source, queued));
   cutQueue(draft);
   const [first, last] = [draft.queue[0]?.tableHeight ?? Number.POSITIVE_INFINITY, draft.queue.at(-1)?.tableHeight ?? 0];
   pacing.arrivals = pacing.arrivals.filter(({ tableHeight }) => tableHeight >= first && tableHeight <= last);
@@ -80,7 +83,8 @@ function* takeArrivals(rules: EvmRules, derivation: Derivation, draft: Draft, pa
   const arrived: Queued[] = [];
   for (const [at, { payload, isOpened }] of source.transactions.entries()) {
     if (at % PAYLOADS_PER_SLICE === PAYLOADS_PER_SLICE - 1) yield;
-    if (requestedAddress(payload) !== null || (rules.development && applyControl(draft, pacing, payload))) continue;
+    if (derivation.hasFaucet && requestedAddress(payload) !== null) continue;
+    if (rules.development && applyControl(draft, pacing, payload)) continue;
     // Opening a payload has cost more than its recovery, and E13 needs its hash.
     if (!isOpened && pacing.allowance <= -BURST_SECONDS * rules.workPerSecond) {
       const known = derivation.recall(payload);
@@ -125,17 +129,17 @@ function expire(draft: Draft, { arrivals, nowMs }: Paced): void {
 
 function* takeSteps(rules: EvmRules, derivation: Derivation, draft: Draft, pacing: Paced, source: TableBlock) {
   const hasWork = () => draft.queue.length > 0 || draft.faucet.unpaid.length > 0;
-  let expected = Math.min(draft.queue.length, EXPECTED_MAX);
   for (let gas = 0; pacing.allowance > 0 && gas < TABLE_BLOCK_GAS_MAX; yield) {
     const timestamp = timestampAt(pacing, pacing.nowMs);
     const isDue = pacing.owedBlocks > 0 || isIdle(rules, draft, pacing);
     if (!(isDue || hasWork()) || (derivation.blockSeconds === 1 && timestamp <= draft.head.timestamp)) return;
     const metering = { keyless: rules.keyless, workMax: Math.max(pacing.allowance, STEP_WORK_MIN) };
     const parent = draft.head;
-    const { outcomes, gasUsed, work } = takeStep(derivation, draft, source, { timestamp, expected, metering, isDue });
-    pacing.allowance -= STEP_WORK + work;
-    gas += gasUsed;
-    expected = outcomes.length;
+    const [context, candidates] = [contextAfter(parent, source, timestamp), candidatesOf(draft, CANDIDATES_MAX)];
+    const execution = executeStep(derivation, draft, context, candidates, metering);
+    applyStep(derivation, draft, context, execution, isDue);
+    pacing.allowance -= stepWork(candidates) + execution.work;
+    gas += execution.gasUsed;
     if (draft.head === parent) continue;
     if (pacing.nextTimestamp > 0) pacing.offsetMs = 1000 * timestamp - pacing.nowMs;
     pacing.nextTimestamp = 0;
@@ -143,6 +147,12 @@ function* takeSteps(rules: EvmRules, derivation: Derivation, draft: Draft, pacin
     pacing.builtAtMs = pacing.nowMs;
   }
 }
+
+const stepWork = (candidates: readonly Queued[]): number =>
+  candidates.reduce(
+    (sum, { raw }) => sum + STEP_WORK.perCandidate + Math.floor(raw.length / STEP_WORK.bytesPerUnit),
+    STEP_WORK.fixed,
+  );
 
 /** E12: whether a block is due because time has passed. A timestamp that a developer has set is kept for the developer's block. */
 function isIdle({ idleSeconds }: EvmRules, { head }: Draft, { nowMs, builtAtMs, nextTimestamp }: Paced): boolean {

@@ -50,6 +50,13 @@ test("signs each type of transaction, and has the receipt when it returns the ha
   expect(await node.getCode({ address: to })).toBe(`0xef0100${account.slice(2).toLowerCase()}`);
 });
 
+test.each(["0x0", "0x1", "0x2"])("signs the type %s if the request names it", async (type) => {
+  const { server } = await openNode();
+  const hash = await server.call("eth_sendTransaction", { from: account, to, type });
+  expect(await server.call("eth_getTransactionReceipt", hash)).toMatchObject({ type, status: "0x1" });
+  await expect(server.call("eth_sendTransaction", { from: account, to, type: "0x3" })).rejects.toThrow("not supported");
+});
+
 test("returns the hash of a transaction behind a missing nonce at once, and refuses other senders", async () => {
   const { node } = await openNode();
   const hash = await node.sendTransaction({ account, chain, to, nonce: 3, gas: 21_000n });
@@ -103,6 +110,11 @@ test("makes blocks and moves the time through the table", async () => {
   await server.call("evm_mine", Number(timestamp) + 9_000);
   expect(await node.getBlock()).toMatchObject({ number: 3n, timestamp: timestamp + 9_000n });
   await expect(node.setNextBlockTimestamp({ timestamp })).rejects.toThrow("not later than");
+  await expect(server.call("evm_mine", { timestamp: Number(timestamp) + 99_000, blocks: 2_000 })).rejects.toThrow(
+    "at most 1000",
+  );
+  await server.call("hardhat_mine", "0x1", "0x1");
+  expect((await node.getBlock()).timestamp).toBeLessThan(timestamp + 9_100n);
   await expect(server.call("evm_increaseTime", -1)).rejects.toMatchObject({ code: -32_602 });
 });
 

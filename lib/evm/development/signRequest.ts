@@ -6,8 +6,9 @@ import { sign } from "ox/Secp256k1";
 import { present } from "@/lib/base/assert";
 import { rlpInteger as integer } from "@/lib/evm/chain/header";
 import { parseCall } from "@/lib/evm/rpc/callFields";
+import { invalidParams, refused } from "@/lib/evm/rpc/errors";
 import { SUGGESTED_TIP } from "@/lib/evm/rpc/fees";
-import { isAbsent, parseQuantity, parseRecord } from "@/lib/evm/rpc/params";
+import { isAbsent, parseCount, parseQuantity, parseRecord } from "@/lib/evm/rpc/params";
 import type { Extended } from "@/lib/evm/rpc/rpc";
 
 type Item = Hex | readonly Item[];
@@ -21,21 +22,27 @@ export function signRequest({ chain, pool, methods }: Extended, request: unknown
   const [price, feeCap] = [amount("gasPrice"), amount("maxFeePerGas")];
   const tip =
     price ?? amount("maxPriorityFeePerGas") ?? (feeCap !== null && feeCap < SUGGESTED_TIP ? feeCap : SUGGESTED_TIP);
-  const fees = [integer(tip), integer(price ?? feeCap ?? 2n * chain.nextBaseFee() + tip)];
+  const maxFee = integer(price ?? feeCap ?? 2n * chain.nextBaseFee() + tip);
+  const fees = [integer(tip), maxFee];
   const count = integer(nonce ?? pool.nextNonce(call.from));
   const action = [integer(gas), call.to ?? "0x", integer(call.value), call.data] as const;
   const accessList = call.accessList.map(({ address, storageKeys }) => [address, storageKeys]);
   const chainId = integer(chain.chainId);
-  if (call.authorizations.length > 0) {
+  const implied = call.authorizations.length > 0 ? 4 : price === null ? 2 : isAbsent(given.accessList) ? 0 : 1;
+  const type = isAbsent(given.type) ? implied : parseCount(given.type, "type");
+  if (![0, 1, 2, 4].includes(type)) throw refused("transaction type not supported");
+  if ((type !== 4 && implied === 4) || (type === 0 && accessList.length > 0))
+    throw invalidParams(`the request has a list that a transaction of type ${type} cannot have`);
+  if (type === 4) {
     const authorizations = call.authorizations.map(({ chainId, address, nonce, yParity, r, s }) => [
       ...[integer(chainId), address],
       ...[nonce, yParity, r, s].map(integer),
     ]);
     return signTyped("0x04", [chainId, count, ...fees, ...action, accessList, authorizations], privateKey);
   }
-  if (price === null) return signTyped("0x02", [chainId, count, ...fees, ...action, accessList], privateKey);
-  const legacy = [count, integer(price), ...action];
-  if (!isAbsent(given.accessList)) return signTyped("0x01", [chainId, ...legacy, accessList], privateKey);
+  if (type === 2) return signTyped("0x02", [chainId, count, ...fees, ...action, accessList], privateKey);
+  const legacy = [count, maxFee, ...action];
+  if (type === 1) return signTyped("0x01", [chainId, ...legacy, accessList], privateKey);
   // EIP-155
   const [yParity, ...point] = signatureOf(encodeRlp([...legacy, chainId, "0x", "0x"]), privateKey);
   return encodeRlp([...legacy, ...[yParity + 35n + 2n * BigInt(chain.chainId), ...point].map(integer)]);

@@ -1,6 +1,6 @@
 /** The methods that make blocks and move the time. Each goes through the table's log (E14), so every tab derives the same chain. */
 import { toHex } from "@/lib/base/bytes";
-import { type Control, controlPayload, TIMESTAMP_MAX } from "@/lib/evm/chain/controls";
+import { type Control, controlPayload, OWED_BLOCKS_MAX, TIMESTAMP_MAX } from "@/lib/evm/chain/controls";
 import type { Derived } from "@/lib/evm/chain/types";
 import { invalidParams, refused, unavailable } from "@/lib/evm/rpc/errors";
 import { invalid, isAbsent, isRecord, type Methods, parseCount, randomBytes } from "@/lib/evm/rpc/params";
@@ -38,15 +38,16 @@ export function createTimeTravel(server: Omit<Extended, "pool" | "methods">) {
   }
 
   async function mineMany([blocks, interval]: readonly unknown[]): Promise<void> {
-    if (!isAbsent(interval) && parseAmount(interval, "interval") > 0)
+    const count = parseBlocks(blocks);
+    if (count > 1 && parseAmount(interval ?? 0, "interval") > 0)
       throw invalidParams("an interval between blocks is not supported; use evm_increaseTime");
-    await order("mine", parseAmount(blocks ?? 1, "blocks"));
+    await order("mine", count);
   }
 
   const methods: Methods = {
     async evm_mine([given]) {
       const { timestamp, blocks } = isRecord(given) ? given : { timestamp: given, blocks: null };
-      const count = parseAmount(blocks ?? 1, "blocks");
+      const count = parseBlocks(blocks);
       if (!isAbsent(timestamp)) await order("setNextTimestamp", parseAmount(timestamp, "timestamp"));
       await order("mine", count);
       return "0x0";
@@ -68,6 +69,12 @@ export function createTimeTravel(server: Omit<Extended, "pool" | "methods">) {
     },
     close: waits.close,
   };
+}
+
+function parseBlocks(value: unknown): number {
+  const count = parseAmount(value ?? 1, "blocks");
+  if (count > OWED_BLOCKS_MAX) throw invalid("blocks", `at most ${OWED_BLOCKS_MAX}`);
+  return count;
 }
 
 /** Clients send a JSON number, a quantity, or decimal digits. */

@@ -18,7 +18,7 @@ export interface Supply {
   readonly blocks: readonly FedBlock[];
   /** True if the source will call `wake` for the missing block. Otherwise the feed retries. */
   readonly willWake?: boolean;
-  /** Called once the blocks have been sent, so that a request cannot overtake them. Not called after `close`. */
+  /** Called once the blocks have been sent. The worker may not have executed them yet. Not called after `close`. */
   onSent?(): void;
 }
 

@@ -63,5 +63,6 @@ export const SKIP_TEXTS = {
   invalid: "invalid transaction",
   "queue-full": "too many transactions wait for a block",
   "too-much-work": "the transaction calls too many precompiles or stores too many bytes; split it",
-  "opened-before": "these bytes were already ordered in an envelope; sign the transaction again with another gas limit",
+  "opened-before":
+    "these bytes were already ordered in an envelope; change a field such as the gas limit, and sign again",
 } as const;

@@ -39,6 +39,16 @@ test("continues after the worker's height, and gives each block once while the t
   expect([reports[0]?.status, reports.at(-1)?.status]).toEqual(["syncing", "live"]);
 });
 
+test("is live only once the worker has executed the blocks that it lacked", async () => {
+  const { feed, grow, heights, reports } = open();
+  grow(3);
+  feed.appended(0);
+  await pass(0);
+  expect([heights, reports.at(-1)?.status]).toEqual([[1, 2, 3], "syncing"]);
+  await pass();
+  expect(reports.at(-1)?.status).toBe("live");
+});
+
 test("follows the events of a hidden tab without a timer or a new view", async () => {
   const { feed, grow, heights } = open();
   feed.appended(0);

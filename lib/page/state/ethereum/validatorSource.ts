@@ -40,6 +40,13 @@ export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource
     return isLevel ? LIVE : syncing(null);
   }
 
+  /** The worker answers requests while it executes, so a tab becomes live only when the blocks that made it level are done. */
+  function progressWith(height: number): Progress {
+    const wasLevel = isLevel;
+    const progress = progressAt(height);
+    return wasLevel ? progress : syncing(null);
+  }
+
   const waiting = (progress: Progress): Supply => ({
     blocks: [],
     willWake: progress.status === "live",
@@ -56,7 +63,7 @@ export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource
     return readBlocks(deps, from, setOf).then((blocks) => {
       // Leaving fails a read that is in progress. The tab must still answer from the blocks that it has.
       if ("status" in blocks) return waiting(session.store.getState().left ? LEFT : blocks);
-      return { blocks, onSent: () => onProgress(progressAt(from - 1 + blocks.length)) };
+      return { blocks, onSent: () => onProgress(progressWith(from - 1 + blocks.length)) };
     });
   }
 
