@@ -94,7 +94,7 @@ async function run(devnet: Devnet): Promise<number> {
     hub,
     trustsProxy: process.env.TRUST_PROXY === "1",
     pages: pagesOnDemand(listening),
-    rpcTable: table.value.evm && code,
+    rpcTable: code,
     endpoints: new Map([[CONTROL_PATH, createControl(secret, validators)]]),
   });
   try {

@@ -1,24 +1,39 @@
 /** Returns a transaction's hash only when its receipt exists. Tests that were written for a development node rely on that. */
 import type { Hex } from "ox/Hex";
+import type { Derived } from "@/lib/evm/chain/types";
+import { SKIP_TEXTS } from "@/lib/evm/rpc/admission";
+import { refused } from "@/lib/evm/rpc/errors";
 import { bytesOf, parseData } from "@/lib/evm/rpc/params";
 import type { Extended } from "@/lib/evm/rpc/rpc";
 import { createWaits } from "./waits";
 
 /** After this time the hash is returned anyway, for example while a developer has paused the validators. viem waits 10 s. */
-export const AUTOMINE_WAIT_MS = 8_000;
+const AUTOMINE_WAIT_MS = 8_000;
 
-export function createAutomine({ pool }: Pick<Extended, "pool">) {
+export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">) {
   const waits = createWaits();
+  /** For each awaited transaction, the error to give if the pool drops it. */
+  const faults = new Map<Hex, string>();
+
+  async function executed(hash: Hex): Promise<Hex> {
+    // A transaction that is held, for a missing nonce or a low fee cap, may never be executed.
+    if (!pool.isSubmittable(hash)) return hash;
+    faults.set(hash, "the transaction was replaced, or dropped from the pool");
+    const hasLeft = await waits.until(() => pool.get(hash) === undefined, AUTOMINE_WAIT_MS);
+    const fault = faults.get(hash);
+    faults.delete(hash);
+    if (hasLeft && fault !== undefined && chain.locate(hash) === null) throw refused(fault);
+    return hash;
+  }
+
   return {
     /** Adds the transaction to the pool before it returns, so that the sender's next nonce counts the transaction. */
-    send(raw: unknown): Promise<Hex> {
-      return pool.add(bytesOf(parseData(raw, "transaction"))).then(async (hash) => {
-        // A transaction that is held, for a missing nonce or a low fee cap, may never be executed.
-        if (pool.isSubmittable(hash)) await waits.until(() => pool.get(hash) === undefined, AUTOMINE_WAIT_MS);
-        return hash;
-      });
+    send: (raw: unknown): Promise<Hex> => pool.add(bytesOf(parseData(raw, "transaction"))).then(executed),
+    onDerived({ skipped }: Derived): void {
+      for (const { transaction, reason } of skipped)
+        if (faults.has(transaction.hash)) faults.set(transaction.hash, SKIP_TEXTS[reason]);
+      waits.check();
     },
-    onDerived: waits.check,
     close: waits.close,
   };
 }

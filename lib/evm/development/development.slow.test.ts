@@ -22,7 +22,10 @@ const chain = null;
 
 async function openNode(development = true) {
   const lines: string[] = [];
-  const accounts = [{ address: account.toLowerCase() as Hex, balance: String(parseEther("100")) }];
+  const accounts = [DEVELOPMENT_ACCOUNTS[9].address, account].map((address) => ({
+    address: address.toLowerCase() as Hex,
+    balance: String(parseEther("100")),
+  }));
   const extend = developmentNode("text", (text) => lines.push(...text.split("\n")));
   const server = await createTestServer({ accounts, ...secondRules({ development }) }, { extend });
   server.table.automatic = true;
@@ -64,6 +67,21 @@ test("returns the hash of a transaction behind a missing nonce at once, and refu
   await expect(node.sendTransaction({ account: `0x${"11".repeat(20)}`, chain, to })).rejects.toThrow("unknown account");
 });
 
+test("gives the reason if the chain skips a transaction for good", async () => {
+  const { node } = await openNode();
+  const hugeLog = { account, chain, data: "0x620a00006000a0", gas: 8_000_000n } as const;
+  await expect(node.sendTransaction(hugeLog)).rejects.toThrow("stores too many bytes");
+});
+
+test("names its instance, and raises a balance but lowers none", async () => {
+  const { server, node } = await openNode();
+  expect(await server.call("hardhat_metadata")).toMatchObject({ instanceId: `0x${server.chain.genesis.networkId}` });
+  await node.setBalance({ address: to, value: 500n });
+  await node.setBalance({ address: to, value: 800n });
+  expect(await node.getBalance({ address: to })).toBe(800n);
+  await expect(node.setBalance({ address: to, value: 1n })).rejects.toThrow("only raise");
+});
+
 test("signs messages and typed data", async () => {
   const { node } = await openNode();
   const signature = await node.signMessage({ account, message: "hello" });
@@ -86,7 +104,7 @@ test("gives a revert's data for a failed estimate, and logs the reason of an exe
   await expect(node.writeContract(failing)).rejects.toThrow("zero");
   await node.writeContract({ ...failing, gas: 100_000n });
   expect(lines).toEqual([
-    expect.stringContaining(`Block 1: ${hash}`),
+    expect.stringMatching(new RegExp(`Block 1: ${hash} .* creates ${address}`, "i")),
     expect.stringMatching(/Block 2: .* reverted: "zero"$/),
   ]);
 

@@ -2,6 +2,7 @@
 import type { Extended, Extension } from "@/lib/evm/rpc/rpc";
 import { accountMethods } from "./accounts";
 import { createAutomine } from "./automine";
+import { hardhatMethods } from "./hardhat";
 import { type LogFormat, logLines } from "./log";
 import { createTimeTravel } from "./timeTravel";
 
@@ -15,12 +16,13 @@ export const developmentNode =
       methods: {
         eth_sendRawTransaction: ([raw]) => automine.send(raw),
         ...accountMethods(server, automine.send),
+        ...hardhatMethods(server, automine.send),
         ...timeTravel.methods,
       },
       onDerived(derived) {
         const lines = format === "quiet" ? [] : logLines(derived, format, new Date());
         if (lines.length > 0) print(lines.join("\n"));
-        automine.onDerived();
+        automine.onDerived(derived);
         timeTravel.onDerived(derived);
       },
       close() {

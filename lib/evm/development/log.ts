@@ -1,4 +1,5 @@
 /** A devnet's line for each transaction that its chain has executed or skipped, in the formats of lib/cli/log.ts. */
+import { fromCreate } from "ox/ContractAddress";
 import type { Hex } from "ox/Hex";
 import type { Derived, EvmTransaction } from "@/lib/evm/chain/types";
 import { SKIP_TEXTS } from "@/lib/evm/rpc/admission";
@@ -20,8 +21,8 @@ export function logLines({ blocks, skipped, reverts }: Derived, format: LogForma
 }
 
 function summaryOf({ raw, hash, from, success, gasUsed }: EvmTransaction, revertData: Hex | undefined): string {
-  const { to, gas } = decodeFields(raw);
-  const summary = `${hash} from ${from} ${to === null ? "creates a contract" : `to ${to}`}, ${gasUsed} gas`;
+  const { to, gas, nonce } = decodeFields(raw);
+  const summary = `${hash} from ${from} ${to === null ? `creates ${fromCreate({ from, nonce })}` : `to ${to}`}, ${gasUsed} gas`;
   if (success) return summary;
   if (revertData === undefined)
     return `${summary}, ${BigInt(gasUsed) === gas ? "failed and used all its gas" : "reverted"}`;

@@ -8,7 +8,7 @@ import { newSalt } from "@/lib/evm/rpc/pool";
 import type { Extended } from "@/lib/evm/rpc/rpc";
 import { createWaits } from "./waits";
 
-export const CONTROL_WAIT_MS = 20_000;
+const CONTROL_WAIT_MS = 20_000;
 
 export function createTimeTravel(server: Omit<Extended, "pool" | "methods">) {
   const { chain } = server;

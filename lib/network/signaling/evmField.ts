@@ -1,6 +1,12 @@
 /** The JSON of the parameter `evm`. `paramsFault` checks its ranges and the order of its accounts. */
 import * as z from "zod/mini";
-import { defaultRules, EVM_ACCOUNTS_MAX, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
+import {
+  defaultRules,
+  EVM_ACCOUNTS_MAX,
+  type EvmParams,
+  type FundedAccount,
+  isEvmAddress,
+} from "@/lib/protocol/chain/evmParams";
 
 const DEFAULTS = defaultRules();
 
@@ -13,11 +19,11 @@ const rulesSchema = z.strictObject({
   chainId: z._default(z.int(), DEFAULTS.chainId),
   workPerSecond: z._default(z.int(), DEFAULTS.workPerSecond),
   idleSeconds: z._default(z.int(), DEFAULTS.idleSeconds),
-  keyless: z._default(z.boolean(), false),
+  keyless: z.optional(z.boolean()),
   development: z._default(z.boolean(), false),
 });
 
-export const evmField = z.strictObject({
+const givenSchema = z.strictObject({
   namespace: z.int(),
   fork: z.literal("osaka"),
   gasLimit: z.int(),
@@ -26,3 +32,11 @@ export const evmField = z.strictObject({
   accounts: z.readonly(z.array(accountSchema).check(z.maxLength(EVM_ACCOUNTS_MAX))),
   rules: z.optional(rulesSchema),
 });
+
+export const evmField = z.pipe(
+  givenSchema,
+  z.transform(
+    ({ rules, ...evm }): EvmParams =>
+      rules ? { ...evm, rules: { ...rules, keyless: rules.keyless ?? evm.faucet } } : evm,
+  ),
+);
