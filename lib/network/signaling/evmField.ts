@@ -33,10 +33,8 @@ const givenSchema = z.strictObject({
   rules: z.optional(rulesSchema),
 });
 
-export const evmField = z.pipe(
-  givenSchema,
-  z.transform(
-    ({ rules, ...evm }): EvmParams =>
-      rules ? { ...evm, rules: { ...rules, keyless: rules.keyless ?? evm.faucet } } : evm,
-  ),
-);
+/** A codec, because the server also writes a room with this schema. */
+export const evmField = z.codec(givenSchema, z.custom<EvmParams>(), {
+  decode: ({ rules, ...evm }) => (rules ? { ...evm, rules: { ...rules, keyless: rules.keyless ?? evm.faucet } } : evm),
+  encode: (evm) => evm,
+});

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type Server, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { Created, Draft, RoomSnapshot, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
+import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { createRoomFiles, moveRoomFiles } from "./roomFiles";
 
 const STREAM = streamId(1);
@@ -40,6 +41,13 @@ async function openLobby(server: Server): Promise<{ room: Created; people: reado
 
 const acknowledgementsOf = (people: readonly Person[], draft: Draft) =>
   Promise.all(people.map((person) => person.acknowledge(draft)));
+
+test("a room keeps the rules of its Ethereum chain", async () => {
+  const params = { evm: defaultEvm(), maxTxBytes: EVM_MAX_TX_BYTES };
+  const room = await start().room({ seats: 1, preset: "fast", params });
+  expect(await look(start(), room.code)).toMatchObject({ params });
+  expect(complaints).toEqual([]);
+});
 
 test("members, seats and the draft under way are there again, and the table starts with it", async () => {
   const { room, people, draft } = await openLobby(start());
