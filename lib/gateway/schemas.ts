@@ -166,6 +166,7 @@ export const tableSchema = z
               idleSeconds: count,
               keyless: z.boolean(),
               development: z.boolean(),
+              alloc: z.array(hash).optional(),
             })
             .optional(),
         })

@@ -57,7 +57,14 @@ const evm = record<EvmParams>({
     record<FundedAccount>({ address: kind<FundedAccount["address"]>("an address", isEvmAddress), balance: text }),
   ),
   rules: maybe(
-    record<EvmRules>({ chainId: whole, workPerSecond: whole, idleSeconds: whole, keyless: flag, development: flag }),
+    record<EvmRules>({
+      chainId: whole,
+      workPerSecond: whole,
+      idleSeconds: whole,
+      keyless: flag,
+      development: flag,
+      alloc: maybe(list(text)),
+    }),
   ),
 });
 

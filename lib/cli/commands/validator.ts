@@ -67,14 +67,14 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
 }
 
 /** A founder signs the genesis at its first start, and a newcomer consents to a seat under it. */
-async function showGenesis({ genesis, folder, watch }: Wanted, log: Log): Promise<void> {
+async function showGenesis({ genesis, alloc, folder, watch }: Wanted, log: Log): Promise<void> {
   if (genesis === undefined || watch || isBound(folder)) return;
   const { genesisSummary } = await import("@/lib/cli/keys/genesisSummary");
   log(
     "info",
     "first start in this folder: this key validates under the following genesis, whose parameters are permanent",
   );
-  for (const line of genesisSummary(genesis)) log("info", line);
+  for (const line of genesisSummary({ ...genesis, alloc })) log("info", line);
 }
 
 async function serve(wanted: Wanted): Promise<number> {

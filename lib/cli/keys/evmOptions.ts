@@ -1,7 +1,12 @@
 /** The options of `roundtable genesis` that give a table an Ethereum chain. */
 import { checksum } from "ox/Address";
 import { formatEther, fromEther } from "ox/Value";
+import { toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
+import { countOf } from "@/lib/base/words";
+import { SECOND_RULES_CONTRACTS } from "@/lib/evm/chain/rules";
+import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
+import type { Alloc } from "@/lib/protocol/chain/evmAlloc";
 import { type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
 
 /** The fields of the parameter `evm` that `--param` can replace. */
@@ -45,3 +50,22 @@ export const evmRows = ({ faucet, accounts }: EvmParams, chainId: number): reado
     ({ address, balance }) => ["Account", `${checksum(address)} ${formatEther(BigInt(balance))} ETH`] as const,
   ),
 ];
+
+/** The network ID covers the accounts of `--alloc`, so the summary only counts them, and names those that E2 replaces. */
+export function allocRows(alloc: Alloc): readonly (readonly [string, string])[] {
+  if (alloc.length === 0) return [];
+  const contracts = alloc.filter(({ code }) => code.length > 0);
+  const wei = alloc.reduce((sum, { balance }) => sum + BigInt(`0x${balance}`), 0n);
+  const replaced = [...SYSTEM_CONTRACTS, ...SECOND_RULES_CONTRACTS].filter((own) =>
+    contracts.some(
+      ({ address, code, storage }) =>
+        `0x${address}` === own.address && (`0x${toHex(code)}` !== own.code || storage.length > 0),
+    ),
+  );
+  return [
+    ["Alloc", `${countOf(alloc.length, "account")}, ${contracts.length} with code, ${formatEther(wei)} ETH`],
+    ...replaced.map(
+      ({ address }) => ["Alloc", `${checksum(address)} has the chain's own code, and no storage`] as const,
+    ),
+  ];
+}

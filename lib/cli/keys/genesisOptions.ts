@@ -5,15 +5,15 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
 import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
-import { defaultEvm, EVM_MAX_TX_BYTES, sortedEvm } from "@/lib/protocol/chain/evmParams";
+import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import { type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
-import { readParams } from "@/lib/validator/headless/keys/genesisFile";
+import { type GenesisFile, readParams } from "@/lib/validator/headless/keys/genesisFile";
 import { parseIdentity } from "@/lib/validator/headless/keys/identityLine";
+import { type Allocated, readAllocFile } from "./allocFile";
 import { EVM_PARAMETERS, readFunding, withEvmFields } from "./evmOptions";
 
 export const USAGE = helpText("genesis", "FILE [options]", [
@@ -25,6 +25,10 @@ export const USAGE = helpText("genesis", "FILE [options]", [
   ["--param <name=value>", "sets a parameter, such as dedupWindow=65536 or sealedMax=256; repeatable"],
   ["--evm", "give the table an Ethereum chain with a faucet; --param then also takes evm.chainId and others"],
   ["--fund <address=ether>", "an account that the Ethereum chain funds at its start; repeatable (default: none)"],
+  [
+    "--alloc <file>",
+    "accounts with code and storage for the chain's start, from a genesis file of geth; at most 4 MiB",
+  ],
   ["--no-faucet", "give the Ethereum chain no faucet, so that only the funded accounts have ether"],
   ["--api", "open the table to programs through the web server's gateway"],
   ["--show", "check an existing FILE and print its summary, instead of writing it"],
@@ -34,7 +38,7 @@ export const USAGE = helpText("genesis", "FILE [options]", [
 export interface Wanted {
   readonly path: string;
   /** Null with --show. The room code is not derived yet. */
-  readonly pinned: PinnedGenesis | null;
+  readonly pinned: GenesisFile | null;
   readonly json: boolean;
 }
 
@@ -46,6 +50,7 @@ const OPTIONS = {
   preset: { type: "string" },
   evm: { type: "boolean" },
   fund: { type: "string", multiple: true },
+  alloc: { type: "string" },
   "no-faucet": { type: "boolean" },
   api: { type: "boolean" },
   show: { type: "boolean" },
@@ -64,7 +69,9 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const validators = readEach(values.validator ?? [], readValidator);
   if (!validators.ok) return validators;
   if (validators.value.length === 0) return err("missing required option --validator");
-  const params = paramsOf(values);
+  const allocated = values.alloc === undefined ? ok(undefined) : readAllocFile(values.alloc);
+  if (!allocated.ok) return allocated;
+  const params = paramsOf(values, allocated.value);
   if (!params.ok) return params;
   const genesis: Genesis = {
     version: UNBOUNDED_LOG_VERSION,
@@ -75,7 +82,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     validators: validators.value,
   };
   const fault = genesisFault(genesis);
-  return fault === undefined ? ok({ path, pinned: { genesis, api: values.api ?? false }, json }) : err(fault);
+  if (fault !== undefined) return err(fault);
+  return ok({ path, pinned: { genesis, api: values.api ?? false, alloc: allocated.value?.alloc }, json });
 }
 
 /** Accepts a public identity, or the signing key alone as `seats list` prints it. */
@@ -100,7 +108,7 @@ function readValidator(text: string): Result<Validator, string> {
 type Values = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>["values"];
 type Parameter = readonly [name: string, value: number | string];
 
-function paramsOf(values: Values): Result<Params, string> {
+function paramsOf(values: Values, allocated: Allocated | undefined): Result<Params, string> {
   const { preset = "live", param: given = [], submitter: submitters } = values;
   const base = Object.entries(PRESETS).find(([name]) => name === preset)?.[1];
   if (base === undefined) return err(`got --preset ${preset}, want one of ${Object.keys(PRESETS).join(", ")}`);
@@ -110,7 +118,7 @@ function paramsOf(values: Values): Result<Params, string> {
   const keys = readEach(submitters?.join() === "none" ? [] : (submitters ?? []), readSigningKey);
   if (!keys.ok) return err(`--submitter: ${keys.error}`);
   const isOfEvm = ([name]: Parameter) => name.startsWith("evm.");
-  const chain = chainOf(values, entries.value.filter(isOfEvm));
+  const chain = chainOf(values, entries.value.filter(isOfEvm), allocated);
   if (!chain.ok) return chain;
   return readParams({
     ...defaults,
@@ -121,19 +129,29 @@ function paramsOf(values: Values): Result<Params, string> {
 }
 
 /** The parameters that the Ethereum chain adds or replaces. `readParams` checks their types. */
-function chainOf(values: Values, given: readonly Parameter[]): Result<object, string> {
+function chainOf(
+  values: Values,
+  given: readonly Parameter[],
+  allocated: Allocated | undefined,
+): Result<object, string> {
   const { evm = false, fund = [], "no-faucet": noFaucet = false } = values;
   if (!evm)
-    return fund.length > 0 || noFaucet || given.length > 0
-      ? err("--fund, --no-faucet and the parameters evm.* need --evm")
+    return fund.length > 0 || allocated !== undefined || noFaucet || given.length > 0
+      ? err("--fund, --alloc, --no-faucet and the parameters evm.* need --evm")
       : ok({});
-  if (noFaucet && fund.length === 0) return err("got --no-faucet without --fund, so no account would have ether");
+  if (noFaucet && fund.length === 0 && !allocated?.alloc.some(({ balance }) => /[^0]/.test(balance)))
+    return err("got --no-faucet without --fund, so no account would have ether");
   const unknown = given.find(([name]) => !EVM_PARAMETERS.includes(name));
   if (unknown !== undefined)
     return err(`got the unknown parameter ${unknown[0].slice(0, 40)}, want ${EVM_PARAMETERS.join(", ")}`);
   const accounts = readEach(fund, readFunding);
   if (!accounts.ok) return accounts;
-  const chosen = sortedEvm({ ...defaultEvm(), faucet: !noFaucet, accounts: accounts.value });
+  const twice = accounts.value.find((funded) =>
+    allocated?.alloc.some(({ address }) => `0x${address}` === funded.address),
+  );
+  if (twice !== undefined) return err(`got ${twice.address} in --fund and in --alloc, want it in one of them`);
+  const rules = { ...defaultRules(), ...(allocated && { alloc: allocated.hashes }) };
+  const chosen = sortedEvm({ ...defaultEvm(), faucet: !noFaucet, accounts: accounts.value, rules });
   return ok({ maxTxBytes: EVM_MAX_TX_BYTES, evm: withEvmFields(chosen, given) });
 }
 

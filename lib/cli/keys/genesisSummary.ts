@@ -1,22 +1,22 @@
 /** The lines that show all of a genesis (P36). Operators compare them, because nothing in a genesis can change later. */
 import { countOf } from "@/lib/base/words";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
-import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import { canRecover } from "@/lib/protocol/consensus/memory";
-import { genesisJson } from "@/lib/validator/headless/keys/genesisFile";
-import { evmRows } from "./evmOptions";
+import { type GenesisFile, genesisJson } from "@/lib/validator/headless/keys/genesisFile";
+import { allocRows, evmRows } from "./evmOptions";
 
-export function genesisSummary(pinned: PinnedGenesis): readonly string[] {
+export function genesisSummary(pinned: GenesisFile): readonly string[] {
   const { networkId, roomCode, name, genesisTime, api, validators, params } = genesisJson(pinned);
   const { submitters, evm, ...values } = params;
   const { accounts: _accounts, faucet: _faucet, rules, ...evmValues } = evm ?? {};
+  const { alloc: _hashes, ...ruleValues } = rules ?? {};
   const n = validators.length;
   const allowed =
     submitters === undefined ? ["every peer"] : submitters.length === 0 ? ["validators only"] : submitters;
   const parameters = [
     ...Object.entries({ ...values, sealedMax: values.sealedMax ?? 0 }).map(([key, value]) => `${key}=${value}`),
-    ...Object.entries({ ...evmValues, ...rules }).map(([key, value]) => `evm.${key}=${value}`),
+    ...Object.entries({ ...evmValues, ...ruleValues }).map(([key, value]) => `evm.${key}=${value}`),
   ];
   const rows: readonly (readonly [string, string])[] = [
     ["Network ID", networkId],
@@ -26,6 +26,7 @@ export function genesisSummary(pinned: PinnedGenesis): readonly string[] {
     ...validators.map((validator, seat) => [`Seat ${seat}`, `${validator.name} ${validator.identity}`] as const),
     ...allowed.map((key) => ["Submitter", key] as const),
     ...(evm === undefined ? [["Ethereum", "no chain"] as const] : evmRows(evm, chainIdOf(networkId, evm))),
+    ...allocRows(pinned.alloc ?? []),
     ["Created", genesisTime],
     [
       "Quorum",

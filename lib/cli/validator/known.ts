@@ -4,6 +4,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import type { OptionSpec } from "@/lib/cli/arguments";
 import { openKeyFile } from "@/lib/cli/keys/passphrase";
 import { readTable, type TableWanted } from "@/lib/cli/tableOptions";
+import type { Alloc } from "@/lib/protocol/chain/evmAlloc";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
@@ -20,6 +21,7 @@ export const KNOWN_OPTIONS = {
 
 export interface KnownTable extends TableWanted {
   readonly genesis?: PinnedGenesis;
+  readonly alloc?: Alloc;
   /** The operator has given a genesis file and has named no server (defaultServer.ts). */
   readonly isServerOptional?: boolean;
 }
@@ -33,13 +35,14 @@ export function readKnownTable(
     return room === "" ? err("missing required option --room or --genesis") : readTable({ room, server });
   const pinned = readGenesisFile(path);
   if (!pinned.ok) return pinned;
-  const { genesis } = pinned.value;
+  const { genesis, api, alloc } = pinned.value;
   const networkId = networkIdOf(genesis);
   const table = readTable({ room: room === "" ? genesis.roomCode : room, server });
   if (!table.ok) return table;
   if (table.value.roomCode !== genesis.roomCode || (table.value.networkId ?? networkId) !== networkId)
     return err(`got --room for another table than the genesis file ${path}, whose room code is ${genesis.roomCode}`);
-  return ok({ ...table.value, networkId, genesis: pinned.value, isServerOptional: server === "" && !serverIn(room) });
+  const isServerOptional = server === "" && !serverIn(room);
+  return ok({ ...table.value, networkId, genesis: { genesis, api }, ...(alloc && { alloc }), isServerOptional });
 }
 
 /** Reads the key file, and refuses a key that would wait for a seat although its operator has not asked for that. */

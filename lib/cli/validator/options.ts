@@ -37,7 +37,7 @@ export const USAGE = usage("validator", OPTIONS, [
 
 export type Wanted = HeadlessOptions & { readonly keyPath?: string } & Pick<
     KnownTable,
-    "authorization" | "isServerOptional"
+    "alloc" | "authorization" | "isServerOptional"
   > &
   Pick<Options<typeof OPTIONS>, "stdin" | "json">;
 

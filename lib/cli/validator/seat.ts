@@ -11,6 +11,7 @@ import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { reportWaits } from "@/lib/validator/headless/waiting";
+import { submitAlloc } from "./alloc";
 import { fillingGap } from "./continuity";
 import { ignoringAbsentServer } from "./defaultServer";
 import { keepWarning } from "./keep";
@@ -90,7 +91,10 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     const stopReporting = reportWaits(session.store, take, wanted.genesis?.genesis.validators);
     const closeControl = await openControl(wanted, headless, vitals, take);
     void session.start();
+    const stopping = new AbortController();
+    void submitAlloc(session, wanted, stopping.signal, take);
     const code = await ending;
+    stopping.abort();
     watch.stop();
     closeControl();
     stopReporting();

@@ -35,7 +35,7 @@ const AT_ONCE_BYTES = 8 * LINE_BYTES_MAX;
 /** How many characters of a refused line are shown. */
 const SHOWN = 80;
 /** Refusals after which the same line may be accepted later. */
-const LATER: readonly string[] = ["pool-full", "not-started", "busy", "left"];
+export const LATER: readonly string[] = ["pool-full", "not-started", "busy", "left"];
 /** Refusals by a validator that has stopped, possibly after it had stored the line. */
 const UNANSWERED: readonly string[] = ["not-started", "left"];
 

@@ -6,6 +6,7 @@ import { remember } from "@/lib/base/recent";
 import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine, SignedTransaction } from "@/lib/evm/engine/types";
 import { sha256 } from "@/lib/protocol/crypto/hash";
+import { type Origin, PLAIN_ORIGIN } from "./alloc";
 import { type Batch, createBatch } from "./batch";
 import { UNSTEERED } from "./controls";
 import { contextAfter, type Derivation, type Draft, deriveGenesis, QUEUE_LENGTH_MAX, type Tip } from "./derive";
@@ -40,9 +41,16 @@ const UNSTORED_HEIGHTS_MAX = 64;
 const CACHED_SENDERS_MAX = 20_000;
 const CACHED_BLOCKS_MAX = 32;
 
+const isEmpty = (storage: Storage): boolean => storage.get("marks", MARK.version) === undefined;
+
+/** Whether the chain cannot be opened before its first accounts have been found in the table's blocks (E15). */
+export const needsOrigin = (storage: Storage, { params }: EvmGenesis): boolean =>
+  params.rules?.alloc !== undefined && isEmpty(storage);
+
 /**
  * Continues the chain in `storage`, or starts it if the storage is empty. Only one open chain may append to a storage.
  * @param stateSeconds how long a replaced state stays readable
+ * @param origin must be given if `needsOrigin`
  * @throws Damage if the storage belongs to another table, has another format version or is damaged; and what the storage throws
  */
 export function openChain(
@@ -50,6 +58,7 @@ export function openChain(
   plainStorage: Storage,
   genesis: EvmGenesis,
   stateSeconds = STATE_SECONDS_DEFAULT,
+  origin = PLAIN_ORIGIN,
 ): EvmChain {
   const storage = withStateCache(plainStorage);
   const senders = cachingRecover(engine);
@@ -58,8 +67,7 @@ export function openChain(
   const hasSealing = genesis.sealing !== undefined;
   const derivation: Derivation = { engine, ...senders, blockSeconds, hasFaucet, hasSealing, stateSeconds };
   const recent = new Map<number, EvmBlock>();
-  const isNew = storage.get("marks", MARK.version) === undefined;
-  let tip = isNew ? start(engine, storage, genesis, rules) : resume(storage, genesis, rules);
+  let tip = isEmpty(storage) ? start(engine, storage, genesis, rules, origin) : resume(storage, genesis, rules);
   let storedHeight = tip.tableHeight;
   let tableTimeMs = 0;
 
@@ -189,9 +197,9 @@ function cachingRecover(engine: Engine): Pick<Derivation, "recover" | "recall"> 
   };
 }
 
-function start(engine: Engine, storage: Storage, genesis: EvmGenesis, rules: Rules): Tip {
+function start(engine: Engine, storage: Storage, genesis: EvmGenesis, rules: Rules, origin: Origin): Tip {
   const batch = createBatch(storage);
-  const tip = deriveGenesis(engine, genesis, rules, batch);
+  const tip = deriveGenesis(engine, genesis, rules, origin, batch);
   batch.set("marks", MARK.version, NUMBER.encode(EVM_STORAGE_VERSION));
   batch.set("marks", MARK.networkId, NETWORK_ID.encode(genesis.networkId));
   batch.set("marks", MARK.faucet, FAUCET.encode(tip.faucet));

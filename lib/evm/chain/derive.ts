@@ -12,6 +12,7 @@ import type {
   SignedTransaction,
   StateChanges,
 } from "@/lib/evm/engine/types";
+import { firstAccountOf, type Origin } from "./alloc";
 import type { Batch } from "./batch";
 import {
   afterPayment,
@@ -84,10 +85,19 @@ export interface Derivation {
 }
 
 /** Adds block 0 and its state to the batch (E2). */
-export function deriveGenesis(engine: Engine, genesis: EvmGenesis, rules: ChainRules, batch: Batch): Tip {
+export function deriveGenesis(
+  engine: Engine,
+  genesis: EvmGenesis,
+  rules: ChainRules,
+  origin: Origin,
+  batch: Batch,
+): Tip {
   const { accounts, gasLimit } = genesis.params;
   const { stateRoot, changes } = engine.genesis(
-    accounts.map(({ address, balance }) => ({ address, balance: BigInt(balance) })),
+    [
+      ...accounts.map(({ address, balance }) => ({ address, balance: BigInt(balance) })),
+      ...origin.alloc.map(firstAccountOf),
+    ],
     rules.contracts,
   );
   const body = { transactions: [], withdrawals: [] };
@@ -113,7 +123,8 @@ export function deriveGenesis(engine: Engine, genesis: EvmGenesis, rules: ChainR
     body,
   );
   addBlock(batch, head, body, changes);
-  return { tableHeight: 0, head, oldestState: 0, queue: [], faucet: UNUSED_FAUCET, pacing: rules.firstPacing };
+  const { tableHeight } = origin;
+  return { tableHeight, head, oldestState: 0, queue: [], faucet: UNUSED_FAUCET, pacing: rules.firstPacing };
 }
 
 /** The payload at this index as a transaction of the queue; null if it is no Ethereum transaction (E3). */

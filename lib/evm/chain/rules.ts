@@ -1,5 +1,4 @@
 /** The two versions of the derivation. This file is the only place that chooses between them. */
-import type { Hex } from "ox/Hex";
 import { chainIdOf } from "./chainId";
 import { startClock } from "./clock";
 import type { Derivation, Draft } from "./derive";
@@ -13,7 +12,9 @@ export interface Rules extends ChainRules {
   apply(derivation: Derivation, draft: Draft, source: TableBlock): Iterable<void>;
 }
 
-const MULTICALL3: Hex = "0xca11bde05977b3631167028862be2a173976ca11";
+export const SECOND_RULES_CONTRACTS: ChainRules["contracts"] = [
+  { address: "0xca11bde05977b3631167028862be2a173976ca11", nonce: 1, code: `0x${multicall3.runtime}` },
+];
 
 export function rulesOf({ networkId, genesisTimeMs, params }: EvmGenesis): Rules {
   const { rules } = params;
@@ -21,7 +22,7 @@ export function rulesOf({ networkId, genesisTimeMs, params }: EvmGenesis): Rules
   if (rules === undefined) return { chainId, contracts: [], metering: null, firstPacing: null, apply: applyFirstRules };
   return {
     chainId,
-    contracts: [{ address: MULTICALL3, nonce: 1, code: `0x${multicall3.runtime}` }],
+    contracts: SECOND_RULES_CONTRACTS,
     metering: { keyless: rules.keyless },
     firstPacing: startPacing(rules, startClock(genesisTimeMs)),
     apply: (derivation, draft, source) => applySecondRules(rules, derivation, draft, source),

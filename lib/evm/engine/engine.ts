@@ -51,11 +51,17 @@ function engineOf(invoke: Invoke): Engine {
 
 /** A later entry for an address replaces an earlier one. A funded contract keeps its balance. */
 function genesisFields(...[accounts, moreContracts = []]: Parameters<Engine["genesis"]>): readonly Field[] {
-  const balanceOf = (address: Hex): bigint => accounts.find((each) => each.address === address)?.balance ?? 0n;
+  const balanceOf = (address: Hex): bigint => accounts.findLast((each) => each.address === address)?.balance ?? 0n;
   const contracts = [...SYSTEM_CONTRACTS, ...moreContracts];
   return [
-    ...accounts.flatMap(({ address, balance }): Field[] => [address, balance, 0, "0x"]),
-    ...contracts.flatMap(({ address, nonce, code }) => [address, balanceOf(address), nonce, code]),
+    ...accounts.flatMap(({ address, balance, nonce = 0, code = new Uint8Array(), storage = [] }): Field[] => [
+      address,
+      balance,
+      nonce,
+      code,
+      ...listOf(storage, (slot) => slot),
+    ]),
+    ...contracts.flatMap(({ address, nonce, code }) => [address, balanceOf(address), nonce, code, 0]),
   ];
 }
 

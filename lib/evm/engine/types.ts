@@ -278,11 +278,19 @@ export interface Snapshot {
   readonly values: readonly Hex[];
 }
 
+export interface FirstAccount {
+  readonly address: Hex;
+  readonly balance: bigint;
+  readonly nonce?: number;
+  readonly code?: Bytes;
+  readonly storage?: readonly (readonly [slot: Hex, value: bigint])[];
+}
+
 /** Addresses and hashes are in lower case. Every method throws what the reader throws, and if the reader lacks a node. */
 export interface Engine {
   /** The first state: these accounts, and the contracts of systemContracts.ts. */
   genesis(
-    accounts: readonly { readonly address: Hex; readonly balance: bigint }[],
+    accounts: readonly FirstAccount[],
     moreContracts?: readonly { readonly address: Hex; readonly nonce: number; readonly code: Hex }[],
   ): Pick<Execution, "stateRoot" | "changes">;
   /** Null for bytes that are no canonical, validly signed transaction of an accepted type. */

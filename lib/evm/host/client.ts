@@ -45,6 +45,8 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
           height = message.tableHeight;
           deps.onHead?.(message.head);
           return feed.appended(message.tableHeight);
+        case "searched":
+          return feed.appended(message.tableHeight);
         case "response":
           return requests.settle(message.id, message.text);
         case "notification":

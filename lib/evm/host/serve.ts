@@ -1,11 +1,14 @@
 /** The loop of a chain's worker: executes the blocks that its client sends, and serves JSON-RPC from the chain. */
 import { unreachable } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
-import { openChain } from "@/lib/evm/chain/chain";
+import { collectAlloc, type Origin } from "@/lib/evm/chain/alloc";
+import { needsOrigin, openChain } from "@/lib/evm/chain/chain";
 import type { OpenBlocks } from "@/lib/evm/chain/opening";
 import type { FedBlock } from "@/lib/evm/chain/tableBlock";
 import type { EvmGenesis, EvmHeader, Storage } from "@/lib/evm/chain/types";
 import type { Engine } from "@/lib/evm/engine/types";
+import { catchingUp } from "@/lib/evm/rpc/catchingUp";
+import { refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import { createRpc, type Rpc, type RpcDeps } from "@/lib/evm/rpc/rpc";
 import type { EthereumHead, FromWorker, ToWorker } from "./messages";
 import { createSlices } from "./slices";
@@ -33,10 +36,39 @@ export interface Served {
 }
 
 /** @throws as `openChain` */
-export function serveChain(deps: ServeDeps): Served {
+export const serveChain = (deps: ServeDeps): Served =>
+  needsOrigin(deps.storage, deps.genesis) ? serveAfterOrigin(deps) : serveOpenChain(deps);
+
+/** E15. The client sends the blocks after the last piece again, because the open chain asks for them. */
+function serveAfterOrigin(deps: ServeDeps): Served {
+  const { say } = deps;
+  const collect = collectAlloc(deps.genesis);
+  let served: Served | null = null;
+  function search(blocks: readonly FedBlock[]): void {
+    for (const block of blocks) {
+      const origin = collect(block);
+      if (origin === null) continue;
+      served = serveOpenChain(deps, origin);
+      return;
+    }
+    say({ type: "searched", tableHeight: blocks.at(-1)?.height ?? 0 });
+  }
+  search([]);
+  return {
+    take(message) {
+      if (served !== null) served.take(message);
+      else if (message.type === "append") search(message.blocks);
+      else if (message.type === "request")
+        say({ type: "response", id: message.id, text: refuseAll(message.text, catchingUp()) });
+    },
+    close: () => served?.close(),
+  };
+}
+
+function serveOpenChain(deps: ServeDeps, origin?: Origin): Served {
   const { engine, storage, genesis, say } = deps;
   const { namespace } = genesis.params;
-  const chain = openChain(engine, storage, genesis, deps.stateSeconds);
+  const chain = openChain(engine, storage, genesis, deps.stateSeconds, origin);
   const submissions = createCalls<readonly (string | null)[]>();
   const receipts = createCalls<unknown>();
   const sockets = new Map<number, Connection>();

@@ -1,6 +1,7 @@
 /** The JSON of the parameter `evm`. `paramsFault` checks its ranges and the order of its accounts. */
 import * as z from "zod/mini";
 import {
+  ALLOC_PIECES_MAX,
   defaultRules,
   EVM_ACCOUNTS_MAX,
   type EvmParams,
@@ -21,6 +22,9 @@ const rulesSchema = z.strictObject({
   idleSeconds: z._default(z.int(), DEFAULTS.idleSeconds),
   keyless: z.optional(z.boolean()),
   development: z._default(z.boolean(), false),
+  alloc: z.optional(
+    z.readonly(z.array(z.string().check(z.regex(/^[0-9a-f]{64}$/))).check(z.maxLength(ALLOC_PIECES_MAX))),
+  ),
 });
 
 const givenSchema = z.strictObject({

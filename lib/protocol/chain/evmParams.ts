@@ -28,7 +28,12 @@ export interface EvmRules {
   readonly keyless: boolean;
   /** Whether every submitter can make blocks and move the time (E14). Only a devnet sets it. */
   readonly development: boolean;
+  /** The hashes of the pieces that hold further accounts of the first state (E15). Never empty. */
+  readonly alloc?: readonly string[] | undefined;
 }
+
+export const ALLOC_PIECES_MAX = 64;
+export const ALLOC_PIECE_BYTES = 64 * 1024;
 
 /** The default allowance takes less than half of a CPU. */
 export const defaultRules = (): EvmRules => ({
@@ -86,7 +91,7 @@ const isBalance = (text: string): boolean =>
   /^[1-9]\d{0,38}$/.test(text) && BigInt(text) < 2n ** BigInt(8 * BALANCE_BYTES);
 
 /** What is wrong with this parameter, or undefined. */
-export function evmFault({ namespace, gasLimit, accounts, rules }: EvmParams): string | undefined {
+export function evmFault({ namespace, gasLimit, accounts, rules }: EvmParams, maxTxBytes: number): string | undefined {
   if (!Number.isInteger(namespace) || namespace < 0 || namespace > NAMESPACE_MAX)
     return `got evm.namespace ${namespace}, want an integer from 0 to ${NAMESPACE_MAX}`;
   const [min, max] = GAS_LIMIT_RANGE;
@@ -101,6 +106,9 @@ export function evmFault({ namespace, gasLimit, accounts, rules }: EvmParams): s
     if (!isBalance(balance))
       return `got the balance ${balance.slice(0, 50)} for ${address}, want a decimal integer from 1 to 2^128 - 1`;
   }
+  const pieceTxBytes = ALLOC_PIECE_BYTES + 1024;
+  if (rules?.alloc !== undefined && maxTxBytes < pieceTxBytes)
+    return `got maxTxBytes ${maxTxBytes}, want at least ${pieceTxBytes} with evm.alloc`;
   return rules && rulesFault(rules);
 }
 
@@ -110,7 +118,10 @@ function rulesFault(rules: EvmRules): string | undefined {
     if (!Number.isInteger(value) || value < min || value > max)
       return `got evm.${name} ${value}, want an integer from ${min} to ${max}`;
   }
-  return undefined;
+  const pieces = rules.alloc?.length ?? 1;
+  return pieces < 1 || pieces > ALLOC_PIECES_MAX
+    ? `got ${pieces} hashes in evm.alloc, want 1 to ${ALLOC_PIECES_MAX}`
+    : undefined;
 }
 
 /** The same parameter with its accounts in order. */
@@ -147,13 +158,18 @@ const accountPart = struct<FundedAccount>({
   ),
 });
 
-export const evmRulesPart: Part<EvmRules> = struct<EvmRules>({
-  chainId: u32,
-  workPerSecond: u32,
-  idleSeconds: u32,
-  keyless: flag,
-  development: flag,
-});
+export const evmRulesPart: Part<EvmRules> = mapped(
+  struct<EvmRules & { readonly alloc: readonly string[] }>({
+    chainId: u32,
+    workPerSecond: u32,
+    idleSeconds: u32,
+    keyless: flag,
+    development: flag,
+    alloc: listUpTo(ALLOC_PIECES_MAX, hexOf<string>(32)),
+  }),
+  ({ alloc, ...rules }): EvmRules => (alloc.length === 0 ? rules : { ...rules, alloc }),
+  (rules) => ({ ...rules, alloc: rules.alloc ?? [] }),
+);
 
 /** The rules are a named parameter of their own, at which an earlier release stops and asks for an upgrade. */
 export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules">>({

@@ -146,7 +146,9 @@ export function paramsFault(params: Params, seats: number): string | undefined {
     return `got clearingMs + idleMs = ${params.clearingMs + params.idleMs}, want at most ${(3 * params.roundMs) / 4} (3/4 of roundMs)`;
   if (params.maxTxBytes > params.maxBlockBytes)
     return `got maxTxBytes ${params.maxTxBytes}, want at most maxBlockBytes ${params.maxBlockBytes}`;
-  return seatCountFault(params, seats) ?? unboundedFault(params) ?? (params.evm && evmFault(params.evm));
+  return (
+    seatCountFault(params, seats) ?? unboundedFault(params) ?? (params.evm && evmFault(params.evm, params.maxTxBytes))
+  );
 }
 
 /** The rules of {@link paramsFault} that depend on the number of seats, and that a set change can break. */

@@ -33,6 +33,7 @@ extern "C" fn genesis() -> *const u8 {
             let (address, balance, nonce, code) = (input.address(), input.word(), input.number(), input.bytes());
             let bytecode = bytecode_of(Bytes::copy_from_slice(code));
             world.set_account(address, AccountInfo::new(balance, nonce, keccak256(code), bytecode));
+            world.override_slots(address, true, input.list(|input| (input.hash(), input.word())));
         }
         world.finish(output);
     })

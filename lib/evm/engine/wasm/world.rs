@@ -88,7 +88,7 @@ impl World {
         self.entry(address).current.get_or_insert_default().balance += amount;
     }
 
-    /// Only for a state that is never stored, because the nodes of a cleared storage do not become obsolete.
+    /// Only for the first state or one that is never stored, because the nodes of a cleared storage do not become obsolete.
     pub fn override_slots(&mut self, address: Address, clears_storage: bool, slots: Vec<(B256, U256)>) {
         let entry = self.entry(address);
         if clears_storage {

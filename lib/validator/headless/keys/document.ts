@@ -21,8 +21,8 @@ const KINDS: Readonly<Record<Format, string>> = {
   [BINDING_FORMAT]: "the binding of a data folder",
 };
 
-/** A genesis file with the most validators and submitters has about 50 KB. */
-const FILE_BYTES_MAX = 1024 * 1024;
+/** A genesis file with the most accounts (E15) has less than 16 MB. */
+const FILE_BYTES_MAX = 32 * 1024 * 1024;
 
 export interface Document {
   readonly json: unknown;
@@ -30,16 +30,23 @@ export interface Document {
   readonly stats: Stats;
 }
 
-/** Reads a file and checks its field `format`. An error does not repeat the path, and never quotes a key file. */
-export function readDocument(path: string, format: Format): Result<Document, string> {
+/** An error does not repeat the path, and never quotes the file. @param kind what the file should be */
+export function readJsonFile(path: string, kind: string): Result<Document, string> {
   const read = readBounded(path);
   if (!read.ok) return read;
-  const parsed = parseSaved(textOfFile(read.value.bytes), FILE_BYTES_MAX, KINDS[format]);
+  const parsed = parseSaved(textOfFile(read.value.bytes), FILE_BYTES_MAX, kind);
   // The message of JSON.parse may quote the text around the fault, which could be a secret key.
   if (!parsed.ok) return err(parsed.error.replace(/^got invalid JSON \(.*?(position \d+|$).*/s, damaged));
-  const json = parsed.value;
+  return ok({ json: parsed.value, stats: read.value.stats });
+}
+
+/** Reads a file and checks its field `format`. An error does not repeat the path, and never quotes a key file. */
+export function readDocument(path: string, format: Format): Result<Document, string> {
+  const read = readJsonFile(path, KINDS[format]);
+  if (!read.ok) return read;
+  const { json } = read.value;
   const got = typeof json === "object" && json !== null && "format" in json ? json.format : undefined;
-  if (got === format) return ok({ json, stats: read.value.stats });
+  if (got === format) return read;
   if (got === KEY_FORMAT || got === GENESIS_FORMAT) return err(`got ${KINDS[got]}, want ${KINDS[format]}`);
   if (typeof got !== "string") return err(`got JSON without the field "format", want ${KINDS[format]}`);
   return err(`got the format ${JSON.stringify(got.slice(0, 40))}, want "${format}"`);

@@ -6,12 +6,19 @@ import * as z from "zod/mini";
 import { err, ok, type Result } from "@/lib/base/result";
 import { evmField } from "@/lib/network/signaling/evmField";
 import { keyField, nameField, networkField, parse, roomField } from "@/lib/network/signaling/fields";
+import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
 import { type Genesis, genesisFault, networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { type Params, unboundedParams } from "@/lib/protocol/chain/params";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
+import { allocJson, readAlloc } from "./allocJson";
 import { createDocument, GENESIS_FORMAT, readDocument } from "./document";
 import { identityLine, parseIdentity } from "./identityLine";
+
+export interface GenesisFile extends PinnedGenesis {
+  /** Present if the genesis lists the pieces of these accounts (E15). */
+  readonly alloc?: Alloc | undefined;
+}
 
 /** A genesis file is public. */
 const FILE_MODE = 0o644;
@@ -45,6 +52,7 @@ const fileSchema = z.strictObject({
   api: z.boolean(),
   validators: z.array(z.strictObject({ name: nameField, identity: z.string() })),
   params: z.record(z.string(), z.unknown()),
+  alloc: z.optional(z.unknown()),
 });
 
 /** Checks named parameters, and completes them to those of genesis version 3. */
@@ -59,7 +67,7 @@ export function readParams(given: Readonly<Record<string, unknown>>): Result<Par
 }
 
 /** The content of the genesis file. @param pinned has a valid genesis of version 3 */
-export function genesisJson({ genesis, api }: PinnedGenesis) {
+export function genesisJson({ genesis, api, alloc }: GenesisFile) {
   const { maxLogSize: _fixed, ...params } = genesis.params;
   return {
     format: GENESIS_FORMAT,
@@ -70,23 +78,24 @@ export function genesisJson({ genesis, api }: PinnedGenesis) {
     api,
     validators: genesis.validators.map((validator) => ({ name: validator.name, identity: identityLine(validator) })),
     params,
+    ...(alloc && { alloc: allocJson(alloc) }),
   };
 }
 
 /** An existing file is never overwritten. */
-export async function createGenesisFile(path: string, pinned: PinnedGenesis): Promise<Result<null, string>> {
+export async function createGenesisFile(path: string, pinned: GenesisFile): Promise<Result<null, string>> {
   const created = await createDocument(path, genesisJson(pinned), FILE_MODE);
   return created.ok ? created : err(`Cannot create the genesis file ${path}: ${created.error}.`);
 }
 
 /** An error is a sentence that names the file and the cause. */
-export function readGenesisFile(path: string): Result<PinnedGenesis, string> {
+export function readGenesisFile(path: string): Result<GenesisFile, string> {
   const document = readDocument(path, GENESIS_FORMAT);
   const pinned = document.ok ? pinnedIn(document.value.json) : document;
   return pinned.ok ? pinned : err(`Cannot use the genesis file ${path}: ${pinned.error}`);
 }
 
-function pinnedIn(json: unknown): Result<PinnedGenesis, string> {
+function pinnedIn(json: unknown): Result<GenesisFile, string> {
   const file = parse(fileSchema, json);
   if (!file.ok) return err(file.error.detail.replace(/^body(\.|: )/, "").replace("a undefined", "nothing"));
   const { networkId, roomCode, name, genesisTime, api } = file.value;
@@ -108,6 +117,14 @@ function pinnedIn(json: unknown): Result<PinnedGenesis, string> {
   const genesis: Genesis = { version, roomCode, name, params: params.value, genesisTimeMs, validators };
   const fault = genesisFault(genesis);
   if (fault !== undefined) return err(fault);
-  if (networkIdOf(genesis) === networkId) return ok({ genesis, api });
+  const alloc = file.value.alloc === undefined ? ok(undefined) : readAlloc(file.value.alloc);
+  if (!alloc.ok) return err(`alloc: ${alloc.error}`);
+  if (networkIdOf(genesis) === networkId && isAllocOf(genesis, alloc.value))
+    return ok({ genesis, api, ...(alloc.value && { alloc: alloc.value }) });
   return err("its content does not match its networkId, so the file was edited or damaged");
+}
+
+function isAllocOf({ params }: Genesis, alloc: Alloc | undefined): boolean {
+  const pieces = alloc === undefined ? ok([]) : piecesOf(alloc);
+  return pieces.ok && pieces.value.map(pieceHash).join() === (params.evm?.rules?.alloc ?? []).join();
 }

@@ -1,0 +1,95 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { allocIn, piecesOf } from "@/lib/protocol/chain/evmAlloc";
+import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { createGenesisFile, readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
+import { identityLine } from "@/lib/validator/headless/keys/identityLine";
+import { readWanted } from "./genesisOptions";
+import { genesisSummary } from "./genesisSummary";
+
+const { validators } = (await lateChain(0, 0)).table.genesis;
+const FOUNDERS = validators.flatMap((each) => ["--validator", `${each.name}=${identityLine(each)}`]);
+const [A, B] = [`0x${"aa".repeat(20)}`, `0x${"bb".repeat(20)}`];
+const word = (digits: string) => digits.padStart(64, "0");
+const folder = mkdtempSync(join(tmpdir(), "roundtable-alloc-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function read(content: object | string, options = "--evm") {
+  const path = join(folder, "geth.json");
+  writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
+  return readWanted(["table.json", ...FOUNDERS, "--alloc", path, ...options.split(" ").filter(Boolean)]);
+}
+
+function pinnedOf(content: object, options?: string) {
+  const wanted = read(content, options);
+  return present(wanted.ok ? wanted.value.pinned : expect.fail(wanted.error), "a genesis");
+}
+
+const GETH = {
+  [B.slice(2).toUpperCase()]: { balance: "0xde0b6b3a7640000", nonce: "0x2", secretKey: "0x01" },
+  [A]: { balance: 5, code: "0x60FF", storage: { "0x02": "0x0B", [word("1")]: "0a", "0x03": "0x00" } },
+  [`0x${"cc".repeat(20)}`]: { balance: "0" },
+};
+
+test("a genesis file of geth and its field alloc give the same accounts, which the pieces carry", () => {
+  const { alloc = [], genesis } = pinnedOf({ config: { chainId: 1 }, alloc: GETH }, "--evm --no-faucet");
+  const storage = [1, 2].map((slot) => ({ slot: word(String(slot)), value: word((9 + slot).toString(16)) }));
+  expect(alloc).toEqual([
+    { address: A.slice(2), balance: word("5"), nonce: 0, code: Uint8Array.of(0x60, 0xff), storage },
+    { address: B.slice(2), balance: word("de0b6b3a7640000"), nonce: 2, code: new Uint8Array(), storage: [] },
+  ]);
+  expect(pinnedOf(GETH).genesis.params.evm?.rules?.alloc).toEqual(genesis.params.evm?.rules?.alloc);
+  const pieces = piecesOf(alloc);
+  expect(pieces.ok && allocIn(pieces.value)).toEqual(alloc);
+  expect(allocIn([Uint8Array.of(0x7c, 1, 2, 3)])).toEqual([]);
+});
+
+test("the genesis file keeps the accounts without their keys, and is refused if they are edited", async () => {
+  const [pinned, path] = [pinnedOf(GETH), join(folder, "table.json")];
+  await createGenesisFile(path, pinned);
+  expect(readGenesisFile(path)).toEqual({ ok: true, value: pinned });
+  const file = JSON.parse(readFileSync(path, "utf8"));
+  expect(file.alloc[B]).toEqual({ balance: "1000000000000000000", nonce: "2" });
+  for (const alloc of [{ ...file.alloc, [B]: { balance: "1" } }, undefined]) {
+    writeFileSync(path, JSON.stringify({ ...file, alloc }));
+    expect(readGenesisFile(path)).toMatchObject({ error: expect.stringContaining("edited or damaged") });
+  }
+});
+
+test("the summary counts the accounts, and names a contract that the chain replaces", () => {
+  const requests = "0x00000961Ef480Eb55e80D19ad83579A64c007002";
+  const summary = genesisSummary(pinnedOf({ ...GETH, [requests]: { code: "0x3373" } }));
+  expect(summary.filter((line) => /alloc/i.test(line))).toEqual([
+    "Alloc:      3 accounts, 2 with code, 1.000000000000000005 ETH",
+    `Alloc:      ${requests} has the chain's own code, and no storage`,
+  ]);
+});
+
+const many = Array.from({ length: 65 }, (_, at) => [String(at).padStart(40, "0"), { code: "00".repeat(65_536) }]);
+
+test.each<[string, object | string, string?]>([
+  ["need --evm", GETH, ""],
+  ["in --fund and in --alloc", GETH, `--evm --fund ${A}=1`],
+  ["want at least 66560 with evm.alloc", GETH, "--evm --param maxTxBytes=65536"],
+  ["no account would have ether", { [A]: { code: "0x00" } }, "--evm --no-faucet"],
+  ["invalid JSON", "{"],
+  ["no object of accounts", []],
+  ["no account with", {}],
+  ["want an address", { "0x12": { balance: "1" } }],
+  [`the account ${A} twice`, { [A]: { balance: "1" }, [A.slice(2)]: { balance: "2" } }],
+  ["in quotes if it is large", `{"${A}": {"balance": 1000000000000000000001}}`],
+  ["invalid balance", { [A]: { balance: "-1" } }],
+  ["at most 2^255", { [A]: { balance: `0x${"f".repeat(64)}` } }],
+  ["invalid code", { [A]: { code: "0x600" } }],
+  ["no other fields", { [A]: { code: "0x00", storge: {} } }],
+  ["invalid slot", { [A]: { code: "0x00", storage: { one: "0x01" } } }],
+  ["twice or out of order", { [A]: { code: "0x00", storage: { "0x01": "0x01", "0x0001": "0x02" } } }],
+  ["storage without code", { [A]: { storage: { "0x01": "0x01" } } }],
+  ["want at most 65536", { [A]: { code: "00".repeat(65_537) } }],
+  ["want at most 4194304", Object.fromEntries(many)],
+])("refuses with the cause: %s", (cause, content, options) => {
+  expect(read(content, options)).toEqual({ ok: false, error: expect.stringContaining(cause) });
+});

@@ -1,0 +1,77 @@
+/**
+ * E15: accounts with code and storage for the first state of an Ethereum chain. They are too large for a genesis, which
+ * every receipt contains. So the genesis lists only the hashes of their pieces, and the pieces travel through the log.
+ */
+import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
+import { err, ok, type Result } from "@/lib/base/result";
+import { sha256 } from "@/lib/protocol/crypto/hash";
+import { bytesUpTo, codec, hexOf, listUpTo, refine, struct, u64 } from "./codec";
+import { ALLOC_PIECE_BYTES, ALLOC_PIECES_MAX } from "./evmParams";
+
+/** All texts are lower-case hexadecimal digits without `0x`. */
+export interface AllocAccount {
+  /** 20 bytes. */
+  readonly address: string;
+  /** 32 bytes. */
+  readonly balance: string;
+  readonly nonce: number;
+  readonly code: Bytes;
+  /** In ascending order of the slots. A slot and a value have 32 bytes each. */
+  readonly storage: readonly { readonly slot: string; readonly value: string }[];
+}
+
+/** In ascending order of the addresses. */
+export type Alloc = readonly AllocAccount[];
+
+const BYTES_MAX = ALLOC_PIECES_MAX * ALLOC_PIECE_BYTES;
+/** The first byte of a piece, so that no piece looks like an envelope or an Ethereum transaction. */
+const PIECE_TAG = 0x7c;
+const CODE_BYTES_MAX = 64 * 1024;
+/** With the funded accounts and the faucet's grants, the sum of all balances then stays below 2²⁵⁶. */
+const SUPPLY_MAX = 2n ** 255n;
+
+function allocFault(alloc: Alloc): string | undefined {
+  for (const [at, { address, code, storage }] of alloc.entries()) {
+    if (address <= (alloc[at - 1]?.address ?? "")) return `got the account 0x${address} twice or out of order`;
+    if (code.length > CODE_BYTES_MAX)
+      return `got ${code.length} bytes of code for 0x${address}, want at most ${CODE_BYTES_MAX}`;
+    // A contract could be created at that address and destroyed, and the engine never deletes storage.
+    if (code.length === 0 && storage.length > 0)
+      return `got storage without code for 0x${address}, want both or only code`;
+    const repeated = storage.find(({ slot }, place) => slot <= (storage[place - 1]?.slot ?? ""));
+    if (repeated) return `got the slot 0x${repeated.slot} of 0x${address} twice or out of order`;
+  }
+  const supply = alloc.reduce((sum, { balance }) => sum + BigInt(`0x${balance}`), 0n);
+  return supply > SUPPLY_MAX ? `got balances of ${supply} wei in total, want at most 2^255` : undefined;
+}
+
+const word = hexOf<string>(32);
+const accountPart = struct<AllocAccount>({
+  address: hexOf<string>(20),
+  balance: word,
+  nonce: u64,
+  code: bytesUpTo(CODE_BYTES_MAX),
+  storage: listUpTo(BYTES_MAX, struct({ slot: word, value: word })),
+});
+const allocCodec = codec("accounts", refine(listUpTo(BYTES_MAX, accountPart), allocFault));
+
+/** The payloads that carry the accounts, or what is wrong with the accounts. */
+export function piecesOf(alloc: Alloc): Result<readonly Bytes[], string> {
+  const fault = allocFault(alloc);
+  if (fault !== undefined) return err(fault);
+  const bytes = allocCodec.encode(alloc);
+  if (bytes.length > BYTES_MAX) return err(`got accounts that take ${bytes.length} bytes, want at most ${BYTES_MAX}`);
+  const length = Math.ceil(bytes.length / ALLOC_PIECE_BYTES);
+  const partAt = (at: number) => bytes.subarray(at * ALLOC_PIECE_BYTES, (at + 1) * ALLOC_PIECE_BYTES);
+  return ok(Array.from({ length }, (_, at) => concatBytes(Uint8Array.of(PIECE_TAG), partAt(at))));
+}
+
+export const isPiece = (payload: Bytes): boolean => payload[0] === PIECE_TAG && payload.length <= 1 + ALLOC_PIECE_BYTES;
+
+export const pieceHash = (piece: Bytes): string => toHex(sha256(piece));
+
+/** Pieces that are no valid encoding give no accounts. */
+export function allocIn(pieces: readonly Bytes[]): Alloc {
+  const decoded = allocCodec.decode(concatBytes(...pieces.map((piece) => piece.subarray(1))));
+  return decoded.ok ? decoded.value : [];
+}
