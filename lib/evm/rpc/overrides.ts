@@ -36,8 +36,12 @@ export function parseStateOverrides(value: unknown): StateOverrides {
       { address: target, source: address },
     ];
   });
-  return { overrides: accounts.map(({ override }) => override), precompiles };
+  return { overrides: accounts.map(({ override }) => override).filter(changesAccount), precompiles };
 }
+
+/** The engine stores every overridden account, so the mere move of a precompile would add an empty account to the state. */
+const changesAccount = ({ balance, nonce, code, clearsStorage, slots }: AccountOverride): boolean =>
+  (balance ?? nonce ?? code) !== null || clearsStorage || slots.length > 0;
 
 function parseAccount(address: Hex, fields: Readonly<Record<string, unknown>>): AccountOverride {
   const optional = optionalIn(fields);

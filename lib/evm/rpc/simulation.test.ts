@@ -81,6 +81,13 @@ test("transfers of ether appear as logs, unless a revert has undone them", async
   ]);
 });
 
+test("a precompile that is only moved leaves the state root as it is", async () => {
+  const { call } = await setUp();
+  const simulate = async (block: object) => (await call("eth_simulateV1", { blockStateCalls: [block] }))[0];
+  const moved = await simulate({ stateOverrides: { [addressOf(4)]: { movePrecompileToAddress: SCRATCH } } });
+  expect(moved.stateRoot).toBe((await simulate({})).stateRoot);
+});
+
 const paying = { from: alice.address, to: SCRATCH, maxFeePerGas: numberToHex(1e10) };
 const burning = { calls: [{ data: "0xfe" }] };
 
@@ -96,6 +103,7 @@ test.each([
   [-38026, [{ blockOverrides: { number: "0x1000" } }], false],
   [-38026, [{ calls: Array(2501).fill({}) }], false],
   [-38026, [burning, burning, burning], false],
+  [-32603, [{ stateOverrides: { [SCRATCH]: { nonce: "0xffffffffffffffff" } }, calls: [{ from: SCRATCH }] }], false],
   [-32602, [], false],
   [-32602, [{ stateOverrides: { "0x000f3df6d732807ef1319fb7b8bb8522d0beac02": { code: "0x5b5f56" } } }], false],
 ])("simulation %# fails with its code", async (code, blockStateCalls, validation) => {
