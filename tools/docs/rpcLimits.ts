@@ -39,7 +39,7 @@ const ROWS = [
     "−38026",
   ],
   ["transactions that `txpool_content` lists", `${limits.LISTED_POOL_BYTES_MAX / 2 ** 20} MiB`, "−32003"],
-  ["storage keys in `eth_getProof`", `${count(limits.PROOF_SLOTS_MAX)}`, "−32602"],
+  ["storage keys in `eth_getProof` or `eth_getStorageValues`", `${count(limits.READ_SLOTS_MAX)}`, "−32602"],
   [
     "blocks in `eth_feeHistory`",
     `${count(limits.FEE_BLOCKS_MAX)}, and ${limits.SEARCH_MS_MAX / 1_000} s`,

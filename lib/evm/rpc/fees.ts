@@ -12,6 +12,7 @@ export function feeMethods(chain: EvmChain): Methods {
   return {
     eth_gasPrice: () => quantity(chain.nextBaseFee() + SUGGESTED_TIP),
     eth_maxPriorityFeePerGas: () => quantity(SUGGESTED_TIP),
+    eth_baseFee: () => quantity(chain.nextBaseFee()),
     eth_blobBaseFee: () => "0x1",
     eth_feeHistory: ([count, newest, percentiles]) =>
       feeHistory(

@@ -29,7 +29,8 @@ export const TRANSACTION_GAS_MAX = 2 ** 24;
 export const TRANSACTION_BYTES_MAX = 128 * 1024;
 /** Of each list in a call: addresses and keys of the access list, authorizations, overridden accounts and slots. */
 export const CALL_ITEMS_MAX = 10_000;
-export const PROOF_SLOTS_MAX = 1024;
+/** Of one request for a proof or for storage values. */
+export const READ_SLOTS_MAX = 1024;
 export const FEE_BLOCKS_MAX = 1024;
 export const FEE_PERCENTILES_MAX = 100;
 

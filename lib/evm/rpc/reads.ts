@@ -2,10 +2,12 @@
 import type { Hex } from "ox/Hex";
 import { VERSION } from "@/lib/base/version";
 import type { EvmChain } from "@/lib/evm/chain/types";
+import { invalidParams } from "./errors";
 import { formatBlock, formatReceipt, formatReceipts, formatTransaction, type Place, transactionAt } from "./format";
-import { PROOF_SLOTS_MAX } from "./limits";
+import { READ_SLOTS_MAX } from "./limits";
 import {
   hexOf,
+  invalid,
   type Methods,
   parseAddress,
   parseBlock,
@@ -14,6 +16,7 @@ import {
   parseHash,
   parseList,
   parseQuantity,
+  parseRecord,
   parseSlot,
   parseState,
   quantity,
@@ -116,13 +119,19 @@ export function accountMethods(chain: EvmChain, pool: Pool): Methods {
     eth_getCode: ([address, block]) => engine.code(stateOf(block), parseAddress(address)),
     eth_getStorageAt: ([address, slot, block]) =>
       engine.storage(stateOf(block), parseAddress(address), parseSlot(slot)),
+    eth_getStorageValues([request, block]) {
+      const [accounts, state] = [parseSlotsByAddress(request), stateOf(block)];
+      return Object.fromEntries(
+        accounts.map(({ address, slots }) => [address, slots.map((slot) => engine.storage(state, address, slot))]),
+      );
+    },
     eth_getTransactionCount([value, block]) {
       const address = parseAddress(value);
       return quantity(block === "pending" ? pool.nextNonce(address) : engine.account(stateOf(block), address).nonce);
     },
     eth_getProof([value, keyList, block]) {
       const [address, state] = [parseAddress(value), stateOf(block)];
-      const keys = parseList(keyList ?? [], "storageKeys", PROOF_SLOTS_MAX);
+      const keys = parseList(keyList ?? [], "storageKeys", READ_SLOTS_MAX);
       const slots = keys.map(parseSlot);
       const account = engine.account(state, address);
       const proof = engine.proof(state, address, slots);
@@ -144,4 +153,15 @@ export function accountMethods(chain: EvmChain, pool: Pool): Methods {
       };
     },
   };
+}
+
+function parseSlotsByAddress(value: unknown) {
+  const accounts = Object.entries(parseRecord(value, "requests")).map(([address, keys]) => ({
+    address: parseAddress(address),
+    slots: parseList(keys, "storage keys", READ_SLOTS_MAX).map(parseSlot),
+  }));
+  const count = accounts.reduce((sum, { slots }) => sum + slots.length, 0);
+  if (count === 0) throw invalidParams("empty request");
+  if (count > READ_SLOTS_MAX) throw invalid("requests", `at most ${READ_SLOTS_MAX} storage keys in all`);
+  return accounts;
 }

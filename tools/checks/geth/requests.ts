@@ -45,6 +45,7 @@ export function stateRequests(block: unknown): Request[] {
       ["eth_getTransactionCount", address, block],
       ["eth_getCode", address, block],
       ["eth_getProof", address, slots, block],
+      ["eth_getStorageValues", { [address]: [words(2), words(23)] }, block],
       ...slots.map((slot): Request => ["eth_getStorageAt", address, slot, block]),
     ],
   );
@@ -116,6 +117,7 @@ export const otherRequests = (head: number): Request[] => [
   ["eth_chainId"],
   ["net_version"],
   ["eth_blockNumber"],
+  ["eth_baseFee"],
   ["eth_blobBaseFee"],
   ["eth_accounts"],
   ["eth_unknown"],
