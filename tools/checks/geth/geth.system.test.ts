@@ -5,10 +5,10 @@ import { assert, present } from "@/lib/base/assert";
 import { faucetRequest } from "@/lib/evm/chain/faucet";
 import { ACCOUNTS, GENESIS_TIME_MS, tableBlock } from "@/lib/evm/chain/testing/testChain";
 import type { EvmChain } from "@/lib/evm/chain/types";
-import { CODES } from "@/lib/evm/rpc/errors";
 import { hexOf, quantity } from "@/lib/evm/rpc/params";
 import { createTestServer, requestOf } from "@/lib/evm/rpc/testing/testServer";
 import { defaultRules } from "@/lib/protocol/chain/evmParams";
+import { compareResponses } from "./compare";
 import { findGeth, startGeth } from "./node";
 import { addressOf } from "./programs";
 import {
@@ -22,15 +22,12 @@ import {
   sendRequests,
   stateRequests,
 } from "./requests";
-import { alignTraces, callToolRequests, otherToolRequests, traceRequests } from "./toolRequests";
+import { callToolRequests, otherToolRequests, traceRequests } from "./toolRequests";
 import { actionOf, at, createTraffic, randomOf } from "./traffic";
 
 const COUNT = Number(process.env.ROUNDTABLE_GETH_TRANSACTIONS ?? 10_000);
 /** The first run builds geth. */
 const OPTIONS = { tags: "long", timeout: 30 * 60_000 };
-/** Each server's estimate is at most 1.5 % too high. */
-const ESTIMATE_ERROR = 0.015;
-const CALL_METHODS = /^(eth_(call|estimateGas|createAccessList|simulateV1)|debug_traceCall)$/;
 /** geth keeps the states of the newest 128 blocks. */
 const TRACED_BLOCKS = 60;
 
@@ -45,32 +42,14 @@ test("geth accepts every block of random transactions, and gives the same respon
   const random = randomOf(1);
 
   const blocks = [chain.block(0), ...(await derive(chain, random))].filter((block) => block !== null);
-  for (const block of blocks.slice(1))
-    expect(await geth.follow(block), `block ${block.number}`).toEqual({
-      payload: expect.objectContaining({ result: expect.objectContaining({ status: "VALID" }) }),
-      choice: expect.objectContaining({
-        result: expect.objectContaining({ payloadStatus: expect.objectContaining({ status: "VALID" }) }),
-      }),
-    });
-  // geth indexes transactions in the background.
-  const lastHash = blocks.flatMap(({ transactions }) => transactions).at(-1)?.hash;
-  const indexed = async () => (await geth.post(requestOf("eth_getTransactionReceipt", [lastHash]))).result;
-  await expect.poll(indexed, { timeout: 60_000 }).toBeTruthy();
+  await geth.follow(blocks.slice(1));
 
   const found = new Map<string, string>();
   async function compare(requests: readonly Request[]): Promise<void> {
     for (const [method, ...params] of requests) {
       const request = requestOf(method, params);
       const [theirs, ours] = await Promise.all([geth.post(request), server.post(request)]);
-      if (method === "eth_estimateGas" && Math.abs(ours.result / theirs.result - 1) <= ESTIMATE_ERROR) continue;
-      // geth has no such field.
-      if (method.startsWith("eth_getBlockBy")) delete ours.result?.tableHeight;
-      // For a failed call, geth surrounds the reason with addresses and amounts.
-      const failedCall = CALL_METHODS.test(method) && ours.error !== undefined && ours.error.code !== CODES.reverted;
-      if (failedCall && theirs.error?.message.includes(ours.error.message.replace(/^.*(failed|transaction): /, "")))
-        theirs.error.message = ours.error.message;
-      alignTraces(ours, theirs);
-      for (const line of differences(ours, theirs, method))
+      for (const line of compareResponses(method, ours, theirs))
         found.set(line.replace(/\b(0x[\da-f]+|\d+)\b/gi, "N"), `${line} for ${JSON.stringify(params).slice(0, 240)}`);
     }
   }
@@ -133,14 +112,4 @@ async function derive(chain: EvmChain, random: ReturnType<typeof randomOf>) {
   const loggers = new Set(included.flatMap(({ logs }) => logs.map(({ address }) => address)));
   for (const name of ["store", "slots", "proxy", "context"] as const) expect(loggers).toContain(at(name).toLowerCase());
   return blocks;
-}
-
-/** One line for each leaf in which two JSON values differ. */
-function differences(ours: unknown, theirs: unknown, path: string): string[] {
-  if (isDeepStrictEqual(ours, theirs)) return [];
-  if (typeof ours !== "object" || typeof theirs !== "object" || ours === null || theirs === null)
-    return [`${path}: ours ${JSON.stringify(ours)?.slice(0, 200)}, geth ${JSON.stringify(theirs)?.slice(0, 200)}`];
-  const keys = new Set([...Object.keys(ours), ...Object.keys(theirs)]);
-  if (Array.isArray(ours) !== Array.isArray(theirs)) return [`${path}: only one value is a list`];
-  return [...keys].flatMap((key) => differences(Reflect.get(ours, key), Reflect.get(theirs, key), `${path}.${key}`));
 }

@@ -7,7 +7,7 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
-import { onTestFinished } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { endWithUs } from "@/lib/cli/children";
 import { ROOT } from "@/lib/cli/tools";
 import type { EvmBlock, EvmChain } from "@/lib/evm/chain/types";
@@ -105,14 +105,20 @@ export async function startGeth(program: string, chain: EvmChain) {
     post(urls.engine, requestOf(method, params), { authorization: `Bearer ${tokenOf(secret)}` });
   return {
     post: (body: unknown) => post(urls.open, body),
-    /** geth executes the block and makes it the final head. Returns geth's two responses. */
-    async follow(block: EvmBlock) {
-      const { hash, parentBeaconBlockRoot } = block;
-      const choice = { headBlockHash: hash, safeBlockHash: hash, finalizedBlockHash: hash };
-      return {
-        payload: await engine("engine_newPayloadV4", payloadOf(block), [], parentBeaconBlockRoot, []),
-        choice: await engine("engine_forkchoiceUpdatedV3", choice, null),
-      };
+    /** geth executes each block and makes it the final head. The test fails if geth finds a block invalid. */
+    async follow(blocks: readonly EvmBlock[]): Promise<void> {
+      for (const block of blocks) {
+        const { number, hash, parentBeaconBlockRoot } = block;
+        const payload = await engine("engine_newPayloadV4", payloadOf(block), [], parentBeaconBlockRoot, []);
+        expect(payload, `block ${number}`).toMatchObject({ result: { status: "VALID" } });
+        const heads = { headBlockHash: hash, safeBlockHash: hash, finalizedBlockHash: hash };
+        const choice = await engine("engine_forkchoiceUpdatedV3", heads, null);
+        expect(choice, `block ${number}`).toMatchObject({ result: { payloadStatus: { status: "VALID" } } });
+      }
+      // geth indexes transactions in the background.
+      const lastHash = blocks.flatMap(({ transactions }) => transactions).at(-1)?.hash;
+      const indexed = async () => (await post(urls.open, requestOf("eth_getTransactionReceipt", [lastHash]))).result;
+      await expect.poll(indexed, { timeout: 60_000 }).toBeTruthy();
     },
   };
 }

@@ -94,19 +94,3 @@ export function otherToolRequests(head: EvmBlock, calls: readonly object[]): Req
     simulate([]),
   ];
 }
-
-/** Removes from two responses the known differences. */
-export function alignTraces(ours: unknown, theirs: unknown): void {
-  if (typeof ours !== "object" || typeof theirs !== "object" || ours === null || theirs === null) return;
-  // geth derives a chain ID from the missing signature of a simulated legacy transaction.
-  if (Reflect.get(ours, "type") === "0x0" && Reflect.get(ours, "v") === "0x0")
-    Reflect.deleteProperty(theirs, "chainId");
-  for (const [key, value] of Object.entries(ours)) {
-    const other: unknown = Reflect.get(theirs, key);
-    // Each of geth's precompiles has its own texts.
-    if (value === "invalid input for the precompile" && typeof other === "string") Reflect.set(theirs, key, value);
-    else if (value === "max code size exceeded" && String(other).startsWith(value)) Reflect.set(theirs, key, value);
-    else if (key === "gasCost" && "error" in ours) Reflect.set(theirs, key, value);
-    else alignTraces(value, other);
-  }
-}
