@@ -102,7 +102,7 @@ test("gives a revert's data for a failed estimate, and logs the reason of an exe
   const address = (await node.getTransactionReceipt({ hash })).contractAddress as Hex;
   const failing = { account, chain, address, abi: STORE_ABI, functionName: "set", args: [0n] } as const;
   await expect(node.writeContract(failing)).rejects.toThrow("zero");
-  await node.writeContract({ ...failing, gas: 100_000n });
+  await expect(node.writeContract({ ...failing, gas: 100_000n })).rejects.toThrow("zero");
   expect(lines).toEqual([
     expect.stringMatching(new RegExp(`Block 1: ${hash} .* creates ${address}`, "i")),
     expect.stringMatching(/Block 2: .* reverted: "zero"$/),
@@ -117,6 +117,21 @@ test("gives a revert's data for a failed estimate, and logs the reason of an exe
     new Date(0),
   );
   expect(line).toMatch(/^[ -~]+$/);
+});
+
+test("answers eth_sendTransaction with a failed transaction's data and hash, but a signed one with its hash", async () => {
+  const { server, node } = await openNode();
+  // The code reverts with one zero byte.
+  const request = { from: account, data: "0x60015ffd", gas: "0x20000" };
+  const fault = await server.call("eth_sendTransaction", request).catch((error: unknown) => error);
+  const [hash] = (await node.getBlock()).transactions;
+  expect(fault).toMatchObject({ code: 3, data: "0x00", message: `execution reverted (transaction ${hash})` });
+  const invalidCode = { ...request, data: "0xfe" };
+  await expect(server.call("eth_sendTransaction", invalidCode)).rejects.toMatchObject({ code: 3, data: "0x" });
+
+  const raw = await server.call("eth_signTransaction", request);
+  const sent = await server.call("eth_sendRawTransaction", raw);
+  expect(await server.call("eth_getTransactionReceipt", sent)).toMatchObject({ status: "0x0" });
 });
 
 test("makes blocks and moves the time through the table", async () => {
