@@ -4,7 +4,18 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
-import { createPublicClient, erc20Abi, getAddress, getContractAddress, http, numberToHex, parseEther } from "viem";
+import {
+  concat,
+  createPublicClient,
+  erc20Abi,
+  getAddress,
+  getContractAddress,
+  http,
+  keccak256,
+  numberToHex,
+  pad,
+  parseEther,
+} from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
@@ -115,6 +126,33 @@ describe.skipIf(!isWebRtcInstalled())("Foundry", { tags: "long", timeout: TIMEOU
     const address = getAddress(present(/contract Token (0x\w{40})/.exec(output)?.[1], "the token's address"));
     const args = [CREATE2_DEPLOYER] as const;
     expect(await client().readContract({ abi: erc20Abi, address, functionName: "balanceOf", args })).toBe(5n);
+  });
+
+  /** @returns the token's address, and the arguments of a transfer for `cast` */
+  async function deployToken(at: 7 | 8): Promise<{ token: string; call: string }> {
+    const { address: from, privateKey } = DEVELOPMENT_ACCOUNTS[at];
+    await foundry(commandOf("forge create"), privateKey);
+    const token = getContractAddress({ from, nonce: 0n });
+    return { token, call: `${token} "transfer(address,uint256)" ${CREATE2_DEPLOYER} 5 --rpc-url "$RPC_URL"` };
+  }
+
+  test("cast run replays a transaction, with the gas of its receipt", async () => {
+    const { privateKey } = DEVELOPMENT_ACCOUNTS[7];
+    const { token, call } = await deployToken(7);
+    const sent = JSON.parse(await foundry(`cast send ${call} --private-key "$PRIVATE_KEY" --json`, privateKey));
+    const output = await foundry(`cast run ${sent.transactionHash} --rpc-url "$RPC_URL"`, privateKey);
+    expect(output).toContain(`${token}::`);
+    expect(output).toContain(`Transaction successfully executed.\nGas used: ${Number(sent.gasUsed)}\n`);
+  });
+
+  test("cast access-list names the two balances of a transfer", async () => {
+    const { address: from, privateKey } = DEVELOPMENT_ACCOUNTS[8];
+    const { token, call } = await deployToken(8);
+    const output = await foundry(`cast access-list ${call} --from ${from}`, privateKey);
+    expect(output).toContain(`address: ${token}`);
+    // The balances are the token's first mapping.
+    for (const owner of [from, CREATE2_DEPLOYER] as const)
+      expect(output).toContain(keccak256(concat([pad(owner), pad("0x")])));
   });
 
   test("cast send --auth needs no gas limit", async () => {
