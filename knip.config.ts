@@ -2,7 +2,12 @@
 import type { KnipConfig } from "knip";
 
 const config: KnipConfig = {
-  project: ["*.config.{ts,mjs}", "{app,components,e2e,lib,tools}/**/*.{ts,tsx,css}", "public/**/*.js"],
+  project: [
+    "*.config.{ts,mjs}",
+    "{app,components,e2e,lib,tools}/**/*.{ts,tsx,css}",
+    "public/**/*.js",
+    "!tools/checks/stockTools/projects/**",
+  ],
   // What is started by its path: programs for a page (tools/browser/pageBundle.ts) and for a process, the simulator's processes, the SharedWorker.
   entry: [
     "e2e/**/*.{page,program}.ts",
