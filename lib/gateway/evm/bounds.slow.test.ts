@@ -15,7 +15,8 @@ import { createEvmHost } from "./host";
 
 const [alice, bob] = ACCOUNTS;
 const { maxLogSize, dedupWindow, awayMs } = unboundedParams(PRESETS.fast);
-const evm = { ...defaultEvm(), accounts: testGenesis().params.accounts };
+/** Under the first rules, one transaction can write a log of 1 MiB, and an idle chain keeps its head. */
+const evm = { ...defaultEvm(), accounts: testGenesis().params.accounts, rules: undefined };
 const PATIENCE = { timeout: 40_000, interval: 100 };
 
 let lastId = 0;
