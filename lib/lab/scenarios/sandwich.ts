@@ -1,19 +1,14 @@
 /** A dishonest proposer sandwiches a readable swap, and cannot do so to the same swap in an envelope (P37 to P39). */
 import { FIRST_RESERVE, FIRST_RESERVES, proceedsOf, type Trade, tradesOf } from "@/lib/market/market";
 import { type Sandwich, sandwichAt } from "@/lib/market/sandwich";
-import { currentRound, phaseOf } from "@/lib/trace/phase";
+import { isTimeToSwap, liar, turnDishonest, visitor } from "./frontRunner";
 import type { Act, Exhibit, Scenario, Scene } from "./scenario";
 import { agree, always, finalAt, isSafe, name } from "./sight";
 import type { LoggedSwap } from "./swaps";
 
 const AMOUNT = 1_000;
 const FULL_PRICE = proceedsOf(FIRST_RESERVES, "buy", AMOUNT);
-const FAULTS = ["propose late", "front-run"] as const;
-/** Later in the round, a swap might reach the proposer after it has built its block. */
-const IN_TIME_SHARE = 0.5;
 
-const liar = ({ liars }: Scene): number => liars[0] ?? 0;
-const visitor = (scene: Scene): number => scene.cast.findLast((seat) => seat !== liar(scene)) ?? 0;
 const figure = (value: number): string => value.toLocaleString("en-US");
 
 /** The IDs of the visitor's sealed or unsealed swaps, oldest first. */
@@ -58,19 +53,9 @@ function swapping(scene: Scene, sealed: boolean): readonly Act[] {
     const from = Math.max(1, before.tip.height);
     if (read?.to !== to) return [{ type: "readSwaps", seat, from, to, envelope: sealed ? id : null }];
   }
-  if (!isTimeToSwap(scene)) return [];
+  if (view.height <= (read?.to ?? 0) || !isTimeToSwap(scene)) return [];
   const market = `lab-${view.height}-${seat}${sealed ? "-sealed" : ""}`;
   return [{ type: "swap", seat, swap: { market, trader: "visitor", direction: "buy", amount: AMOUNT }, sealed }];
-}
-
-function isTimeToSwap(scene: Scene): boolean {
-  const { view, nowMs, read } = scene;
-  const round = currentRound(view);
-  if (round === undefined || view.height <= (read?.to ?? 0)) return false;
-  // In idle mode the next draw is a minute away, and a transaction ends that mode (P14).
-  if (phaseOf(view, nowMs) === "rest") return true;
-  const isInTime = nowMs < round.enteredAt + IN_TIME_SHARE * round.deadlineMs;
-  return round.drawn?.proposer === liar(scene) && round.proposal === null && isInTime;
 }
 
 function exhibitOf(scene: Scene, sealed: boolean): Exhibit | null {
@@ -111,22 +96,7 @@ export const sandwich: Scenario = {
   sees: "A dishonest proposer buys just before your swap and sells just after it, at your expense. The same swap, sealed, gets its full price.",
   needs: { seats: [4, 64], cast: 2, liars: 1, delegation: "fair", sealing: true },
   steps: [
-    {
-      when: always,
-      say: (scene) =>
-        `${name(scene, liar(scene))} turns dishonest. As proposer it will wait until just before the deadline, and then put its own swaps around every swap that it can read.`,
-      focus: liar,
-      act: (scene) => FAULTS.map((how) => ({ type: "inject", seat: liar(scene), fault: { type: "lie", how } })),
-      expect: {
-        text: "One validator proposes late and front-runs",
-        holds(scene) {
-          const active = [...scene.views.values()].flatMap(({ faults }) => faults);
-          const own = active.filter(({ seat }) => seat === liar(scene));
-          return FAULTS.every((how) => own.some(({ fault }) => fault.type === "lie" && fault.how === how));
-        },
-      },
-      within: 20,
-    },
+    turnDishonest,
     {
       when: always,
       say: (scene) =>
