@@ -1,6 +1,8 @@
 /** A validator that front-runs and proposes late, on real tabs and in the sandbox: sealed swaps escape it (P37 to P39). */
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, type Page } from "@playwright/test";
+import ENGINE from "@/lib/evm/engine/wasm/module.json" with { type: "json" };
+import { ethereumSandwich } from "@/lib/lab/scenarios/ethereumSandwich";
 import { sandwich } from "@/lib/lab/scenarios/sandwich";
 import { tradesOf } from "@/lib/market/market";
 import { sandwichAt } from "@/lib/market/sandwich";
@@ -81,4 +83,35 @@ test("the Lab shows the loss and the full price, twice on one table", { tag: "@l
 test("the sandbox shows the same", { tag: "@long" }, async ({ page }) => {
   await page.goto("/sandbox?v=lab&preset=fast&run=sandwich");
   await expectStory(page);
+});
+
+test("on the Ethereum chain the replay of a skipped swap fails, and only this story loads the engine", {
+  tag: "@long",
+}, async ({ page, context }) => {
+  const scripts: Promise<string>[] = [];
+  context.on("response", (response) => {
+    if (new URL(response.url()).pathname.endsWith(".js")) scripts.push(response.text().catch(() => ""));
+  });
+  const hasEngine = async () => (await Promise.all(scripts)).some((text) => text.includes(ENGINE.base64.slice(0, 200)));
+  const { title } = ethereumSandwich;
+  await page.goto("/sandbox?v=lab&preset=fast");
+  await expect(page.getByRole("button", { name: `Run: ${sandwich.title}` })).toBeEnabled();
+  await expect(page.getByRole("button", { name: `Run: ${title}` })).toBeDisabled();
+  expect(await hasEngine()).toBe(false);
+
+  await page.getByRole("link", { name: `On a new table: ${title}` }).click();
+  const play = page.getByRole("region", { name: title });
+  await expect(play).toHaveAttribute("data-state", /passed|failed|aborted/, { timeout: PLAY_MS });
+  await expect(play).toHaveAttribute("data-state", "passed");
+  expect(await hasEngine()).toBe(true);
+  const rows = (name: string) => play.getByRole("region", { name }).getByRole("listitem");
+  await expect(rows("Your swap, unsealed")).toHaveText([/proposer paid/, /You paid 10 ether/, /proposer paid/]);
+  await expect(rows("Sealed, skipped and replayed")).toHaveText([
+    /burned 90,000,000 gas/,
+    /Your sealed swap was skipped: fee too low/,
+    /proposer paid .* ether for/,
+    /A copy of your swap was skipped: opened before/,
+    /proposer paid .* tokens for/,
+  ]);
+  await expect(rows("Sealed, with a higher fee cap")).toHaveText([/burned/, /You paid 10 ether/]);
 });

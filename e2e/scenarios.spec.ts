@@ -4,7 +4,7 @@
  * `npm run scenarios -- --times 20` plays all of them as often as it is told.
  */
 import { expect } from "@playwright/test";
-import { SCENARIOS } from "@/lib/lab/scenarios/all";
+import { LIVE_SCENARIOS } from "@/lib/lab/scenarios/all";
 import type { Scenario } from "@/lib/lab/scenarios/scenario";
 import { test } from "./actors";
 import { type Outcome, playOnTabs } from "./stage";
@@ -13,7 +13,7 @@ import { type Outcome, playOnTabs } from "./stage";
 const USUAL = "carried";
 
 const wanted = (process.env.ROUNDTABLE_SCENARIOS ?? USUAL).split(",");
-const chosen: readonly Scenario[] = SCENARIOS.filter(({ id }) => wanted.includes("all") || wanted.includes(id));
+const chosen: readonly Scenario[] = LIVE_SCENARIOS.filter(({ id }) => wanted.includes("all") || wanted.includes(id));
 const times = Number(process.env.ROUNDTABLE_SCENARIO_TIMES ?? 1);
 
 for (const scenario of chosen)

@@ -163,6 +163,8 @@ async function carryOut(places: ReadonlyMap<number, Actor>, act: Act): Promise<S
       return null;
     case "submit":
       return { seat: act.seat, ...(await actor.submit(act.text)) };
+    case "buy":
+      throw new Error("only a sandbox has a pool");
     case "swap":
       return { seat: act.seat, id: await submitSwap(actor, act.swap, act.sealed), duplicate: false };
     case "readSwaps":

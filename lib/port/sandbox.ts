@@ -9,6 +9,7 @@ import type { Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { EnvelopeStatus } from "./envelopes";
+import type { PoolLog, PoolOrder } from "./pool";
 import type { NodeResponse, Question } from "./port";
 
 /** All that determines a simulated table; part of its link (sandboxLink.ts). */
@@ -26,6 +27,8 @@ export interface Settings {
   readonly newcomers: number;
   /** The table allows sealed transactions if it has 4 to 16 seats. Absent in links from before this setting existed. */
   readonly sealing?: true;
+  /** If the table allows sealed transactions, it also has an Ethereum chain with the pool of examples/dapp. */
+  readonly ethereum?: true;
 }
 
 export const DELAY_KINDS = ["uniform", "exponential", "log-normal", "pareto"] as const;
@@ -47,6 +50,7 @@ export type Command =
   /** `seat` null: of all seats. `fault` null: all faults. */
   | { readonly type: "heal"; readonly seat: Seat | null; readonly fault: number | null }
   | SubmitCommand
+  | BuyCommand
   | { readonly type: "restart"; readonly seat: Seat }
   /** The word of a seat's owner for whoever waits first and, with `given`, that seat for them (P31). */
   | { readonly type: "vouch"; readonly seat: Seat; readonly given: Seat | null }
@@ -64,6 +68,11 @@ export interface SubmitCommand {
   readonly namespace?: number;
   /** The text is submitted in an envelope (P37). */
   readonly sealed?: true;
+}
+
+export interface BuyCommand extends PoolOrder {
+  readonly type: "buy";
+  readonly seat: Seat;
 }
 
 export const isSealable = ({ text, namespace = 0 }: Pick<SubmitCommand, "text" | "namespace">): boolean =>
@@ -113,7 +122,7 @@ export type FromSandbox =
       readonly events: readonly TraceEvent[];
     }
   | { readonly type: "response"; readonly id: number; readonly response: NodeResponse }
-  /** `submitted`: the result of a `submit`; null for other commands, and if the seat takes no transactions now. */
+  /** `submitted`: the result of a `submit` or a `buy`; null for other commands, and if the seat takes no transactions now. */
   | { readonly type: "done"; readonly id: number; readonly submitted: Submitted | null }
   | { readonly type: "looked"; readonly id: number; readonly look: EnvelopeLook }
   | { readonly type: "failed"; readonly detail: string };
@@ -138,6 +147,8 @@ export interface Standing {
   readonly view: View;
   /** The views of all seats, if asked for by `survey`. */
   readonly views: readonly View[] | null;
+  /** As the observed seat sees it; null unless the table has an Ethereum chain. */
+  readonly pool: PoolLog | null;
 }
 
 /** Greatest mean delay and loss: beyond these no round of any preset succeeds. */

@@ -5,6 +5,7 @@
  */
 import type { Preset } from "@/lib/protocol/chain/params";
 import { faultProblem } from "@/lib/trace/fault";
+import { ORDER_NUMBER_MAX } from "./pool";
 import {
   type Command,
   type DatedCommand,
@@ -52,6 +53,7 @@ function queryOf({ settings, commands, events }: Instant): string {
   for (const key of Object.keys(SETTINGS) as (keyof Settings)[])
     if (settings[key] !== SETTINGS[key]) query.set(key, String(settings[key]));
   if (settings.sealing) query.set("sealing", "1");
+  if (settings.ethereum) query.set("ethereum", "1");
   if (commands.length > 0)
     query.set("deeds", JSON.stringify(commands.map(({ afterEvents, atMs, command }) => [afterEvents, atMs, command])));
   query.set("events", String(events));
@@ -96,6 +98,7 @@ export function parseInstant(query: URLSearchParams): Opened {
     lossPercent: number("lossPercent", 0, LOSS_PERCENT_MAX, SETTINGS.lossPercent),
     newcomers: number("newcomers", 0, NEWCOMERS_MAX, SETTINGS.newcomers),
     ...(number("sealing", 0, 1, isStored ? 0 : 1) === 1 && { sealing: true }),
+    ...(number("ethereum", 0, 1, 0) === 1 && { ethereum: true }),
   };
   if (settings.seats === 1 && settings.delegation === "whitepaper") {
     problems.push("got one seat in whitepaper mode, want two: its rule would divide by zero");
@@ -139,6 +142,8 @@ function isCommand(value: unknown, seats: number): value is Command {
       return (command.seat === null || isSeat) && (command.fault === null || Number.isInteger(command.fault));
     case "submit":
       return isSeat && isSubmission(command);
+    case "buy":
+      return isSeat && isOrder(command);
     case "restart":
     case "handOver":
       return isSeat;
@@ -161,6 +166,9 @@ function isSubmission({ text, namespace = 0, sealed }: Partial<Record<string, un
   if (typeof text !== "string" || text.length > TEXT_IN_LINK_MAX || !isUpTo(namespace, 2 ** 32 - 1)) return false;
   return sealed === undefined || (sealed === true && isSealable({ text, namespace: Number(namespace) }));
 }
+
+const isOrder = ({ milliEther, feeCapPercent, sealed }: Partial<Record<string, unknown>>): boolean =>
+  isUpTo(milliEther, ORDER_NUMBER_MAX) && isUpTo(feeCapPercent, ORDER_NUMBER_MAX) && typeof sealed === "boolean";
 
 const isUpTo = (value: unknown, max: number): boolean =>
   Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max;

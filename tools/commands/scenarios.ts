@@ -9,14 +9,14 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
-import { SCENARIOS, scenarioOf } from "@/lib/lab/scenarios/all";
+import { LIVE_SCENARIOS } from "@/lib/lab/scenarios/all";
 import { helpText } from "@/tools/help";
 
 const REPORT = "test-results/scenarios.json";
 /** An upper limit that catches typing mistakes. */
 const TIMES_MAX = 1_000;
 const USAGE = helpText("scenarios", "[SCENARIO ...] [options]", [
-  ["SCENARIO", `${SCENARIOS.map(({ id }) => id).join(", ")} (default: all)`],
+  ["SCENARIO", `${LIVE_SCENARIOS.map(({ id }) => id).join(", ")} (default: all)`],
   ["--times <n>", `runs per scenario (1 to ${TIMES_MAX}; default: 1)`],
   ["--json", "print the results as JSON"],
 ]);
@@ -65,7 +65,7 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   const at = args.indexOf("--times");
   const times = at < 0 ? 1 : Number(args[at + 1]);
   const ids = args.filter((arg, i) => arg !== "--json" && arg !== "--times" && (at < 0 || i !== at + 1));
-  const unknown = ids.filter((id) => scenarioOf(id) === undefined);
+  const unknown = ids.filter((id) => !LIVE_SCENARIOS.some((scenario) => scenario.id === id));
   if (unknown.length > 0) return err(`Unknown scenario: ${unknown.join(", ")}.`);
   if (!Number.isInteger(times) || times < 1 || times > TIMES_MAX)
     return err(`Invalid --times ${args[at + 1]}: expected an integer from 1 to ${TIMES_MAX}.`);

@@ -93,6 +93,20 @@ export const LAYERS = {
     folders: ["lib"],
     packages: [],
   },
+  "lib/evm/engine": {
+    what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
+    program: "worker",
+    folders: ["base"],
+    // ethers signs transactions in the folder `testing`.
+    packages: ["ox", "ethers"],
+  },
+  "lib/evm/chain": {
+    what: "derives an Ethereum chain from one namespace of a table, and stores it",
+    program: "worker",
+    folders: ["base", "protocol/crypto", "protocol/chain", "protocol/envelope", "evm/engine"],
+    // viem signs transactions in the folder `testing`.
+    packages: ["ox", "viem"],
+  },
   "lib/lab/sandbox": {
     what: "a simulated table that a person runs, steps, rewinds and forks",
     program: "worker",
@@ -108,22 +122,11 @@ export const LAYERS = {
       "validator/faults",
       "lab/scenarios",
       "lab/simulator",
+      "evm/engine",
+      "evm/chain",
     ],
-    packages: [],
-  },
-  "lib/evm/engine": {
-    what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
-    program: "worker",
-    folders: ["base"],
-    // ethers signs transactions in the folder `testing`.
-    packages: ["ox", "ethers"],
-  },
-  "lib/evm/chain": {
-    what: "derives an Ethereum chain from one namespace of a table, and stores it",
-    program: "worker",
-    folders: ["base", "protocol/crypto", "protocol/chain", "protocol/envelope", "evm/engine"],
-    // viem signs transactions in the folder `testing`.
-    packages: ["ox", "viem"],
+    // Only the folder `ethereum`, which other sandboxes do not load, uses lib/evm and ox.
+    packages: ["ox"],
   },
   "lib/evm/rpc": {
     what: "Ethereum's JSON-RPC methods on the derived chain, and the transactions that wait for a block",

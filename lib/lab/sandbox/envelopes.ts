@@ -4,6 +4,7 @@
  */
 import { placesOf } from "@/lib/lab/simulator/hosts/disk";
 import { finalIn } from "@/lib/lab/simulator/hosts/finals";
+import { primitivesOf } from "@/lib/lab/simulator/world/primitives";
 import type { Host, World } from "@/lib/lab/simulator/world/world";
 import type { EnvelopeLook } from "@/lib/port/sandbox";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
@@ -12,7 +13,6 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { seal } from "@/lib/protocol/envelope/envelope";
 import { createOpener } from "@/lib/protocol/envelope/opener";
-import { NOBLE_PRIMITIVES } from "@/lib/protocol/envelope/primitives";
 
 const SECRET_BYTES = 32;
 
@@ -20,7 +20,7 @@ const SECRET_BYTES = 32;
 export function sealAt(world: World, host: Host, plain: Transaction, number: number): Transaction {
   const secret = new Uint8Array(SECRET_BYTES);
   new DataView(secret.buffer).setUint32(0, number);
-  return seal(NOBLE_PRIMITIVES, host.node?.table ?? world.table, plain, secret);
+  return seal(primitivesOf(world.dials), host.node?.table ?? world.table, plain, secret);
 }
 
 /** What the host's final blocks say of an envelope. */
@@ -31,7 +31,7 @@ export function lookAt(world: World, host: Host, txId: TxId): EnvelopeLook {
   const set = host.node?.sets.findLast(({ from }) => from <= (place?.height ?? 0));
   if (block === null || tx === undefined || set === undefined) return { type: "pending" };
   if (!isEnvelope(world.table.params, tx)) return { type: "not-sealed" };
-  const opener = createOpener(NOBLE_PRIMITIVES, world.table.params);
+  const opener = createOpener(primitivesOf(world.dials), world.table.params);
   opener.addBlock({ ...block, txIds: [txId], body: [tx] }, withSet(world.table, set));
   let { height } = block.header;
   for (let next = opener.wanted(); next !== null; next = opener.wanted()) {

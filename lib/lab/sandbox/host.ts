@@ -15,8 +15,9 @@ import {
 } from "@/lib/port/sandbox";
 import { bootImageOf } from "@/lib/validator/storage/tables";
 import { lookAt } from "./envelopes";
+import type { Dapp } from "./ethereum/dapp";
 import { createPageFeed, note, onDrawn, type PageFeed, renew, tell } from "./pageFeed";
-import { advance, idOfNext, nextMs, type Seen, step, takes } from "./table";
+import { advance, idOfNext, isSubmission, nextMs, type Seen, step, takes } from "./table";
 import { keep, openInstant, seek, turn } from "./timeline";
 
 export interface SandboxPlatform {
@@ -35,7 +36,7 @@ const IDLE_BLOCK_MS = 60_000;
 /** Events between two looks at the clock. */
 const CHUNK = 32;
 
-export function createSandboxHost(platform: SandboxPlatform): (message: ToSandbox) => void {
+export function createSandboxHost(platform: SandboxPlatform, dapp?: Dapp): (message: ToSandbox) => void {
   const { post, nowMs, after } = platform;
   let feed: PageFeed | null = null;
 
@@ -50,7 +51,7 @@ export function createSandboxHost(platform: SandboxPlatform): (message: ToSandbo
   return (message) => {
     if (message.type === "open") {
       const isFirst = feed === null;
-      feed = createPageFeed(openInstant(message.instant), message.seat);
+      feed = createPageFeed(openInstant(message.instant, dapp), message.seat);
       tell(feed, nowMs(), true, post);
       if (isFirst) runSlice();
     } else if (feed !== null) onMessage(feed, message, platform);
@@ -117,8 +118,8 @@ function onMessage(
 function done(feed: PageFeed, command: Command): Submitted | null {
   const { sandbox } = feed.timeline;
   // A refused transaction is no command of the history.
-  if (command.type === "submit" && !takes(sandbox, command.seat)) return null;
-  const txId = command.type === "submit" ? idOfNext(sandbox, command) : null;
+  if (isSubmission(command) && !takes(sandbox, command.seat)) return null;
+  const txId = isSubmission(command) ? idOfNext(sandbox, command) : null;
   const duplicate = sandbox.commands.some((it) => isSameTransaction(it.command, command));
   note(feed, turn(feed.timeline, command));
   return txId === null ? null : { txId, duplicate };

@@ -11,7 +11,7 @@ import { reduce } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { createPace, type Pace } from "./pace";
-import { hostIndexOf, type Sandbox, type Seen, seatedViews, wallMs, watch } from "./table";
+import { hostIndexOf, poolOf, type Sandbox, type Seen, seatedViews, wallMs, watch } from "./table";
 import type { Timeline } from "./timeline";
 
 export interface PageFeed {
@@ -119,5 +119,6 @@ function standingOf(sandbox: Sandbox, { seat, host, pace, surveys }: PageFeed): 
     network: { delayMs: world.dials.network.delay.meanMs, lossPercent: Math.round(100 * world.dials.network.loss) },
     view: present(views[host], "the view of a seat"),
     views: surveys ? seatedViews(sandbox) : null,
+    pool: poolOf(sandbox, host),
   };
 }

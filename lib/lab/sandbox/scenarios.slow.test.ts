@@ -1,6 +1,6 @@
 /** Every scenario passes on a virtual clock, whatever the seed, within a second. */
 import { describe, expect, test } from "vitest";
-import { SCENARIOS, scenarioOf } from "@/lib/lab/scenarios/all";
+import { LIVE_SCENARIOS, SCENARIOS, scenarioOf } from "@/lib/lab/scenarios/all";
 import { advance as advancePlay, beginPlay, type Play, type Sight, withResult } from "@/lib/lab/scenarios/play";
 import type { Act, Scenario } from "@/lib/lab/scenarios/scenario";
 import { digestOf } from "@/lib/lab/simulator/world/digest";
@@ -11,7 +11,8 @@ import { carryOut, playScenario } from "./testing/playScenario";
 
 const SEEDS = [1, 2];
 
-describe.each(SCENARIOS.map((scenario) => [scenario.id, scenario] as const))("%s", (_, scenario) => {
+// The folder `ethereum` plays the remaining scenario.
+describe.each(LIVE_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))("%s", (_, scenario) => {
   const digests = new Map<number, string>();
 
   test.each(SEEDS)("passes with seed %i", (seed) => {
@@ -45,8 +46,8 @@ test.each([
   expect(play.said[1]).toContain(`no ${what} from seat 0`);
 });
 
-test("there are sixteen, each with a name of its own", () => {
-  expect(new Set(SCENARIOS.map(({ id }) => id)).size).toBe(16);
+test("there are seventeen, each with a name of its own", () => {
+  expect(new Set(SCENARIOS.map(({ id }) => id)).size).toBe(17);
   expect(scenarioOf("no such thing")).toBeUndefined();
 });
 

@@ -2,14 +2,15 @@
 
 import { calmDials, type Dials } from "@/lib/lab/simulator/world/dials";
 import type { Settings } from "@/lib/port/sandbox";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { PRESETS, unboundedParams, withSealing } from "@/lib/protocol/chain/params";
 
-export function dialsOf(settings: Settings): Dials {
+export function dialsOf(settings: Settings, evm?: EvmParams): Dials {
   const { seats, seed, preset, delegation, delayMs, delayKind, lossPercent, newcomers } = settings;
   // Seats change hands by the user's commands alone.
   const changing = newcomers === 0 ? {} : { awayMs: 0 };
   const plain = { ...PRESETS[preset], delegation, ...changing };
-  const sealed = withSealing(unboundedParams({ ...plain, awayMs: 0 }), seats);
+  const sealed = withSealing(unboundedParams({ ...plain, awayMs: 0, evm }), seats);
   const calm = calmDials(seats, settings.sealing && sealed.sealedMax ? sealed : plain);
   const delay = { kind: delayKind, meanMs: delayMs };
   const network = networkOf({ ...calm.network, delay }, { delayMs, lossPercent });

@@ -11,7 +11,8 @@ import { EPOCH_MS } from "@/lib/lab/simulator/world/clock";
 import { happen } from "@/lib/lab/simulator/world/events";
 import { peekMs, take } from "@/lib/lab/simulator/world/heap";
 import type { Host, World } from "@/lib/lab/simulator/world/world";
-import type { Command, DatedCommand, Settings, SubmitCommand } from "@/lib/port/sandbox";
+import type { PoolLog } from "@/lib/port/pool";
+import type { BuyCommand, Command, DatedCommand, Settings, SubmitCommand } from "@/lib/port/sandbox";
 import { genesisBlockId, type Seat, type TxId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import type { Fault } from "@/lib/trace/fault";
@@ -20,9 +21,10 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { addFault, createTampering, isPaused, removeFaults } from "@/lib/validator/faults/tamper";
 import { sealAt } from "./envelopes";
+import type { Dapp } from "./ethereum/dapp";
 import { dialsOf, networkOf } from "./settings";
 
-/** Plain data, so that it can be copied. */
+/** Plain data, so that it can be copied. All copies share the `dapp`. */
 export interface Sandbox {
   readonly settings: Settings;
   readonly world: World;
@@ -30,6 +32,8 @@ export interface Sandbox {
   readonly commands: DatedCommand[];
   /** The view of each host, seats first. */
   readonly views: View[];
+  /** Null unless the table has an Ethereum chain. */
+  readonly dapp: Dapp | null;
 }
 
 export interface Seen {
@@ -38,13 +42,16 @@ export interface Seen {
   readonly event: TraceEvent;
 }
 
-export function createSandbox(settings: Settings): Sandbox {
+/** @param loaded must be given for the setting `ethereum` to take effect */
+export function createSandbox(settings: Settings, loaded?: Dapp): Sandbox {
   // The oracle would report what the user does as violations.
-  const world = createWorld(settings.seed, dialsOf(settings), { recorded: true, judging: false });
+  const world = createWorld(settings.seed, dialsOf(settings, loaded?.evm), { recorded: true, judging: false });
   const { table } = world;
   const views = world.hosts.map(() => emptyView(null, null, { height: 0, id: genesisBlockId(table.networkId) }));
-  const sandbox: Sandbox = { settings, world, commands: [], views };
+  const dapp = table.params.evm === undefined ? null : present(loaded, "the dapp of a table with an Ethereum chain");
+  const sandbox: Sandbox = { settings, world, commands: [], views, dapp };
   watch(sandbox, 0);
+  dapp?.install(world, hostOf(world, 0));
   collect(sandbox);
   return sandbox;
 }
@@ -89,7 +96,7 @@ export function replay(sandbox: Sandbox, commands: readonly DatedCommand[], unti
 /** Carries out a command now, and records it. */
 export function perform(sandbox: Sandbox, command: Command): Seen[] {
   const { world, commands } = sandbox;
-  const tx = command.type === "submit" ? transactionOf(sandbox, command) : null;
+  const tx = isSubmission(command) ? transactionOf(sandbox, command) : null;
   commands.push({ afterEvents: world.events, atMs: world.nowMs, command });
   switch (command.type) {
     case "inject":
@@ -101,7 +108,8 @@ export function perform(sandbox: Sandbox, command: Command): Seen[] {
         if (command.seat === null || host.seat === command.seat) heal(world, host, command.fault);
       exitIdle(world); // So that the healed seat takes part at once.
       break;
-    case "submit": {
+    case "submit":
+    case "buy": {
       const host = hostOf(world, command.seat);
       if (tx !== null && takes(sandbox, command.seat))
         dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
@@ -157,21 +165,38 @@ export const seatedViews = (sandbox: Sandbox): readonly View[] =>
     present(sandbox.views[hostIndexOf(sandbox, seat)], "a view of each host"),
   );
 
-/** Returns null for a sealed text on a table without sealing. */
-function transactionOf({ world, commands }: Sandbox, command: SubmitCommand): Transaction | null {
-  const { seat, text, namespace = 0, sealed } = command;
-  const plain = { version: 1, namespace, salt: new Uint8Array(0), payload: UTF8.encode(text) };
-  if (!sealed) return plain;
-  return world.table.params.sealedMax ? sealAt(world, hostOf(world, seat), plain, commands.length) : null;
+export const isSubmission = (command: Command): command is SubmitCommand | BuyCommand =>
+  command.type === "submit" || command.type === "buy";
+
+/** Returns null for a sealed text on a table without sealing, and for a swap on a table without a pool. */
+function transactionOf({ world, commands, dapp }: Sandbox, command: SubmitCommand | BuyCommand): Transaction | null {
+  const host = hostOf(world, command.seat);
+  const plain = command.type === "buy" ? (dapp?.swap(world, host, command) ?? null) : textTransaction(command);
+  if (plain === null || !command.sealed) return plain;
+  return world.table.params.sealedMax ? sealAt(world, host, plain, commands.length) : null;
 }
+
+const textTransaction = ({ text, namespace = 0 }: SubmitCommand): Transaction => ({
+  version: 1,
+  namespace,
+  salt: new Uint8Array(0),
+  payload: UTF8.encode(text),
+});
 
 const UTF8 = new TextEncoder();
 
 /** The ID of the transaction that this command submits if it is performed next; null if it submits none. */
-export function idOfNext(sandbox: Sandbox, command: SubmitCommand): TxId | null {
+export function idOfNext(sandbox: Sandbox, command: SubmitCommand | BuyCommand): TxId | null {
   const tx = transactionOf(sandbox, command);
   return tx === null ? null : txIdOf(sandbox.world.table.networkId, tx);
 }
+
+/** Several plays of a scenario. */
+const POOL_ENTRIES_MAX = 100;
+
+/** The pool as this host sees it; null unless the table has an Ethereum chain. */
+export const poolOf = ({ world, dapp }: Sandbox, host: number): PoolLog | null =>
+  dapp?.log(world, present(world.hosts[host], "a host"), POOL_ENTRIES_MAX) ?? null;
 
 /** Records messages of this host only, which makes a large table several times faster. */
 export function watch({ world }: Sandbox, host: number): void {

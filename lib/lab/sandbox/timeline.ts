@@ -6,6 +6,7 @@
 import { assert } from "@/lib/base/assert";
 import { copyWorld } from "@/lib/lab/simulator/world/copy";
 import type { Command, Instant, Settings } from "@/lib/port/sandbox";
+import type { Dapp } from "./ethereum/dapp";
 import { createSandbox, perform, replay, type Sandbox, type Seen } from "./table";
 
 export interface Timeline {
@@ -36,8 +37,8 @@ const NEAR_EVENTS = 20_000;
 /** A copy of 16 seats takes 1 to 2 MB. More than NEAR_EVENTS / SPACING_MIN, so that one can always be dropped. */
 const COPIES_MAX = 64;
 
-export function createTimeline(settings: Settings): Timeline {
-  const sandbox = createSandbox(settings);
+export function createTimeline(settings: Settings, dapp?: Dapp): Timeline {
+  const sandbox = createSandbox(settings, dapp);
   const spacing = Math.min(SPACING_MAX, Math.max(SPACING_MIN, SPACING_PER_SEAT * settings.seats));
   return { sandbox, copies: [{ events: 0, sandbox: copyOf(sandbox) }], spacing };
 }
@@ -87,8 +88,8 @@ export function turn({ sandbox, copies }: Timeline, command: Command): Seen[] {
   return perform(sandbox, command);
 }
 
-export const openInstant = ({ settings, commands, events }: Instant): Timeline =>
-  runTo(createTimeline(settings), commands, events);
+export const openInstant = ({ settings, commands, events }: Instant, dapp?: Dapp): Timeline =>
+  runTo(createTimeline(settings, dapp), commands, events);
 
 function runTo(timeline: Timeline, commands: Instant["commands"], events: number): Timeline {
   const { sandbox } = timeline;
@@ -103,8 +104,9 @@ function runTo(timeline: Timeline, commands: Instant["commands"], events: number
 }
 
 /** Views and commands are immutable, so only the world is copied in depth. */
-export const copyOf = ({ settings, world, commands, views }: Sandbox): Sandbox => ({
+export const copyOf = ({ settings, world, commands, views, dapp }: Sandbox): Sandbox => ({
   settings,
+  dapp,
   world: copyWorld(world),
   commands: [...commands],
   views: [...views],

@@ -6,16 +6,17 @@ declare const self: DedicatedWorkerGlobalScope;
 
 const post = (message: FromSandbox): void => self.postMessage(message);
 
-const serve = createSandboxHost({
-  post,
-  nowMs: () => performance.now(),
-  after: (delayMs, run) => void setTimeout(run, delayMs),
-});
+async function start(first: ToSandbox) {
+  const hasChain = first.type === "open" && first.instant.settings.ethereum === true;
+  const dapp = hasChain ? await (await import("./ethereum/dapp")).loadDapp() : undefined;
+  const after = (delayMs: number, run: () => void) => void setTimeout(run, delayMs);
+  return createSandboxHost({ post, nowMs: () => performance.now(), after }, dapp);
+}
+
+/** Messages wait for the start in the order of their arrival. */
+let started: ReturnType<typeof start> | undefined;
 
 self.onmessage = ({ data }: MessageEvent<ToSandbox>) => {
-  try {
-    serve(data);
-  } catch (error) {
-    post({ type: "failed", detail: String(error) });
-  }
+  started ??= start(data);
+  started.then((serve) => serve(data)).catch((error: unknown) => post({ type: "failed", detail: String(error) }));
 };

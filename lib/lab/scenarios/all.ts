@@ -4,6 +4,7 @@ import { carried } from "./carried";
 import { committerSilent } from "./committerSilent";
 import { duplicate } from "./duplicate";
 import { equivocation } from "./equivocation";
+import { ethereumSandwich } from "./ethereumSandwich";
 import { forgedVrf } from "./forgedVrf";
 import { happy } from "./happy";
 import { lateJoiner } from "./lateJoiner";
@@ -28,6 +29,7 @@ export const SCENARIOS: readonly Scenario[] = [
   equivocation,
   forgedVrf,
   sandwich,
+  ethereumSandwich,
   duplicate,
   reload,
   badNetwork,
@@ -35,5 +37,8 @@ export const SCENARIOS: readonly Scenario[] = [
   succession,
   whitepaper,
 ];
+
+/** The scenarios that real tabs can play. */
+export const LIVE_SCENARIOS: readonly Scenario[] = SCENARIOS.filter(({ needs }) => needs.pool !== true);
 
 export const scenarioOf = (id: string): Scenario | undefined => SCENARIOS.find((scenario) => scenario.id === id);

@@ -1,10 +1,12 @@
 /**
  * The type of a scenario: an edge case in steps. Each step waits for a condition, says what it means, acts, and expects
  * an outcome within a number of rounds. The lab plays scenarios on live tabs and in the sandbox; tests play the same
- * files on four real tabs and in the sandbox.
+ * files on four real tabs and in the sandbox. Only a scenario that needs a pool is limited to the sandbox.
  */
 import { countOf } from "@/lib/base/words";
 import type { Swap } from "@/lib/market/market";
+import type { PoolLog } from "@/lib/port/pool";
+import type { BuyCommand } from "@/lib/port/sandbox";
 import type { Fault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import type { Reading } from "./swaps";
@@ -30,6 +32,8 @@ export interface Needs {
   readonly newcomer?: boolean;
   /** A table with the parameter `sealedMax`. */
   readonly sealing?: boolean;
+  /** A sandbox with the setting `ethereum`. Live tabs cannot play such a scenario. */
+  readonly pool?: boolean;
 }
 
 export interface Step {
@@ -79,6 +83,7 @@ export type MarketAct =
 
 export type Act =
   | MarketAct
+  | BuyCommand
   | { readonly type: "inject"; readonly seat: number; readonly fault: Fault }
   | { readonly type: "heal" }
   /** Equal texts are one transaction, wherever they are submitted (P19). */
@@ -102,6 +107,8 @@ export interface Scene {
   readonly liars: readonly number[];
   /** By seat, of the cast and the observer. */
   readonly views: ReadonlyMap<number, View>;
+  /** The pool on the Ethereum chain of a sandbox, as the observer sees it. */
+  readonly pool?: PoolLog | null;
   /** The observer's view when the present step began, and when the play began. */
   readonly before: View;
   readonly first: View;
@@ -133,9 +140,11 @@ export function unmet(
   { table, standIns }: Pick<View, "table" | "standIns">,
   cast: readonly number[],
   liars: readonly number[],
+  pool: PoolLog | null = null,
 ): string | null {
   const [min, max] = needs.seats;
   if (table === null) return "The table has not started yet.";
+  if (needs.pool === true && pool === null) return "It needs a simulated table with an Ethereum chain.";
   if (table.n < min || table.n > max)
     return min === max
       ? `It needs a table of ${countOf(min, "seat")}; this one has ${table.n}.`

@@ -8,6 +8,7 @@ import { certificateFrom } from "@/lib/protocol/chain/certificate";
 import { evidenceOf } from "@/lib/protocol/chain/evidence";
 import { type BlockId, idOf, type Seat } from "@/lib/protocol/chain/ids";
 import type { ProposalBundle } from "@/lib/protocol/chain/messages";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Commitment, Proposal, SignedMessage, SlotMessage, Unsigned, Vote } from "@/lib/protocol/chain/votes";
 import type { Instant } from "@/lib/protocol/consensus/input";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -30,6 +31,8 @@ export interface Liar {
   readonly seat?: Seat | null;
   /** Uniform in [0, 1). */
   readonly unit: () => number;
+  /** Adds a front-runner's attacks on an application that only the host can execute, such as an Ethereum chain. */
+  readonly frontRun?: ((body: readonly Transaction[]) => readonly Transaction[]) | undefined;
 }
 
 /** Plain data, so that a simulated world can be copied. */

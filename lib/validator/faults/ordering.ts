@@ -45,7 +45,7 @@ export const frontRun = choosing("puts its own swaps before and after each swap 
     salt: new Uint8Array(Uint32Array.of(height, round, index).buffer),
     payload: swapPayload(swap),
   });
-  return block.body.flatMap((tx, index) => {
+  return (liar.frontRun?.(block.body) ?? block.body).flatMap((tx, index) => {
     const victim = swapIn(tx);
     if (victim === null || victim.trader === attackerName(proposer)) return [tx];
     const [front, back] = sandwichAround(victim, attackerName(proposer));

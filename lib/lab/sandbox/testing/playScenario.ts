@@ -2,6 +2,7 @@
 
 import { present } from "@/lib/base/assert";
 import { lookAt } from "@/lib/lab/sandbox/envelopes";
+import type { Dapp } from "@/lib/lab/sandbox/ethereum/dapp";
 import {
   advance,
   createSandbox,
@@ -9,6 +10,7 @@ import {
   idOfNext,
   nextMs,
   perform,
+  poolOf,
   type Sandbox,
   seatedViews,
   wallMs,
@@ -18,7 +20,7 @@ import { type Act, type MarketAct, type Scenario, unmet } from "@/lib/lab/scenar
 import { readingOf } from "@/lib/lab/scenarios/swaps";
 import { finalsIn } from "@/lib/lab/simulator/hosts/finals";
 import { MARKET_NAMESPACE, swapText } from "@/lib/market/market";
-import { type Command, SETTINGS, type Settings, type SubmitCommand } from "@/lib/port/sandbox";
+import { type BuyCommand, type Command, SETTINGS, type Settings, type SubmitCommand } from "@/lib/port/sandbox";
 import type { TxId } from "@/lib/protocol/chain/ids";
 
 /** The smallest table that the scenario allows, with at least four seats if possible. */
@@ -37,16 +39,20 @@ const WARM_MS = 2_000;
 /** A play that takes longer is stuck. */
 const LOOKS_MAX = 20_000;
 
-/** @param mishaps commands at the beginning of which the play does not know */
+/**
+ * @param mishaps commands at the beginning of which the play does not know
+ * @param dapp gives the table an Ethereum chain
+ */
 export function playScenario(
   scenario: Scenario,
   seed: number,
   mishaps: readonly Command[] = [],
+  dapp?: Dapp,
 ): { readonly play: Play; readonly sandbox: Sandbox } {
-  const sandbox = createSandbox(settingsFor(scenario, seed));
+  const sandbox = createSandbox(settingsFor(scenario, seed), dapp);
   advance(sandbox, WARM_MS);
   let play = beginPlay(scenario, sightOf(sandbox));
-  const problem = unmet(scenario, sightOf(sandbox).view, castOf(sandbox), castOf(sandbox));
+  const problem = unmet(scenario, sightOf(sandbox).view, castOf(sandbox), castOf(sandbox), sightOf(sandbox).pool);
   if (problem !== null) return { play: abort(play, problem), sandbox };
   for (const mishap of mishaps) perform(sandbox, mishap);
   for (let looks = 0; looks < LOOKS_MAX && play.state === "running"; looks++) {
@@ -73,12 +79,13 @@ function sightOf(sandbox: Sandbox): Sight {
     cast,
     liars: cast.slice(0, 1),
     views: new Map(seatedViews(sandbox).entries()),
+    pool: poolOf(sandbox, sandbox.settings.seats - 1),
   };
 }
 
 export function carryOut(sandbox: Sandbox, play: Play, act: Act): Play {
   if (act.type === "readSwaps") return readSwaps(sandbox, play, act);
-  if (act.type === "submit") return submit(sandbox, play, act);
+  if (act.type === "submit" || act.type === "buy") return submit(sandbox, play, act);
   if (act.type === "swap") {
     const how = { namespace: MARKET_NAMESPACE, ...(act.sealed && { sealed: true as const }) };
     return submit(sandbox, play, { type: "submit", seat: act.seat, text: swapText(act.swap), ...how });
@@ -87,7 +94,7 @@ export function carryOut(sandbox: Sandbox, play: Play, act: Act): Play {
   return play;
 }
 
-function submit(sandbox: Sandbox, play: Play, command: SubmitCommand): Play {
+function submit(sandbox: Sandbox, play: Play, command: SubmitCommand | BuyCommand): Play {
   const id = present(idOfNext(sandbox, command), "the ID of a submission");
   perform(sandbox, command);
   return withResult(play, { seat: command.seat, id, duplicate: play.sent.some((sent) => sent.id === id) });

@@ -31,7 +31,7 @@ import { integer, unit } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { count, type Host, type IncarnationEvent, mark, type World } from "@/lib/lab/simulator/world/world";
 import { tileKey } from "@/lib/protocol/merkle/tiles";
-import { type Forge, forgedMessage, type ImmediateAct } from "@/lib/validator/faults/behaviour";
+import { type Forge, forgedMessage, type ImmediateAct, type Liar } from "@/lib/validator/faults/behaviour";
 import { misbehave } from "@/lib/validator/faults/catalogue";
 import { type Tampering, takeDone, tamper } from "@/lib/validator/faults/tamper";
 import { bootNode } from "@/lib/validator/machine/boot";
@@ -152,7 +152,13 @@ function act(world: World, host: Host, immediate: ImmediateAct): void {
   if (host.behaviours.length === 0) return immediate.type === "forge" ? undefined : carryOut(world, host, immediate);
   const random = streamOf(world, `liar ${host.index}`);
   const { node, memory } = host;
-  const liar = { node, memory, now: instantOf(world, host), unit: () => unit(random) };
+  const liar = {
+    node,
+    memory,
+    now: instantOf(world, host),
+    unit: () => unit(random),
+    frontRun: frontRunOf(world, host),
+  };
   for (const done of misbehave(host.behaviours, immediate, liar)) {
     if (done !== immediate) count(world, "lies");
     if (done.type === "later") later(world, host, done.delayMs, { type: "act", act: done.act });
@@ -166,7 +172,14 @@ function tampered(world: World, host: Host, tampering: Tampering, effect: NodeEf
   const node = present(host.node, "a running validator");
   const random = streamOf(world, `faults ${host.index}`);
   const now = instantOf(world, host);
-  const liar = { node, seat: host.seat, memory: tampering.memory, now, unit: () => unit(random) };
+  const liar = {
+    node,
+    seat: host.seat,
+    memory: tampering.memory,
+    now,
+    unit: () => unit(random),
+    frontRun: frontRunOf(world, host),
+  };
   for (const done of tamper(tampering, effect, liar)) {
     if (done.type === "later") later(world, host, done.delayMs, { type: "act", act: done.act });
     else if (done.type === "forge") forge(world, host, done);
@@ -175,6 +188,8 @@ function tampered(world: World, host: Host, tampering: Tampering, effect: NodeEf
   for (const { id, seat } of takeDone(tampering, effect))
     for (const each of world.hosts) recordFact(world, each, { type: "healed", id, seat, why: "done" });
 }
+
+const frontRunOf = (world: World, host: Host): Liar["frontRun"] => world.frontRunner?.bind(null, world, host);
 
 /** Carries out an act that was delayed, without altering it again. */
 export function actLate(world: World, host: Host, immediate: ImmediateAct): void {

@@ -6,8 +6,11 @@ import { copyTables, type MemoryTables } from "@/lib/validator/storage/tables";
 import type { Host, World } from "./world";
 
 export function copyWorld(world: World): World {
-  const bare: World = { ...world, hosts: world.hosts.map((host) => ({ ...host, disk: NO_DISK, copies: [] })) };
+  // A function cannot be cloned.
+  const { frontRunner, ...data } = world;
+  const bare: World = { ...data, hosts: world.hosts.map((host) => ({ ...host, disk: NO_DISK, copies: [] })) };
   const copy = structuredClone(bare);
+  if (frontRunner !== undefined) copy.frontRunner = frontRunner;
   for (const [at, host] of copy.hosts.entries()) {
     const { disk, copies } = world.hosts[at] as Host;
     host.disk = copyTables(disk);

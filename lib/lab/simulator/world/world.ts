@@ -11,6 +11,7 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { ImmediateAct, Memory } from "@/lib/validator/faults/behaviour";
 import type { BehaviourName } from "@/lib/validator/faults/catalogue";
@@ -61,6 +62,8 @@ export interface World {
   /** Hash of all events so far, two words of 32 bits (S12). */
   readonly digest: [number, number];
   readonly recording: Recording | null;
+  /** What a front-running host makes of its block on a table with an Ethereum chain (lib/lab/sandbox/ethereum). */
+  frontRunner?: ((world: World, host: Host, body: readonly Transaction[]) => readonly Transaction[]) | undefined;
 }
 
 export interface Host {

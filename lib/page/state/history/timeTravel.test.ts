@@ -151,6 +151,7 @@ describe("a sandbox", () => {
     network: SETTINGS,
     view,
     views: null,
+    pool: null,
   });
 
   test("that went back lists no event of the future that was undone, and each of the new one once", async () => {

@@ -155,5 +155,5 @@ const NAME_MAX = 40;
 function unmetOn(stage: Stage, scenario: Scenario): string | null {
   const sight = stage.sight();
   if (sight === null) return NO_TABLE;
-  return unmet(scenario, sight.view, sight.cast, sight.liars) ?? stage.unfit?.(scenario) ?? null;
+  return unmet(scenario, sight.view, sight.cast, sight.liars, sight.pool) ?? stage.unfit?.(scenario) ?? null;
 }

@@ -24,7 +24,8 @@ export function offerFor({ id }: Refused): Offer {
 export function sandboxHref({ id, needs }: Scenario): string {
   const seats = Math.min(Math.max(4, needs.seats[0]), needs.seats[1]);
   const newcomers = needs.newcomer === true ? "&newcomers=1" : "";
-  return `/sandbox?v=lab&preset=fast&seats=${seats}&delegation=${needs.delegation ?? "fair"}${newcomers}&run=${id}`;
+  const ethereum = needs.pool === true ? "&ethereum=1" : "";
+  return `/sandbox?v=lab&preset=fast&seats=${seats}&delegation=${needs.delegation ?? "fair"}${newcomers}${ethereum}&run=${id}`;
 }
 
 /** The scenario whose name shares the most letter pairs with this one. */

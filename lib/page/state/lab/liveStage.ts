@@ -69,6 +69,8 @@ export function createLiveStage(
         }
         case "submit":
           return submit(act.seat, act.text);
+        case "buy":
+          throw new Error("only a sandbox has a pool");
         case "swap":
         case "readSwaps":
           return (await import("./marketActs")).performOnMarket(own.sessionOf(act.seat), act);

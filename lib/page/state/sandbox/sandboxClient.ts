@@ -6,6 +6,7 @@ import { createStore, type StoreApi } from "zustand/vanilla";
 import { createCalls } from "@/lib/base/calls";
 import type { NodeResponse, Question } from "@/lib/port/port";
 import type {
+  BuyCommand,
   Command,
   EnvelopeLook,
   FromSandbox,
@@ -39,6 +40,8 @@ export interface Sandbox {
   perform(command: Command): Promise<void>;
   /** @throws NodeError `paused` if the seat is paused */
   submit(seat: Seat, text: string, how?: Pick<SubmitCommand, "namespace" | "sealed">): Promise<Submitted>;
+  /** @throws NodeError `paused` if the seat is paused */
+  buy(command: BuyCommand): Promise<Submitted>;
   /** What the observed seat's final blocks say of an envelope. */
   lookAt(txId: TxId): Promise<EnvelopeLook>;
   /** @throws NodeError with the worker's code if the request fails */
@@ -129,12 +132,8 @@ export function createSandboxClient(
       isSurveyed = all;
     },
     perform: async (command) => void (await perform(command)),
-    async submit(seat, text, how = {}) {
-      const submitted = await perform({ type: "submit", seat, text, ...how });
-      if (submitted === null)
-        throw new NodeError("paused", "got a transaction for a seat that is paused, want it running");
-      return submitted;
-    },
+    submit: (seat, text, how = {}) => perform({ type: "submit", seat, text, ...how }).then(accepted),
+    buy: (command) => perform(command).then(accepted),
     lookAt: (txId) => looking.ask((id) => post({ type: "look", id, txId })),
     async ask<T extends Question["type"]>(question: Extract<Question, { type: T }>) {
       const response = await asked.ask((id) => post({ type: "ask", id, question }));
@@ -155,6 +154,11 @@ export function createSandboxClient(
     },
     close: () => worker.terminate(),
   };
+}
+
+function accepted(submitted: Submitted | null): Submitted {
+  if (submitted === null) throw new NodeError("paused", "got a transaction for a seat that is paused, want it running");
+  return submitted;
 }
 
 /** The requested speed, or the achieved speed if that is lower. */

@@ -129,19 +129,19 @@ function createSandboxStage(sandbox: Sandbox, session: Session): Stage {
     sight() {
       const { standing } = sandbox.store.getState();
       if (standing === null || standing.view.table === null) return null;
-      const { seat: own, view, views, wallMs } = standing;
+      const { seat: own, view, views, wallMs, pool } = standing;
       const seats = Array.from({ length: standing.view.table.n }, (_, seat) => seat);
       const cast = [...seats.filter((seat) => seat !== own), own];
       const seen = new Map(views?.entries() ?? [[own, view]]);
-      return { nowMs: wallMs, view, cast, liars: cast.slice(0, 1), views: seen };
+      return { nowMs: wallMs, view, cast, liars: cast.slice(0, 1), views: seen, pool };
     },
     async perform(act) {
       if (act.type === "heal") {
         await sandbox.perform({ type: "heal", seat: null, fault: null });
         return null;
       }
-      if (act.type === "submit") {
-        const { txId, duplicate } = await sandbox.submit(act.seat, act.text);
+      if (act.type === "submit" || act.type === "buy") {
+        const { txId, duplicate } = await (act.type === "buy" ? sandbox.buy(act) : sandbox.submit(act.seat, act.text));
         return { seat: act.seat, id: txId, duplicate };
       }
       if (act.type === "swap" || act.type === "readSwaps") return performOnMarket(session, act);

@@ -1,0 +1,97 @@
+/** The Lab's sandwich on the Ethereum chain, and what it rests on: the contracts, the derivation and the replay of a run. */
+import { readFileSync } from "node:fs";
+import solc from "solc";
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { openChain } from "@/lib/evm/chain/chain";
+import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
+import { loadOpening } from "@/lib/evm/chain/opening";
+import { tableBlockOf } from "@/lib/evm/chain/tableBlock";
+import { loadEngine } from "@/lib/evm/engine/engine";
+import { createSandbox, perform, poolOf } from "@/lib/lab/sandbox/table";
+import { playScenario } from "@/lib/lab/sandbox/testing/playScenario";
+import { openInstant, seek } from "@/lib/lab/sandbox/timeline";
+import { ethereumSandwich } from "@/lib/lab/scenarios/ethereumSandwich";
+import { finalsIn } from "@/lib/lab/simulator/hosts/finals";
+import { SETTINGS } from "@/lib/port/sandbox";
+import { formatInstant, parseInstant } from "@/lib/port/sandboxLink";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import BYTECODE from "./bytecode.json" with { type: "json" };
+import { loadDapp } from "./dapp";
+import { follow, genesisOf } from "./follower";
+
+const plays = new Map<number, ReturnType<typeof playScenario>>();
+
+async function played(seed: number) {
+  const result = plays.get(seed) ?? playScenario(ethereumSandwich, seed, [], await loadDapp());
+  plays.set(seed, result);
+  return result;
+}
+
+test.each([1, 2])("the scenario passes with seed %i", async (seed) => {
+  const { play } = await played(seed);
+  expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
+  expect(play.said.join(" ")).not.toMatch(/undefined|NaN|nobody|no longer|\. seat/);
+  expect(play.shown).toHaveLength(3);
+});
+
+test("under the first rules the replay succeeds, and the scenario fails", async () => {
+  const { play, sandbox } = playScenario(
+    ethereumSandwich,
+    1,
+    [],
+    await loadDapp({ ...defaultEvm(), rules: undefined }),
+  );
+  expect(play.why).toBe("not seen in time: The chain refuses the copy, and only the proposer pays");
+  const replay = poolOf(sandbox, 3)?.entries.findLast(({ sender }) => sender === "visitor");
+  expect(replay).toMatchObject({ isSealed: false, outcome: "executed" });
+});
+
+test("a sandbox without the chain refuses the scenario, and ignores a swap", () => {
+  expect(playScenario(ethereumSandwich, 1).play.why).toBe("It needs a simulated table with an Ethereum chain.");
+  const order = { milliEther: 1, feeCapPercent: 100, sealed: false };
+  expect(perform(createSandbox(SETTINGS), { type: "buy", seat: 0, ...order })).toEqual([]);
+});
+
+test("a real node derives the same chain from the table's blocks", async () => {
+  const { world } = (await played(1)).sandbox;
+  const [host, genesis, engine] = [present(world.hosts[2], "a host"), genesisOf(world), await loadEngine()];
+  const [chain, openBlocks] = [openChain(engine, createMemoryStorage(), genesis), await loadOpening(genesis)];
+  for (const block of finalsIn(host, 1, 10_000, Number.POSITIVE_INFINITY))
+    chain.append(openBlocks(tableBlockOf({ ...block, body: block.body ?? [] }, genesis, () => world.table)));
+  expect(chain.head().number).toBeGreaterThan(8);
+  expect(follow(engine, world, host, undefined).chain.head()).toEqual(chain.head());
+});
+
+test("a link reproduces the attack, also after a rewind", async () => {
+  const { sandbox } = await played(1);
+  const { commands, world } = sandbox;
+  const instant = { settings: { ...sandbox.settings, ethereum: true }, commands, events: world.events } as const;
+  expect(parseInstant(new URLSearchParams(formatInstant(instant) ?? ""))).toEqual({ instant, problems: [] });
+  const timeline = openInstant(instant, await loadDapp());
+  const log = present(poolOf(sandbox, 3), "the pool's log");
+  expect(poolOf(timeline.sandbox, 3)).toEqual(log);
+  // From the sealed swap on, the attacker needs no further command to burn gas and to replay.
+  const [sealed, next] = commands.filter(({ command }) => command.type === "buy" && command.sealed).slice(-2);
+  const earlier = seek(timeline, present(sealed, "a sealed swap").afterEvents);
+  expect(poolOf(earlier.sandbox, 3)?.entries.some(({ isSealed }) => isSealed)).toBe(false);
+  const again = present(poolOf(seek(earlier, present(next, "another").afterEvents).sandbox, 3), "a log").entries;
+  expect(again.map(({ outcome }) => outcome)).toContain("opened-before");
+  expect(again).toEqual(log.entries.slice(0, again.length));
+});
+
+test("bytecode.json holds what solc makes of examples/dapp/src", () => {
+  const names = ["Token", "Pool"];
+  const sourceOf = (name: string) => ({ content: readFileSync(`examples/dapp/src/${name}.sol`, "utf8") });
+  const sources = Object.fromEntries(names.map((name) => [`${name}.sol`, sourceOf(name)]));
+  const settings = {
+    optimizer: { enabled: true },
+    evmVersion: "cancun",
+    // Without the source's hash, a changed comment does not change the bytecode.
+    metadata: { appendCBOR: false },
+    outputSelection: { "*": { "*": ["evm.bytecode.object"] } },
+  };
+  const { contracts } = JSON.parse(solc.compile(JSON.stringify({ language: "Solidity", sources, settings })));
+  const compiled = names.map((name) => [name, contracts[`${name}.sol`][name].evm.bytecode.object]);
+  expect(BYTECODE).toEqual(Object.fromEntries(compiled));
+});
