@@ -47,7 +47,7 @@ const SWAP_EVERY_MS = 100;
 
 /** @throws Violation if the run violates an invariant */
 export function runSwaps(seed: number, count: number, swapCase: SwapCase): SwapResult {
-  const world = createWorld(seed, dialsOf(seed, swapCase));
+  const world = createWorld(seed, swapDials(seed, swapCase));
   // Every case draws the same swaps, times and entry points.
   const random = randomStream(seed, "swaps");
   const honest = world.hosts.filter(({ liar }) => !liar);
@@ -65,7 +65,7 @@ export function runSwaps(seed: number, count: number, swapCase: SwapCase): SwapR
   return { ...swapCase, ...outcomeOf(world) };
 }
 
-function dialsOf(seed: number, { isLate }: SwapCase): Dials {
+export function swapDials(seed: number, { isLate }: SwapCase): Dials {
   const calm = calmDials(SEATS, withSealing(version3(PRESETS.fast), SEATS));
   return {
     ...calm,
