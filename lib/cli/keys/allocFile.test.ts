@@ -29,19 +29,20 @@ function pinnedOf(content: object, options?: string) {
 }
 
 const GETH = {
-  [B.slice(2).toUpperCase()]: { balance: "0xde0b6b3a7640000", nonce: "0x2", secretKey: "0x01" },
-  [A]: { balance: 5, code: "0x60FF", storage: { "0x02": "0x0B", [word("1")]: "0a", "0x03": "0x00" } },
+  [B.slice(2).toUpperCase()]: { balance: "0xde0b6b3a7640000", nonce: "0x2", code: null, secretKey: "0x01", _note: "" },
+  [A]: { balance: 5, code: "0x60FF", storage: { "0x02": "0x0B", [word("1")]: "0a", "0x03": "0x00", "0x": "0x" } },
   [`0x${"cc".repeat(20)}`]: { balance: "0" },
 };
 
-test("a genesis file of geth and its field alloc give the same accounts, which the pieces carry", () => {
+test("a genesis file of geth, a state file of anvil and their accounts alone give the same accounts, which the pieces carry", () => {
   const { alloc = [], genesis } = pinnedOf({ config: { chainId: 1 }, alloc: GETH }, "--evm --no-faucet");
   const storage = [1, 2].map((slot) => ({ slot: word(String(slot)), value: word((9 + slot).toString(16)) }));
   expect(alloc).toEqual([
     { address: A.slice(2), balance: word("5"), nonce: 0, code: Uint8Array.of(0x60, 0xff), storage },
     { address: B.slice(2), balance: word("de0b6b3a7640000"), nonce: 2, code: new Uint8Array(), storage: [] },
   ]);
-  expect(pinnedOf(GETH).genesis.params.evm?.rules?.alloc).toEqual(genesis.params.evm?.rules?.alloc);
+  for (const content of [GETH, { block: {}, accounts: GETH }])
+    expect(pinnedOf(content).genesis.params.evm?.rules?.alloc).toEqual(genesis.params.evm?.rules?.alloc);
   const pieces = piecesOf(alloc);
   expect(pieces.ok && allocIn(pieces.value)).toEqual(alloc);
   expect(allocIn([Uint8Array.of(0x7c, 1, 2, 3)])).toEqual([]);
@@ -68,12 +69,12 @@ test("the summary counts the accounts, and names a contract that the chain repla
   ]);
 });
 
-const many = Array.from({ length: 65 }, (_, at) => [String(at).padStart(40, "0"), { code: "00".repeat(65_536) }]);
+const many = Array.from({ length: 129 }, (_, at) => [String(at).padStart(40, "0"), { code: "00".repeat(65_536) }]);
 
 test.each<[string, object | string, string?]>([
   ["need --evm", GETH, ""],
   ["in --fund and in --alloc", GETH, `--evm --fund ${A}=1`],
-  ["want at least 66560 with evm.alloc", GETH, "--evm --param maxTxBytes=65536"],
+  ["want at least 132096 with evm.alloc", GETH, "--evm --param maxTxBytes=65536"],
   ["no account would have ether", { [A]: { code: "0x00" } }, "--evm --no-faucet"],
   ["invalid JSON", "{"],
   ["no object of accounts", []],
@@ -82,14 +83,14 @@ test.each<[string, object | string, string?]>([
   [`the account ${A} twice`, { [A]: { balance: "1" }, [A.slice(2)]: { balance: "2" } }],
   ["in quotes if it is large", `{"${A}": {"balance": 1000000000000000000001}}`],
   ["invalid balance", { [A]: { balance: "-1" } }],
-  ["at most 2^255", { [A]: { balance: `0x${"f".repeat(64)}` } }],
+  [`lower the balance of ${A}`, { [A]: { balance: `0x${"f".repeat(64)}` } }],
   ["invalid code", { [A]: { code: "0x600" } }],
-  ["no other fields", { [A]: { code: "0x00", storge: {} } }],
+  ['the field "storge"', { [A]: { code: "0x00", storge: {} } }],
   ["invalid slot", { [A]: { code: "0x00", storage: { one: "0x01" } } }],
   ["twice or out of order", { [A]: { code: "0x00", storage: { "0x01": "0x01", "0x0001": "0x02" } } }],
   ["storage without code", { [A]: { storage: { "0x01": "0x01" } } }],
   ["want at most 65536", { [A]: { code: "00".repeat(65_537) } }],
-  ["want at most 4194304", Object.fromEntries(many)],
+  ["want at most 8388608", Object.fromEntries(many)],
 ])("refuses with the cause: %s", (cause, content, options) => {
   expect(read(content, options)).toEqual({ ok: false, error: expect.stringContaining(cause) });
 });

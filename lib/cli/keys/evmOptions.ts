@@ -6,7 +6,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import { SECOND_RULES_CONTRACTS } from "@/lib/evm/chain/rules";
 import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
-import type { Alloc } from "@/lib/protocol/chain/evmAlloc";
+import { type Alloc, supplyOf } from "@/lib/protocol/chain/evmAlloc";
 import { type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
 
 /** The fields of the parameter `evm` that `--param` can replace. */
@@ -55,7 +55,6 @@ export const evmRows = ({ faucet, accounts }: EvmParams, chainId: number): reado
 export function allocRows(alloc: Alloc): readonly (readonly [string, string])[] {
   if (alloc.length === 0) return [];
   const contracts = alloc.filter(({ code }) => code.length > 0);
-  const wei = alloc.reduce((sum, { balance }) => sum + BigInt(`0x${balance}`), 0n);
   const replaced = [...SYSTEM_CONTRACTS, ...SECOND_RULES_CONTRACTS].filter((own) =>
     contracts.some(
       ({ address, code, storage }) =>
@@ -63,7 +62,10 @@ export function allocRows(alloc: Alloc): readonly (readonly [string, string])[] 
     ),
   );
   return [
-    ["Alloc", `${countOf(alloc.length, "account")}, ${contracts.length} with code, ${formatEther(wei)} ETH`],
+    [
+      "Alloc",
+      `${countOf(alloc.length, "account")}, ${contracts.length} with code, ${formatEther(supplyOf(alloc))} ETH`,
+    ],
     ...replaced.map(
       ({ address }) => ["Alloc", `${checksum(address)} has the chain's own code, and no storage`] as const,
     ),

@@ -5,6 +5,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
 import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
+import { supplyOf } from "@/lib/protocol/chain/evmAlloc";
 import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -27,7 +28,7 @@ export const USAGE = helpText("genesis", "FILE [options]", [
   ["--fund <address=ether>", "an account that the Ethereum chain funds at its start; repeatable (default: none)"],
   [
     "--alloc <file>",
-    "accounts with code and storage for the chain's start, from a genesis file of geth; at most 4 MiB",
+    "accounts with code and storage for the chain's start, from a genesis file of geth; at most 8 MiB",
   ],
   ["--no-faucet", "give the Ethereum chain no faucet, so that only the funded accounts have ether"],
   ["--api", "open the table to programs through the web server's gateway"],
@@ -139,7 +140,7 @@ function chainOf(
     return fund.length > 0 || allocated !== undefined || noFaucet || given.length > 0
       ? err("--fund, --alloc, --no-faucet and the parameters evm.* need --evm")
       : ok({});
-  if (noFaucet && fund.length === 0 && !allocated?.alloc.some(({ balance }) => /[^0]/.test(balance)))
+  if (noFaucet && fund.length === 0 && supplyOf(allocated?.alloc ?? []) === 0n)
     return err("got --no-faucet without --fund, so no account would have ether");
   const unknown = given.find(([name]) => !EVM_PARAMETERS.includes(name));
   if (unknown !== undefined)

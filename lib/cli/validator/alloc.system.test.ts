@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPublicClient, type Hex, http, pad, toHex } from "viem";
 import { expect, onTestFinished, test } from "vitest";
-import { commandArgs } from "@/lib/cli/restarts";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { programArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { identityLine } from "@/lib/validator/headless/keys/identityLine";
 import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
@@ -13,11 +13,12 @@ import { openWorkspace } from "@/tools/harness/workspace";
 
 const PATIENCE = { timeout: 90_000, interval: 250 };
 const AUTHORIZATION = `Basic ${btoa("ada:lemons")}`;
+const LINES = 1_500;
 const STORE: Hex = `0x${"5a".repeat(20)}`;
 /** Returns the slot that the call's data names. */
 const CODE: Hex = "0x5f35545f5260205ff3";
 /** The slots take three pieces. */
-const SLOTS = Array.from({ length: 2_500 }, (_, at) => [pad(toHex(at)), pad(toHex(at + 1))] as const);
+const SLOTS = Array.from({ length: 5_000 }, (_, at) => [pad(toHex(at)), pad(toHex(at + 1))] as const);
 
 test("a chain starts with the code and the storage of a geth genesis", { timeout: 300_000 }, async () => {
   const workspace = openWorkspace("alloc");
@@ -32,8 +33,8 @@ test("a chain starts with the code and the storage of a geth genesis", { timeout
   );
   const alloc = { [STORE]: { balance: "0x7", nonce: "0x3", code: CODE, storage: Object.fromEntries(SLOTS) } };
   writeFileSync(pathOf("geth.json"), JSON.stringify({ alloc }));
-  const options = ["--preset=fast", "--evm", `--alloc=${pathOf("geth.json")}`];
-  const args = [...commandArgs("genesis"), pathOf("table.json"), ...founders, ...options];
+  const options = ["--preset=fast", "--evm", "--param=dedupWindow=1024", `--alloc=${pathOf("geth.json")}`];
+  const args = [...programArgs("lib/cli/commands/genesis.ts"), pathOf("table.json"), ...founders, ...options];
   expect(await workspace.start(process.execPath, args).ended).toBe(0);
 
   const { roomCode } = JSON.parse(readFileSync(pathOf("table.json"), "utf8"));
@@ -43,6 +44,8 @@ test("a chain starts with the code and the storage of a geth genesis", { timeout
     processes.validator(name, link, "--no-webrtc", "--genesis", pathOf("table.json"), "--key", pathOf(`${name}.key`));
   const [port = 0] = await freePorts(1);
   const [ada, ben] = [validator("ada"), validator("ben")];
+  // More than the deduplication window, which must neither keep a piece out of the log nor let one in twice.
+  for (let line = 0; line < LINES; line++) ada.say(`line ${line}`);
   const gateway = processes.gateway(port, link, "--no-webrtc");
   const url = `http://127.0.0.1:${port}/api/v1/tables/${roomCode}/rpc`;
   const client = createPublicClient({ transport: http(url, { retryCount: 0 }) });
@@ -53,13 +56,14 @@ test("a chain starts with the code and the storage of a geth genesis", { timeout
   const { hash } = await client.getBlock({ blockNumber: 0n });
 
   // Each validator submits the pieces at each start, and the log has them once.
+  await expect.poll(() => ben.of("block").at(-1)?.logSize, PATIENCE).toBe(LINES + 3);
   await Promise.all([ben.end(), gateway.end()]);
   const restarted = validator("ben");
   processes.gateway(port, link, "--no-webrtc");
   await expect.poll(() => restarted.of("block").length, PATIENCE).toBeGreaterThan(3);
   await expect.poll(codeAtStart, PATIENCE).toBe(CODE);
   expect(await client.getBlock({ blockNumber: 0n })).toMatchObject({ hash });
-  expect(ada.of("block").flatMap(({ txIds }) => txIds)).toHaveLength(3);
+  expect(restarted.of("block").at(-1)?.logSize).toBe(LINES + 3);
   expect([ada, ben, restarted].flatMap((each) => each.of("warning").map(({ code }) => code))).not.toContain(
     "alloc-refused",
   );

@@ -1,7 +1,8 @@
 /** E15: a validator with a genesis file submits the pieces of the Ethereum chain's first state. */
 import { setTimeout } from "node:timers/promises";
-import type { Bytes } from "@/lib/base/bytes";
 import { piecesOf } from "@/lib/protocol/chain/evmAlloc";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Session } from "@/lib/validator/session/session";
 import type { Wanted } from "./options";
@@ -9,34 +10,35 @@ import { LATER, refusalOf } from "./submitLines";
 
 const RETRY_MS = 250;
 
-/**
- * Every validator does this at each start, so that the chain needs no particular one. A piece is the same transaction
- * each time, and `retryFrom` keeps it out of a log that has grown beyond the deduplication window.
- */
+/** Every validator does this at each start, so that the chain needs no particular one. A piece is always the same transaction. */
 export async function submitAlloc(
   session: Session,
-  { alloc, genesis }: Wanted,
+  { alloc, genesis: pinned }: Wanted,
   stopped: AbortSignal,
   tell: (event: HeadlessEvent) => void,
 ): Promise<void> {
-  const namespace = genesis?.genesis.params.evm?.namespace;
   const pieces = alloc && piecesOf(alloc);
-  if (namespace === undefined || !pieces?.ok) return;
-  const attempt = async (payload: Bytes) => {
+  if (pinned?.genesis.params.evm === undefined || !pieces?.ok) return;
+  const { namespace } = pinned.genesis.params.evm;
+  const networkId = networkIdOf(pinned.genesis);
+  async function attempt(tx: Transaction) {
     try {
-      await session.node().ask({ type: "submit", payload, namespace, salt: new Uint8Array(0), retryFrom: 0 });
+      // The mempool recognizes a repeated transaction only within the deduplication window.
+      const { status } = await session.node().ask({ type: "transaction", txId: txIdOf(networkId, tx) });
+      if (status.type !== "final" && status.first === undefined) await session.node().ask({ type: "submit", ...tx });
       return null;
     } catch (fault) {
       return refusalOf(fault);
     }
-  };
-  for (const piece of pieces.value) {
-    let refusal = await attempt(piece);
+  }
+  for (const payload of pieces.value) {
+    const tx: Transaction = { version: TRANSACTION_VERSION, namespace, salt: new Uint8Array(0), payload };
+    let refusal = await attempt(tx);
     while (refusal !== null && LATER.includes(refusal.code) && !stopped.aborted) {
       await setTimeout(RETRY_MS);
-      refusal = await attempt(piece);
+      refusal = await attempt(tx);
     }
-    if (stopped.aborted || refusal?.code === "expired" || refusal?.code === "not-submitter") return;
+    if (stopped.aborted || refusal?.code === "not-submitter") return;
     if (refusal === null) continue;
     const detail = `this validator could not submit the accounts of the genesis file: ${refusal.detail}`;
     return tell({ event: "warning", code: "alloc-refused", detail });

@@ -14,8 +14,8 @@ export interface Origin {
 /** Of a genesis that lists no pieces. */
 export const PLAIN_ORIGIN: Origin = { alloc: [], tableHeight: 0 };
 
-/** The returned function takes the table's blocks from height 1, and gives the origin at the block that has the last piece. */
-export function collectAlloc({ params }: EvmGenesis): (block: TableBlock) => Origin | null {
+/** The returned function takes the table's blocks from height 1, and gives the number of missing pieces, or else the origin. */
+export function collectAlloc({ params }: EvmGenesis): (block: TableBlock) => Origin | number {
   const hashes = params.rules?.alloc ?? [];
   const found = new Map<string, Bytes>();
   return ({ height, transactions }) => {
@@ -24,7 +24,9 @@ export function collectAlloc({ params }: EvmGenesis): (block: TableBlock) => Ori
       if (hashes.includes(hash)) found.set(hash, payload.slice());
     }
     const pieces = hashes.flatMap((hash) => [found.get(hash)].filter((piece) => piece !== undefined));
-    return pieces.length < hashes.length ? null : { alloc: allocIn(pieces), tableHeight: height };
+    return pieces.length < hashes.length
+      ? hashes.length - pieces.length
+      : { alloc: allocIn(pieces), tableHeight: height };
   };
 }
 

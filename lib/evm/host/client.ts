@@ -19,6 +19,8 @@ export interface WorkerClient {
   take(message: FromWorker): Promise<void>;
   /** The last height of the table that the worker has taken; null until the worker has opened its chain, and after `close`. */
   height(): number | null;
+  /** Why the chain has no block 0 yet (E15), or null. */
+  waiting(): string | null;
   /** Resolves to null if the worker ends first. */
   request(text: string, socket: number | null, isCurrent: boolean, client?: string): Promise<string | null>;
   /** Resolves to those of the blocks that the chain has; to null if the chain is not open, or the worker ends first. */
@@ -37,15 +39,18 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
   const heads = createCalls<readonly EthereumHead[] | null>();
   const feed = createFeed(deps.source, (blocks, tableTip) => tell({ type: "append", blocks, tableTip }));
   let height: number | null = null;
+  let waiting: string | null = null;
   let isClosed = false;
   return {
     async take(message) {
       switch (message.type) {
         case "appended":
           height = message.tableHeight;
+          waiting = null;
           deps.onHead?.(message.head);
           return feed.appended(message.tableHeight);
         case "searched":
+          waiting = message.waiting;
           return feed.appended(message.tableHeight);
         case "response":
           return requests.settle(message.id, message.text);
@@ -66,6 +71,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
       }
     },
     height: () => height,
+    waiting: () => waiting,
     request: async (text, socket, isCurrent, client) =>
       isClosed ? null : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent, client })),
     headsAt: async (numbers) => (height === null ? null : heads.ask((id) => tell({ type: "getHeads", id, numbers }))),

@@ -32,7 +32,7 @@ export type FromWorker =
   /** Sent after the start and after each `append`: the worker can take the blocks after `tableHeight`. */
   | { readonly type: "appended"; readonly tableHeight: number; readonly head: EthereumHead }
   /** Sent instead while the chain has no block 0, because a piece of its first accounts is missing (E15). */
-  | { readonly type: "searched"; readonly tableHeight: number }
+  | { readonly type: "searched"; readonly tableHeight: number; readonly waiting: string }
   | { readonly type: "response"; readonly id: number; readonly text: string }
   | { readonly type: "notification"; readonly socket: number; readonly text: string }
   | { readonly type: "heads"; readonly id: number; readonly heads: readonly EthereumHead[] }

@@ -1,13 +1,14 @@
 /** The loop of a chain's worker: executes the blocks that its client sends, and serves JSON-RPC from the chain. */
 import { unreachable } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
+import { countOf } from "@/lib/base/words";
 import { collectAlloc, type Origin } from "@/lib/evm/chain/alloc";
 import { needsOrigin, openChain } from "@/lib/evm/chain/chain";
 import type { OpenBlocks } from "@/lib/evm/chain/opening";
 import type { FedBlock } from "@/lib/evm/chain/tableBlock";
 import type { EvmGenesis, EvmHeader, Storage } from "@/lib/evm/chain/types";
 import type { Engine } from "@/lib/evm/engine/types";
-import { catchingUp } from "@/lib/evm/rpc/catchingUp";
+import { unavailable } from "@/lib/evm/rpc/errors";
 import { refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import { createRpc, type Rpc, type RpcDeps } from "@/lib/evm/rpc/rpc";
 import type { EthereumHead, FromWorker, ToWorker } from "./messages";
@@ -44,14 +45,19 @@ function serveAfterOrigin(deps: ServeDeps): Served {
   const { say } = deps;
   const collect = collectAlloc(deps.genesis);
   let served: Served | null = null;
+  let missing = deps.genesis.params.rules?.alloc?.length ?? 0;
+  const waiting = () =>
+    `the Ethereum chain lacks ${countOf(missing, "piece")} of its first accounts, which a validator with the genesis file submits`;
   function search(blocks: readonly FedBlock[]): void {
     for (const block of blocks) {
-      const origin = collect(block);
-      if (origin === null) continue;
-      served = serveOpenChain(deps, origin);
-      return;
+      const found = collect(block);
+      if (typeof found !== "number") {
+        served = serveOpenChain(deps, found);
+        return;
+      }
+      missing = found;
     }
-    say({ type: "searched", tableHeight: blocks.at(-1)?.height ?? 0 });
+    say({ type: "searched", tableHeight: blocks.at(-1)?.height ?? 0, waiting: waiting() });
   }
   search([]);
   return {
@@ -59,7 +65,7 @@ function serveAfterOrigin(deps: ServeDeps): Served {
       if (served !== null) served.take(message);
       else if (message.type === "append") search(message.blocks);
       else if (message.type === "request")
-        say({ type: "response", id: message.id, text: refuseAll(message.text, catchingUp()) });
+        say({ type: "response", id: message.id, text: refuseAll(message.text, unavailable(waiting())) });
     },
     close: () => served?.close(),
   };

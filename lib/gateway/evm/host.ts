@@ -135,7 +135,7 @@ async function handle(state: State, text: string, socket: number | null, name?: 
   return response ?? refuseAll(text, obstacleOf(state) ?? catchingUp());
 }
 
-/** Why no worker runs, if that is not for lack of requests. */
+/** Why no chain is open, if that is not for lack of requests. */
 function obstacleOf({ table, thread, exceeded, restart, refusedMs, capacity }: State): RpcError | null {
   const first = table.archive?.first ?? 1;
   if (first > 1)
@@ -144,6 +144,8 @@ function obstacleOf({ table, thread, exceeded, restart, refusedMs, capacity }: S
     );
   if (exceeded !== null) return overLimit(exceeded);
   if (restart !== null) return unavailable("the Ethereum chain has failed and is being restarted; try again later");
+  const waiting = thread?.waiting();
+  if (waiting) return unavailable(waiting);
   if (thread !== null || performance.now() - refusedMs >= WAITING_MS) return null;
   return overLimit(
     `this gateway already runs its maximum of ${capacity.chains} Ethereum chains (GATEWAY_EVM_CHAINS); try again later`,

@@ -25,7 +25,7 @@ export interface ThreadDeps {
 /** Why a thread has ended. `failed` has a cause outside the file, such as a lock, a full disk or a trap of the engine. */
 export type Ending = "closed" | "file-limit" | "heap-limit" | "failed" | "damaged";
 
-export interface Thread extends Pick<WorkerClient, "height" | "request"> {
+export interface Thread extends Pick<WorkerClient, "height" | "waiting" | "request"> {
   readonly ended: Promise<Ending>;
   disconnect(socket: number): void;
   close(): Promise<unknown>;
@@ -60,6 +60,7 @@ export function startThread(deps: ThreadDeps): Thread {
   return {
     ended,
     height: client.height,
+    waiting: client.waiting,
     request: client.request,
     disconnect: (socket) => tell({ type: "disconnect", socket }),
     close() {

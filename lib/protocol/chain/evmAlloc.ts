@@ -30,6 +30,8 @@ const CODE_BYTES_MAX = 64 * 1024;
 /** With the funded accounts and the faucet's grants, the sum of all balances then stays below 2²⁵⁶. */
 const SUPPLY_MAX = 2n ** 255n;
 
+export const supplyOf = (alloc: Alloc): bigint => alloc.reduce((sum, { balance }) => sum + BigInt(`0x${balance}`), 0n);
+
 function allocFault(alloc: Alloc): string | undefined {
   for (const [at, { address, code, storage }] of alloc.entries()) {
     if (address <= (alloc[at - 1]?.address ?? "")) return `got the account 0x${address} twice or out of order`;
@@ -41,8 +43,9 @@ function allocFault(alloc: Alloc): string | undefined {
     const repeated = storage.find(({ slot }, place) => slot <= (storage[place - 1]?.slot ?? ""));
     if (repeated) return `got the slot 0x${repeated.slot} of 0x${address} twice or out of order`;
   }
-  const supply = alloc.reduce((sum, { balance }) => sum + BigInt(`0x${balance}`), 0n);
-  return supply > SUPPLY_MAX ? `got balances of ${supply} wei in total, want at most 2^255` : undefined;
+  if (supplyOf(alloc) <= SUPPLY_MAX) return undefined;
+  const richest = alloc.reduce((a, b) => (b.balance > a.balance ? b : a));
+  return `got balances of more than 2^255 wei in total; lower the balance of 0x${richest.address}`;
 }
 
 const word = hexOf<string>(32);

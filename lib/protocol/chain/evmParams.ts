@@ -33,7 +33,7 @@ export interface EvmRules {
 }
 
 export const ALLOC_PIECES_MAX = 64;
-export const ALLOC_PIECE_BYTES = 64 * 1024;
+export const ALLOC_PIECE_BYTES = 128 * 1024;
 
 /** The default allowance takes less than half of a CPU. */
 export const defaultRules = (): EvmRules => ({
@@ -106,9 +106,8 @@ export function evmFault({ namespace, gasLimit, accounts, rules }: EvmParams, ma
     if (!isBalance(balance))
       return `got the balance ${balance.slice(0, 50)} for ${address}, want a decimal integer from 1 to 2^128 - 1`;
   }
-  const pieceTxBytes = ALLOC_PIECE_BYTES + 1024;
-  if (rules?.alloc !== undefined && maxTxBytes < pieceTxBytes)
-    return `got maxTxBytes ${maxTxBytes}, want at least ${pieceTxBytes} with evm.alloc`;
+  if (rules?.alloc !== undefined && maxTxBytes < EVM_MAX_TX_BYTES)
+    return `got maxTxBytes ${maxTxBytes}, want at least ${EVM_MAX_TX_BYTES} with evm.alloc`;
   return rules && rulesFault(rules);
 }
 

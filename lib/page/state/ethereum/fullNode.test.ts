@@ -59,6 +59,17 @@ test("a fault after a healthy minute does not count as a repetition", async () =
   expect(opens().map(({ mode }) => mode)).toEqual(["stored", "fresh", "fresh"]);
 });
 
+test("a node is not live while its chain lacks its first accounts (E15)", async () => {
+  const { grow, say, appended, store } = open();
+  grow(5);
+  say({ type: "searched", tableHeight: 5, waiting: "a piece is missing" });
+  await pass(100);
+  expect(store.getState()).toMatchObject({ status: "syncing", detail: "This tab waits, because a piece is missing." });
+  appended(5);
+  await pass(100);
+  expect(store.getState()).toMatchObject({ status: "live", detail: null });
+});
+
 test("a request waits until the node has caught up, and rejects with the node's error", async () => {
   const { provider, grow, appended, requests, say } = open();
   grow(100);

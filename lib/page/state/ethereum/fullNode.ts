@@ -115,7 +115,9 @@ function start(node: Running): void {
   );
 }
 
-function onProgress(node: Running, progress: Progress): void {
+function onProgress(node: Running, fed: Progress): void {
+  const waiting = fed.status === "live" && node.run?.waiting();
+  const progress: Progress = waiting ? { status: "syncing", detail: `This tab waits, because ${waiting}.` } : fed;
   const { status, detail } = node.store.getState();
   // A tab that has left its table still answers from the blocks that it has.
   if (progress.status === "syncing" && progress !== LEFT) node.isServing = false;

@@ -20,7 +20,7 @@ export interface RunDeps extends SourceDeps, Pick<ClientDeps, "notify" | "onHead
   onFault(fault: EthereumFault): void;
 }
 
-export type WorkerRun = Pick<WorkerClient, "height" | "request" | "headsAt" | "close">;
+export type WorkerRun = Pick<WorkerClient, "height" | "waiting" | "request" | "headsAt" | "close">;
 
 export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "open" }, deps: RunDeps): WorkerRun {
   const client = createWorkerClient({

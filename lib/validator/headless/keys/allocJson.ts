@@ -16,15 +16,15 @@ function quantity(bits: number) {
     (typeof given === "string" || Number.isSafeInteger(given)) &&
     /^(0x[0-9a-f]{1,80}|\d{1,80})$/i.test(String(given)) &&
     BigInt(String(given)) < 2n ** BigInt(bits);
-  return z.optional(z.custom<string | number>(isValid, want));
+  return z.nullish(z.custom<string | number>(isValid, want));
 }
 
-const WORD = /^[0-9a-f]{1,64}$/;
-const accountSchema = z.strictObject(
+const WORD = /^[0-9a-f]{0,64}$/;
+const accountSchema = z.object(
   {
     balance: quantity(256),
     nonce: quantity(52),
-    code: z.optional(
+    code: z.nullish(
       z
         .string("want hexadecimal digits")
         .check(
@@ -35,13 +35,12 @@ const accountSchema = z.strictObject(
         ),
     ),
     storage: z.nullish(z.record(z.string(), hex(WORD, "want up to 64 hexadecimal digits"), "want an object of slots")),
-    // Genesis files for tests often have these three, which are no part of the state.
-    comment: z.optional(z.unknown()),
-    privateKey: z.optional(z.unknown()),
-    secretKey: z.optional(z.unknown()),
   },
-  "want an object with no other fields than balance, nonce, code and storage",
+  "want an object",
 );
+
+/** Genesis files for tests often have comments and keys. Any other field could be a typing error that loses state. */
+const KNOWN_FIELD = /^(balance|nonce|code|storage|comment|privateKey|secretKey|_.*)$/;
 
 /** Sorts the accounts, and leaves out empty accounts and slots that are zero. `piecesOf` checks the limits. */
 export function readAlloc(json: unknown): Result<Alloc, string> {
@@ -67,7 +66,12 @@ function readAccount(key: string, given: unknown): Result<AllocAccount, string> 
     const [issue] = parsed.error.issues;
     return err(`got an invalid ${String(issue?.path[0] ?? "account")} for 0x${address}, ${issue?.message}`);
   }
-  const { balance = 0, nonce = 0, code = "" } = parsed.data;
+  const unknown = Object.keys(Object(given)).find((name) => !KNOWN_FIELD.test(name));
+  if (unknown !== undefined)
+    return err(
+      `got the field ${JSON.stringify(unknown.slice(0, 20))} for 0x${address}, want balance, nonce, code or storage`,
+    );
+  const { balance, nonce, code } = parsed.data;
   const slots = Object.entries(parsed.data.storage ?? {});
   if (slots.some(([slot]) => !WORD.test(digitsOf(slot))))
     return err(`got an invalid slot for 0x${address}, want up to 64 hexadecimal digits`);
@@ -77,9 +81,9 @@ function readAccount(key: string, given: unknown): Result<AllocAccount, string> 
     .sort((a, b) => (a.slot < b.slot ? -1 : 1));
   return ok({
     address,
-    balance: wordOf(BigInt(balance).toString(16)),
-    nonce: Number(nonce),
-    code: fromHex(digitsOf(code)),
+    balance: wordOf(BigInt(balance ?? 0).toString(16)),
+    nonce: Number(nonce ?? 0),
+    code: fromHex(digitsOf(code ?? "")),
     storage,
   });
 }

@@ -21,8 +21,8 @@ const KINDS: Readonly<Record<Format, string>> = {
   [BINDING_FORMAT]: "the binding of a data folder",
 };
 
-/** A genesis file with the most accounts (E15) has less than 16 MB. */
-const FILE_BYTES_MAX = 32 * 1024 * 1024;
+/** A genesis file with the most accounts (E15) has about 40 MB. */
+const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface Document {
   readonly json: unknown;
