@@ -165,7 +165,7 @@ test("a block does not wait for all the expensive calls that have arrived before
   const chainId = Number((await gateway.tell<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
   const raw = await sign(bob, { chainId, nonce: 0, to: alice.address });
   const { evm: host } = gateway.table;
-  const loop = requestOf("eth_call", { data: "0x5b5f56" });
+  const loop = requestOf("eth_call", { data: "0x5b5f56", gas: "0x1000000" });
   const count = requestOf("eth_getTransactionCount", bob.address, "latest");
   const sent = host.handle(requestOf("eth_sendRawTransaction", `0x${toHex(raw)}`));
   const calls = Array.from({ length: 100 }, () => host.handle(loop));
