@@ -30,11 +30,14 @@ test("is sorted, and survives the encoding of a genesis", () => {
 });
 
 test("the second rules are a named parameter of their own, which needs a chain", () => {
-  const params = { ...base, evm: { ...evm, rules: { ...defaultRules(), chainId: 31_337 } } };
+  const piece = "5a".repeat(32);
+  const params = { ...base, evm: { ...evm, rules: { ...defaultRules(), chainId: 31_337, alloc: [piece] } } };
   const bytes = pack(unboundedParamsPart, params);
   expect(unpack(unboundedParamsPart, bytes)).toEqual(params);
-  expect(toHex(bytes)).toMatch(new RegExp(`${toHex(ascii("evmRules"))}0000000e00007a69017d78400000000a0100$`));
-  const entry = toHex(bytes).slice(-2 * (4 + "evmRules".length + 4 + 14));
+  expect(toHex(bytes)).toMatch(
+    new RegExp(`${toHex(ascii("evmRules"))}0000003200007a69017d78400000000a010000000001${piece}$`),
+  );
+  const entry = toHex(bytes).slice(-2 * (4 + "evmRules".length + 4 + 50));
   const alone = toHex(pack(unboundedParamsPart, base)).replace(/00000000$/, `00000001${entry}`);
   expect(() => unpack(unboundedParamsPart, fromHex(alone))).toThrow("only with evm");
 });
@@ -43,6 +46,7 @@ test.each<[Partial<EvmParams>, RegExp]>([
   [{ namespace: 2 ** 32 - 1 }, /namespace/],
   [{ rules: { ...defaultRules(), chainId: 2 ** 31 } }, /chainId/],
   [{ rules: { ...defaultRules(), workPerSecond: 0 } }, /workPerSecond/],
+  [{ rules: { ...defaultRules(), alloc: ["5a".repeat(32)] } }, /maxTxBytes/],
   [{ gasLimit: 999_999 }, /gasLimit/],
   [{ accounts: [account("ab"), account("ab")] }, /repeated/],
   [{ accounts: [account("AB")] }, /malformed/],
