@@ -97,9 +97,10 @@ test("a sealed text is unreadable until it is final, then another tab reads it a
   await expect(ben.page.getByRole("img", { name: /2 waiting transactions, 1 of them sealed/ })).toBeVisible();
   await page.bringToFront();
 
-  const stored = await storedBytes(ben.page);
-  expect(stored, "the search finds an unsealed payload").toContain("an open bid");
-  for (const held of [stored, await heldBy(ben.page), await heldBy(page)]) expect(held).not.toContain("bids 42");
+  // A write reaches IndexedDB some time after the journal.
+  await expect.poll(() => storedBytes(ben.page), "the search finds an unsealed payload").toContain("an open bid");
+  for (const held of [await storedBytes(ben.page), await heldBy(ben.page), await heldBy(page)])
+    expect(held).not.toContain("bids 42");
 
   await page.evaluate(() => window.roundtable?.faults.healAll());
   await expect(stages(page).locator("[aria-current]")).toContainText("Opened", { timeout: JOIN_MS });
