@@ -29,6 +29,16 @@ test.each(["x=2", "events=40", "deeds=[]", "sealing=0"])("the link %s leads to a
   expect(parseInstant(new URLSearchParams(query)).instant.settings).toEqual(SETTINGS);
 });
 
+test.each([
+  ["x=2&rules=1&events=9", "another release"],
+  ["x=2&events=9", "another release"],
+  ["ethereum=1&seats=3&sealing=1&events=9", "no Ethereum chain"],
+  ["ethereum=1&events=9", "no Ethereum chain"],
+])("the link %s opens with a notice", (query, words) => {
+  const opened = parseInstant(new URLSearchParams(query));
+  expect(opened).toMatchObject({ instant: { events: 9 }, problems: [expect.stringContaining(words)] });
+});
+
 test("a link keeps sealing and sealed submissions, and skips those that cannot be sealed", () => {
   const command = { type: "submit", seat: 0, text: "bid", namespace: 7, sealed: true } as const;
   const sealed: Instant = { settings: { ...SETTINGS, sealing: true }, commands: done(command), events: 9 };

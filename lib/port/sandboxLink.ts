@@ -3,8 +3,9 @@
  * written. A damaged link, or one of another version, is read as far as possible: each value that is invalid is
  * reported and replaced by a valid one.
  */
-import type { Preset } from "@/lib/protocol/chain/params";
+import { type Preset, SEALED_SEATS_DEFAULT_MAX, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { faultProblem } from "@/lib/trace/fault";
+import { RULES_VERSION } from "@/lib/trace/rules";
 import { ORDER_NUMBER_MAX } from "./pool";
 import {
   type Command,
@@ -20,7 +21,7 @@ import {
   type Settings,
 } from "./sandbox";
 
-/** Raised whenever older links would produce another table. */
+/** Raised whenever the fields of older links would mean something else. */
 const LINK_VERSION = 2;
 export const COMMANDS_IN_LINK_MAX = 100;
 /** Opening a link replays all events before its state; this many are about an hour of four seats. */
@@ -49,7 +50,7 @@ export const formatInstant = (instant: Instant): string | null =>
   whyNoLink(instant) === null ? queryOf(instant) : null;
 
 function queryOf({ settings, commands, events }: Instant): string {
-  const query = new URLSearchParams({ x: String(LINK_VERSION) });
+  const query = new URLSearchParams({ x: String(LINK_VERSION), rules: String(RULES_VERSION) });
   for (const key of Object.keys(SETTINGS) as (keyof Settings)[])
     if (settings[key] !== SETTINGS[key]) query.set(key, String(settings[key]));
   if (settings.sealing) query.set("sealing", "1");
@@ -100,11 +101,19 @@ export function parseInstant(query: URLSearchParams): Opened {
     ...(number("sealing", 0, 1, isStored ? 0 : 1) === 1 && { sealing: true }),
     ...(number("ethereum", 0, 1, 0) === 1 && { ethereum: true }),
   };
+  const hasSealing =
+    settings.sealing && settings.seats >= SEALED_SEATS_MIN && settings.seats <= SEALED_SEATS_DEFAULT_MAX;
+  if (settings.ethereum && !hasSealing)
+    problems.push(
+      `got ethereum=1, want it with sealing and ${SEALED_SEATS_MIN} to ${SEALED_SEATS_DEFAULT_MAX} seats: the table has no Ethereum chain`,
+    );
   if (settings.seats === 1 && settings.delegation === "whitepaper") {
     problems.push("got one seat in whitepaper mode, want two: its rule would divide by zero");
     return { instant: { settings: { ...settings, seats: 2 }, commands: [], events: 0 }, problems };
   }
   if (isOther) return { instant: { settings, commands: [], events: 0 }, problems };
+  if (version !== null && query.get("rules") !== String(RULES_VERSION))
+    problems.push("got a link of another release: its actions are applied, but the run may differ from the original");
   const commands = parseCommands(query.get("deeds"), settings, problems);
   return { instant: { settings, commands, events: number("events", 0, EVENTS_IN_LINK_MAX, 0) }, problems };
 }

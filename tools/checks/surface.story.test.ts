@@ -162,6 +162,6 @@ describe("addresses", () => {
     query.set("deeds", JSON.stringify(commands.map(({ afterEvents, atMs, command }) => [afterEvents, atMs, command])));
     // A link that says nothing of newcomers has none.
     const instant = { settings: { ...settings, delayKind: "pareto", newcomers: 0 }, commands, events: 40 };
-    expect(parseInstant(query)).toEqual({ instant, problems: [] });
+    expect(parseInstant(query)).toEqual({ instant, problems: [expect.stringContaining("another release")] });
   });
 });

@@ -83,7 +83,7 @@ export const SEALED_MAX_RANGE = [0, 4_096] as const;
 /** With fewer seats f is 0, so a single validator could read every envelope. */
 export const SEALED_SEATS_MIN = 4;
 /** Larger tables get sealing only on request, because envelopes and answers grow with the number of seats. */
-const SEALED_SEATS_DEFAULT_MAX = 16;
+export const SEALED_SEATS_DEFAULT_MAX = 16;
 /** The largest log position that a JavaScript number holds exactly. */
 export const UNBOUNDED_LOG_SIZE = Number.MAX_SAFE_INTEGER;
 
