@@ -18,7 +18,7 @@ export const developmentNode =
       methods: {
         eth_sendRawTransaction: ([raw]) => automine.send(raw),
         ...accountMethods(server, reverts.send),
-        ...hardhatMethods(server, automine.send),
+        ...hardhatMethods(server, reverts.send),
         ...timeTravel.methods,
       },
       onDerived(derived) {

@@ -12,6 +12,10 @@ test("one request reads the slots of several accounts, at the newest block or an
 test.each([
   ["no slots", { [STORE]: [] }],
   ["too many slots in all", { [STORE]: Array(1024).fill(word(0)), [PROXY]: [word(0)] }],
+  [
+    "too many addresses",
+    Object.fromEntries(Array.from({ length: 1025 }, (_, at) => [`0x${word(at).slice(-40)}`, at ? [] : [word(0)]])),
+  ],
   ["a malformed address", { store: [word(0)] }],
   ["a slot outside a list", { [STORE]: word(0) }],
 ])("a request for storage values with %s is invalid", async (_, request) => {

@@ -156,7 +156,9 @@ export function accountMethods(chain: EvmChain, pool: Pool): Methods {
 }
 
 function parseSlotsByAddress(value: unknown) {
-  const accounts = Object.entries(parseRecord(value, "requests")).map(([address, keys]) => ({
+  const entries = Object.entries(parseRecord(value, "requests"));
+  if (entries.length > READ_SLOTS_MAX) throw invalid("requests", `at most ${READ_SLOTS_MAX} addresses`);
+  const accounts = entries.map(([address, keys]) => ({
     address: parseAddress(address),
     slots: parseList(keys, "storage keys", READ_SLOTS_MAX).map(parseSlot),
   }));
