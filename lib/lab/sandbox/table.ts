@@ -191,7 +191,7 @@ export function idOfNext(sandbox: Sandbox, command: SubmitCommand | BuyCommand):
   return tx === null ? null : txIdOf(sandbox.world.table.networkId, tx);
 }
 
-/** Several plays of a scenario. */
+/** Enough entries for several plays of a scenario. */
 const POOL_ENTRIES_MAX = 100;
 
 /** The pool as this host sees it; null unless the table has an Ethereum chain. */

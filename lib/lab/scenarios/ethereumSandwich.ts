@@ -189,7 +189,7 @@ export const ethereumSandwich: Scenario = {
       say: saying(
         SEALED_AGAIN,
         ({ tokens }) =>
-          `You received ${figure(tokens)} tokens, the full quote. The proposer could not read your swap in time. A skipped swap does reveal what you may send next, so keep a price limit against a proposer that guesses.`,
+          `You received ${figure(tokens)} tokens, the full quote. A proposer that burns more gas can have any sealed swap skipped, but it cannot replay the swap. A skipped swap does reveal what you may send next, so keep a price limit against a proposer that guesses.`,
       ),
       show: showing(SEALED_AGAIN, "Sealed, with a higher fee cap"),
       act: () => [{ type: "heal" }],

@@ -13,7 +13,7 @@ import { advance } from "@/lib/lab/simulator/run";
 import { createWorld } from "@/lib/lab/simulator/world/build";
 import { integer, pick, randomStream } from "@/lib/lab/simulator/world/random";
 import type { PoolEntry, PoolLog } from "@/lib/port/pool";
-import { defaultEvm, type EvmParams } from "@/lib/protocol/chain/evmParams";
+import { defaultEvm, defaultRules, type EvmParams } from "@/lib/protocol/chain/evmParams";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { loadDapp } from "./dapp";
 
@@ -106,6 +106,13 @@ test(
     expect(counts.gainEther).toBeLessThan(0);
   },
 );
+
+test("none of 30 sealed swaps is sandwiched if the attacker uses up the allowance", LONG, async ({ annotate }) => {
+  const counts = await measure({ ...defaultEvm(), rules: { ...defaultRules(), workPerSecond: 10_000_000 } }, true, 30);
+  await annotate(JSON.stringify(counts));
+  expect(counts).toMatchObject({ sandwiched: 0, belowQuote: 0, replaysRefused: counts.replayed });
+  expect(Math.min(counts.skippedForWork, counts.replayed)).toBeGreaterThan(0);
+});
 
 test("under the first rules, the same attacker sandwiches many of 50 sealed swaps", LONG, async ({ annotate }) => {
   const counts = await measure({ ...defaultEvm(), rules: undefined }, true, 50);
