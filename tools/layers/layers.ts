@@ -251,8 +251,8 @@ export const LAYERS = {
   "lib/page/contracts": {
     what: "a visitor's own contracts on the Ethereum chain: artifacts, forms, results, events, and their storage",
     program: "page",
-    folders: ["base", "protocol/lightClient", "page/selectors", "page/state", "page/explorer"],
-    packages: ["zustand", "react", "ox", "zod"],
+    folders: ["base", "protocol/lightClient", "network/signaling", "page/selectors", "page/state", "page/explorer"],
+    packages: ["ox", "zod"],
     tests: ["evm/rpc/testing"],
   },
   "lib/cli": {

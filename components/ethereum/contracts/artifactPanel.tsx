@@ -10,11 +10,11 @@ import type { Artifact } from "@/lib/page/contracts/artifact";
 import { CONTRACTS_MAX, errorsOf, hasRoom } from "@/lib/page/contracts/book";
 import { deploymentOf, findContract } from "@/lib/page/contracts/calls";
 import { sendRefusal } from "@/lib/page/contracts/reverts";
-import { useContracts } from "@/lib/page/contracts/useContracts";
 import type { Provider } from "@/lib/page/explorer/rpc";
 import { countWords } from "@/lib/page/selectors/etherWords";
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { CallForm, VERBATIM } from "./callForm";
+import { useContracts } from "./useContracts";
 
 type Hex = `0x${string}`;
 

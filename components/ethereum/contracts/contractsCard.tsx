@@ -8,7 +8,6 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { FILE_MIB_MAX } from "@/lib/page/contracts/artifact";
 import { CONTRACTS_MAX, type Contract, isDeployed } from "@/lib/page/contracts/book";
-import { useArtifact, useBook, useContracts } from "@/lib/page/contracts/useContracts";
 import { addressWords } from "@/lib/page/explorer/address";
 import type { Provider } from "@/lib/page/explorer/rpc";
 import { shortHex } from "@/lib/page/selectors/etherWords";
@@ -16,6 +15,7 @@ import { offerArtifact } from "@/lib/page/state/ethereum/artifactFile";
 import { ArtifactPanel } from "./artifactPanel";
 import { ContractPanel } from "./contractPanel";
 import { AddressWatch } from "./outcome";
+import { useArtifact, useBook, useContracts } from "./useContracts";
 
 export function ContractsCard({ provider, ...account }: WalletProps & { readonly provider: Provider }) {
   const [book, contracts, artifact] = [useBook(), useContracts(), useArtifact()];
@@ -63,7 +63,7 @@ export function ContractsCard({ provider, ...account }: WalletProps & { readonly
             onClose={close}
             onAdd={(id) => {
               book.add(id, artifact.value);
-              choose(book.store.getState()[0]?.addedAtMs);
+              choose(book.contracts()[0]?.addedAtMs);
               close();
             }}
           />

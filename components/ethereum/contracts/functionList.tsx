@@ -13,11 +13,11 @@ import { type Contract, errorsOf } from "@/lib/page/contracts/book";
 import { callOf, readResult } from "@/lib/page/contracts/calls";
 import type { Shown } from "@/lib/page/contracts/codec";
 import { sendRefusal } from "@/lib/page/contracts/reverts";
-import { useContracts } from "@/lib/page/contracts/useContracts";
 import type { Provider } from "@/lib/page/explorer/rpc";
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { CallForm } from "./callForm";
 import { Outcome } from "./outcome";
+import { useContracts } from "./useContracts";
 import { ValueList } from "./valueList";
 
 type Hex = `0x${string}`;

@@ -6,10 +6,10 @@ import { TransactionLink } from "@/components/ethereum/explorer/links";
 import { useRead } from "@/components/ethereum/explorer/useRead";
 import { Progress } from "@/components/ethereum/sentCard";
 import { Badge } from "@/components/ui/badge";
-import { useBook } from "@/lib/page/contracts/useContracts";
 import type { Provider } from "@/lib/page/explorer/rpc";
 import { hasFailed, readTransaction } from "@/lib/page/explorer/transactions";
 import type { Sent } from "@/lib/page/state/ethereum/wallet/stages";
+import { useBook } from "./useContracts";
 
 type Hex = `0x${string}`;
 

@@ -1,10 +1,10 @@
 "use client";
 /** The page of one account: its current state, and what a search through recent blocks finds of it. */
 import { useCallback, useMemo, useState } from "react";
+import { useContracts } from "@/components/ethereum/contracts/useContracts";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { contractAt } from "@/lib/page/contracts/book";
-import { useContracts } from "@/lib/page/contracts/useContracts";
 import { type Account, createHistorySearch, readAccount } from "@/lib/page/explorer/accounts";
 import { addressWords } from "@/lib/page/explorer/address";
 import type { Provider } from "@/lib/page/explorer/rpc";

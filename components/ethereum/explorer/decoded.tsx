@@ -1,10 +1,10 @@
 "use client";
 /** Decoded calls, logs and token amounts. A token chooses its own symbol, so the symbol always links to the contract. */
 import { useCallback } from "react";
+import { useContracts } from "@/components/ethereum/contracts/useContracts";
 import { Row, Rows } from "@/components/inspect/rows";
 import { contractAt } from "@/lib/page/contracts/book";
 import { decodeEvent, type Shown } from "@/lib/page/contracts/codec";
-import { useContracts } from "@/lib/page/contracts/useContracts";
 import { type Argument, type Decoded, decodeLog } from "@/lib/page/explorer/decode";
 import type { Log, Provider } from "@/lib/page/explorer/rpc";
 import { amountWords, readPoolToken, readToken } from "@/lib/page/explorer/tokens";

@@ -1,12 +1,12 @@
 "use client";
 /** What happened inside an executed transaction: why it has failed, and the calls that it has made. */
 import { useCallback } from "react";
+import { useContracts } from "@/components/ethereum/contracts/useContracts";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import { contractAt, errorsOf, functionName } from "@/lib/page/contracts/book";
 import { causeWords, readCause } from "@/lib/page/contracts/reverts";
-import { useContracts } from "@/lib/page/contracts/useContracts";
 import { decodeCall } from "@/lib/page/explorer/decode";
 import type { Provider, Receipt, Transaction } from "@/lib/page/explorer/rpc";
 import { type Call, readTrace } from "@/lib/page/explorer/traces";

@@ -2,11 +2,11 @@
 /** The lists of transactions, token transfers and faucet grants. Each row has one line, or two where space is narrow. */
 import { ArrowRight } from "lucide-react";
 import { type ReactNode, useCallback } from "react";
+import { useContracts } from "@/components/ethereum/contracts/useContracts";
 import { Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import { Skeleton } from "@/components/ui/skeleton";
 import { functionName } from "@/lib/page/contracts/book";
-import { useContracts } from "@/lib/page/contracts/useContracts";
 import type { Grant, Transfer } from "@/lib/page/explorer/accounts";
 import type { Provider } from "@/lib/page/explorer/rpc";
 import { actionWords, hasFailed, readTransaction } from "@/lib/page/explorer/transactions";

@@ -1,12 +1,12 @@
 "use client";
 /** The page of one Ethereum transaction: its outcome, its input, its logs, and the table's transaction that carried it. */
 import { useCallback } from "react";
+import { useContracts } from "@/components/ethereum/contracts/useContracts";
 import { Missing } from "@/components/inspect/missing";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import { contractAt } from "@/lib/page/contracts/book";
 import { decodeSelected } from "@/lib/page/contracts/codec";
-import { useContracts } from "@/lib/page/contracts/useContracts";
 import { readSummary } from "@/lib/page/explorer/blocks";
 import { decodeCall } from "@/lib/page/explorer/decode";
 import type { Provider, Receipt, Transaction } from "@/lib/page/explorer/rpc";

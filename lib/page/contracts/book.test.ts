@@ -22,7 +22,7 @@ function browser() {
   return { local, open: (table = "table") => openBook(local, table, () => nowMs++) };
 }
 
-const names = ({ store }: Book) => store.getState().map(({ name }) => name);
+const names = (book: Book) => book.contracts().map(({ name }) => name);
 
 test("contracts survive a reload at their own table, until they are removed or the table is forgotten", () => {
   const { local, open } = browser();
@@ -31,7 +31,7 @@ test("contracts survive a reload at their own table, until they are removed or t
   ben.add(HASH, { name: "Second", abi });
   open("another").add(ADDRESS, { name: "Elsewhere", abi });
   expect(names(open())).toEqual(["Second", "First"]);
-  expect(contractAt(open().store.getState(), ADDRESS)).toMatchObject({ abi, isKept: true });
+  expect(contractAt(open().contracts(), ADDRESS)).toMatchObject({ abi, isKept: true });
   ada.remove(HASH);
   ben.refresh();
   expect(names(ben)).toEqual(["First"]);
@@ -43,9 +43,9 @@ test("a deployment gets its address after a reload, unless it has been removed",
   const { open } = browser();
   open().add(HASH, { name: "Mine", abi });
   const book = open();
-  expect(book.store.getState().map(isDeployed)).toEqual([false]);
+  expect(book.contracts().map(isDeployed)).toEqual([false]);
   book.settle(HASH, ADDRESS);
-  expect(open().store.getState()).toMatchObject([{ id: ADDRESS.toLowerCase(), name: "Mine", addedAtMs: 0 }]);
+  expect(open().contracts()).toMatchObject([{ id: ADDRESS.toLowerCase(), name: "Mine", addedAtMs: 0 }]);
   book.remove(`0x${ADDRESS.slice(2).toLowerCase()}`);
   book.settle(HASH, ADDRESS);
   expect(names(book)).toEqual([]);
@@ -56,10 +56,10 @@ test("an address has one ABI, and a table has a limited number of contracts", ()
   for (const name of ["Old", "New"]) book.add(ADDRESS, { name, abi });
   expect(names(book)).toEqual(["New"]);
   for (let count = 1; count < CONTRACTS_MAX; count++) {
-    expect(hasRoom(book.store.getState())).toBe(true);
+    expect(hasRoom(book.contracts())).toBe(true);
     book.add(`0x${String(count).padStart(40, "0")}`, { name: "More", abi });
   }
-  expect(hasRoom(book.store.getState())).toBe(false);
+  expect(hasRoom(book.contracts())).toBe(false);
 });
 
 test("a full storage leaves the contract in memory, and damaged items are ignored", () => {
@@ -71,5 +71,5 @@ test("a full storage leaves the contract in memory, and damaged items are ignore
   };
   const book = open();
   book.add(ADDRESS, { name: "Mine", abi });
-  expect(book.store.getState()).toMatchObject([{ name: "Mine", isKept: false }]);
+  expect(book.contracts()).toMatchObject([{ name: "Mine", isKept: false }]);
 });

@@ -4,7 +4,8 @@
  */
 import type { Hex } from "ox/Hex";
 import * as z from "zod/mini";
-import { createStore, type StoreApi } from "zustand/vanilla";
+import { createListeners } from "@/lib/base/listeners";
+import { sayMistake } from "@/lib/network/signaling/isolate";
 import { safeLine } from "@/lib/page/explorer/decode";
 import { contractPrefix, itemsWith } from "@/lib/page/state/ethereum/storedKeys";
 import { addressField, wordField } from "@/lib/page/state/ethereum/wallet/responses";
@@ -23,7 +24,9 @@ export interface Contract {
 
 export interface Book {
   /** Newest first. */
-  readonly store: StoreApi<readonly Contract[]>;
+  contracts(): readonly Contract[];
+  /** Returns how to unsubscribe. */
+  subscribe(onChange: () => void): () => void;
   /** Replaces a contract with the same ID. The caller checks {@link hasRoom}. */
   add(id: Hex, contract: Pick<Contract, "name" | "abi">): void;
   /** Gives a contract that was being deployed its address, unless it has been removed. */
@@ -60,7 +63,8 @@ type Local = Pick<Storage, "getItem" | "setItem" | "removeItem" | "key" | "lengt
 
 export function openBook(local: Local | null, networkId: string, nowMs: () => number): Book {
   const prefix = contractPrefix(networkId);
-  const store = createStore<readonly Contract[]>(() => []);
+  let listed: readonly Contract[] = [];
+  const listeners = createListeners(sayMistake);
   const unkept = new Map<Hex, Contract>();
   /** By item name and text, so that an unchanged contract keeps its identity. */
   let parsed = new Map<string, Contract | null>();
@@ -73,8 +77,8 @@ export function openBook(local: Local | null, networkId: string, nowMs: () => nu
       }),
     );
     const kept = [...parsed.values()].filter((it) => it !== null).filter(({ id }) => !unkept.has(id));
-    const contracts = [...kept, ...unkept.values()].toSorted((a, b) => b.addedAtMs - a.addedAtMs);
-    store.setState(contracts, true);
+    listed = [...kept, ...unkept.values()].toSorted((a, b) => b.addedAtMs - a.addedAtMs);
+    listeners.tell();
   }
 
   function write(givenId: Hex, { name, abi, addedAtMs }: Pick<Contract, "name" | "abi" | "addedAtMs">): void {
@@ -96,7 +100,8 @@ export function openBook(local: Local | null, networkId: string, nowMs: () => nu
 
   refresh();
   return {
-    store,
+    contracts: () => listed,
+    subscribe: listeners.add,
     refresh,
     remove,
     add(id, contract) {
@@ -104,7 +109,7 @@ export function openBook(local: Local | null, networkId: string, nowMs: () => nu
       refresh();
     },
     settle(hash, address) {
-      const deployed = contractAt(store.getState(), hash);
+      const deployed = contractAt(listed, hash);
       if (deployed === undefined) return;
       write(address, deployed);
       remove(hash);

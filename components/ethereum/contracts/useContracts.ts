@@ -1,14 +1,13 @@
 "use client";
 /** The hooks through which components reach the visitor's contracts. */
-import { useEffect, useState } from "react";
-import { useStore } from "zustand";
+import { useEffect, useState, useSyncExternalStore } from "react";
 import type { Result } from "@/lib/base/result";
+import { type Artifact, readArtifact } from "@/lib/page/contracts/artifact";
+import { type Book, type Contract, openBook } from "@/lib/page/contracts/book";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { artifactFile, offerArtifact } from "@/lib/page/state/ethereum/artifactFile";
 import { contractPrefix } from "@/lib/page/state/ethereum/storedKeys";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { type Artifact, readArtifact } from "./artifact";
-import { type Book, type Contract, openBook } from "./book";
 
 /** The book of the table that the page showed last. */
 let current:
@@ -30,11 +29,14 @@ export function useBook(): Book {
   return book;
 }
 
-export const useContracts = (): readonly Contract[] => useStore(useBook().store);
+export function useContracts(): readonly Contract[] {
+  const { subscribe, contracts } = useBook();
+  return useSyncExternalStore(subscribe, contracts, contracts);
+}
 
 /** What is in the file that the visitor has dropped or chosen. Null without a file, and while it is being read. */
 export function useArtifact(): Result<Artifact, string> | null {
-  const file = useStore(artifactFile);
+  const file = useSyncExternalStore(artifactFile.subscribe, artifactFile.getState, artifactFile.getInitialState);
   const [last, keep] = useState<{ readonly file: File; readonly read: Result<Artifact, string> } | null>(null);
   useEffect(() => {
     if (file === null) return;
