@@ -23,8 +23,11 @@ const ANVIL_BLOCK_SECONDS = [0.02, 0.05, 0.1];
 /** Transfers before the timed ones. They create the recipients' balances and warm up the compilers. */
 const WARM_UP = 1_000;
 const BATCH = 100;
-/** The devnet responds when a batch has its receipts, so enough requests must be open to reach {@link PENDING_MAX}. */
-const REQUESTS = 20;
+/**
+ * Open requests. The devnet responds when a batch has its receipts, so it needs enough to reach {@link PENDING_MAX}.
+ * anvil responds at once, and as many would halve its throughput.
+ */
+const REQUESTS = { devnet: 20, anvil: 4 };
 /** No request starts while this many transactions have no receipt. */
 const PENDING_MAX = 2_000;
 const POLL_MS = 10;
@@ -33,23 +36,26 @@ const STALL_MS = 30_000;
 export async function measureTransfers(count: number): Promise<TransferFigures> {
   const { chainId, measure, devnet } = await withDevnet([], async ({ chainId, client }) => {
     const measure = prepare(chainId, count);
-    return { chainId, measure, devnet: await measure(client) };
+    return { chainId, measure, devnet: await measure(client, REQUESTS.devnet) };
   });
   const anvil = [];
   for (const blockSeconds of ANVIL_BLOCK_SECONDS)
-    anvil.push({ blockSeconds, tps: await withAnvil(chainId, blockSeconds, measure) });
+    anvil.push({
+      blockSeconds,
+      tps: await withAnvil(chainId, blockSeconds, (client) => measure(client, REQUESTS.anvil)),
+    });
   return { devnet, anvil };
 }
 
 /** Signs the load. Returns the function that measures a new node with that load. */
-function prepare(chainId: number, count: number): (client: RpcClient) => Promise<number> {
+function prepare(chainId: number, count: number): (client: RpcClient, requests: number) => Promise<number> {
   const setup = signSetup(chainId);
   const [warmUp, timed] = [signTransfers(chainId, 0, WARM_UP), signTransfers(chainId, WARM_UP, count)];
-  return async (client) => {
+  return async (client, requests) => {
     await execute(client, setup);
-    await execute(client, warmUp);
+    await execute(client, warmUp, requests);
     const startMs = performance.now();
-    await execute(client, timed);
+    await execute(client, timed, requests);
     const tps = Math.round((1_000 * count) / (performance.now() - startMs));
     await checkBalances(client, WARM_UP + count);
     return tps;
@@ -60,7 +66,11 @@ function prepare(chainId: number, count: number): (client: RpcClient) => Promise
  * Sends the transactions in batches, and reads the receipts of each new block.
  * @throws Error unless each transaction gets exactly one receipt, which reports success
  */
-export async function execute(client: RpcClient, transactions: readonly Signed[]): Promise<void> {
+export async function execute(
+  client: RpcClient,
+  transactions: readonly Signed[],
+  requests = REQUESTS.devnet,
+): Promise<void> {
   const pending = new Set<Hex>();
   let [sent, isOver] = [0, false];
   let read = Number(await client.call("eth_blockNumber"));
@@ -97,7 +107,7 @@ export async function execute(client: RpcClient, transactions: readonly Signed[]
     }
   }
 
-  await Promise.all([receive(), ...Array.from({ length: REQUESTS }, send)]).finally(() => {
+  await Promise.all([receive(), ...Array.from({ length: requests }, send)]).finally(() => {
     isOver = true;
   });
 }
