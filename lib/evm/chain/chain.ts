@@ -22,6 +22,7 @@ import {
   MARK,
   NETWORK_ID,
   NUMBER,
+  OPENED_KEYS,
   PACING,
   PROGRESS,
   QUEUED,
@@ -64,8 +65,8 @@ export function openChain(
   const senders = cachingRecover(engine);
   const rules = rulesOf(genesis);
   const { blockSeconds, faucet: hasFaucet } = genesis.params;
-  const hasSealing = genesis.sealing !== undefined;
-  const derivation: Derivation = { engine, ...senders, blockSeconds, hasFaucet, hasSealing, stateSeconds };
+  const mayHaveOpened = storage.entries("hashes", ...OPENED_KEYS, 1).length > 0;
+  const derivation: Derivation = { engine, ...senders, blockSeconds, hasFaucet, mayHaveOpened, stateSeconds };
   const recent = new Map<number, EvmBlock>();
   let tip = isEmpty(storage) ? start(engine, storage, genesis, rules, origin) : resume(storage, genesis, rules);
   let storedHeight = tip.tableHeight;

@@ -79,7 +79,8 @@ export interface Derivation {
   readonly recall: Engine["recover"];
   readonly blockSeconds: 0 | 1;
   readonly hasFaucet: boolean;
-  readonly hasSealing: boolean;
+  /** False while the chain has recorded no opened transaction (E13), which saves a read for each transaction. */
+  mayHaveOpened: boolean;
   /** How long this node keeps a replaced state. */
   readonly stateSeconds: number;
 }

@@ -54,6 +54,7 @@ export const queueKey = (queued: Queued): Bytes =>
 export const blockHashKey = (hash: Hex): Bytes => fromHex(`00${hash.slice(2).toLowerCase()}`);
 export const transactionHashKey = (hash: Hex): Bytes => fromHex(`01${hash.slice(2).toLowerCase()}`);
 export const openedKey = (hash: Hex): Bytes => fromHex(`02${hash.slice(2)}`);
+export const OPENED_KEYS = [Uint8Array.of(2), Uint8Array.of(3)] as const;
 
 /** The rules of the derivation bound every length, so the records need no bounds of their own. */
 const LENGTH_MAX = 2 ** 32 - 1;

@@ -98,10 +98,11 @@ function* takeArrivals(rules: EvmRules, derivation: Derivation, draft: Draft, pa
     );
     const queued = queuedOf(derivation, source, at);
     if (queued === null) continue;
-    if (derivation.hasSealing && draft.batch.get("hashes", openedKey(queued.hash)) !== undefined) {
+    if (derivation.mayHaveOpened && draft.batch.get("hashes", openedKey(queued.hash)) !== undefined) {
       draft.skipped.push({ transaction: queued, reason: "opened-before" });
       continue;
     }
+    derivation.mayHaveOpened ||= isOpened === true;
     if (isOpened) draft.batch.set("hashes", openedKey(queued.hash), NUMBER.encode(source.height));
     arrived.push(queued);
   }

@@ -10,9 +10,9 @@ import { createWaits } from "./waits";
 /** After this time the hash is returned anyway, for example while a developer has paused the validators. viem waits 10 s. */
 const AUTOMINE_WAIT_MS = 8_000;
 
-export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">) {
+export function createAutomine({ pool }: Pick<Extended, "pool">) {
   const waits = createWaits();
-  /** For each awaited transaction, the error to give if the pool drops it. */
+  /** For each awaited transaction that is in no block, the error to give if the pool drops it. */
   const faults = new Map<Hex, string>();
 
   async function executed(hash: Hex): Promise<Hex> {
@@ -22,14 +22,15 @@ export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">
     const hasLeft = await waits.until(() => pool.get(hash) === undefined, AUTOMINE_WAIT_MS);
     const fault = faults.get(hash);
     faults.delete(hash);
-    if (hasLeft && fault !== undefined && chain.locate(hash) === null) throw refused(fault);
+    if (hasLeft && fault !== undefined) throw refused(fault);
     return hash;
   }
 
   return {
     /** Adds the transaction to the pool before it returns, so that the sender's next nonce counts the transaction. */
     send: (raw: unknown): Promise<Hex> => pool.add(bytesOf(parseData(raw, "transaction"))).then(executed),
-    onDerived({ skipped }: Derived): void {
+    onDerived({ blocks, skipped }: Derived): void {
+      for (const { transactions } of blocks) for (const { hash } of transactions) faults.delete(hash);
       for (const { transaction, reason } of skipped)
         if (faults.has(transaction.hash)) faults.set(transaction.hash, SKIP_TEXTS[reason]);
       waits.check();

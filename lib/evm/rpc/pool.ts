@@ -232,10 +232,11 @@ async function submit(pool: PoolState, entries: readonly Entry[], client: string
   const [atMs, tableHeight] = [Date.now(), pool.deps.chain.tableHeight()];
   const firstSerial = pool.serial + 1;
   for (const entry of entries) entry.flight = { atMs, tableHeight, serial: ++pool.serial };
+  const salt = newSalt();
   let reasons: readonly (string | null)[];
   try {
     reasons = await pool.deps.submit(
-      entries.map(({ raw }) => ({ payload: raw, salt: newSalt() })),
+      entries.map(({ raw }) => ({ payload: raw, salt })),
       client,
     );
   } catch (error) {
