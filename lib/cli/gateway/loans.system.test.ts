@@ -17,6 +17,7 @@ import { type GatewayKeeper, keepGateway } from "./keepGateway";
 const PATIENCE = { timeout: 60_000, interval: 5 };
 const HEALTH = headOf("GET /health");
 const PAGE = "GET / HTTP/1.1\r\nhost: table.example\r\n\r\n";
+const RPC_TABLE = "AAAAAAAA";
 const KEY = "0123456789abcdef";
 /** A second loopback address shows whose address the web server sees. macOS has only one. */
 const CLIENT = process.platform === "linux" ? "127.0.0.2" : "127.0.0.1";
@@ -78,7 +79,7 @@ const untilReturned = ({ atServer }: Client) => vi.waitUntil(() => !atServer.isP
 describe.skipIf(process.platform === "win32")("a connection", { timeout: PATIENCE.timeout }, () => {
   beforeAll(async () => {
     const { hub } = startServer();
-    const receive = createFront(web, { hub, trustsProxy: false })(
+    const receive = createFront(web, { hub, trustsProxy: false, rpcTable: RPC_TABLE })(
       async ({ headers }, response) => void response.end(`page for ${headers["x-forwarded-for"]}`),
     );
     web.on("request", (request, response) => void receive(request, response));
@@ -104,6 +105,16 @@ describe.skipIf(process.platform === "win32")("a connection", { timeout: PATIENC
     expect((await client.ask(PAGE))[0]).toMatch(new RegExp(`page for ${CLIENT}$`));
     await untilReturned(client);
     await lend(client);
+  });
+
+  test("is lent for a devnet's /rpc too, which the gateway then resolves itself", async () => {
+    const client = await open();
+    const call =
+      "POST /rpc HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 2\r\n\r\n{}";
+    for (let i = 0; i < CALLS_BEFORE_LOAN; i++) await client.ask(call);
+    const { bytesRead } = client.atServer;
+    expect((await client.ask(call))[0]).toContain(RPC_TABLE);
+    expect([client.atServer.bytesRead, client.atServer.isPaused()]).toEqual([bytesRead, true]);
   });
 
   test("keeps pipelined and half-sent requests whole and in order, in both directions", async () => {

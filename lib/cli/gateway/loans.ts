@@ -8,7 +8,7 @@ import { handOn } from "@/lib/network/server/front/forward";
 import type { FromGateway, ToGateway } from "./messages";
 
 export interface Loans {
-  lend(socket: Socket, onEvent: (event: LoanEvent) => void): void;
+  lend(socket: Socket, onEvent: (event: LoanEvent) => void, rpcTable?: string): void;
   report(id: number, event: LoanEvent): void;
   /** Call when the gateway has exited. It may have been in the middle of a response, so no connection can be reused. */
   closeAll(): void;
@@ -37,12 +37,12 @@ export function createLoans(send: KeptChild<ToGateway>["send"]): Loans {
   }
 
   return {
-    lend(socket, onEvent) {
+    lend(socket, onEvent, rpcTable) {
       if (listeners.size >= LOANS_MAX || inTransit?.destroyed === false) return onEvent("returned");
       const id = ++lastId;
       inTransit = socket;
       listeners.set(id, onEvent);
-      if (!send({ type: "lend", id }, socket)) report(id, "returned");
+      if (!send({ type: "lend", id, rpcTable }, socket)) report(id, "returned");
     },
     report,
     closeAll() {
@@ -61,6 +61,6 @@ export function takeLoans(server: ParentLink<FromGateway, ToGateway>, gateway: G
     if (message.type !== "lend") return;
     const report = (event: LoanEvent): void => void server.send({ type: "loan", id: message.id, event });
     if (socket === undefined) report("closed");
-    else gateway.borrow(socket, { report, forward });
+    else gateway.borrow(socket, { report, forward, rpcTable: message.rpcTable });
   });
 }

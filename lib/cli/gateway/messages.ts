@@ -6,7 +6,7 @@ import type { Refusal } from "@/lib/network/signaling/problem";
 export type ToGateway =
   | { readonly type: "serve"; readonly id: number; readonly room: string }
   /** Comes with a socket. */
-  | { readonly type: "lend"; readonly id: number }
+  | { readonly type: "lend"; readonly id: number; readonly rpcTable?: string | undefined }
   /** `tables` is null if the server can't tell at present. */
   | { readonly type: "listed"; readonly id: number; readonly tables: readonly ListedTable[] | null };
 

@@ -5,10 +5,12 @@
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import type { LoanEvent } from "@/lib/network/http/gatewayDoor";
+import { type LoanEvent, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
 import { afterExchange, isProgramCall, isTurnedAway } from "@/lib/network/http/lending";
 
 export interface Lender {
+  /** The table behind `/rpc`, if the web server has one. */
+  readonly rpcTable?: string | undefined;
   report(event: LoanEvent): void;
   /** Has the web server answer the request. */
   forward(request: IncomingMessage, response: ServerResponse): void;
@@ -56,7 +58,11 @@ export function createBorrower(server: Server): Borrower {
       // Closes only this process's handle, which the client does not notice.
       socket.destroy();
     });
-    if (loan.state === "serving" && isProgramCall(request)) return false;
+    const { rpcTable } = loan.lender;
+    if (loan.state === "serving" && isProgramCall(request, rpcTable)) {
+      request.url = withoutRpcAlias(request.url ?? "", rpcTable);
+      return false;
+    }
     loan.state = "returning";
     loan.lender.forward(request, response);
     return true;

@@ -19,7 +19,7 @@ export interface GatewayDoor {
    */
   serve(room: string): Promise<Refusal | undefined>;
   /** Lends an idle connection to the gateway (lending.ts). Absent if sockets cannot be sent to the gateway's process. */
-  readonly lend?: (socket: Socket, onEvent: (event: LoanEvent) => void) => void;
+  readonly lend?: (socket: Socket, onEvent: (event: LoanEvent) => void, rpcTable?: string) => void;
 }
 
 /** What the gateway reports about a lent connection: first `taken`, and later one of the others. */

@@ -5,7 +5,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { CLIENT_HEADER } from "./gatewayDoor";
+import { CLIENT_HEADER, withoutRpcAlias } from "./gatewayDoor";
 
 /** Headers in which proxies describe the client. */
 export const FORWARDED = [
@@ -24,9 +24,13 @@ const API_PATH = /^\/api\/v1(?:\/[\w-]+)+(?:\?|$)/;
 /**
  * Whether a program has sent this API request directly. Browsers and proxies use one connection for pages, signaling and
  * the API, and a crash of the gateway must not close such a connection.
+ * @param rpcTable the table behind `/rpc`, if there is one
  */
-export const isProgramCall = ({ url = "", headers }: Pick<IncomingMessage, "url" | "headers">): boolean =>
-  API_PATH.test(url) &&
+export const isProgramCall = (
+  { url = "", headers }: Pick<IncomingMessage, "url" | "headers">,
+  rpcTable?: string,
+): boolean =>
+  API_PATH.test(withoutRpcAlias(url, rpcTable)) &&
   FOR_FRONT.every((name) => headers[name] === undefined) &&
   !headers["user-agent"]?.startsWith("Mozilla/");
 

@@ -109,7 +109,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
 }
 
 async function receive(front: Front, handle: Handle, request: IncomingMessage, response: ServerResponse) {
-  lendWhenBusy(front.hub.gateway, request, response);
+  lendWhenBusy(front.hub.gateway, request, response, front.rpcTable);
   const address = identifyClient(front, request);
   request.url = withoutRpcAlias(originForm(request), front.rpcTable);
   const { url, headers } = request;

@@ -14,25 +14,34 @@ export const CALLS_BEFORE_LOAN = 2;
 const callsInRow = new WeakMap<Socket, number>();
 
 /** Call this function for every request, before its URL or headers are changed. */
-export function lendWhenBusy(door: GatewayDoor | null, request: IncomingMessage, response: ServerResponse): void {
+export function lendWhenBusy(
+  door: GatewayDoor | null,
+  request: IncomingMessage,
+  response: ServerResponse,
+  rpcTable?: string,
+): void {
   const lend = door?.lend;
   if (lend === undefined) return;
   const { socket } = request;
-  const isCall = isProgramCall(request);
+  const isCall = isProgramCall(request, rpcTable);
   afterExchange(request, response, (isIdle) => {
     const calls = isCall && isIdle && !isTurnedAway(response) ? (callsInRow.get(socket) ?? 0) + 1 : 0;
     callsInRow.set(socket, calls % CALLS_BEFORE_LOAN);
-    if (calls === CALLS_BEFORE_LOAN) startLoan(lend, socket);
+    if (calls === CALLS_BEFORE_LOAN) startLoan(lend, socket, rpcTable);
   });
 }
 
-function startLoan(lend: NonNullable<GatewayDoor["lend"]>, socket: Socket): void {
+function startLoan(lend: NonNullable<GatewayDoor["lend"]>, socket: Socket, rpcTable: string | undefined): void {
   const { timeout = 0 } = socket;
   socket.pause();
-  lend(socket, (event) => {
-    // Until then, the keep-alive timeout closes a connection that the gateway has failed to receive.
-    if (event === "taken") socket.setTimeout(0);
-    else if (event === "returned") socket.setTimeout(timeout).resume();
-    else socket.destroy();
-  });
+  lend(
+    socket,
+    (event) => {
+      // Until then, the keep-alive timeout closes a connection that the gateway has failed to receive.
+      if (event === "taken") socket.setTimeout(0);
+      else if (event === "returned") socket.setTimeout(timeout).resume();
+      else socket.destroy();
+    },
+    rpcTable,
+  );
 }
