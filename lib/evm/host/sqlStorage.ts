@@ -113,7 +113,7 @@ function openRows(database: SqlDatabase) {
 
 function openTable({ exec, prepare }: SqlDatabase, name: StorageTable) {
   // Without a rowid, a table is one B-tree instead of two. SQLite recommends that only for small rows.
-  const layout = name === "hashes" || name === "pending" || name === "marks" ? "without rowid" : "";
+  const layout = name === "hashes" || name === "marks" ? "without rowid" : "";
   exec(`create table if not exists ${name} (key blob primary key not null, value blob not null) ${layout}`);
   const range = `select key, value from ${name} where key >= ? and key < ? order by key limit cast(? as integer)`;
   return {

@@ -4,7 +4,6 @@ import type { EvmChain } from "@/lib/evm/chain/types";
 import type { SignedTransaction } from "@/lib/evm/engine/types";
 import { refused } from "./errors";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_GAS_MAX } from "./limits";
-import { bytesOf } from "./params";
 import { decodeFields, type Fields } from "./transaction";
 
 /** EIP-4844 */
@@ -37,14 +36,15 @@ export function admit(chain: EvmChain, raw: Bytes): { readonly signed: SignedTra
 }
 
 function checkGas({ gas, to, input, accessList, authorizations }: Fields, blockGasLimit: number): void {
-  const data = bytesOf(input);
-  if (to === null && data.length > INIT_CODE_BYTES_MAX)
-    throw refused(`max initcode size exceeded: code size ${data.length} limit ${INIT_CODE_BYTES_MAX}`);
+  const length = input.length / 2 - 1;
+  if (to === null && length > INIT_CODE_BYTES_MAX)
+    throw refused(`max initcode size exceeded: code size ${length} limit ${INIT_CODE_BYTES_MAX}`);
   if (gas > TRANSACTION_GAS_MAX)
     throw refused(`transaction gas limit too high (cap: ${TRANSACTION_GAS_MAX}, tx: ${gas})`);
   if (gas > blockGasLimit) throw refused("exceeds block gas limit");
-  const tokens = data.reduce((sum, byte) => sum + (byte === 0 ? 1 : 4), 0);
-  const creation = to === null ? 32_000 + 2 * Math.ceil(data.length / 32) : 0;
+  let tokens = 0;
+  for (let at = 2; at < input.length; at += 2) tokens += input[at] === "0" && input[at + 1] === "0" ? 1 : 4;
+  const creation = to === null ? 32_000 + 2 * Math.ceil(length / 32) : 0;
   const access = accessList.reduce((sum, { storageKeys }) => sum + 2400 + 1900 * storageKeys.length, 0); // EIP-2930
   const intrinsic = 21_000 + 4 * tokens + creation + access + 25_000 * authorizations.length;
   if (gas < intrinsic) throw refused(`intrinsic gas too low: gas ${gas}, minimum needed ${intrinsic}`);

@@ -36,6 +36,8 @@ interface Sender {
   cost: bigint;
   /** The account after the block with this number. */
   read?: { readonly number: number; readonly account: Account };
+  /** Every nonce below this one is executed or held. It saves a batch from counting its predecessors again and again. */
+  gaplessUntil: number;
 }
 
 export type Held = ReturnType<typeof createHeld>;
@@ -70,8 +72,10 @@ export function createHeld(chain: EvmChain) {
     fullness: () => Math.max(byHash.size / POOL_TRANSACTIONS_MAX, bytes / POOL_BYTES_MAX),
     /** The first nonce that is neither executed nor held. */
     nextNonce(address: Hex): number {
-      let { nonce } = account(address);
-      while (at(address, nonce)) nonce++;
+      const sender = senders.get(address);
+      let nonce = Math.max(account(address).nonce, sender?.gaplessUntil ?? 0);
+      while (sender?.byNonce.has(nonce)) nonce++;
+      if (sender) sender.gaplessUntil = nonce;
       return nonce;
     },
     pendingOf(address: Hex, until: number): Entry[] {
@@ -83,7 +87,7 @@ export function createHeld(chain: EvmChain) {
       return pending;
     },
     insert(entry: Entry, client = ""): void {
-      const sender: Sender = senders.get(entry.from) ?? { client, byNonce: new Map(), cost: 0n };
+      const sender: Sender = senders.get(entry.from) ?? { client, byNonce: new Map(), cost: 0n, gaplessUntil: 0 };
       assert(!sender.byNonce.has(entry.nonce), "a sender has one transaction for each nonce");
       senders.set(entry.from, sender);
       sender.byNonce.set(entry.nonce, entry);
@@ -95,6 +99,7 @@ export function createHeld(chain: EvmChain) {
       const sender = senders.get(entry.from);
       if (sender?.byNonce.get(entry.nonce) !== entry) return;
       sender.byNonce.delete(entry.nonce);
+      sender.gaplessUntil = Math.min(sender.gaplessUntil, entry.nonce);
       sender.cost -= entry.cost;
       if (sender.byNonce.size === 0) senders.delete(entry.from);
       byHash.delete(entry.hash);

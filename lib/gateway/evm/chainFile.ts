@@ -10,6 +10,8 @@ const SETTINGS = [
   "busy_timeout = 2000",
   "journal_mode = WAL",
   `journal_size_limit = ${64 * 2 ** 20}`,
+  // Keys are hashes, so one full block changes more than the default of 1,000 pages, and most of them again and again.
+  "wal_autocheckpoint = 12000",
   "cache_size = -32768",
   "fullfsync = ON",
 ];
@@ -32,9 +34,8 @@ export function openChainFile(path: string): ChainFile {
     prepare(sql, rows) {
       const statement = rows === "none" ? database.prepare(sql) : database.prepare(sql).raw();
       return (values) => {
-        const bound = values.map((it) =>
-          typeof it === "number" ? it : Buffer.from(it.buffer, it.byteOffset, it.length),
-        );
+        // A copy in Node's pool costs less than a view, for which V8 would have to move a small array out of its heap.
+        const bound = values.map((it) => (typeof it === "number" ? it : Buffer.from(it)));
         const found = rows === "many" ? statement.all(bound) : [statement[rows === "one" ? "get" : "run"](bound)];
         return found.filter(Array.isArray).map((row) => row.map(plain));
       };

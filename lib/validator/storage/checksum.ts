@@ -5,7 +5,7 @@
  */
 import { nodeZlib } from "@/lib/base/builtins";
 import type { Bytes } from "@/lib/base/bytes";
-import { ascii } from "@/lib/protocol/crypto/hash";
+import { readU32, writeUint } from "@/lib/protocol/chain/packing";
 
 const SUM_BYTES = 4;
 
@@ -13,7 +13,7 @@ const SUM_BYTES = 4;
 export function guard(place: string, bytes: Uint8Array): Bytes {
   const guarded = new Uint8Array(bytes.length + SUM_BYTES);
   guarded.set(bytes);
-  new DataView(guarded.buffer).setUint32(bytes.length, sum(place, bytes));
+  writeUint({ bytes: guarded, at: bytes.length }, sum(place, bytes), SUM_BYTES);
   return guarded;
 }
 
@@ -22,8 +22,7 @@ export function unguard(place: string, guarded: Bytes): Bytes | undefined {
   const length = guarded.length - SUM_BYTES;
   if (length < 0) return undefined;
   const bytes = guarded.subarray(0, length);
-  const want = new DataView(guarded.buffer, guarded.byteOffset).getUint32(length);
-  return sum(place, bytes) === want ? bytes : undefined;
+  return sum(place, bytes) === readU32({ bytes: guarded, at: 0 }, length) ? bytes : undefined;
 }
 
 const POLYNOMIAL = 0xedb88320;
@@ -51,10 +50,15 @@ export function unflip(place: string, guarded: Bytes): Bytes | undefined {
 /** The register after one more zero bit. */
 const shifted = (crc: number): number => (crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1);
 
+/** A call of zlib costs as much as this many bytes. zlib also returns 0, whatever came before, for an empty array. */
+const NATIVE_BYTES_MIN = 128;
+
+/** @param place ASCII */
 function sum(place: string, bytes: Uint8Array): number {
-  // zlib returns 0, whatever came before, for an empty array without memory.
-  const fastest = bytes.length === 0 ? crc32 : (nodeZlib?.crc32 ?? crc32);
-  return fastest(bytes, crc32(ascii(place)));
+  let crc = ~0;
+  for (let i = 0; i < place.length; i++) crc = (crc >>> 8) ^ after(0, crc ^ place.charCodeAt(i));
+  const fastest = bytes.length < NATIVE_BYTES_MIN ? crc32 : (nodeZlib?.crc32 ?? crc32);
+  return fastest(bytes, ~crc >>> 0);
 }
 
 /** The CRC-32 of `bytes`; `before` continues the sum of what came before them. Four bytes at a time, and then the rest. */
