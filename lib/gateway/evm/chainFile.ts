@@ -5,16 +5,15 @@ import type { SqlDatabase } from "@/lib/evm/host/sqlStorage";
 import { closeWhole } from "@/lib/gateway/closeWhole";
 import { makeFile, makeFolder } from "@/lib/validator/headless/privateFiles";
 
-/** The limit shrinks the write-ahead log after an unusually large transaction, such as an upgrade. */
-const SETTINGS = [
-  "busy_timeout = 2000",
-  "journal_mode = WAL",
-  `journal_size_limit = ${64 * 2 ** 20}`,
+const SETTINGS = ["busy_timeout = 2000", "journal_mode = WAL", "cache_size = -32768", "fullfsync = ON"];
+
+/** The size limit shrinks the write-ahead log after an unusually large transaction, such as an upgrade. */
+const WRITE_AHEAD_LOG = {
   // Keys are hashes, so one full block changes more than the default of 1,000 pages, and most of them again and again.
-  "wal_autocheckpoint = 12000",
-  "cache_size = -32768",
-  "fullfsync = ON",
-];
+  large: [`journal_size_limit = ${64 * 2 ** 20}`, "wal_autocheckpoint = 12000"],
+  // For a validator, whose whole chain is often smaller than the large log.
+  small: [`journal_size_limit = ${4 * 2 ** 20}`],
+};
 
 export interface ChainFile extends SqlDatabase {
   /** The size of the database, without its write-ahead log. */
@@ -23,11 +22,11 @@ export interface ChainFile extends SqlDatabase {
 }
 
 /** @throws if the file cannot be opened */
-export function openChainFile(path: string): ChainFile {
+export function openChainFile(path: string, log: keyof typeof WRITE_AHEAD_LOG = "large"): ChainFile {
   makeFolder(dirname(path));
   makeFile(path);
   const database = new Sqlite(path);
-  for (const setting of SETTINGS) database.exec(`pragma ${setting}`);
+  for (const setting of [...SETTINGS, ...WRITE_AHEAD_LOG[log]]) database.exec(`pragma ${setting}`);
   const size = database.prepare("select page_count * page_size from pragma_page_count(), pragma_page_size()").raw();
   return {
     exec: (sql) => database.exec(sql),

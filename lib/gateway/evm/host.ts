@@ -2,7 +2,6 @@
  * Keeps the EVM worker of one table running. The worker starts with the table's observer or with the first request, and
  * is restarted after a failure. Without an observer and without clients it ends, so that idle tables hold no thread.
  */
-import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { catchingUp, needsNewestBlock } from "@/lib/evm/rpc/catchingUp";
 import { overLimit, type RpcError, unavailable } from "@/lib/evm/rpc/errors";
@@ -12,6 +11,8 @@ import { CATCH_UP_MS, createPace, type Pace } from "@/lib/gateway/pace";
 import { type Capacity, type Runner, WAITING_MS } from "./capacity";
 import type { HostedTable } from "./hostedTable";
 import type { WorkerPlan } from "./messages";
+import { chainFileIn, evmGenesisOf } from "./plan";
+import { tableServices } from "./tableServices";
 import { type Ending, startThread, type Thread } from "./thread";
 
 export interface EvmHost {
@@ -180,14 +181,14 @@ function start(state: State, isRequested = false): void {
     return;
   }
   state.refusedMs = Number.NEGATIVE_INFINITY;
+  const warn = (fault: unknown): void => warnOnce(state, fault);
   const thread = startThread({
-    table,
-    archive,
+    ...tableServices(table, archive, plan.genesis, warn),
     plan,
     heapMib: capacity.heapMib,
     notify: (text, socket) => clients.get(socket)?.send(text),
     drop: (socket) => clients.get(socket)?.drop(),
-    warn: (fault) => warnOnce(state, fault),
+    warn,
   });
   state.thread = thread;
   if (plan.isDamaged) state.file = "replaced";
@@ -205,15 +206,18 @@ function start(state: State, isRequested = false): void {
   });
 }
 
-function planOf({ signedGenesis, config: { networkId } }: TableArchive, state: State): WorkerPlan | null {
-  const { genesisTimeMs, params } = signedGenesis.genesis;
-  if (params.evm === undefined) return null;
+function planOf({ signedGenesis }: TableArchive, { capacity, folder, file }: State): WorkerPlan | null {
+  const genesis = evmGenesisOf(signedGenesis.genesis);
+  if (genesis === null) return null;
+  const fileBytesMax = capacity.diskMib * 2 ** 20;
   return {
-    genesis: { networkId, genesisTimeMs, params: params.evm, ...(params.sealedMax ? { sealing: params } : {}) },
-    file: join(state.folder, `evm-${networkId}.db`),
-    fileBytesMax: state.capacity.diskMib * 2 ** 20,
-    isDamaged: state.file === "damaged",
-    ...state.capacity.node,
+    genesis,
+    // SQLite needs about twice the size of the keys and values.
+    policy: { history: "all", stateSeconds: capacity.node.evmStateSeconds, snapshotBytesMax: fileBytesMax / 2 },
+    file: chainFileIn(folder, genesis.networkId),
+    fileBytesMax,
+    isDamaged: file === "damaged",
+    devnet: capacity.node.devnet,
   };
 }
 

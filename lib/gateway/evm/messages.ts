@@ -1,11 +1,13 @@
 /** What a gateway adds to the messages of lib/evm/host. */
 import type { EvmGenesis } from "@/lib/evm/chain/types";
+import type { Policy } from "@/lib/evm/executor/types";
 import type { FromWorker, ToWorker } from "@/lib/evm/host/messages";
 import type { Settings } from "@/lib/gateway/settings";
 import type { Interlock } from "./interlock";
 
-export interface WorkerPlan extends Partial<Pick<Settings, "evmStateSeconds" | "devnet">> {
+export interface WorkerPlan extends Partial<Pick<Settings, "devnet">> {
   readonly genesis: EvmGenesis;
+  readonly policy: Policy;
   /** The path of the SQLite file. */
   readonly file: string;
   /** The worker exits with {@link EXIT_FULL} when the file holds more. */

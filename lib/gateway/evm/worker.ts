@@ -1,10 +1,10 @@
 /**
- * The worker thread of one table's Ethereum chain: engine, chain and JSON-RPC. It is the only part of the gateway that
- * loads the engine. An exception ends the thread, and host.ts starts a new one from the stored chain.
+ * The worker thread of one table's Ethereum chain: engine, chain and JSON-RPC. It is the only part of a gateway or a
+ * headless validator that loads the engine. An exception ends the thread, and its host starts a new one from the stored chain.
  */
 import { parentPort, workerData } from "node:worker_threads";
 import { present } from "@/lib/base/assert";
-import { loadOpening } from "@/lib/evm/chain/opening";
+import { loadOpenings } from "@/lib/evm/chain/opening";
 import type { Storage } from "@/lib/evm/chain/types";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import { serveChain } from "@/lib/evm/host/serve";
@@ -22,10 +22,10 @@ const port = present(parentPort, "the port of a worker thread");
 const say = (message: FromThread): void => port.postMessage(message);
 // A thread without a plan is the second thread of another worker.
 if (workerData === null) await serveRecovery(await loadEngine(), port);
-const { genesis, file, fileBytesMax, isDamaged, interlock, evmStateSeconds, devnet }: WorkerData = workerData;
+const { genesis, file, fileBytesMax, isDamaged, interlock, policy, devnet }: WorkerData = workerData;
 
 const { engine, prepare } = createRecovery(await loadEngine(), () => spawnWorker({ workerData: null }));
-const openBlocks = await loadOpening(genesis);
+const newOpening = await loadOpenings(genesis);
 // Only a devnet loads the public keys, and the code that signs with them.
 const extend =
   devnet &&
@@ -34,7 +34,7 @@ const extend =
   );
 const inLibsql = <T>(call: () => T): T => uninterrupted(interlock, call);
 const rescued = isDamaged ? inLibsql(() => setAside(file, engine)) : [];
-const database = inLibsql(() => openChainFile(file));
+const database = inLibsql(() => openChainFile(file, policy.history === "none" ? "small" : "large"));
 // If the pool cannot write, it refuses the transaction, and the chain still answers other requests.
 const plain = inLibsql(() => openSqlStorage(database, (fault, access) => access === "read" && endWith(fault)));
 const storage: Storage = {
@@ -49,10 +49,10 @@ const served = serveChain({
   engine,
   storage,
   genesis,
-  openBlocks,
+  policy,
+  newOpening,
   say,
   connect: (rpc, socket) => rpc.connect(notifier.senderFor(socket), { delaysReceipts: true }),
-  stateSeconds: evmStateSeconds,
   extend,
   onGrown: exitIfFull,
   onDamage: endWith,

@@ -1,0 +1,39 @@
+/** What a gateway's table does for its EVM worker: supplies blocks and receipts, and submits transactions. */
+import type { EvmGenesis } from "@/lib/evm/chain/types";
+import type { TableArchive } from "@/lib/gateway/archive/archive";
+import { receiptOf } from "@/lib/gateway/receipt";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import { archiveSource } from "./archiveSource";
+import type { HostedTable } from "./hostedTable";
+import type { ThreadDeps } from "./thread";
+
+export const tableServices = (
+  table: HostedTable,
+  archive: TableArchive,
+  genesis: EvmGenesis,
+  warn: ThreadDeps["warn"],
+): Pick<ThreadDeps, "source" | "submit" | "receipt"> => ({
+  source: archiveSource({
+    grown: table.grown,
+    archive,
+    genesis,
+    tip() {
+      const { tip, behindBy } = table.observer.view();
+      return Math.max(archive.tip.height, tip.height + behindBy);
+    },
+    onFault: warn,
+  }),
+  async submit(txs, withinMs, client) {
+    try {
+      const outcomes = await table.submit(txs, performance.now() + withinMs, client).outcomes;
+      return outcomes.map((outcome) => (outcome.ok ? null : `${outcome.error.code}: ${outcome.error.detail}`));
+    } catch (fault) {
+      warn(fault);
+      return txs.map(() => "not-ready: the gateway cannot submit at present");
+    }
+  },
+  async receipt(tableId) {
+    const found = await receiptOf(archive, tableId as TxId).catch(warn);
+    return found?.ok ? found.value : null;
+  },
+});
