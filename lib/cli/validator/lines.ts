@@ -56,6 +56,12 @@ export function lineOf(event: HeadlessEvent): string {
         : `${countOf(event.blocks, "older block")} left to download`;
     case "history":
       return `the stored history starts at block ${event.first}`;
+    case "snapshot":
+      return `loading the snapshot of Ethereum block ${event.blockNumber}: ${countOf(event.pieces, "piece")} (${(event.bytes / 2 ** 20).toFixed(1)} MiB) received, at least ${event.missing} left`;
+    case "snapshot-loaded":
+      return `loaded the snapshot of Ethereum block ${event.blockNumber}`;
+    case "certificates-resumed":
+      return `state certificates have resumed at Ethereum block ${event.blockNumber}`;
     case "accepted":
       return `accepted ${short(event.id)}${event.duplicate ? " (duplicate)" : ""}`;
     case "refused":

@@ -100,6 +100,10 @@ export type HeadlessEvent =
   | { readonly event: "blocks-missing"; readonly blocks: number }
   /** The validator has dropped or skipped the blocks before this height. */
   | { readonly event: "history"; readonly first: Height }
+  /** The node is loading the certified state of this Ethereum block. `missing` counts the pieces that it knows of. */
+  | ({ readonly event: "snapshot" } & Readonly<Record<"blockNumber" | "pieces" | "bytes" | "missing", number>>)
+  /** `certificates-resumed` follows the warning `certificates-stalled`. */
+  | { readonly event: "snapshot-loaded" | "certificates-resumed"; readonly blockNumber: number }
   /** A line of --stdin is durable here, or was refused. */
   | { readonly event: "accepted"; readonly id: TxId; readonly duplicate: boolean }
   | { readonly event: "refused"; readonly code: string; readonly detail: string; readonly payload: string }
@@ -110,7 +114,7 @@ export type HeadlessEvent =
   /** The validator has made no progress for some seconds. `detail` completes the words "waiting for". */
   | {
       readonly event: "waiting";
-      readonly what: "server" | "admission" | "seats" | "table" | "validators";
+      readonly what: "server" | "admission" | "seats" | "table" | "validators" | "executor";
       readonly detail: string;
     }
   | { readonly event: "stopped" };
