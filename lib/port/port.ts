@@ -20,16 +20,19 @@ import type {
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
 import type { ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import type { ExecutionProgress, TableFacts } from "./execution";
 import type { Port } from "./mesh";
 
 /**
  * Genesis version 3: how much history a node keeps (P22). Absent, it keeps everything. A pruning node keeps the newest
  * `entries` of the log, the blocks of the last `ageMs`, and always the window. A tab passes `recent`, which keeps the window,
- * or `fit`, which prunes only when storage runs short. On a table with `evm` every node keeps everything.
+ * or `fit`, which prunes only when storage runs short. An Ethereum chain restricts pruning (E19), and one of the first rules
+ * prevents it.
  */
 export type Keep = { readonly entries: number; readonly ageMs: number } | "recent" | "fit";
 
@@ -55,7 +58,7 @@ export type ToNode =
       readonly name?: string;
       readonly mesh: Port;
     }
-  /** Signs a presence with the seat's key. Nothing else is signed for the page. */
+  /** Signs a presence with the seat's key. No other bytes of the page are signed. */
   | { readonly type: "signPresence"; readonly id: number; readonly bytes: Bytes }
   | { readonly type: "draft"; readonly genesis: Genesis; readonly attempt: number }
   | { readonly type: "genesis"; readonly record: SignedGenesis }
@@ -76,6 +79,9 @@ export type ToNode =
   | { readonly type: "vouch"; readonly signingKey: PublicKey; readonly seat: VouchScope }
   /** P31: the user gives up the seat: to this newcomer, or for removal if `successor` is null. */
   | { readonly type: "handOver"; readonly successor: PublicKey | null }
+  /** `send` and `report` of a `TableLink`. */
+  | { readonly type: "toExecutors"; readonly peers: readonly string[]; readonly bytes: Bytes }
+  | { readonly type: "executed"; readonly progress: ExecutionProgress }
   /** Deletes the seat's store once the validator is closed. */
   | { readonly type: "forget" }
   | { readonly type: "close" }
@@ -102,6 +108,7 @@ export type Wish =
 
 /** Worker → page. */
 export type FromNode =
+  | ToExecutor
   | {
       readonly type: "opened";
       readonly signingKey: PublicKey | null;
@@ -145,6 +152,11 @@ export type FromNode =
       readonly type: "responses";
       readonly responses: readonly { readonly id: number; readonly response: NodeResponse }[];
     };
+
+/** For the handlers of a `TableLink`. Sent only on a table with state certificates. */
+export type ToExecutor =
+  | { readonly type: "tableFacts"; readonly facts: TableFacts }
+  | { readonly type: "fromExecutor"; readonly peer: string; readonly bytes: Bytes };
 
 export interface StorageWarning {
   /** The validator waits while a store is busy or the disk is full. It runs without a store that is unreadable. */
@@ -196,6 +208,8 @@ export type Question =
   | { readonly type: "receipt"; readonly txId: TxId }
   | { readonly type: "pool" }
   | { readonly type: "duties" }
+  /** E17: lets the key with this address sign states for the seat. */
+  | { readonly type: "bind"; readonly address: `0x${string}` }
   /** Which of these transactions wait in the mempool and are envelopes (P37). */
   | { readonly type: "pooledEnvelopes"; readonly txIds: readonly TxId[] }
   | { readonly type: "consistency"; readonly first: Height; readonly second: Height }
@@ -236,6 +250,7 @@ export type NodeResponse =
   /** What waits here, and its size as it is encoded. */
   | { readonly type: "pool"; readonly transactions: number; readonly bytes: number; readonly own: number }
   | ({ readonly type: "duties" } & Duties)
+  | { readonly type: "bind"; readonly binding: StateBinding | null }
   | { readonly type: "pooledEnvelopes"; readonly txIds: readonly TxId[] }
   | { readonly type: "consistency"; readonly proof: readonly Bytes[] }
   /** `base`: the view before the first event that the worker still has. */

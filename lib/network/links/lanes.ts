@@ -73,7 +73,8 @@ export const LANES = {
     aheadBytes: MIB,
     startedMax: 2,
     queueBytesMax: 9 * MIB,
-    queueMessagesMax: 64,
+    // An executor may send 128 votes at once (E17).
+    queueMessagesMax: 256,
     whenFull: "drop",
   },
   /** A frame of an encrypted link in each message. 63 neighbours have 80 KiB each under way, and wait for the other end then. */

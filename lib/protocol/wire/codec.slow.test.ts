@@ -106,6 +106,7 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
   },
   wantHeaders: (draw) => ({ type: "wantHeaders", from: draw(1_000), count: draw(2_048) }),
   headers: (draw) => ({ type: "headers", from: 7, headers: [sampleHeader(draw)], prunedBelow: draw(9) }),
+  executor: (draw) => ({ type: "executor", bytes: sampleBytes(draw, 64) }),
   level: (draw) => ({ type: "level", level: draw(9) }),
 };
 

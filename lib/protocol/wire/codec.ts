@@ -34,6 +34,7 @@ import {
   ANCHOR_STEPS_MAX,
   EDGE_TILE_BYTES_MAX,
   EDGE_TILES_MAX,
+  EXECUTOR_BYTES_MAX,
   HEADERS_MAX,
   IDS_PER_MESSAGE_MAX,
   MESSAGE_BYTES_MAX,
@@ -44,6 +45,7 @@ import type {
   AnchorStart,
   BlockMessage,
   CertifiedHeader,
+  ExecutorMessage,
   Level,
   LobbyMessage,
   RangeBlock,
@@ -53,6 +55,11 @@ import type {
 import { transactionsPart } from "./transactions";
 
 export const WIRE_VERSION = 1;
+
+const EXECUTOR_TAG = 80;
+
+/** Recognizes a message between executors without decoding it. */
+export const isForExecutor = (bytes: Uint8Array): boolean => bytes[1] === EXECUTOR_TAG;
 
 export interface Wire {
   encode(message: WireMessage): Bytes;
@@ -74,6 +81,10 @@ export function createWire(n: number): Wire {
     ...transactionMembers,
     ...blockMembers(parts),
     ...seatMembers,
+    executor: [
+      EXECUTOR_TAG,
+      struct<ExecutorMessage>({ type: literal("executor"), bytes: bytesUpTo(EXECUTOR_BYTES_MAX) }),
+    ],
   });
   const versioned = codec("message", struct<{ version: number; message: Encoded }>({ version: versionPart, message }));
   return {

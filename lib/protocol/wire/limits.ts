@@ -29,6 +29,8 @@ export const ANCHOR_STEPS_MAX = 64;
 export const EDGE_TILES_MAX = 7;
 /** A full Merkle tile has 10,880 bytes. */
 export const EDGE_TILE_BYTES_MAX = 11 * KIB;
+/** One message between executors (E17): the pieces of a snapshot in one response. */
+export const EXECUTOR_BYTES_MAX = 320 * KIB;
 /** Transactions up to this size are sent to the other seats unasked; larger ones are announced. */
 export const PUSHED_TX_BYTES_MAX = KIB;
 

@@ -15,7 +15,20 @@ import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
-export type WireMessage = ConsensusMessage | LobbyMessage | Level | TransactionMessage | BlockMessage | SeatMessage;
+export type WireMessage =
+  | ConsensusMessage
+  | LobbyMessage
+  | Level
+  | TransactionMessage
+  | BlockMessage
+  | SeatMessage
+  | ExecutorMessage;
+
+/** E17: bytes for the peer's executor, on a table with state certificates. Validators do not read them. */
+export interface ExecutorMessage {
+  readonly type: "executor";
+  readonly bytes: Bytes;
+}
 
 /**
  * The first message on every link: the signed genesis of the sender (P25). A hello without a genesis is a greeting: the
@@ -162,6 +175,7 @@ export function priorityOf(message: WireMessage): Priority {
     case "anchor":
     case "wantHeaders":
     case "headers":
+    case "executor":
       return "sync";
   }
 }

@@ -1,11 +1,12 @@
 import type { PeerId } from "@/lib/base/peer";
 import { fullBucket } from "@/lib/base/tokenBucket";
 import { seatOf } from "@/lib/protocol/chain/genesis";
+import type { Height } from "@/lib/protocol/chain/ids";
 import type { Status } from "@/lib/protocol/chain/status";
 import { forgetHolder } from "@/lib/protocol/gossip/fetcher";
 import { freeGuestLane } from "@/lib/protocol/mempool/pool";
 import { forgetPeer } from "@/lib/protocol/sync/anchoring";
-import { dropPeer } from "@/lib/protocol/sync/sync";
+import { dropPeer, noteClaim } from "@/lib/protocol/sync/sync";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { hear, minds } from "@/lib/validator/machine/membership/absence";
 import { announceOwn, greet } from "@/lib/validator/machine/mempool/spreading";
@@ -92,6 +93,13 @@ export function heardStatus({ node, now }: Context, from: PeerId, { height }: St
   if (peer === undefined) return;
   peer.height = height;
   if (peer.seat !== null) hear(node, peer.seat, now.monotonicMs);
+}
+
+/** P33: the peer claims that this height is final, and the node cannot verify that yet. */
+export function heardClaim({ peers, sync }: NodeState, from: PeerId, height: Height): void {
+  const peer = peers.get(from);
+  if (peer !== undefined) peer.claimedHeight = height + 1;
+  noteClaim(sync, from, height);
 }
 
 /**

@@ -27,7 +27,7 @@ import {
   onVouch,
   repeatAsks,
 } from "@/lib/validator/machine/membership/seating";
-import { tellHeight } from "@/lib/validator/machine/membership/standIn";
+import { pursue, tellHeight } from "@/lib/validator/machine/membership/standIn";
 import {
   admitWaiting,
   onNotWritten,
@@ -72,14 +72,15 @@ import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import { onRangeLookedUp, onRangeVerified, pumpSync } from "@/lib/validator/machine/sync/catchUp";
+import { noteCaughtUp } from "@/lib/validator/machine/sync/caughtUp";
 import { openAncestry, pumpAncestry } from "@/lib/validator/machine/sync/checkpoint";
 import { onFinal } from "@/lib/validator/machine/sync/finalize";
 import { onHistory, onHistoryTimer, pumpHistory } from "@/lib/validator/machine/sync/history";
 import { pumpJoin } from "@/lib/validator/machine/sync/join";
 import { onSyncMessage } from "@/lib/validator/machine/sync/messages";
-import { keepOnlyWindow, pumpPruning } from "@/lib/validator/machine/sync/prune";
+import { keepOnlyWindow, onExecuted, pumpPruning } from "@/lib/validator/machine/sync/prune";
 import { drive, driveSealing } from "./drive";
-import { heardStatus, onHello, onLevel, onNear, onPeerDown, onPeerUp } from "./peers";
+import { heardClaim, heardStatus, onHello, onLevel, onNear, onPeerDown, onPeerUp } from "./peers";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
   const context: Context = { node, now, out: [], queue: [] };
@@ -99,6 +100,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   pumpAncestry(context);
   pumpJoin(context);
   pumpSync(context);
+  noteCaughtUp(context, height);
   pumpPruning(context);
   pumpHistory(context);
   endHoldIfDue(context, node.core.tip.height > height);
@@ -157,7 +159,10 @@ function apply(context: Context, input: NodeInput): void {
       onChangeVerified(context, input.id, input.valid);
       return deliverChanges(context);
     case "ahead":
-      return noteClaim(context.node.sync, input.peer, input.height);
+      return heardClaim(context.node, input.peer, input.height);
+    case "executed":
+      onExecuted(context.node, input);
+      return pursue(context);
     case "forked":
     case "woke":
     case "rouse":
@@ -179,6 +184,8 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       return message.sealed === null ? onGreeting(context, from) : onHello(context, from);
     case "level":
       return onLevel(node, from, message.level);
+    case "executor":
+      return; // The runtime passes it to the executor.
     case "announce":
       return onAnnounce(context, from, message.ids);
     case "want":
@@ -314,11 +321,12 @@ function askAgain(context: Context): void {
 }
 
 function scheduleRetry({ node, out }: Context): void {
-  // The timer also wakes a node that holds submissions, so that the hold ends without any other input.
+  // The timer also wakes a node that holds submissions or may have caught up, so that its wait ends without any other input.
   const isHolding = node.holdUntilMs !== null && node.admission.turns.size > 0;
   const isFetching = isSyncing(node.sync) || (openAncestry(node)?.sources.size ?? 0) > 0;
   const waiting = node.txWants.wants.size > 0 || node.blockWants.wants.size > 0 || isFetching || isHolding;
-  if (!waiting || node.retryScheduled) return;
+  const isQuiet = (node.execution?.quietSinceMs ?? null) !== null;
+  if (!(waiting || isQuiet) || node.retryScheduled) return;
   node.retryScheduled = true;
   out.push({ type: "schedule", timer: { type: "retry" }, delayMs: FETCH_RETRY_MS });
 }

@@ -20,6 +20,8 @@ interface AnchorRequest {
   readonly logSizeMin: number;
   /** The heights that this node stores. */
   readonly stored: Span;
+  /** The highest block that may be the anchor. Default: any. */
+  readonly heightMax?: Height | undefined;
 }
 
 /** The response is empty if this node has no anchor that the peer wants, or if a record that it needs is damaged. */
@@ -27,13 +29,14 @@ export function* anchorFor(
   store: BlockStore,
   verifier: SignatureVerifier,
   sets: Sets,
-  { from, logSizeMin, stored }: AnchorRequest,
+  { from, logSizeMin, stored, heightMax = stored.until }: AnchorRequest,
 ): Procedure<Anchor> {
   const empty: Anchor = { type: "anchor", from, steps: [], start: null };
   const [head] = yield* readableBlocks(store, stored.until - 1, 1);
   const logSizeMax = windowStart(sets.table.params, head?.header.logSize ?? 0);
   if (!head?.certificate || !head.certified || logSizeMax < Math.max(1, logSizeMin)) return empty;
-  const block = yield* anchorBlock(store, verifier, sets, stored, logSizeMax);
+  const span = { ...stored, until: Math.min(stored.until, heightMax + 1) };
+  const block = yield* anchorBlock(store, verifier, sets, span, logSizeMax);
   if (!block?.body || block.header.logSize < logSizeMin) return empty;
   const changes = sets.sets.slice(1).filter((set) => set.from > from && set.from <= stored.until);
   const steps: SeatStep[] = [];

@@ -11,6 +11,7 @@ import { checksOf, mintVerified } from "@/lib/protocol/chain/checks";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { isForExecutor } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import {
   admit,
@@ -30,8 +31,11 @@ const UNKNOWN_SET = ignore("future", "got a message by validators that are not k
 
 const isFault = ({ action }: Rejection): boolean => action === "reject";
 
-export const receive = (runtime: ValidatorRuntime, peer: PeerId, priority: Priority, bytes: Uint8Array): void =>
-  enqueue(runtime, peer, { type: "packet", priority, bytes });
+export function receive(runtime: ValidatorRuntime, peer: PeerId, priority: Priority, bytes: Uint8Array): void {
+  // Messages between executors would be outdated after the pause, and would fill the link's window until then.
+  if (runtime.pause !== null && isForExecutor(bytes)) runtime.deps.link.consumed(peer, priority, bytes.length);
+  else enqueue(runtime, peer, { type: "packet", priority, bytes });
+}
 
 /** Queues a message that is already decoded: one that arrived too early, or a hello received before a restart. */
 export const reconsider = (runtime: ValidatorRuntime, peer: PeerId, message: WireMessage): void =>
@@ -105,6 +109,7 @@ async function judge(runtime: ValidatorRuntime, peer: PeerId, received: Received
   if (decoded.ok && decoded.value.type !== "hello" && interference?.isDeafTo(peer)) return;
   if (!decoded.ok) return blame(runtime, peer, decoded.error);
   const message = decoded.value;
+  if (message.type === "executor") return deps.executor?.receive(peer, message.bytes);
   const admission = admit(node, peer, message, clock.now().monotonicMs);
   if (typeof admission === "object") {
     // `admit` has changed the state for these two kinds of message, so a replay needs them too.

@@ -27,6 +27,7 @@ export function pause(runtime: ValidatorRuntime): void {
       letTimersGo();
     },
   };
+  runtime.deps.executor?.update(false);
 }
 
 /**
@@ -44,8 +45,8 @@ export function resume(runtime: ValidatorRuntime): void {
 
 /**
  * P23: holds an input until the pause ends. The list is bounded: a paused validator starts no I/O, so the only inputs
- * are results of earlier effects, one message per peer that was being verified, and link and disk changes. Of those
- * changes only the latest is kept.
+ * are results of earlier effects, one message per peer that was being verified, and changes of links, disk and
+ * executor. Of those changes only the latest is kept.
  */
 function wait(waiting: NodeInput[], input: NodeInput): void {
   const stale = waiting.findIndex((it) => isOvertaken(it, input));
@@ -56,4 +57,4 @@ function wait(waiting: NodeInput[], input: NodeInput): void {
 
 const isOvertaken = (earlier: NodeInput, input: NodeInput): boolean =>
   (earlier.type === "peerUp" && input.type === "peerDown" && earlier.peer === input.peer) ||
-  (earlier.type === "storageFull" && input.type === "storageFull");
+  (earlier.type === input.type && (input.type === "storageFull" || input.type === "executed"));

@@ -31,6 +31,7 @@ export function dispatch(runtime: ValidatorRuntime, input: NodeInput): void {
   if (runtime.pause !== null) return runtime.pause.hold(input);
   try {
     for (const effect of handled(runtime, input)) perform(runtime, effect);
+    runtime.deps.executor?.update(runtime.alive);
   } catch (error) {
     halt(runtime, { type: "assertion", error });
   }
@@ -134,7 +135,8 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
 
 function send({ wire, deps }: ValidatorRuntime, to: readonly PeerId[], message: WireMessage): void {
   const bytes = wire.encode(message);
-  for (const peer of to) deps.watch.message({ direction: "out", peer, message, bytes: bytes.length, verified: null });
+  if (message.type !== "executor")
+    for (const peer of to) deps.watch.message({ direction: "out", peer, message, bytes: bytes.length, verified: null });
   deps.link.send(to, priorityOf(message), bytes);
 }
 

@@ -15,7 +15,7 @@ export interface BlockSource {
   /** Like `store`, but fetches a missing block. An outline needs the header of the block before its first height. */
   readonly whole: BlockStore;
   readonly verifier: SignatureVerifier;
-  readonly sets: Sets & Pick<NodeState, "kept">;
+  readonly sets: Sets & Pick<NodeState, "kept" | "execution">;
   readonly onDamaged: (height: Height) => void;
 }
 
@@ -30,10 +30,12 @@ export function* responseTo(
   { store, whole, verifier, sets, onDamaged }: BlockSource,
 ): Procedure<Range | Outline | Anchor | Headers> {
   const { from } = request;
-  const { kept } = sets;
+  const { kept, execution } = sets;
   if ("logSizeMin" in request) {
     const stored = { from: kept.height, until: request.tipHeight + 1 };
-    return yield* anchorFor(store, verifier, sets, { ...request, stored });
+    // E19: the peer needs the blocks after the certified state. A node that knows none offers only its oldest block.
+    const heightMax = execution && Math.max(execution.keepFrom, kept.height);
+    return yield* anchorFor(store, verifier, sets, { ...request, stored, heightMax });
   }
   if (request.headersOnly) {
     const until = from + request.count;

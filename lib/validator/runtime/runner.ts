@@ -20,6 +20,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Recorder } from "@/lib/validator/recording/recorder";
 import type { Store } from "@/lib/validator/storage/store";
 import { createAllowances } from "./allowance";
+import { type ExecutorCalls, executorCalls } from "./executorCalls";
 import { dropInbox, receive, reconsider } from "./inbound";
 import type { MessageVerifier } from "./messageVerifier";
 import { pause, resume } from "./pause";
@@ -36,6 +37,7 @@ export interface Runner {
   readonly whole: Store;
   readonly messageVerifier: MessageVerifier;
   readonly recorder: Recorder | null;
+  readonly executor: ExecutorCalls;
   begin(effects: readonly NodeEffect[]): void;
   /**
    * @param signedGenesis the peer's hello, if it arrived on this link before a restart, because a peer sends it only once
@@ -87,6 +89,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     ),
     messageVerifier: deps.messageVerifier,
     recorder: deps.recorder ?? null,
+    executor: executorCalls(runtime),
     begin(effects) {
       for (const effect of effects) perform(runtime, effect);
       dispatch(runtime, { type: "history", input: { type: "start" } });

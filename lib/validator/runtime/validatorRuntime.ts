@@ -14,6 +14,7 @@ import type { Watch } from "@/lib/validator/recording/watch";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { StorageError, Store } from "@/lib/validator/storage/store";
 import type { Allowances } from "./allowance";
+import type { ExecutorPort } from "./executorPort";
 import type { MessageVerifier, SeatKeys } from "./messageVerifier";
 import type { Clock, Timers } from "./timers";
 import type { Writer } from "./writer";
@@ -29,6 +30,8 @@ export interface RunnerDeps {
   readonly watch: Watch;
   /** Records inputs for a replay. Optional. */
   readonly recorder?: Recorder;
+  /** Absent on a table without state certificates. */
+  readonly executor?: ExecutorPort;
   readonly onStop: (stop: Stop) => void;
   /** Absent in an honest validator. */
   readonly interference?: Interference;
@@ -124,6 +127,7 @@ export const STOPPED = reject("not-started", "got a transaction for a validator 
 
 export function end(runtime: ValidatorRuntime): void {
   runtime.alive = false;
+  runtime.deps.executor?.update(false);
   runtime.timers.clear();
   runtime.writer.stop();
   runtime.pause?.end();

@@ -10,7 +10,7 @@ import { userErrorOf } from "./userError";
 
 export async function onReport(
   active: ActiveSession,
-  report: Exclude<Report, { type: "batch" | "events" }>,
+  report: Exclude<Report, { type: "batch" | "events" | "tableFacts" | "fromExecutor" }>,
 ): Promise<void> {
   const { store, signaling, opened } = active;
   switch (report.type) {

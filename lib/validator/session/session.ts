@@ -9,6 +9,7 @@ import type { Sights } from "@/lib/network/links/sights";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { Problem } from "@/lib/network/signaling/problem";
 import type { EnvelopeReader } from "@/lib/port/envelopes";
+import type { TableLink } from "@/lib/port/execution";
 import type { Wish } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -23,6 +24,7 @@ import { rememberedSeat, rememberSeat } from "./seatMemory";
 import { initialState, type UserError } from "./state";
 import { trackSteps } from "./steps";
 import { createTabStore, type TabStore } from "./store";
+import { createTableLink, type TableLinkEnd } from "./tableLink";
 import { isTurnedAway, mustWatch } from "./turnedAway";
 import { userErrorOf, userErrorOfProblem } from "./userError";
 import { createWatchers, type Watchers } from "./watchers";
@@ -39,6 +41,8 @@ export interface Session {
   readonly roots?: () => PageMessages | null;
   /** Replaces the real cryptography of sealed transactions. Only a sandbox has it, because its keys are symbolic. */
   readonly envelopes?: EnvelopeReader;
+  /** See `tableLinkOf`. */
+  readonly tableLink?: TableLink;
   /** The trace in batches, as the store applies it. */
   onEvents(handler: (events: readonly TraceEvent[]) => void): () => void;
   /** Events of one type without delay, for scripts. */
@@ -69,6 +73,7 @@ export function createSession(options: SessionOptions): Session {
   const store = trackSteps(createTabStore({ ...initialState(roomCode, name, networkId), checkpoint }), platform.nowMs);
   const drawn = createListeners<readonly TraceEvent[]>(sayMistake);
   const watchers = createWatchers((types) => active?.node.post({ type: "watch", types }));
+  const executor = createTableLink(() => active?.node);
   let active: ActiveSession | null = null;
 
   async function open(wish: Wish): Promise<void> {
@@ -83,7 +88,7 @@ export function createSession(options: SessionOptions): Session {
     if (store.getState().left) return close();
     const current = active;
     reportVisibility();
-    await join(current, options, watchers, {
+    await join(current, options, watchers, executor, {
       seatFree: () => void reopen(wishOf(options)),
       isCurrent: () => active === current,
       // No seat is left: the tab watches.
@@ -94,6 +99,7 @@ export function createSession(options: SessionOptions): Session {
   function close(): void {
     active?.close();
     active = null;
+    executor.suspend();
   }
 
   async function reopen(wish: Wish): Promise<void> {
@@ -110,6 +116,7 @@ export function createSession(options: SessionOptions): Session {
     store,
     node: () => active?.node ?? absent(store.getState().left),
     ...betweenPages(() => active?.links),
+    tableLink: executor.link,
     onEvents: drawn.add,
     onEvent: watchers.on,
     start: () => open(wishOf(options)),
@@ -199,6 +206,7 @@ async function join(
   active: ActiveSession,
   { platform, roomCode }: SessionOptions,
   watchers: Watchers,
+  executor: TableLinkEnd,
   on: JoinHandlers,
 ): Promise<void> {
   const { store, opened, session, signaling, links, node, sink } = active;
@@ -215,10 +223,12 @@ async function join(
   node.onReport = (report) => {
     if (report.type === "batch") sink.take(report);
     else if (report.type === "events") watchers.tell(report.events);
+    else if (report.type === "tableFacts" || report.type === "fromExecutor") executor.take(report);
     else if (report.type === "seatFree") on.seatFree();
     else void onReport(active, report);
   };
   watchers.renew();
+  executor.renew();
   if (signedGenesis !== null) signaling.announceGenesis(signedGenesis);
   await enterRoom(active, platform, on);
 }

@@ -160,6 +160,11 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
       return supervisor.running?.runner.vouch(message.signingKey, message.seat);
     case "handOver":
       return supervisor.running?.runner.handOver(message.successor);
+    case "toExecutors":
+      return supervisor.running?.runner.executor.send(message.peers, message.bytes);
+    case "executed":
+      supervisor.progress = message.progress;
+      return supervisor.running?.runner.executor.report(message.progress);
     case "witness":
       return host.tracer.record(message.fact);
     case "ask":

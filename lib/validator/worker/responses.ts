@@ -117,6 +117,8 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
     }
     case "duties":
       return { type: "duties", ...dutiesOf(runner.node) };
+    case "bind":
+      return { type: "bind", binding: await runner.executor.bind(question.address) };
     case "pooledEnvelopes":
       return { type: "pooledEnvelopes", txIds: question.txIds.filter((id) => isPooledEnvelope(runner.node, id)) };
     case "consistency": {

@@ -11,9 +11,11 @@ test.each([
   ["recent", { entries: 0, ageMs: 0, maySkip: true }],
   ["fit", { entries: null, ageMs: 0, maySkip: true }],
 ] as const)(
-  "P22: a node with keep %j retains %j, and everything on a table with an Ethereum chain",
+  "P22: a node with keep %j retains %j, and everything on a table with an Ethereum chain of the first rules",
   (keep, retention) => {
     expect(retentionOf(keep, {})).toEqual(retention);
-    expect(retentionOf(keep, { evm: defaultEvm() })).toEqual({ entries: null, ageMs: 0, maySkip: false });
+    expect(retentionOf(keep, { evm: defaultEvm() })).toEqual(retention);
+    const { rules, ...evm } = defaultEvm();
+    expect(retentionOf(keep, { evm })).toEqual({ entries: null, ageMs: 0, maySkip: false });
   },
 );

@@ -2,12 +2,13 @@
 
 import { assert } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
-import type { Keep } from "@/lib/port/port";
+import type { Keep, ToExecutor } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import { type ChainConfig, isChanging } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
@@ -18,6 +19,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { createRecorder } from "@/lib/validator/recording/recorder";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { Watch } from "@/lib/validator/recording/watch";
+import { createExecutorPort } from "@/lib/validator/runtime/executorPort";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { readLog } from "@/lib/validator/runtime/readLog";
 import { createRunner, type Runner } from "@/lib/validator/runtime/runner";
@@ -43,6 +45,7 @@ export interface StartDeps {
   readonly messageVerifier: MessageVerifier;
   readonly clock: Clock;
   readonly link: Link;
+  readonly toExecutor: (report: ToExecutor) => void;
   readonly tracer: Tracer;
   /** Whether inputs are recorded for a replay. Default: true. */
   readonly isRecorded?: boolean;
@@ -118,6 +121,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     link,
     watch: watchSeat(deps, node),
     ...(deps.isRecorded !== false && { recorder: createRecorder(tracer.seq) }),
+    ...(node.execution && { executor: createExecutorPort(node, clock, deps.toExecutor) }),
     onStop: stopped,
     interference,
   });
@@ -160,9 +164,9 @@ function watchSeat({ tracer, onReplaced, onRecoverable }: StartDeps, node: NodeS
   };
 }
 
-/** P22: which history the node may drop. An Ethereum node executes every block, so a table with `evm` must keep them all. */
+/** P22: which history the node may drop. Without state certificates, a new Ethereum node needs every block. */
 export function retentionOf(keep: Keep | undefined, { evm }: Pick<Genesis["params"], "evm">): Retention {
-  if (keep === undefined || evm !== undefined) return KEEP_EVERYTHING;
+  if (keep === undefined || (evm !== undefined && !hasStateCertificates(evm))) return KEEP_EVERYTHING;
   if (keep === "fit") return { ...KEEP_EVERYTHING, maySkip: true };
   return keep === "recent" ? KEEP_WINDOW : { ...keep, maySkip: true };
 }

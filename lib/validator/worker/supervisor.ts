@@ -4,6 +4,7 @@
  */
 
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
+import type { ExecutionProgress } from "@/lib/port/execution";
 import type { FromNode, Keep } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
@@ -49,6 +50,8 @@ export interface Supervisor {
   running: { readonly table: ChainConfig; readonly signedGenesis: SignedGenesis; readonly runner: Runner } | null;
   /** Starts happen one at a time: two runtimes at once would be two signers of one seat. */
   readonly inTurn: SerialQueue;
+  /** The executor's last report, which each new run gets. */
+  progress: ExecutionProgress | null;
   isPaused: boolean;
   modeBeforePause: Mode;
   /** Restarts after failed writes, in a row. */
@@ -77,6 +80,7 @@ export function createSupervisor(deps: SupervisorDeps): Supervisor {
     }),
     running: null,
     inTurn: createSerialQueue(),
+    progress: null,
     isPaused: false,
     modeBeforePause: { type: "waiting" },
     restarts: 0,
@@ -178,6 +182,7 @@ async function run(
     clock,
     tracer,
     link: links.link,
+    toExecutor: supervisor.deps.post,
     wasFull,
     isPaused: () => supervisor.isPaused,
     onStop: (stop) => void onStopped(supervisor, stop, tip.height),
@@ -195,6 +200,7 @@ async function run(
   });
   supervisor.running = { table, signedGenesis, runner };
   if (supervisor.isPaused) showPaused(supervisor);
+  if (supervisor.progress !== null) runner.executor.report(supervisor.progress);
   links.attach(runner);
 }
 

@@ -23,6 +23,7 @@ import { canRecover } from "@/lib/protocol/consensus/memory";
 import { pooledTx } from "@/lib/protocol/mempool/pool";
 import { submitChange } from "@/lib/validator/machine/mempool/admission";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
+import { isReadyForSeat } from "@/lib/validator/machine/state/executionState";
 import { ASK_HEIGHTS_MAX, ASK_RATE, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { silentSince } from "./absence";
@@ -91,6 +92,7 @@ export function pursue(context: Context): void {
     if (ask !== undefined) gather(context, own.id, ask);
   }
   if (!isStandingIn(node) || isBehind(node) || core.tip.height === 0) return;
+  if (!isReadyForSeat(node.execution, now.monotonicMs)) return;
   const seat = wantedSeat(node, now.monotonicMs);
   const isCurrent =
     own !== null &&

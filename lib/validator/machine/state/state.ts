@@ -11,6 +11,7 @@ import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
@@ -28,6 +29,7 @@ import type { Kept } from "@/lib/validator/records/blocks";
 import { type Admission, createAdmission } from "./admissionState";
 import { type Answering, createAnswering } from "./answeringState";
 import { firstSize, type SlowBlock } from "./blockSize";
+import { createExecution, type Execution } from "./executionState";
 import { createHistory, type History } from "./historyState";
 import { createJoining, type Joining, type Retention } from "./joinState";
 import type { Grown, Log } from "./log";
@@ -146,6 +148,8 @@ export interface NodeState {
   readonly changes: Map<TxId, "checking" | "valid" | "invalid">;
   readonly seating: SeatingState;
   readonly answering: Answering;
+  /** Present on a table with state certificates. */
+  readonly execution?: Execution;
 }
 
 export type Build = Extract<Effect, { type: "build" }>;
@@ -178,6 +182,8 @@ export interface Neighbour {
   ahead: WireMessage[];
   /** The height that the peer is deciding, according to its last Status message. */
   height: Height;
+  /** The same according to the last message that this node could not verify (P33). */
+  claimedHeight?: Height;
   /** The rate limiter for the seat requests that this peer forwards on behalf of other nodes (P31). */
   readonly asks: TokenBucket;
   /** The rate limiter for this peer's own seat requests. */
@@ -317,5 +323,6 @@ export function createNodeState(
     changes: new Map(),
     seating: createSeatingState(nowMs),
     answering: createAnswering(),
+    ...(hasStateCertificates(about.table.params.evm) && { execution: createExecution(nowMs) }),
   };
 }

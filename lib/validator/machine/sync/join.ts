@@ -81,10 +81,12 @@ export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean
  * smallest log size of an anchor that the node adopts at once. Otherwise returns null.
  * @param atMs the time from which the age of the node's tip is measured
  */
-function eagerFrom({ sync, core, table, pool, retention, kept }: NodeState, atMs: number): number | null {
+function eagerFrom({ sync, core, table, pool, retention, kept, execution }: NodeState, atMs: number): number | null {
   const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
   if (!retention.maySkip || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
+  // E19: the next certificate may need this validator, which could not execute across the gap without one.
+  if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
   if (retention.ageMs > 0 && atMs - timestampMs < retention.ageMs) return null;
   // The node has only just joined, or the table was young when the node last saw it.

@@ -3,11 +3,14 @@
  * must be able to serve as an anchor, so the node asks the store for such a block before it prunes.
  */
 
+import type { Height } from "@/lib/protocol/chain/ids";
 import { firstNeeded } from "@/lib/validator/machine/state/answeringState";
 import { firstUnresolved } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
+import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
+import type { NodeState } from "@/lib/validator/machine/state/state";
 
 /**
  * The part of the window that a node keeps in addition. A peer that has just adopted an anchor still needs the IDs after
@@ -22,23 +25,37 @@ const HELD_HEIGHTS = 16;
 
 /** Runs after every input. */
 export function pumpPruning({ node, out }: Context): void {
-  const { retention, kept, joining } = node;
+  const { retention, kept, joining, execution } = node;
   const { logSize, height, timestampMs } = node.core.tip;
   const window = node.table.params.dedupWindow;
   if (retention.entries === null || window === undefined) return;
   const isDue = logSize >= joining.pruneAtSize || height >= (joining.pruneAtHeight ?? Number.POSITIVE_INFINITY);
-  if (!isDue && (retention.ageMs === 0 || timestampMs < joining.pruneAtMs)) return;
-  joining.pruneAtSize = logSize + Math.ceil(STEP * window);
-  joining.pruneAtMs = timestampMs + Math.ceil(STEP * retention.ageMs);
+  if (isDue || (retention.ageMs > 0 && timestampMs >= joining.pruneAtMs)) {
+    joining.pruneAtSize = logSize + Math.ceil(STEP * window);
+    joining.pruneAtMs = timestampMs + Math.ceil(STEP * retention.ageMs);
+    if (execution !== undefined) execution.prunedAtHeight = height;
+  } else if (!execution?.mayPruneMore) return;
+  if (execution !== undefined) execution.mayPruneMore = false;
   const logSizeMax = logSize - Math.max(retention.entries, window + Math.ceil(SLACK * window));
   joining.pruneAtHeight = null;
-  if (logSizeMax <= kept.logIndex) return;
+  if (logSizeMax <= kept.logIndex || keepFromOf(node) <= kept.height) return;
   // P38: a block stays until this validator's answers are final and, unless storage is short, those of a quorum.
   const held = Math.min(firstNeeded(node.answering), joining.isShort ? height : firstUnresolved(node));
   if (held < height - HELD_HEIGHTS) joining.pruneAtHeight = height + HELD_HEIGHTS;
-  const until = Math.min(height, held + 1);
+  const until = Math.min(height, held + 1, keepFromOf(node) + 1);
   const timestampMaxMs = timestampMs - retention.ageMs;
   out.push({ type: "historyIo", io: { type: "findAnchor", from: kept.height, until, logSizeMax, timestampMaxMs } });
+}
+
+/** E19: the blocks after the newest certified state stay, because a node that loads that state must execute them. */
+const keepFromOf = ({ execution }: NodeState): Height => execution?.keepFrom ?? Number.POSITIVE_INFINITY;
+
+/** Records a report of the executor. */
+export function onExecuted({ execution }: NodeState, { keepFrom, isReady }: NodeInput & { type: "executed" }): void {
+  if (execution === undefined) return;
+  execution.mayPruneMore = execution.keepFrom < Math.min(keepFrom, execution.prunedAtHeight);
+  execution.keepFrom = keepFrom;
+  execution.isReady = isReady;
 }
 
 /** Storage is short, so the node keeps only the window until it restarts. */
@@ -53,6 +70,8 @@ export function keepOnlyWindow({ node }: Context): void {
 export function onAnchorFound(context: Context, { header }: HistoryResult & { type: "anchorFound" }): void {
   const { node, out } = context;
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
+  // An executor that has lost its state may have lowered `keepFrom` during the search.
+  if (header.height > keepFromOf(node)) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
   trace(context, { type: "kept", height: header.height });
   out.push({ type: "write", batch: { pruneBefore: header.height }, vote: null, purpose: { type: "nothing" } });

@@ -1,0 +1,18 @@
+/** E17: a seat's statement that an executor's key signs states for it. The seat's own key never leaves the validator. */
+import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
+import { ascii } from "@/lib/protocol/crypto/hash";
+import type { EvmParams } from "./evmParams";
+
+export interface StateBinding {
+  /** The seat's signing key, in hexadecimal. */
+  readonly signingKey: string;
+  /** The seat's signature of {@link bindingBytes}. */
+  readonly binding: Bytes;
+}
+
+/** @param address of the executor's key: `0x` and 40 lower-case hexadecimal digits */
+export const bindingBytes = (networkId: string, address: string): Bytes =>
+  concatBytes(ascii("rt/state-key/v1"), fromHex(networkId), fromHex(address.slice(2)));
+
+/** Whether the seats execute the chain and sign its states. A chain of the first rules may have seats of release 1.1.0. */
+export const hasStateCertificates = (evm: EvmParams | undefined): boolean => evm?.rules !== undefined;

@@ -1,0 +1,67 @@
+/** E17: the session's end of the link to the executor of its Ethereum chain. The link outlasts the session's workers. */
+import { createListeners } from "@/lib/base/listeners";
+import { sayMistake } from "@/lib/network/signaling/isolate";
+import type { ExecutionProgress, TableFacts, TableLink } from "@/lib/port/execution";
+import type { ToExecutor } from "@/lib/port/port";
+import type { NodeClient } from "./node";
+
+/** The link reports facts only once a table with state certificates runs. That of a sandbox or a replay never does. */
+export const tableLinkOf = (session: { readonly tableLink?: TableLink }): TableLink =>
+  session.tableLink ?? createTableLink(() => undefined).link;
+
+export interface TableLinkEnd {
+  readonly link: TableLink;
+  take(report: ToExecutor): void;
+  /** The session has a new worker. */
+  renew(): void;
+  /** The session has closed its worker. */
+  suspend(): void;
+}
+
+export function createTableLink(node: () => NodeClient | undefined): TableLinkEnd {
+  const onFacts = createListeners<TableFacts>(sayMistake);
+  const onMessage = createListeners<ToExecutor & { type: "fromExecutor" }>(sayMistake);
+  let facts: TableFacts | null = null;
+  let progress: ExecutionProgress | null = null;
+
+  function tell(next: TableFacts): void {
+    facts = next;
+    onFacts.tell(next);
+  }
+
+  function renew(): void {
+    if (progress !== null) node()?.post({ type: "executed", progress });
+  }
+
+  const link: TableLink = {
+    onFacts(handler) {
+      const remove = onFacts.add(handler);
+      let isStopped = false;
+      queueMicrotask(() => {
+        if (!isStopped && facts !== null) handler(facts);
+      });
+      return () => {
+        isStopped = true;
+        remove();
+      };
+    },
+    onMessage: (handler) => onMessage.add(({ peer, bytes }) => handler(peer, bytes)),
+    send: (peers, bytes) => node()?.post({ type: "toExecutors", peers, bytes }),
+    async bind(address) {
+      const asked = node()?.ask({ type: "bind", address });
+      return (await asked?.catch(() => null))?.binding ?? null;
+    },
+    report({ keepFrom, isReady }) {
+      progress = { keepFrom, isReady };
+      renew();
+    },
+  };
+  return {
+    link,
+    take: (report) => (report.type === "tableFacts" ? tell(report.facts) : onMessage.tell(report)),
+    renew,
+    suspend() {
+      if (facts !== null) tell({ ...facts, signingKey: null, peers: [] });
+    },
+  };
+}
