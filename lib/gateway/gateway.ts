@@ -10,7 +10,7 @@ import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { ARCHIVE_FILE, type Archive, openArchive } from "./archive/archive";
 import { createAttendance, OBSERVERS_MAX } from "./attendance";
-import { type Catalog, createCatalog } from "./catalog";
+import { type Catalog, type CatalogDeps, createCatalog } from "./catalog";
 import { type Directory, directoryAt } from "./directory";
 import { createCapacity } from "./evm/capacity";
 import { createMetrics } from "./metrics";
@@ -20,7 +20,7 @@ import { type GatewayServer, listen } from "./server/server";
 import type { Settings } from "./settings";
 import { tablesIn } from "./tableFolder";
 
-export interface GatewayOptions {
+export interface GatewayOptions extends Pick<CatalogDeps, "validators"> {
   /** The signaling server's origin, without a slash at the end. */
   readonly origin: string;
   /** For requests to that server (lib/validator/headless/serverFetch.ts). */
@@ -83,6 +83,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     tell,
     isShared: settings.databaseUrl !== undefined,
     evmCapacity: createCapacity(settings, directory === null),
+    validators: options.validators,
     submitter: options.identity?.signingKey,
     isStandalone: directory === null,
     directory: directory ?? directoryAt(origin, fetch),

@@ -8,6 +8,7 @@ import { databaseMetrics } from "@/lib/network/postgres/health";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";
+import { DIFFERS_GAUGE, differingSeats, STATE_GAUGES } from "./evm/signals";
 import { REASONS, whyNotReady } from "./readiness";
 import type { GatewayTable } from "./table";
 import type { Tables } from "./tables";
@@ -34,6 +35,7 @@ export function createMetrics(tables: Tables, streams: () => number, restarts: n
   addTableGauges(registry, tables);
   addReadiness(registry, tables);
   addDelayGauges(registry, tables);
+  addStateGauges(registry, tables);
   const plain = (name: string, help: string, read: () => number) =>
     new Gauge({
       name: `roundtable_${name}`,
@@ -207,6 +209,28 @@ function addDelayGauges(registry: Registry, tables: Tables): void {
           }
       },
     });
+}
+
+function addStateGauges(registry: Registry, tables: Tables): void {
+  for (const [name, help, read] of STATE_GAUGES)
+    tableGauge(registry, tables)(name, help, ({ evm, observer }) => {
+      const status = evm.status();
+      return status === null ? undefined : read(status, observer.view());
+    });
+  new Gauge({
+    name: `roundtable_${DIFFERS_GAUGE[0]}`,
+    help: DIFFERS_GAUGE[1],
+    labelNames: ["table", "seat", "name"],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const { room, evm, observer } of tables.all()) {
+        const status = evm.status();
+        for (const { seat, name } of status === null ? [] : differingSeats(status, observer.view()))
+          this.set({ table: room, seat, name }, 1);
+      }
+    },
+  });
 }
 
 function createWatch(registry: Registry): Metrics["watch"] {

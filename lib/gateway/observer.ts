@@ -15,6 +15,7 @@ import type { ObserverSession, SessionHandlers } from "./observerSession";
 export interface Observer extends Pick<RoundtableApi, "status" | "view" | "on"> {
   /** @throws NodeError where the validator refuses, or there is none */
   readonly ask: NodeClient["ask"];
+  readonly link: ObserverSession["link"];
   /** Whether it is meant to be in the room; true also while it recovers from a fault. */
   isInRoom(): boolean;
   /** Whether its validator runs, so that `ask` can be answered. */
@@ -89,6 +90,12 @@ export function keepObserver(deps: ObserverDeps): KeptObserver {
     view: () => state.session?.view() ?? BEFORE_ALL,
     on: (type, handler) => subscribe(state, (session) => session.on(type, handler)),
     ask: async (question) => sessionOf(state).ask(question),
+    link: {
+      session: () => state.session?.link.session() ?? null,
+      onFacts: (handler) => subscribe(state, ({ link }) => link.onFacts(handler)),
+      onMessage: (handler) => subscribe(state, ({ link }) => link.onMessage(handler)),
+      send: (peers, bytes) => state.session?.link.send(peers, bytes),
+    },
     isInRoom: () => state.isInRoom,
     isRunning: () => state.isRunning,
     isDurable: () => state.session?.isDurable() ?? true,

@@ -1,13 +1,28 @@
 /** One session of a table's observer: a headless session without a seat, as much of it as a gateway uses. */
 import { ok, type Result } from "@/lib/base/result";
 import { hasSeatOf } from "@/lib/network/signaling/listedTable";
+import type { TableLink } from "@/lib/port/execution";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import type { NodeClient } from "@/lib/validator/session/node";
+import type { Session } from "@/lib/validator/session/session";
+import { tableLinkOf } from "@/lib/validator/session/tableLink";
+
+export interface SessionLink extends TableLink {
+  /** The ID by which peers know this node; null while it has no session. */
+  session(): string | null;
+}
+
+export const sessionLinkOf = (session: Session): SessionLink => ({
+  ...tableLinkOf(session),
+  session: () => session.store.getState().self?.session ?? null,
+});
 
 export interface ObserverSession extends Pick<RoundtableApi, "status" | "view" | "on">, Pick<NodeClient, "ask"> {
+  /** For the executor of the Ethereum chain. */
+  readonly link: Omit<SessionLink, "bind" | "report">;
   /** Opens the store and joins the room. */
   start(): void;
   isDurable(): boolean;
@@ -55,6 +70,7 @@ export async function openObserverSession(
     status: api.status,
     view: api.view,
     on: api.on,
+    link: sessionLinkOf(session),
     ask: async (question) => session.node().ask(question),
     start: () => void session.start().catch((fault) => tell({ event: "failed", code: "crash", detail: String(fault) })),
     isDurable: () => session.store.getState().self?.durable !== false,

@@ -9,7 +9,7 @@ import { createArchivedBodies } from "./archivedBodies";
 import type { Attendance, Attendee } from "./attendance";
 import type { Capacity } from "./evm/capacity";
 import { type KeptObserver, keepObserver } from "./observer";
-import type { openObserverSession } from "./observerSession";
+import type { openObserverSession, SessionLink } from "./observerSession";
 import { createTable, type GatewayTable } from "./table";
 import { tableFolder } from "./tableFolder";
 
@@ -44,6 +44,8 @@ export interface ServedTableDeps {
   /** Whether other gateways write into the same archive. */
   readonly isShared: boolean;
   readonly evmCapacity: Capacity;
+  /** By room code: the validators of a devnet, which share the executor of its table. */
+  readonly validators?: ReadonlyMap<string, readonly SessionLink[]> | undefined;
   readonly submitter?: PublicKey | undefined;
   readonly attendance: Attendance;
   readonly openSession: typeof openObserverSession;
@@ -87,7 +89,12 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   const wasHalted = halted !== null;
   const table: GatewayTable = createTable({
     room: about.name,
-    evm: { folder: folder.path, capacity: deps.evmCapacity },
+    evm: {
+      folder: folder.path,
+      capacity: deps.evmCapacity,
+      validators: deps.validators?.get(about.name),
+      tell: (event) => deps.tell(about.name, event),
+    },
     observer,
     archive,
     isShared,

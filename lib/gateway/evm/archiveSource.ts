@@ -31,7 +31,8 @@ export const archiveSource =
       read(from) {
         if (newest?.header.height === from && newest.certificate !== null)
           return { blocks: [tableBlockOf(newest, genesis, () => setAt(archive, from))] };
-        if (from > archive.tip.height) return { blocks: [], willWake: true };
+        // If the archive starts too late, the executor loads a snapshot (E19).
+        if (from > archive.tip.height || from < archive.first) return { blocks: [], willWake: true };
         return provenFrom(deps, from)
           .catch(deps.onFault)
           .then((blocks) => ({ blocks: blocks ?? [] }));
@@ -47,7 +48,6 @@ export const archiveSource =
 
 /** A certificate proves its own block and all earlier blocks. */
 async function provenFrom({ archive, genesis }: SourceDeps, from: number): Promise<readonly FedBlock[]> {
-  if (from < archive.first) throw new Error(`the archive starts at height ${archive.first}, and lacks block ${from}`);
   const count = Math.min(BLOCKS_MAX, archive.tip.height + 1 - from);
   const blocks = await archive.namespaceBlocks(genesis.params.namespace, from, count);
   const certified = 1 + blocks.findLastIndex(({ certificate }) => certificate !== null);

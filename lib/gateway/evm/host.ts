@@ -3,15 +3,21 @@
  * is restarted after a failure. Without an observer and without clients it ends, so that idle tables hold no thread.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { catchingUp, needsNewestBlock } from "@/lib/evm/rpc/catchingUp";
 import { overLimit, type RpcError, unavailable } from "@/lib/evm/rpc/errors";
 import { methodsIn, refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
+import type { SessionLink } from "@/lib/gateway/observerSession";
 import { CATCH_UP_MS, createPace, type Pace } from "@/lib/gateway/pace";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { type Capacity, type Runner, WAITING_MS } from "./capacity";
 import type { HostedTable } from "./hostedTable";
+import { linksOf } from "./links";
 import type { WorkerPlan } from "./messages";
 import { chainFileIn, evmGenesisOf } from "./plan";
+import { createStateLog } from "./signals";
 import { tableServices } from "./tableServices";
 import { type Ending, startThread, type Thread } from "./thread";
 
@@ -24,9 +30,11 @@ export interface EvmHost {
   settle(ms: number): Promise<unknown>;
   /** The archived blocks that the chain has yet to take; null if it does not run. */
   lag(): number | null;
+  /** Null unless the worker runs for a table with state certificates. */
+  status(): ExecutorStatus | null;
   /** Answers one JSON-RPC request or batch. Never rejects. @param name the client in whose turn transactions wait (P19) */
   handle(text: string, name?: string): Promise<string>;
-  /** @param client is dropped when the worker ends, because its subscriptions are then lost */
+  /** @param client is dropped when the worker ends or loads a snapshot, because its subscriptions are then lost */
   connect(client: Client, name?: string): { handle(text: string): Promise<string>; close(): void };
   close(): Promise<void>;
 }
@@ -36,10 +44,8 @@ interface Client {
   drop(): void;
 }
 
-interface State {
+interface State extends EvmPlace {
   readonly table: HostedTable;
-  readonly folder: string;
-  readonly capacity: Capacity;
   readonly warn: (detail: string) => void;
   readonly clients: Map<number, Client>;
   thread: Thread | null;
@@ -71,6 +77,10 @@ export interface EvmPlace {
   readonly folder: string;
   /** Shared by all tables of the gateway. */
   readonly capacity: Capacity;
+  /** The validators of a devnet, which share this executor. */
+  readonly validators?: readonly SessionLink[] | undefined;
+  /** Gets the log events about certificates and snapshots. */
+  readonly tell?: (event: HeadlessEvent) => void;
 }
 
 export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["warn"]): EvmHost {
@@ -97,6 +107,7 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
     fault: () => faultOf(state),
     settle: (ms) => state.pace.wait(ms, () => state.thread === null),
     lag: () => state.thread && Math.max(0, (table.archive?.tip.height ?? 0) - (state.thread.height() ?? 0)),
+    status: () => statusOf(state),
     handle: (text, name) => handle(state, text, null, name),
     connect(client, name) {
       const socket = ++lastSocket;
@@ -113,6 +124,13 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
     },
   };
 }
+
+const isCertified = ({ archive }: HostedTable): boolean => hasStateCertificates(archive?.config.params.evm);
+
+const statusOf = ({ table, thread }: State) => (thread !== null && isCertified(table) ? thread.status() : null);
+
+/** Without state certificates there are no snapshots. */
+const startsTooLate = (table: HostedTable): boolean => (table.archive?.first ?? 1) > 1 && !isCertified(table);
 
 async function handle(state: State, text: string, socket: number | null, name?: string): Promise<string> {
   const { chains } = state.capacity;
@@ -138,10 +156,9 @@ async function handle(state: State, text: string, socket: number | null, name?: 
 
 /** Why no chain is open, if that is not for lack of requests. */
 function obstacleOf({ table, thread, exceeded, restart, refusedMs, capacity }: State): RpcError | null {
-  const first = table.archive?.first ?? 1;
-  if (first > 1)
+  if (startsTooLate(table))
     return unavailable(
-      `the Ethereum chain needs every block of the table, but this gateway's archive starts at height ${first}; use another gateway`,
+      `the Ethereum chain needs every block of the table, but this gateway's archive starts at height ${table.archive?.first}; use another gateway`,
     );
   if (exceeded !== null) return overLimit(exceeded);
   if (restart !== null) return unavailable("the Ethereum chain has failed and is being restarted; try again later");
@@ -164,7 +181,7 @@ function faultOf(state: State): string | null {
 function start(state: State, isRequested = false): void {
   const { table, clients, capacity } = state;
   const { archive } = table;
-  if (archive === null || archive.first > 1 || state.thread !== null || state.restart !== null) return;
+  if (archive === null || startsTooLate(table) || state.thread !== null || state.restart !== null) return;
   const plan = planOf(archive, state);
   if (plan === null || state.isClosed || state.exceeded !== null) return;
   let isStopped = false;
@@ -181,15 +198,7 @@ function start(state: State, isRequested = false): void {
     return;
   }
   state.refusedMs = Number.NEGATIVE_INFINITY;
-  const warn = (fault: unknown): void => warnOnce(state, fault);
-  const thread = startThread({
-    ...tableServices(table, archive, plan.genesis, warn),
-    plan,
-    heapMib: capacity.heapMib,
-    notify: (text, socket) => clients.get(socket)?.send(text),
-    drop: (socket) => clients.get(socket)?.drop(),
-    warn,
-  });
+  const thread = openThread(state, archive, plan);
   state.thread = thread;
   if (plan.isDamaged) state.file = "replaced";
   const looking = setInterval(() => {
@@ -201,9 +210,40 @@ function start(state: State, isRequested = false): void {
     clearInterval(looking);
     capacity.release(runner);
     state.thread = null;
-    for (const client of clients.values()) client.drop();
-    if (!isStopped && !state.isClosed) recover(state, ending, plan.file);
+    dropClients(state);
+    if (!isStopped && !state.isClosed && state.exceeded === null) recover(state, ending, plan.file);
   });
+}
+
+function openThread(state: State, archive: TableArchive, plan: WorkerPlan): Thread {
+  const { table, clients, validators = [] } = state;
+  const warn = (fault: unknown): void => warnOnce(state, fault);
+  const look = createStateLog((event) => state.tell?.(event));
+  function log(): void {
+    const status = statusOf(state);
+    if (status !== null) look(status, table.observer.view(), performance.now());
+  }
+  const thread = startThread({
+    ...tableServices(table, archive, plan.genesis, warn),
+    plan,
+    heapMib: state.capacity.heapMib,
+    notify: (text, socket) => clients.get(socket)?.send(text),
+    drop: (socket) => clients.get(socket)?.drop(),
+    onClosed: () => dropClients(state),
+    onHead: log,
+    onStatus({ hasGivenUp, waiting }) {
+      if (!hasGivenUp) return log();
+      if (state.exceeded === null) stopAt(state, `${diskBound(state)}, because ${waiting}`);
+      void thread.close();
+    },
+    warn,
+  });
+  if (isCertified(table)) for (const link of linksOf(table, archive, validators)) thread.attach(link);
+  return thread;
+}
+
+function dropClients({ clients }: State): void {
+  for (const client of clients.values()) client.drop();
 }
 
 function planOf({ signedGenesis }: TableArchive, { capacity, folder, file }: State): WorkerPlan | null {
@@ -222,8 +262,8 @@ function planOf({ signedGenesis }: TableArchive, { capacity, folder, file }: Sta
 }
 
 function recover(state: State, ending: Ending, file: string): void {
-  const { diskMib, heapMib } = state.capacity;
-  if (ending === "file-limit") stopAt(state, `${diskMib} MiB on disk (GATEWAY_EVM_DISK_MIB)`);
+  const { heapMib } = state.capacity;
+  if (ending === "file-limit") stopAt(state, diskBound(state));
   // Without a bound of its own, the worker has merely run out of the machine's memory.
   else if (ending === "heap-limit" && heapMib !== undefined) stopAt(state, `${heapMib} MiB of heap memory`);
   else restartLater(state);
@@ -231,6 +271,8 @@ function recover(state: State, ending: Ending, file: string): void {
   state.file = "damaged";
   state.warn(`the Ethereum chain will be derived again, and its file will be renamed to ${file}.damaged`);
 }
+
+const diskBound = ({ capacity }: State): string => `${capacity.diskMib} MiB on disk (GATEWAY_EVM_DISK_MIB)`;
 
 /** A restart would exceed the bound again, so the chain stays stopped while this table is open. */
 function stopAt(state: State, bound: string): void {

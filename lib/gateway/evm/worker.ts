@@ -2,6 +2,7 @@
  * The worker thread of one table's Ethereum chain: engine, chain and JSON-RPC. It is the only part of a gateway or a
  * headless validator that loads the engine. An exception ends the thread, and its host starts a new one from the stored chain.
  */
+import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { present } from "@/lib/base/assert";
 import { loadOpenings } from "@/lib/evm/chain/opening";
@@ -23,6 +24,7 @@ const say = (message: FromThread): void => port.postMessage(message);
 // A thread without a plan is the second thread of another worker.
 if (workerData === null) await serveRecovery(await loadEngine(), port);
 const { genesis, file, fileBytesMax, isDamaged, interlock, policy, devnet }: WorkerData = workerData;
+if (policy.history === "none") yieldToVotes();
 
 const { engine, prepare } = createRecovery(await loadEngine(), () => spawnWorker({ workerData: null }));
 const newOpening = await loadOpenings(genesis);
@@ -57,6 +59,15 @@ const served = serveChain({
   onGrown: exitIfFull,
   onDamage: endWith,
 });
+
+/** On Linux a priority applies to the calling thread. On other systems it would slow down the validator too. */
+function yieldToVotes(): void {
+  try {
+    if (process.platform === "linux") setPriority(10);
+  } catch {
+    // The process already has a lower priority.
+  }
+}
 
 /** Ends the thread with an exception that the JSON-RPC server would catch. */
 function endWith(fault: unknown): void {

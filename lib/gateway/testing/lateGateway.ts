@@ -26,6 +26,7 @@ import { openTiles } from "@/lib/protocol/merkle/tiles";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { TxStatus } from "@/lib/trace/trace";
 import { createWatchers, type Watchers } from "@/lib/validator/session/watchers";
+import { NO_LINK } from "./noLink";
 
 export interface LateGateway {
   /** The server's origin. */
@@ -151,6 +152,7 @@ function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers)
     },
     on: (type, handler) => watchers.on(type, handler as never),
     ask: async (question) => answer(question) as never,
+    link: NO_LINK,
     isInRoom: () => true,
     isRunning: () => true,
     fault: () => null,

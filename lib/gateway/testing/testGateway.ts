@@ -23,6 +23,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import { createTestNetwork, type TestHost, type TestNetwork } from "@/lib/validator/runtime/testing/testNetwork";
 import { NodeError } from "@/lib/validator/session/node";
 import { answerTo } from "@/lib/validator/worker/responses";
+import { NO_LINK } from "./noLink";
 
 /** A test may replace the global function with one that calls `ask`. */
 const { fetch } = globalThis;
@@ -150,6 +151,7 @@ function observerOf({ signedGenesis }: TestNetwork, host: TestHost): Observer {
       if (response.type === "error") throw new NodeError(response.code, response.detail);
       return response as never;
     },
+    link: NO_LINK,
     isInRoom: () => true,
     isRunning: () => true,
     fault: () => null,
