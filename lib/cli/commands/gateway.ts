@@ -11,6 +11,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
+import { receiveLinks, SHARED_VARIABLE } from "@/lib/cli/devnet/sharedExecutor";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
 import { takeLoans } from "@/lib/cli/gateway/loans";
 import type { FromGateway, ToGateway } from "@/lib/cli/gateway/messages";
@@ -87,6 +88,9 @@ const TOLD: readonly HeadlessEvent["event"][] = [
   "validators",
   "online",
   "offline",
+  "snapshot",
+  "snapshot-loaded",
+  "certificates-resumed",
   "warning",
   "failed",
 ];
@@ -181,6 +185,7 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
     identity: keys.value,
     fetch,
     directory,
+    validators: server === null ? undefined : devnetValidators(server),
     tell,
     report: (fault) => console.error(fault),
   });
@@ -219,6 +224,14 @@ function parentDirectory(server: WebServer): Directory {
     if (message.type === "listed") requests.settle(message.id, message.tables);
   });
   return (room) => requests.ask((id) => server.send({ type: "list", id, room }));
+}
+
+function devnetValidators(server: WebServer): GatewayOptions["validators"] {
+  const [code, count] = process.env[SHARED_VARIABLE]?.split("/") ?? [];
+  if (!code) return undefined;
+  const { links, take } = receiveLinks(Number(count), (message) => void server.send({ type: "executor", message }));
+  server.onMessage((said) => said.type === "executor" && take(said.message));
+  return new Map([[code, links]]);
 }
 
 /** Serves the tables that the parent web server requests, and the connections that it lends. */

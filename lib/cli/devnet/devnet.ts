@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { err, ok, type Result } from "@/lib/base/result";
 import { onUnread, print } from "@/lib/cli/command";
-import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
+import { isWebRtcInstalled, keepGateway, type Launch } from "@/lib/cli/gateway/keepGateway";
 import { type Log, readLogSettings } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
@@ -30,6 +30,7 @@ import { type DevnetFolder, openDevnetFolder } from "./folder";
 import { keepValidators, type Validators } from "./keepValidators";
 import type { KeptTable } from "./keptTable";
 import { type Environment, readEnvironment, type Wanted } from "./options";
+import { SHARED_VARIABLE } from "./sharedExecutor";
 
 /** With `--json`, standard output has the announcement and nothing else. */
 export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? process.stderr : process.stdout);
@@ -80,16 +81,25 @@ async function run(devnet: Devnet): Promise<number> {
   if (stun?.ok) hub.stun = stun.value;
   if (stun?.ok === false) devnet.log("warn", stun.error);
 
-  const { code, seats, secret } = table.value;
+  const { code, seats, secret, evm: hasEvm = false } = table.value;
   const output = logOutputOf(wanted);
   const directory = async (room: string) => listTables(await hub.rooms.find(room));
-  const launch = { env: { ...devnet.gatewayEnv, ROUNDTABLE_WEBRTC: wanted.isTcpOnly ? "0" : "1" }, output };
+  const launch: Launch = {
+    env: {
+      ...devnet.gatewayEnv,
+      ROUNDTABLE_WEBRTC: wanted.isTcpOnly ? "0" : "1",
+      [SHARED_VARIABLE]: hasEvm ? `${code}/${seats}` : "",
+    },
+    output,
+    onExecutor: (message) => validators.fromExecutor(message),
+  };
   const gateway = keepGateway(origin, join(folder.path, "gateway"), devnet.settings, directory, launch);
   hub.gateway = gateway;
   const served = gateway.serve(code);
   const place = { origin, folder: folder.path, isTemporary: folder.isTemporary, gatewayPid: gateway.pid };
   const networkId = folder.kept?.networkId ?? null;
-  const validators = keepValidators({ ...place, code, seats, networkId, isTcpOnly: wanted.isTcpOnly }, output);
+  const plan = { ...place, code, seats, hasEvm, networkId, isTcpOnly: wanted.isTcpOnly };
+  const validators = keepValidators(plan, output, gateway.tellExecutor);
   const stop = serve(listening, {
     hub,
     trustsProxy: process.env.TRUST_PROXY === "1",

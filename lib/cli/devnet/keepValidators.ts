@@ -9,6 +9,7 @@ import { createTimedCalls } from "@/lib/cli/timedCalls";
 import type { Order, Outcome } from "@/lib/network/signaling/devnet";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type FromValidators, PLAN_VARIABLE, type Plan, type ToValidators } from "./messages";
+import type { FromExecutor, ToExecutor } from "./sharedExecutor";
 
 export interface Validators {
   /** Resolves once a block is final, or to null if the process has ended before. It has then logged the reason. */
@@ -17,6 +18,8 @@ export interface Validators {
   readonly failed: Promise<string>;
   /** Resolves to null if the process does not respond. */
   ask(order: Order): Promise<Outcome | null>;
+  /** The message is lost if the process is not running. */
+  fromExecutor(message: FromExecutor): void;
   /** Resolves when the process has exited. */
   end(): Promise<void>;
 }
@@ -24,7 +27,11 @@ export interface Validators {
 const RESPONSE_MS = 5_000;
 
 /** @param output receives the log of the validators */
-export function keepValidators(plan: Plan, output: NodeJS.WriteStream): Validators {
+export function keepValidators(
+  plan: Plan,
+  output: NodeJS.WriteStream,
+  tellExecutor: (message: ToExecutor) => void,
+): Validators {
   const requests = createTimedCalls<Outcome | null>(RESPONSE_MS, null);
   let known: NetworkId | null = null;
   let settle = (_networkId: NetworkId | null): void => undefined;
@@ -43,10 +50,12 @@ export function keepValidators(plan: Plan, output: NodeJS.WriteStream): Validato
       }),
     onMessage(message) {
       if (message.type === "outcome") return requests.settle(message.id, message.outcome);
+      if (message.type === "executor") return tellExecutor(message.message);
       known = message.networkId;
       settle(known);
     },
     onExit() {
+      tellExecutor({ type: "ended" });
       requests.settleAll(null);
       settle(known);
       return known !== null;
@@ -61,7 +70,8 @@ export function keepValidators(plan: Plan, output: NodeJS.WriteStream): Validato
   return {
     final,
     failed,
-    ask: async (order) => (child.pid === null ? null : requests.ask((id) => child.send({ id, order }))),
+    ask: async (order) => (child.pid === null ? null : requests.ask((id) => child.send({ type: "order", id, order }))),
+    fromExecutor: (message) => void child.send({ type: "executor", message }),
     end: child.stop,
   };
 }

@@ -1,6 +1,7 @@
 /** What a devnet and the child process with its validators tell each other. A response has its request's `id`. */
 import type { Order, Outcome } from "@/lib/network/signaling/devnet";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
+import type { FromExecutor, ToExecutor } from "./sharedExecutor";
 
 /** The environment variable that holds the {@link Plan} as JSON, and marks the child process. */
 export const PLAN_VARIABLE = "ROUNDTABLE_DEVNET_PLAN";
@@ -11,18 +12,19 @@ export interface Plan {
   /** Null until the table has started. */
   readonly networkId: NetworkId | null;
   readonly seats: number;
+  readonly hasEvm: boolean;
   readonly folder: string;
   readonly isTemporary: boolean;
   readonly isTcpOnly: boolean;
   readonly gatewayPid: number | null;
 }
 
-export interface ToValidators {
-  readonly id: number;
-  readonly order: Order;
-}
+export type ToValidators =
+  | { readonly type: "executor"; readonly message: FromExecutor }
+  | { readonly type: "order"; readonly id: number; readonly order: Order };
 
 export type FromValidators =
+  | { readonly type: "executor"; readonly message: ToExecutor }
   /** Every validator has finalized a block in this run. */
   | { readonly type: "final"; readonly networkId: NetworkId }
   | { readonly type: "outcome"; readonly id: number; readonly outcome: Outcome };

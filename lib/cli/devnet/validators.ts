@@ -8,6 +8,7 @@ import { joinParent } from "@/lib/cli/keepChild";
 import type { Log } from "@/lib/cli/log";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
+import { sessionLinkOf } from "@/lib/gateway/observerSession";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { PROCESSES } from "@/lib/validator/headless/processes";
@@ -15,6 +16,7 @@ import { reportWaits } from "@/lib/validator/headless/waiting";
 import { removeFolder, validatorFolder } from "./folder";
 import type { FromValidators, Plan, ToValidators } from "./messages";
 import { createOrders } from "./orders";
+import { offerLinks } from "./sharedExecutor";
 
 const NAMES = "Alfa Bravo Charlie Delta Echo Foxtrot Golf Hotel India Juliett Kilo Lima Mike November Oscar Papa".split(
   " ",
@@ -28,10 +30,10 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
   const parent = joinParent<FromValidators, ToValidators>(() => end(0));
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => end(0));
   onUnread(() => end(0));
-  /** Orders wait until all validators are open. */
+  /** The parent's messages wait until all validators are open. */
   const early: ToValidators[] = [];
-  let takeOrder = (message: ToValidators): void => void early.push(message);
-  parent.onMessage((message) => takeOrder(message));
+  let takeMessage = (message: ToValidators): void => void early.push(message);
+  parent.onMessage((message) => takeMessage(message));
 
   const validators: Headless[] = [];
   const unfinalized = new Set(NAMES.slice(0, plan.seats));
@@ -75,8 +77,13 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
     await Promise.race([session.start(), ended]);
   }
   const obey = createOrders(validators.map(({ session }) => session));
-  takeOrder = ({ id, order }) => void obey(order).then((outcome) => parent.send({ type: "outcome", id, outcome }));
-  for (const message of early.splice(0)) takeOrder(message);
+  const links = plan.hasEvm ? validators.map(({ session }) => sessionLinkOf(session)) : [];
+  const fromExecutor = offerLinks(links, (message) => void parent.send({ type: "executor", message }));
+  takeMessage = (said) => {
+    if (said.type === "executor") void fromExecutor(said.message);
+    else void obey(said.order).then((outcome) => parent.send({ type: "outcome", id: said.id, outcome }));
+  };
+  for (const message of early.splice(0)) takeMessage(message);
 
   await ended;
   await Promise.all(validators.map(({ close }) => close()));

@@ -5,6 +5,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
+import type { FromExecutor, ToExecutor } from "@/lib/cli/devnet/sharedExecutor";
 import { CRASHES_MAX, keepChild } from "@/lib/cli/keepChild";
 import { commandArgs } from "@/lib/cli/restarts";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
@@ -18,6 +19,8 @@ import type { FromGateway, ToGateway } from "./messages";
 export interface GatewayKeeper extends GatewayDoor {
   /** The gateway's process ID; null while it is not running. */
   readonly pid: number | null;
+  /** For a devnet. The message is lost if the gateway is not running. */
+  tellExecutor(message: ToExecutor): void;
   /** Stops the gateway. Resolves when its process has exited. */
   end(): Promise<void>;
 }
@@ -26,6 +29,7 @@ export interface GatewayKeeper extends GatewayDoor {
 export interface Launch {
   readonly env: NodeJS.ProcessEnv;
   readonly output: NodeJS.WriteStream;
+  readonly onExecutor?: (message: FromExecutor) => void;
 }
 
 /** Starting takes some seconds on a busy machine. */
@@ -79,6 +83,7 @@ export function keepGateway(
 
   function take(message: FromGateway): void {
     if (message.type === "served") return serving.settle(message.id, message.refusal);
+    if (message.type === "executor") return launch.onExecutor?.(message.message);
     if (message.type === "loan") return loans.report(message.id, message.event);
     if (message.type === "list") {
       const { id, room } = message;
@@ -112,6 +117,7 @@ export function keepGateway(
       (await listening()) ?? (await serving.ask((id) => child.send({ type: "serve", id, room }))) ?? undefined,
     // Node cannot send sockets to another process on Windows.
     ...(process.platform !== "win32" && { lend: loans.lend }),
+    tellExecutor: (message) => void child.send({ type: "executor", message }),
     end: child.stop,
   };
 }

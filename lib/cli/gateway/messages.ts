@@ -1,9 +1,11 @@
 /** The IPC messages between the web server and its gateway process. A response has its request's `id`. */
+import type { FromExecutor, ToExecutor } from "@/lib/cli/devnet/sharedExecutor";
 import type { LoanEvent } from "@/lib/network/http/gatewayDoor";
 import type { ListedTable } from "@/lib/network/signaling/listedTable";
 import type { Refusal } from "@/lib/network/signaling/problem";
 
 export type ToGateway =
+  | { readonly type: "executor"; readonly message: ToExecutor }
   | { readonly type: "serve"; readonly id: number; readonly room: string }
   /** Comes with a socket. */
   | { readonly type: "lend"; readonly id: number; readonly rpcTable?: string | undefined }
@@ -11,6 +13,7 @@ export type ToGateway =
   | { readonly type: "listed"; readonly id: number; readonly tables: readonly ListedTable[] | null };
 
 export type FromGateway =
+  | { readonly type: "executor"; readonly message: FromExecutor }
   | { readonly type: "ready"; readonly host: string; readonly port: number }
   | { readonly type: "served"; readonly id: number; readonly refusal: Refusal | null }
   | { readonly type: "loan"; readonly id: number; readonly event: LoanEvent }
