@@ -56,12 +56,12 @@ const HEALED_ROUNDS = 60;
 /** A run with more events counts as an endless loop. */
 const EVENTS_MAX = 3_000_000;
 
-export function run(seed: number, dials: Dials = swarmOf(seed), options: RunOptions = {}): RunResult {
+export function run(seed: number, dials: Dials = swarmOf(seed), options: RunOptions = {}, plot = play): RunResult {
   let world: World | null = null;
   let violation: Broken | null = null;
   try {
     world = createWorld(seed, dials, options);
-    play(world);
+    plot(world);
   } catch (cause) {
     violation = violationOf(cause);
   }
@@ -140,7 +140,7 @@ export function play(world: World): void {
 }
 
 /** Advances the world until the demand is met, and fails if its bound is exceeded first. */
-function enforce(world: World, { invariant, ms, blocks, isMet, describe }: Demand): void {
+export function enforce(world: World, { invariant, ms, blocks, isMet, describe }: Demand): void {
   const startMs = world.nowMs;
   if (advance(world, startMs + ms, isMet)) return;
   const height = world.oracle.chain.size;

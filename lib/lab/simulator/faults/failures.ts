@@ -22,6 +22,7 @@ const TAMPERED_MS_MAX = 2_000;
 /** Discards all state except the disk. The peers notice a little later. */
 export function crash(world: World, host: Host): void {
   disconnectAll(world, host);
+  world.executors?.crashed(host);
   if (host.node !== null) stopNode(world, host);
 }
 

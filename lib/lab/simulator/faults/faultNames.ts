@@ -49,6 +49,22 @@ export const FALSE_ANSWERS = [
 /** What a liar sends in the answers' namespace, also after it has lost its seat (envelopeJunk.ts). */
 export const JUNK_ANSWERS = ["unsigned answer", "answer to a future block", "flood of answers"] as const;
 
+/** What a lying executor sends in place of its votes or its pieces of a snapshot (states/lies.ts). */
+export const STATE_LIES = [
+  "withheld vote",
+  "vote for a wrong state",
+  "votes for two states",
+  "forged binding",
+  "copied binding",
+  "binding of another network",
+  "state of former validators",
+  "false pieces",
+  "slow pieces",
+  "no pieces",
+] as const;
+
+export type StateLie = (typeof STATE_LIES)[number];
+
 /** Every fault that the simulator injects, apart from the behaviours of liars (lib/validator/faults/catalogue.ts). */
 export const FAULT_NAMES = [
   ...OBSERVER_FAULTS,
@@ -115,6 +131,9 @@ export const FAULT_NAMES = [
   "more envelopes than sealedMax",
   "envelope in a change",
   "crash before answering",
+  ...STATE_LIES,
+  "wrong execution",
+  "crash at a write of an executor",
 ] as const;
 
 export type FaultName = (typeof FAULT_NAMES)[number];

@@ -133,7 +133,7 @@ export function envelopesOf(seed: number, seats?: number): Dials {
 const awayOf = (random: Random, share: number): number =>
   chance(random, share) ? AWAY_RANGE_MS[0] * pick(random, [1, 1, 1, 2]) : 0;
 
-function withPeople(random: Random, dials: Dials, awayMs: number): Dials {
+export function withPeople(random: Random, dials: Dials, awayMs: number): Dials {
   const { seats, params, weak } = dials;
   const { roundMs, maxTxBytes } = params;
   // Some tables have no newcomers, so they can only remove seats.

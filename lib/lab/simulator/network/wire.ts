@@ -90,6 +90,8 @@ export function byteSizeOf(message: WireMessage): number {
       return 4 * HEADER_BYTES * (message.steps.length + 1) + 300 * (message.start?.block.body.length ?? 0);
     case "headers":
       return HEADER_BYTES * message.headers.length + 1;
+    case "executor":
+      return message.bytes.length;
     case "ask":
     case "approval":
       return 3 * SIGNED_BYTES;

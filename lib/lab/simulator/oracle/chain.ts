@@ -69,7 +69,7 @@ function judgeBlock(world: World, block: FinalBlock, txIds: readonly TxId[]): vo
   judgeExtension(world, header, txIds, body);
   judgeEnvelopes(world, { header, blockId, txIds, body });
   judgeAnswers(world, { header, blockId, txIds, body });
-  if (world.dials.forgery !== undefined) oracle.archive.push(block);
+  if (world.dials.forgery !== undefined || world.executors !== undefined) oracle.archive.push(block);
   if (world.dials.window !== undefined)
     for (const [i, tx] of body.entries()) oracle.log.bodies.set(txIds[i] as TxId, tx);
 }

@@ -32,7 +32,10 @@ export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<No
   const { log, sets, chain } = world.oracle;
   // After an anchor, a host passes through decided heights, at which its votes cannot make an invalid block final.
   if (vote !== null && !chain.has(vote.height)) judgeVoter(world, host, vote.height);
-  if (batch.pruneBefore !== undefined) judgeAge(world, host, batch.pruneBefore);
+  if (batch.pruneBefore !== undefined) {
+    judgeAge(world, host, batch.pruneBefore);
+    world.executors?.pruning(host, batch.pruneBefore);
+  }
   const block = batch.final?.anchor ? batch.final.blocks[0] : undefined;
   if (block === undefined) return;
   const [tip, { height }] = [host.node?.core.tip.height ?? 0, block.header];
@@ -130,7 +133,11 @@ export function judgeSizes(world: World): void {
     const { ageMs } = retentionOf(world, host);
     const oldMs = host.node.core.tip.timestampMs - 2 * ageMs;
     const young = [...chain.values()].reduce((sum, it) => sum + (it.timestampMs > oldMs ? it.txIds.length : 0), 0);
-    const bound = 2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped + young + heldFor(world, host);
+    // E19: the blocks from `keepFrom` on stay. L13 requires that `keepFrom` advances.
+    const { execution, core } = host.node;
+    const uncertified = execution ? core.tip.logSize - logSizeAt(world, execution.keepFrom - 1) : 0;
+    const bound =
+      2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped + young + heldFor(world, host) + uncertified;
     if (disk.ids.length > bound || disk.places.size > bound)
       fail("S19", `host ${index} stores ${disk.ids.length} log entries, want at most ${bound}`);
     const old = disk.blocks.slice(0, disk.kept.height - 1).filter((block) => block).length;

@@ -87,7 +87,7 @@ const openerOf = ({ dials, table }: World): Opener => createOpener(primitivesOf(
 const tableAt = (world: World, height: Height) => sealTableOf(world, setAt(world.oracle, height));
 
 /** The payload that readers must get; null if the envelope must be void. */
-function payloadOf({ oracle }: World, height: Height, id: TxId): Bytes | null {
+export function payloadOf({ oracle }: World, height: Height, id: TxId): Bytes | null {
   const sealed = oracle.envelopes.sealed.get(id);
   return sealed?.setHash === setAt(oracle, height).hash ? sealed.payload : null;
 }

@@ -31,7 +31,7 @@ export interface Oracle {
   readonly chain: Map<Height, FinalBook>;
   /** The height at which each transaction first became final. */
   readonly final: Map<TxId, Height>;
-  /** The final blocks in full; filled only in runs with a forged chain. */
+  /** The final blocks in full; filled only in runs with a forged chain or with executors. */
   readonly archive: FinalBlock[];
   readonly log: LogBook;
   readonly envelopes: EnvelopeBook;

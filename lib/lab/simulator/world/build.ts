@@ -197,7 +197,7 @@ function comeLate(world: World, host: Host, atMs: number): void {
   put(world.heap, atMs, { type: "arrive", host: host.index });
 }
 
-function tableOf({ seats, variant, params }: Dials): ChainConfig {
+export function tableOf({ seats, variant, params }: Dials): ChainConfig {
   const validators = Array.from({ length: seats }, (_, seat) => identityOf(seat, `seat ${seat}`));
   const genesis: Genesis = {
     version: genesisVersionOf(params),

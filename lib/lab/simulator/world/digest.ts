@@ -9,6 +9,7 @@ export function digestEvent(world: World, event: SimEvent): void {
       mix(world, event.from * 64 + event.to);
       mixText(world, event.message.type);
       if (event.message.type === "vote") mixText(world, event.message.vote.type);
+      if (event.message.type === "executor") for (const byte of event.message.bytes) mix(world, byte);
       return;
     case "input":
       mix(world, event.host);

@@ -84,6 +84,8 @@ export function happen(world: World, event: SimEvent): void {
       return burst(world, event.number);
     case "away":
       return goAway(world, hostAt(world, event.host), event.forMs);
+    case "call":
+      return event.call();
     case "crashAll":
       return world.healed ? undefined : crashAll(world);
     case "join":
@@ -155,6 +157,8 @@ function attend(world: World, host: Host, event: HostEvent): void {
     case "deliver": {
       if (host.links.get(event.from)?.epoch !== event.epoch) return;
       if (isUnheard(world, host, event) || (host.role === "forger" && !isHeardByForger(event.message))) return;
+      if (event.message.type === "executor")
+        return world.executors?.receive(host, hostAt(world, event.from), event.message.bytes);
       return hear(world, host, received(world, host, peerOf(event.from, event.epoch), event.message));
     }
     case "reconsider":

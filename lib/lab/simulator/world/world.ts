@@ -2,6 +2,7 @@
  * The state of a simulated network: virtual time, hosts, links and scheduled events. All of it is plain data, so a
  * world can be copied (copy.ts), and therefore rewound and forked. events.ts processes one event at a time.
  */
+import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { FaultName, ObserverFault } from "@/lib/lab/simulator/faults/faultNames";
 import type { Mark } from "@/lib/lab/simulator/oracle/marks";
@@ -64,6 +65,13 @@ export interface World {
   readonly recording: Recording | null;
   /** What a front-running host makes of its block on a table with an Ethereum chain (lib/lab/sandbox/ethereum). */
   frontRunner?: ((world: World, host: Host, body: readonly Transaction[]) => readonly Transaction[]) | undefined;
+  /** Present in a run about signed states (states/run.ts). Such a world cannot be copied. */
+  executors?: {
+    receive(host: Host, from: Host, bytes: Bytes): void;
+    crashed(host: Host): void;
+    /** The host is about to prune the blocks below this height. */
+    pruning(host: Host, before: number): void;
+  };
 }
 
 export interface Host {
@@ -168,6 +176,8 @@ export type SimEvent =
   | { readonly type: "historyFault" | "windowFault" | "burst"; readonly number: number }
   /** The host crashes or pauses for a long time (windowFaults.ts). */
   | { readonly type: "away"; readonly host: number; readonly forMs: number }
+  /** Only in a world with `executors`. */
+  | { readonly type: "call"; readonly call: () => void }
   | { readonly type: "crashAll" }
   | { readonly type: "heal" };
 
