@@ -10,19 +10,18 @@ import { VALIDATOR_LAYERS } from "./validatorLayers";
 /** Keyed by folder, lowest first. */
 export const LAYERS = {
   ...PROTOCOL_LAYERS,
-  "lib/sdk": {
-    what: "the package for programs outside: a table over HTTP, every response verified",
-    program: "page",
-    folders: [
-      "base",
-      "protocol/crypto",
-      "protocol/merkle",
-      "protocol/chain",
-      "protocol/envelope",
-      "protocol/lightClient",
-    ],
-    // Only the entry point viem.ts and its files use viem.
-    packages: ["viem"],
+  "lib/evm/engine": {
+    what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
+    program: "worker",
+    folders: ["base"],
+    // ethers signs transactions in the folder `testing`.
+    packages: ["ox", "ethers"],
+  },
+  "lib/evm/certificates": {
+    what: "signed states of an Ethereum chain, and the votes and certificates for them",
+    program: "worker",
+    folders: ["base", "protocol/crypto", "protocol/chain"],
+    packages: ["ox"],
   },
   "lib/market": {
     what: "a small market over text payloads, and the sandwich attack on it",
@@ -93,19 +92,33 @@ export const LAYERS = {
     folders: ["lib"],
     packages: [],
   },
-  "lib/evm/engine": {
-    what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
-    program: "worker",
-    folders: ["base"],
-    // ethers signs transactions in the folder `testing`.
-    packages: ["ox", "ethers"],
-  },
   "lib/evm/chain": {
     what: "derives an Ethereum chain from one namespace of a table, and stores it",
     program: "worker",
     folders: ["base", "protocol/crypto", "protocol/chain", "protocol/envelope", "evm/engine"],
     // viem signs transactions in the folder `testing`.
     packages: ["ox", "viem"],
+  },
+  "lib/evm/snapshot": {
+    what: "a certified state as pieces that are checked one by one: reading, loading, and the file",
+    program: "worker",
+    folders: ["base", "protocol/crypto", "protocol/chain", "evm/engine", "evm/certificates", "evm/chain"],
+    packages: ["ox"],
+  },
+  "lib/evm/executor": {
+    what: "what a node decides about its Ethereum chain: executing, voting, serving and loading snapshots, pruning",
+    program: "worker",
+    folders: [
+      "base",
+      "protocol/crypto",
+      "protocol/chain",
+      "port",
+      "evm/engine",
+      "evm/certificates",
+      "evm/chain",
+      "evm/snapshot",
+    ],
+    packages: ["ox"],
   },
   "lib/lab/sandbox": {
     what: "a simulated table that a person runs, steps, rewinds and forks",
@@ -131,7 +144,16 @@ export const LAYERS = {
   "lib/evm/rpc": {
     what: "Ethereum's JSON-RPC methods on the derived chain, and the transactions that wait for a block",
     program: "worker",
-    folders: ["base", "protocol/chain", "protocol/envelope", "evm/engine", "evm/chain"],
+    folders: [
+      "base",
+      "protocol/chain",
+      "protocol/envelope",
+      "evm/engine",
+      "evm/certificates",
+      "evm/chain",
+      "evm/snapshot",
+      "evm/executor",
+    ],
     packages: ["ox"],
   },
   "lib/evm/rpc/testing": {
@@ -139,6 +161,24 @@ export const LAYERS = {
     program: "worker",
     folders: ["base", "protocol/chain", "protocol/envelope", "evm/engine", "evm/chain", "evm/rpc"],
     packages: ["ox", "viem", "vitest"],
+  },
+  "lib/sdk": {
+    what: "the package for programs outside: a table over HTTP, every response verified",
+    program: "page",
+    folders: [
+      "base",
+      "protocol/crypto",
+      "protocol/merkle",
+      "protocol/chain",
+      "protocol/envelope",
+      "protocol/lightClient",
+      "evm/engine",
+      "evm/certificates",
+      "evm/chain",
+      "evm/rpc",
+    ],
+    // Only the entry point viem.ts and its files use viem, and only the folder `verifying` uses ox and the engine.
+    packages: ["viem", "ox"],
   },
   "lib/evm/signing": {
     what: "checks and hashes what a wallet is asked to sign",
@@ -156,8 +196,18 @@ export const LAYERS = {
   "lib/evm/host": {
     what: "runs a chain in a worker, for a gateway and for a tab: messages, loop, feed and storage in SQLite",
     program: "worker",
-    folders: ["base", "validator/storage", "evm/engine", "evm/chain", "evm/rpc"],
-    packages: [],
+    folders: [
+      "base",
+      "protocol/chain",
+      "port",
+      "validator/storage",
+      "evm/engine",
+      "evm/certificates",
+      "evm/chain",
+      "evm/executor",
+      "evm/rpc",
+    ],
+    packages: ["ox"],
   },
   "lib/evm/browser": {
     what: "the Web Worker of a tab's Ethereum node, and its stores",
@@ -192,6 +242,7 @@ export const LAYERS = {
       "evm/chain",
       "evm/rpc",
       "evm/development",
+      "evm/executor",
       "evm/host",
     ],
     packages: ["hono", "@hono/node-server", "@hono/zod-openapi", "kysely", "libsql", "prom-client", "ws", "node:*"],
