@@ -199,6 +199,7 @@ export const LAYERS = {
     folders: [
       "base",
       "protocol/chain",
+      "trace",
       "port",
       "validator/storage",
       "evm/engine",
@@ -283,6 +284,7 @@ export const LAYERS = {
       "validator/session",
       "lab/scenarios",
       "evm/chain",
+      "evm/executor",
       "evm/signing",
       "evm/host",
       "evm/browser",

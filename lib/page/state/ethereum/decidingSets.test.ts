@@ -1,10 +1,10 @@
 import { expect, test, vi } from "vitest";
+import { createSetFinder } from "@/lib/evm/host/sessionBlocks";
 import { createTestValidator } from "@/lib/page/state/testing/testValidator";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
-import { createSetFinder } from "./decidingSets";
 
 test("a block with an envelope gets the set that decided it, for one request per set", async () => {
   const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 1 });

@@ -11,13 +11,13 @@ const range = (first: number, last: number) => Array.from({ length: last - first
 const pass = (ms = 100) => vi.advanceTimersByTimeAsync(ms);
 
 /** The worker takes a millisecond for each list. */
-function open() {
+function open(params = defaultEvm()) {
   const validator = createTestValidator();
   const heights: number[] = [];
   const reports: Progress[] = [];
   const onProgress = (progress: Progress) => void reports.push(progress);
   const feed = createFeed(
-    (wake) => validatorSource({ session: validator.session, genesis: { params: defaultEvm() }, onProgress }, wake),
+    (wake) => validatorSource({ session: validator.session, genesis: { params }, onProgress }, wake),
     (blocks) => {
       heights.push(...blocks.map(({ height }) => height));
       after(1, () => feed.appended(heights.at(-1) ?? 0));
@@ -70,8 +70,20 @@ test("stops at a gap, says so, and continues when backfill has closed the gap", 
   expect([heights, reports.at(-1)?.status]).toEqual([range(1, 9), "live"]);
 });
 
-test("fails, and stays failed, if the blocks that it needs are pruned", async () => {
+test("waits at a pruned block, and continues after the snapshot (E18)", async () => {
   const { feed, grow, chain, heights, reports } = open();
+  chain.first = 30;
+  grow(40);
+  feed.appended(0);
+  await pass(5_000);
+  expect(new Set(reports.map(({ status }) => status))).toEqual(new Set(["syncing"]));
+  feed.appended(35);
+  await pass();
+  expect([heights, reports.at(-1)?.status]).toEqual([range(36, 40), "live"]);
+});
+
+test("under the first rules, fails for good if the blocks that it needs are pruned", async () => {
+  const { feed, grow, chain, heights, reports } = open({ ...defaultEvm(), rules: undefined });
   chain.first = 30;
   grow(40);
   feed.appended(0);

@@ -1,16 +1,12 @@
-/**
- * A tab's blocks for its Ethereum worker, and how far the worker has come. The blocks come from this tab's validator, which
- * has verified them, and which fetches blocks that it has not backfilled yet when they are read.
- */
-import { present } from "@/lib/base/assert";
-import { type FedBlock, tableBlockOf } from "@/lib/evm/chain/tableBlock";
+/** A tab's blocks for its Ethereum worker, and how far the worker has come. */
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { BlockSource, Supply } from "@/lib/evm/host/feed";
+import { sessionBlocks } from "@/lib/evm/host/sessionBlocks";
 import type { Presence } from "@/lib/network/signaling/presence";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
-import { createSetFinder } from "./decidingSets";
 import type { EthereumState } from "./node";
 
 export type Progress = Pick<EthereumState, "status" | "detail">;
@@ -26,16 +22,13 @@ const LIVE_BLOCKS = 16;
 
 export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource {
   const { session, onProgress } = deps;
-  /** The newest final height that an event has announced. The view of a hidden tab is updated later than that. */
-  let announced = 0;
+  const source = sessionBlocks(session, deps.genesis, wake);
   let isLevel = false;
-  const setOf = createSetFinder(session);
-  const tip = (): number => Math.max(announced, session.store.getState().view.tip.height);
 
   /** @param height the last block that the worker has or is about to get */
   function progressAt(height: number): Progress {
     const state = session.store.getState();
-    const lacking = tip() + state.view.behindBy - height;
+    const lacking = source.tip() - height;
     isLevel = !awaitsPeers(state) && lacking <= (isLevel ? LIVE_BLOCKS : 0);
     return isLevel ? LIVE : syncing(null);
   }
@@ -58,32 +51,25 @@ export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource
     if (left) return waiting(LEFT);
     if (record === null || view.table === null) return waiting(syncing(null));
     // A tab that joins late must not present the genesis as the current state.
-    if (tip() === 0 && view.seat === null) return waiting(syncing(null));
-    if (from > tip()) return waiting(progressAt(from - 1));
-    return readBlocks(deps, from, setOf).then((blocks) => {
+    if (source.height() === 0 && view.seat === null) return waiting(syncing(null));
+    if (from > source.height()) return waiting(progressAt(from - 1));
+    return Promise.resolve(source.read(from)).then(({ blocks, fault }) => {
+      if (blocks.length > 0) return { blocks, onSent: () => onProgress(progressWith(from - 1 + blocks.length)) };
       // Leaving fails a read that is in progress. The tab must still answer from the blocks that it has.
-      if ("status" in blocks) return waiting(session.store.getState().left ? LEFT : blocks);
-      return { blocks, onSent: () => onProgress(progressWith(from - 1 + blocks.length)) };
+      return waiting(session.store.getState().left ? LEFT : withoutBlock(deps, from, fault));
     });
   }
 
-  const stops = [
-    session.onEvent("final", (event) => {
-      if (event.type === "final") announced = Math.max(announced, event.block.height);
-      wake();
-    }),
-    session.store.subscribe(({ view, left }, before) => {
-      // A validator that restarts may have stored fewer blocks than it had announced.
-      if (view.tip.height < before.view.tip.height) announced = 0;
-      if (view.tip !== before.view.tip || view.behindBy !== before.view.behindBy || left !== before.left) wake();
-      else if (view.checked.messages > 0 && before.view.checked.messages === 0) wake();
-    }),
-  ];
+  const stop = session.store.subscribe(({ view, left }, before) => {
+    if (view.behindBy !== before.view.behindBy || left !== before.left) wake();
+    else if (view.checked.messages > 0 && before.view.checked.messages === 0) wake();
+  });
   return {
     read,
-    tip: () => tip() + session.store.getState().view.behindBy,
+    tip: source.tip,
     close() {
-      for (const stop of stops) stop();
+      stop();
+      source.close();
     },
   };
 }
@@ -97,25 +83,12 @@ function awaitsPeers({ view, room, members, online, self, networkId }: TabState)
   return room === null || members.some((member) => member.role !== "observer" && isOther(member));
 }
 
-/** At least one block, or the reason why the validator has none. */
-async function readBlocks(
-  { session, genesis }: SourceDeps,
-  from: number,
-  setOf: ReturnType<typeof createSetFinder>,
-): Promise<readonly FedBlock[] | Progress> {
-  try {
-    const { blocks } = await session.node().ask({ type: "blocks", from });
-    const usable: FedBlock[] = [];
-    for (const { body, ...block } of blocks) {
-      if (block.header.height !== from + usable.length || body === null) break;
-      const set = await setOf(block.header, body);
-      usable.push(tableBlockOf({ ...block, body }, genesis, () => present(set, "the set of a block with an envelope")));
-    }
-    return usable.length > 0 ? usable : syncing(`This tab is waiting for block ${from} of the table.`);
-  } catch (fault) {
-    if (fault instanceof NodeError && fault.code === "pruned") return pruned(from, fault.first ?? from + 1);
-    return syncing(`This tab's validator cannot read block ${from} of the table at present.`);
-  }
+function withoutBlock({ genesis }: SourceDeps, height: number, fault: unknown): Progress {
+  if (fault === undefined) return syncing(`This tab is waiting for block ${height} of the table.`);
+  if (!(fault instanceof NodeError && fault.code === "pruned"))
+    return syncing(`This tab's validator cannot read block ${height} of the table at present.`);
+  // E18: the worker loads a snapshot instead.
+  return hasStateCertificates(genesis.params) ? syncing(null) : pruned(height, fault.first ?? height + 1);
 }
 
 const LIVE: Progress = { status: "live", detail: null };
