@@ -21,6 +21,7 @@ export const ALL_SUMMARIES = {
   "bench:ui": "Measures the web UI's script size, CPU use, frame rate and memory in a real browser.",
   "bench:surface": "Measures an honest client's response times while the server is flooded with requests.",
   "bench:pruning": "Measures whether a pruning validator's disk, memory and restart time stay level as its table ages.",
+  "bench:tab": "Measures a new tab's time until its Ethereum node is live, at three ages of a table.",
   "bench:long": "Measures how a validator's storage, startup and sync scale with the length of the chain.",
   "bench:joining": "Measures a newcomer's time until it votes, at two ages of a table with a deduplication window.",
   "bench:sealed": "Measures sealed transactions on devnets of 4, 7 and 16 seats.",
