@@ -33,7 +33,7 @@ export interface Reach {
    * wants every block ({@link IN_ORDER}).
    */
   wholeUntil: Height;
-  /** A validator that lacks more blocks than this asks for an outline. Default: {@link FAR_BEHIND}. The simulator lowers it. */
+  /** A validator that lacks more blocks than this asks for an outline. Default: {@link FAR_BEHIND}. */
   farBehind?: number;
 }
 

@@ -1,6 +1,7 @@
 /** E17: what the executor of the Ethereum chain asks of a validator. Without state certificates, the calls do nothing. */
 import type { Bytes } from "@/lib/base/bytes";
 import type { TableLink } from "@/lib/port/execution";
+import { isEvmAddress } from "@/lib/protocol/chain/evmParams";
 import { bindingBytes, type StateBinding } from "@/lib/protocol/chain/stateBinding";
 import { EXECUTOR_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import { dispatch, perform } from "./perform";
@@ -28,12 +29,10 @@ function send(runtime: ValidatorRuntime, sessions: readonly string[], bytes: Byt
   if (to.length > 0) perform(runtime, { type: "send", to, message: { type: "executor", bytes } });
 }
 
-const ADDRESS = /^0x[0-9a-f]{40}$/;
-
 async function bind(runtime: ValidatorRuntime, address: string): Promise<StateBinding | null> {
   const { keys, node } = runtime.deps;
   const { signingKey, core, table } = node;
   if (!isServing(runtime) || keys === null || signingKey === null || core.seat === null) return null;
-  if (typeof address !== "string" || !ADDRESS.test(address)) return null;
+  if (!isEvmAddress(address)) return null;
   return { signingKey, binding: await keys.signing.sign(bindingBytes(table.networkId, address)) };
 }

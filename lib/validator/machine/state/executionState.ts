@@ -1,5 +1,6 @@
 /** E19: what the state machine knows about the executor of its Ethereum chain. Only tables with state certificates have it. */
 import type { Height } from "@/lib/protocol/chain/ids";
+import type { State } from "@/lib/protocol/consensus/state";
 
 export interface Execution {
   /** The executor's last report. The node prunes no block from this height on. */
@@ -12,6 +13,8 @@ export interface Execution {
   prunedAtHeight: Height;
   /** True if `keepFrom` has advanced since it may have held pruning back. */
   mayPruneMore: boolean;
+  /** True if this run began with an empty store and no seat, so that the executor probably has no state. */
+  readonly isNew: boolean;
   /** True once the node has caught up with the table in this run (sync/caughtUp.ts). */
   hasCaughtUp: boolean;
   /** Since when the node has had no proof that it is behind; null while it has one, and once it has caught up. */
@@ -21,12 +24,13 @@ export interface Execution {
 /** Long enough to download and start the executor on a slow link. */
 const AWAITED_MS = 120_000;
 
-export const createExecution = (nowMs: number): Execution => ({
+export const createExecution = ({ tip, seat }: State, nowMs: number): Execution => ({
   keepFrom: 0,
   isReady: null,
   awaitedUntilMs: nowMs + AWAITED_MS,
   prunedAtHeight: 0,
   mayPruneMore: false,
+  isNew: tip.height === 0 && seat === null,
   hasCaughtUp: false,
   quietSinceMs: null,
 });

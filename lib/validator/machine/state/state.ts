@@ -323,6 +323,6 @@ export function createNodeState(
     changes: new Map(),
     seating: createSeatingState(nowMs),
     answering: createAnswering(),
-    ...(hasStateCertificates(about.table.params.evm) && { execution: createExecution(nowMs) }),
+    ...(hasStateCertificates(about.table.params.evm) && { execution: createExecution(core, nowMs) }),
   };
 }

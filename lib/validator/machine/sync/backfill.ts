@@ -46,6 +46,15 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
 
 const sizeOf = (span: Span | null): number => (span === null ? 0 : span.until - span.from);
 
+/**
+ * True while backfill would compete with the download of a snapshot. A validator does not wait, because it may owe answers
+ * for skipped blocks (P38). A failed read ends the wait: only backfill authenticates the blocks of former validators (P34).
+ */
+export function yieldsToExecutor({ node: { execution, core, history }, now }: Context): boolean {
+  if (execution === undefined || execution.isReady || core.seat !== null) return false;
+  return now.monotonicMs < execution.awaitedUntilMs && !history.failures.some(({ type }) => type === "read");
+}
+
 /** Returns the next backfill task. If no task can start now, postpones `dueMs` and returns null. */
 export function nextBackfill(context: Context): Task | null {
   const { node, now } = context;

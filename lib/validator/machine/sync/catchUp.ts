@@ -28,6 +28,7 @@ import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { growLog } from "@/lib/validator/machine/state/log";
 import type { Applying, NodeState } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
+import { skipIfLong } from "./caughtUp";
 import { openAncestry } from "./checkpoint";
 import { writeFinal } from "./finalize";
 import { ANCHOR_CHECK, awaitsAnchor, onAnchorVerified } from "./join";
@@ -75,6 +76,7 @@ function appliedTo({ applying, writing, core }: NodeState): Height {
 export function onRange(context: Context, peer: PeerId, range: Range | Outline): void {
   const { node, now } = context;
   if (!arrive(node.sync, peer, range, now.monotonicMs)) return;
+  skipIfLong(node, range);
   const newest = takeNewest(node.sync);
   if (newest !== null) examineNewest(context, newest.peer, newest.range);
   pumpSync(context);

@@ -12,7 +12,7 @@ import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { History, HistoryInput, Task } from "@/lib/validator/machine/state/historyState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { BACKGROUND_DELAY_MS, nextBackfill, onMissingRead, readMissing } from "./backfill";
+import { BACKGROUND_DELAY_MS, nextBackfill, onMissingRead, readMissing, yieldsToExecutor } from "./backfill";
 import { beginJob, expireRequest, hasJustFailed, onJobResult, RESPONSE_TIMEOUT_MS } from "./historyJob";
 import { PROOF_BLOCKS_MAX, proofSpan } from "./proof";
 import { onAnchorFound } from "./prune";
@@ -116,7 +116,10 @@ function takeTask(context: Context): Task | null {
   const startMs = nextStartMs(node.history);
   if (queue[0]?.queuedMs === startMs) return present(queue.shift(), "a queued task").task;
   const plan = backfill.dueMs === startMs ? backfill : review;
-  if (isCatchingUp(node.sync, node.core.tip.height) || (plan === backfill && node.storageFull)) {
+  if (
+    isCatchingUp(node.sync, node.core.tip.height) ||
+    (plan === backfill && (node.storageFull || yieldsToExecutor(context)))
+  ) {
     plan.dueMs = now.monotonicMs + BACKGROUND_DELAY_MS;
     return null;
   }

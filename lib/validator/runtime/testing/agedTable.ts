@@ -39,8 +39,9 @@ export async function aged(
   { onTestFinished }: { onTestFinished(stop: () => void): void },
   past: Past = CHANGING,
   keep: number | null = null,
+  params = PARAMS,
 ) {
-  const network = await createTestNetwork(4, PARAMS, 4);
+  const network = await createTestNetwork(4, params, 4);
   network.stop();
   onTestFinished(network.stop);
   const host = (at: number) => present(network.hosts[at], "a host");

@@ -7,7 +7,7 @@ import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { MeshPort } from "@/lib/port/mesh";
 import type { FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
-import { CHANGING_SET_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
+import { type Genesis, genesisVersionOf } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, type Params, PRESETS } from "@/lib/protocol/chain/params";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -50,7 +50,7 @@ export async function createTestHosts(count: number, params: Partial<Params> = {
   const tabs: Tab[] = [];
   for (let index = 0; index < count; index++) tabs.push(await openTab(index, tabs, time));
   const genesis: Genesis = {
-    version: CHANGING_SET_VERSION,
+    version: genesisVersionOf({ awayMs: AWAY_MS, ...params }),
     roomCode: ROOM,
     name: "a table",
     params: { ...PRESETS.fast, awayMs: AWAY_MS, ...params },
