@@ -3,37 +3,21 @@ import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
-import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine, SignedTransaction } from "@/lib/evm/engine/types";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { type Origin, PLAIN_ORIGIN } from "./alloc";
-import { type Batch, createBatch } from "./batch";
+import { createBatch } from "./batch";
 import { UNSTEERED } from "./controls";
-import { contextAfter, type Derivation, type Draft, deriveGenesis, QUEUE_LENGTH_MAX, type Tip } from "./derive";
+import { contextAfter, type Derivation, type Draft, deriveGenesis, type Tip } from "./derive";
 import { refusalOf } from "./faucet";
-import { baseFeeAfter, encodeHeader, FIXED_HEADER } from "./header";
-import {
-  BODY,
-  blockHashKey,
-  EVM_STORAGE_VERSION,
-  FAUCET,
-  HEADER,
-  LOCATION,
-  MARK,
-  NETWORK_ID,
-  NUMBER,
-  OPENED_KEYS,
-  PACING,
-  PROGRESS,
-  QUEUED,
-  type Queued,
-  queueKey,
-  transactionHashKey,
-} from "./records";
+import { baseFeeAfter } from "./header";
+import { DEFAULT_RETENTION, type Retention } from "./pruning";
+import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, OPENED_KEYS, transactionHashKey } from "./records";
 import { type Rules, rulesOf } from "./rules";
 import { timestampAt } from "./secondRules";
-import { STATE_SECONDS_DEFAULT, stateIn, withStateCache } from "./states";
-import type { Derived, EvmBlock, EvmChain, EvmGenesis, EvmHeader, Storage, TableBlock } from "./types";
+import { stateIn, withStateCache } from "./states";
+import { isEmpty, readTip, setDifference, setFirstTip, setProgress } from "./storedTip";
+import type { Change, Derived, EvmBlock, EvmChain, EvmGenesis, EvmHeader, Storage, TableBlock } from "./types";
 
 /** Table blocks that change nothing cause one write per so many heights. After a restart the host appends the rest again. */
 const UNSTORED_HEIGHTS_MAX = 64;
@@ -42,7 +26,14 @@ const UNSTORED_HEIGHTS_MAX = 64;
 const CACHED_SENDERS_MAX = 20_000;
 const CACHED_BLOCKS_MAX = 32;
 
-const isEmpty = (storage: Storage): boolean => storage.get("marks", MARK.version) === undefined;
+/** What the executor needs besides reading and appending. */
+export interface OpenChain extends EvmChain {
+  tip(): Tip;
+  /** Changes what later blocks prune. */
+  retain(change: Partial<Retention>): void;
+  /** Makes these changes durable, together with all that the chain has appended. */
+  storeDurably(changes: readonly Change[]): void;
+}
 
 /** Whether the chain cannot be opened before its first accounts have been found in the table's blocks (E15). */
 export const needsOrigin = (storage: Storage, { params }: EvmGenesis): boolean =>
@@ -58,25 +49,27 @@ export function openChain(
   engine: Engine,
   plainStorage: Storage,
   genesis: EvmGenesis,
-  stateSeconds = STATE_SECONDS_DEFAULT,
+  stateSeconds = DEFAULT_RETENTION.stateSeconds,
   origin = PLAIN_ORIGIN,
-): EvmChain {
+): OpenChain {
   const storage = withStateCache(plainStorage);
   const senders = cachingRecover(engine);
   const rules = rulesOf(genesis);
   const { blockSeconds, faucet: hasFaucet } = genesis.params;
   const mayHaveOpened = storage.entries("hashes", ...OPENED_KEYS, 1).length > 0;
-  const derivation: Derivation = { engine, ...senders, blockSeconds, hasFaucet, mayHaveOpened, stateSeconds };
+  const retention = { ...DEFAULT_RETENTION, stateSeconds };
+  const derivation: Derivation = { engine, ...senders, blockSeconds, hasFaucet, mayHaveOpened, retention };
   const recent = new Map<number, EvmBlock>();
-  let tip = isEmpty(storage) ? start(engine, storage, genesis, rules, origin) : resume(storage, genesis, rules);
+  let tip = isEmpty(storage)
+    ? start(engine, storage, genesis, rules, origin)
+    : readTip(storage, genesis, rules.firstPacing !== null);
   let storedHeight = tip.tableHeight;
   let tableTimeMs = 0;
 
   function* appendInSteps(sources: readonly TableBlock[]): Generator<void, Derived> {
     const draft = yield* derive(rules, derivation, { ...tip, batch: createBatch(storage) }, sources);
     const { batch, blocks, skipped, faucetRefusals, controls, reverts, ...next } = draft;
-    setQueue(batch, tip.queue, next.queue);
-    if (next.faucet !== tip.faucet) batch.set("marks", MARK.faucet, FAUCET.encode(next.faucet));
+    setDifference(batch, tip, next);
     if (batch.changes().length > 0 || next.tableHeight - storedHeight >= UNSTORED_HEIGHTS_MAX) {
       setProgress(batch, next);
       storage.write(batch.changes());
@@ -95,6 +88,13 @@ export function openChain(
     chainId: tip.head.chainId,
     rules,
     engine,
+    tip: () => tip,
+    retain: (change) => void Object.assign(retention, change),
+    storeDurably(changes) {
+      const batch = createBatch(storage);
+      setProgress(batch, tip);
+      storage.write([...batch.changes(), ...changes], true);
+    },
     tableHeight: () => tip.tableHeight,
     settledHeight: () => (tip.queue[0]?.tableHeight ?? tip.tableHeight + 1) - 1,
     append: (sources) => finish(appendInSteps(sources)),
@@ -143,18 +143,18 @@ function readsOf(
   storage: Storage,
   recent: Map<number, EvmBlock>,
   tip: () => Tip,
-): Pick<EvmChain, "header" | "block" | "locate" | "stateAt"> {
+): Pick<EvmChain, "firstBlock" | "header" | "block" | "locate" | "stateAt"> {
   function header(which: number | Hex): EvmHeader | null {
     if (typeof which === "string") {
       const number = storage.get("hashes", blockHashKey(which));
       return number === undefined ? null : header(NUMBER.decode(number));
     }
-    if (!Number.isInteger(which) || which < 0 || which > tip().head.number) return null;
+    if (!Number.isInteger(which) || which < tip().firstBlock || which > tip().head.number) return null;
     return which === tip().head.number ? tip().head : HEADER.decode(storage.get("headers", NUMBER.encode(which)));
   }
 
   function block(which: number | Hex): EvmBlock | null {
-    const cached = typeof which === "number" ? recent.get(which) : undefined;
+    const cached = typeof which === "number" && which >= tip().firstBlock ? recent.get(which) : undefined;
     const found = cached ?? header(which);
     if (found === null) return null;
     const { number } = found;
@@ -164,6 +164,7 @@ function readsOf(
   }
 
   return {
+    firstBlock: () => tip().firstBlock,
     header,
     block,
     locate(hash) {
@@ -201,48 +202,7 @@ function cachingRecover(engine: Engine): Pick<Derivation, "recover" | "recall"> 
 function start(engine: Engine, storage: Storage, genesis: EvmGenesis, rules: Rules, origin: Origin): Tip {
   const batch = createBatch(storage);
   const tip = deriveGenesis(engine, genesis, rules, origin, batch);
-  batch.set("marks", MARK.version, NUMBER.encode(EVM_STORAGE_VERSION));
-  batch.set("marks", MARK.networkId, NETWORK_ID.encode(genesis.networkId));
-  batch.set("marks", MARK.faucet, FAUCET.encode(tip.faucet));
-  setProgress(batch, tip);
+  setFirstTip(batch, genesis.networkId, tip);
   storage.write(batch.changes(), true);
   return tip;
-}
-
-function resume(storage: Storage, genesis: EvmGenesis, rules: Rules): Tip {
-  const version = NUMBER.decode(storage.get("marks", MARK.version));
-  if (version !== EVM_STORAGE_VERSION)
-    throw new Damage(
-      `the storage of the Ethereum chain has format version ${version}, and this release reads version ${EVM_STORAGE_VERSION}`,
-    );
-  const networkId = NETWORK_ID.decode(storage.get("marks", MARK.networkId));
-  if (networkId !== genesis.networkId)
-    throw new Damage(`the storage of the Ethereum chain belongs to network ${networkId}, not to ${genesis.networkId}`);
-  const { tableHeight, head, oldestState } = PROGRESS.decode(storage.get("marks", MARK.progress));
-  const rows = storage.entries("marks", MARK.queueStart, MARK.queueEnd, QUEUE_LENGTH_MAX);
-  const queue = rows.map(([, stored]) => QUEUED.decode(stored));
-  const header = HEADER.decode(storage.get("headers", NUMBER.encode(head)));
-  // The engine gets both, and would trap on a changed byte or derive another chain.
-  if (
-    keccak256(encodeHeader(header, FIXED_HEADER)) !== header.hash ||
-    queue.some(({ raw, hash }) => keccak256(raw, { as: "Hex" }) !== hash)
-  )
-    throw new Damage(
-      "the storage of the Ethereum chain is damaged: the newest header or a queued transaction does not match its hash",
-    );
-  const faucet = FAUCET.decode(storage.get("marks", MARK.faucet));
-  const pacing = rules.firstPacing && PACING.decode(storage.get("marks", MARK.pacing));
-  return { tableHeight, head: header, oldestState, queue, faucet, pacing };
-}
-
-function setProgress(batch: Batch, { tableHeight, head, oldestState, pacing }: Tip): void {
-  if (pacing !== null) batch.set("marks", MARK.pacing, PACING.encode(pacing));
-  batch.set("marks", MARK.progress, PROGRESS.encode({ tableHeight, head: head.number, oldestState }));
-}
-
-/** Writes only the difference, so a transaction that did not have to wait is never stored in the queue. */
-function setQueue(batch: Batch, before: readonly Queued[], after: readonly Queued[]): void {
-  const gone = new Set(before);
-  for (const queued of after) if (!gone.delete(queued)) batch.set("marks", queueKey(queued), QUEUED.encode(queued));
-  for (const queued of gone) batch.set("marks", queueKey(queued), null);
 }

@@ -4,14 +4,7 @@
  */
 import type { Hex } from "ox/Hex";
 import { assert, present } from "@/lib/base/assert";
-import type {
-  BlockContext,
-  Engine,
-  Execution,
-  Metering,
-  SignedTransaction,
-  StateChanges,
-} from "@/lib/evm/engine/types";
+import type { BlockContext, Engine, Execution, Metering, SignedTransaction } from "@/lib/evm/engine/types";
 import { firstAccountOf, type Origin } from "./alloc";
 import type { Batch } from "./batch";
 import {
@@ -25,8 +18,10 @@ import {
   withGrant,
 } from "./faucet";
 import { baseFeeAfter, completeHeader, EMPTY_ROOT, GENESIS_BASE_FEE, sizeInBlock } from "./header";
-import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, type Queued, transactionHashKey } from "./records";
-import { addState, pruneStates, stateIn } from "./states";
+import { NONE_OPENED } from "./opened";
+import { pruneBlocks, pruneStates, type Retention } from "./pruning";
+import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, type Opened, type Queued, transactionHashKey } from "./records";
+import { addState, stateIn } from "./states";
 import type {
   ChainRules,
   Derived,
@@ -56,6 +51,8 @@ export interface Tip {
   readonly tableHeight: number;
   readonly head: EvmHeader;
   readonly oldestState: number;
+  readonly firstBlock: number;
+  readonly opened: Opened;
   readonly queue: readonly Queued[];
   readonly faucet: Faucet;
   /** Null under the first rules. */
@@ -81,8 +78,7 @@ export interface Derivation {
   readonly hasFaucet: boolean;
   /** False while the chain has recorded no opened transaction (E13), which saves a read for each transaction. */
   mayHaveOpened: boolean;
-  /** How long this node keeps a replaced state. */
-  readonly stateSeconds: number;
+  readonly retention: Retention;
 }
 
 /** Adds block 0 and its state to the batch (E2). */
@@ -123,9 +119,19 @@ export function deriveGenesis(
     },
     body,
   );
-  addBlock(batch, head, body, changes);
+  addBlock(batch, head, body);
+  addState(batch, 0, changes);
   const { tableHeight } = origin;
-  return { tableHeight, head, oldestState: 0, queue: [], faucet: UNUSED_FAUCET, pacing: rules.firstPacing };
+  return {
+    tableHeight,
+    head,
+    oldestState: 0,
+    firstBlock: 0,
+    opened: NONE_OPENED,
+    queue: [],
+    faucet: UNUSED_FAUCET,
+    pacing: rules.firstPacing,
+  };
 }
 
 /** The payload at this index as a transaction of the queue; null if it is no Ethereum transaction (E3). */
@@ -214,9 +220,11 @@ export function applyStep(
     body,
   );
   if (body.withdrawals.length > 0) draft.faucet = afterPayment(draft.faucet);
-  addBlock(draft.batch, draft.head, body, execution.changes);
+  addBlock(draft.batch, draft.head, body);
+  addState(draft.batch, draft.head.number, execution.changes);
   draft.blocks.push({ ...draft.head, ...body });
-  draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head, derivation.stateSeconds);
+  draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head, derivation.retention);
+  draft.firstBlock = pruneBlocks(draft.batch, draft.firstBlock, draft.oldestState, derivation.retention);
 }
 
 /** E5: the first transactions of the queue that fit into a block, and at most `count`. */
@@ -258,7 +266,7 @@ export const contextAfter = (
   parentBeaconBlockRoot: `0x${source.blockId}`,
 });
 
-function addBlock(batch: Batch, header: EvmHeader, body: EvmBody, changes: StateChanges): void {
+export function addBlock(batch: Batch, header: EvmHeader, body: EvmBody): void {
   const { number } = header;
   const key = NUMBER.encode(number);
   batch.set("headers", key, HEADER.encode(header));
@@ -266,7 +274,6 @@ function addBlock(batch: Batch, header: EvmHeader, body: EvmBody, changes: State
   batch.set("hashes", blockHashKey(header.hash), key);
   for (const [index, { hash }] of body.transactions.entries())
     batch.set("hashes", transactionHashKey(hash), LOCATION.encode({ number, index }));
-  addState(batch, number, changes);
 }
 
 /** How many of the first transactions take at most `bytesMax` in a block. */

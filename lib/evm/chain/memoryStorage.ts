@@ -13,7 +13,7 @@ export function createMemoryStorage(): Storage {
 
   return {
     get: (table, key) => rowsOf(table).get(toHex(key)),
-    // Scans the whole table. The chain and the RPC list only their small tables.
+    // Scans the whole table. Only a snapshot that replaces a chain lists the large tables, in large steps.
     entries(table, from, until, countMax) {
       const [first, end] = [toHex(from), toHex(until)];
       return [...rowsOf(table)]

@@ -12,10 +12,21 @@ import type { EvmGenesis, TableBlock } from "./types";
 /** Takes the table's next block, and returns the blocks that the chain can now append, in order. */
 export type OpenBlocks = (block: FedBlock) => readonly TableBlock[];
 
-/** Each start of a chain needs a new one. */
-export async function loadOpening({ sealing }: Pick<EvmGenesis, "sealing">): Promise<OpenBlocks> {
-  if (sealing === undefined) return (block) => [block];
-  const opener = createOpener(await loadPrimitives(), sealing);
+/** Each start of a chain calls the returned function. @param given replaces the real cryptography in the simulator */
+export async function loadOpenings(
+  { sealing }: Pick<EvmGenesis, "sealing">,
+  given?: Parameters<typeof createOpener>[0],
+): Promise<() => OpenBlocks> {
+  if (sealing === undefined) return () => (block) => [block];
+  const primitives = given ?? (await loadPrimitives());
+  return () => createOpening(createOpener(primitives, sealing));
+}
+
+/** For a chain that starts only once. */
+export const loadOpening = async (genesis: Pick<EvmGenesis, "sealing">): Promise<OpenBlocks> =>
+  (await loadOpenings(genesis))();
+
+function createOpening(opener: ReturnType<typeof createOpener>): OpenBlocks {
   /** Begins with a block that has an unresolved envelope. P39 bounds its length. */
   const waiting: FedBlock[] = [];
   return (block) => {

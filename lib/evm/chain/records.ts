@@ -28,6 +28,13 @@ export interface Queued extends SignedTransaction {
   readonly tableIndex: number;
 }
 
+/** The hashes of all opened transactions, in their order (E13). */
+export interface Opened {
+  /** The SHA-256 of each full page. */
+  readonly pages: readonly Hex[];
+  readonly recent: readonly Hex[];
+}
+
 interface Progress {
   readonly tableHeight: number;
   /** The number of the newest block. */
@@ -45,7 +52,14 @@ export const MARK = {
   queueEnd: Uint8Array.of(4),
   faucet: Uint8Array.of(5),
   pacing: Uint8Array.of(6),
+  opened: Uint8Array.of(7),
+  firstBlock: Uint8Array.of(8),
+  certified: Uint8Array.of(9),
+  loading: Uint8Array.of(10),
 } as const;
+
+/** The first byte of a key in the table `state`. The engine makes the first three kinds (engine/wasm/world.rs). */
+export const STATE_KEY = { accountNode: 0, storageNode: 1, code: 2, address: 3, openedPage: 4 } as const;
 
 export const queueKey = (queued: Queued): Bytes =>
   concatBytes(MARK.queueStart, NUMBER.encode(queued.tableHeight), NUMBER.encode(queued.tableIndex));
@@ -138,6 +152,10 @@ const grants = listUpTo(LENGTH_MAX, struct<Grant>({ address, atMs: u64 }));
 
 export const FAUCET = record("faucet", struct<Faucet>({ paidCount: u64, unpaid: grants, paid: grants }));
 
+const hashes = listUpTo(LENGTH_MAX, hash);
+
+export const OPENED = record("opened transactions", struct<Opened>({ pages: hashes, recent: hashes }));
+
 const signedNumber = mapped(
   struct<{ isNegative: boolean; size: number }>({ isNegative: flag, size: u64 }),
   ({ isNegative, size }) => (isNegative ? -size : size),
@@ -159,9 +177,10 @@ export const PACING = record(
 );
 
 /** A codec for bytes that this node has written: a record that is missing or does not decode is an error. */
-function record<T>(name: string, part: Part<T>) {
+export function record<T>(name: string, part: Part<T>) {
   const { encode, decode } = codec(name, part);
   return {
+    part,
     encode,
     decode(stored: Bytes | undefined): T {
       const decoded = stored === undefined ? null : decode(stored);

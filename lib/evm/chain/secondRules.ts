@@ -22,7 +22,8 @@ import {
 } from "./derive";
 import { requestedAddress } from "./faucet";
 import { baseFeeAfter, GENESIS_BASE_FEE } from "./header";
-import { NUMBER, openedKey, type Queued } from "./records";
+import { recordOpened } from "./opened";
+import { openedKey, type Queued } from "./records";
 import type { Clock, Pacing, TableBlock } from "./types";
 
 type Paced = { -readonly [K in keyof Pacing]: Pacing[K] };
@@ -103,7 +104,7 @@ function* takeArrivals(rules: EvmRules, derivation: Derivation, draft: Draft, pa
       continue;
     }
     derivation.mayHaveOpened ||= isOpened === true;
-    if (isOpened) draft.batch.set("hashes", openedKey(queued.hash), NUMBER.encode(source.height));
+    if (isOpened) draft.opened = recordOpened(draft.batch, draft.opened, queued.hash, source.height);
     arrived.push(queued);
   }
   if (arrived.length === 0) return;

@@ -1,17 +1,15 @@
-/** The states of recent blocks in the storage: reading, adding and pruning them. The engine defines their contents. */
+/** The states of recent blocks in the storage: reading and adding them. The engine defines their contents. */
+import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import type { State, StateChanges } from "@/lib/evm/engine/types";
 import type { Batch, Source } from "./batch";
-import { HEADER, JOURNAL, NUMBER, STATE_ENTRY } from "./records";
-import type { EvmHeader, Storage } from "./types";
+import { JOURNAL, NUMBER, STATE_ENTRY, STATE_KEY } from "./records";
+import type { Storage } from "./types";
 
-/** A state is kept until both have passed since the next block replaced it. Wallets ask for blocks that are not the newest. */
-const KEPT_BLOCKS = 128;
+/** How long a replaced state stays readable. */
 export const STATE_SECONDS_DEFAULT = 600;
-/** More than one, so that pruning catches up after a burst of blocks; few, so that no block waits long for it. */
-const PRUNED_PER_BLOCK_MAX = 4;
 
 const CACHED_ENTRIES_MAX = 16_384;
 /** Every trie node is smaller. Most contract code is larger, and is read once for many nodes. */
@@ -29,25 +27,26 @@ export const stateIn = (source: Source, root: Hex): State => ({
 
 export function addState(batch: Batch, number: number, { written, obsolete }: StateChanges): void {
   for (const [key, value] of written) batch.set("state", key, STATE_ENTRY.encode({ writtenAt: number, value }));
+  addAddresses(batch, number, { written, obsolete });
   if (number > 0) batch.set("obsolete", NUMBER.encode(number), JOURNAL.encode(obsolete));
 }
 
-/** Deletes the oldest states that need not be kept. @returns the number of the oldest state that is left */
-export function pruneStates(batch: Batch, oldestState: number, head: EvmHeader, keptSeconds: number): number {
-  let oldest = oldestState;
-  while (oldest < oldestState + PRUNED_PER_BLOCK_MAX && head.number - oldest > KEPT_BLOCKS) {
-    const successor = NUMBER.encode(oldest + 1);
-    if (head.timestamp - HEADER.decode(batch.get("headers", successor)).timestamp <= keptSeconds) break;
-    for (const key of JOURNAL.decode(batch.get("obsolete", successor))) {
-      const stored = batch.get("state", key);
-      // If a later block has written the key again, a later state needs it.
-      if (stored !== undefined && STATE_ENTRY.decode(stored).writtenAt <= oldest) batch.set("state", key, null);
-    }
-    batch.set("obsolete", successor, null);
-    oldest++;
+/** The trie has only the hash of an address, but a snapshot needs the address for the keys of its storage nodes (E18). */
+function addAddresses(batch: Batch, number: number, { written, obsolete }: StateChanges): void {
+  const owners = (keys: readonly Bytes[]): Bytes[] =>
+    keys
+      .filter((key) => key[0] === STATE_KEY.storageNode && key.length === STORAGE_ROOT_KEY_BYTES)
+      .map((key) => key.slice(1, 21));
+  const known = new Set(owners(obsolete).map(toHex));
+  for (const value of owners(written.map(([key]) => key))) {
+    if (known.has(toHex(value))) continue;
+    const key = Uint8Array.of(STATE_KEY.address, ...keccak256(value, { as: "Bytes" }));
+    batch.set("state", key, STATE_ENTRY.encode({ writtenAt: number, value }));
   }
-  return oldest;
 }
+
+/** The kind, the address and the hash, without a path. */
+const STORAGE_ROOT_KEY_BYTES = 1 + 20 + 32;
 
 /** Keeps the most recently used entries of the table `state` in memory. All writes to that table must pass through it. */
 export function withStateCache(storage: Storage): Storage {

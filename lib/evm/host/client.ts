@@ -1,8 +1,11 @@
 /** The table's end of one run of a chain's worker: feeds the worker, passes requests on, and serves what the worker asks. */
 import { unreachable } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
+import type { ExecutorStatus } from "@/lib/evm/executor/types";
+import type { TableLink } from "@/lib/port/execution";
 import { createFeed, type OpenSource } from "./feed";
 import type { EthereumHead, FromWorker, Submitted, ToWorker } from "./messages";
+import { createTableLinks } from "./tableLinks";
 
 export interface ClientDeps {
   readonly source: OpenSource;
@@ -13,13 +16,23 @@ export interface ClientDeps {
   receipt(tableId: string): Promise<unknown>;
   notify(text: string, socket: number): void;
   onHead?(head: EthereumHead): void;
+  onStatus?(status: ExecutorStatus): void;
+  /** The chain is being replaced by a snapshot, so all sockets have lost their subscriptions. */
+  onClosed?(): void;
 }
 
 export interface WorkerClient {
   take(message: FromWorker): Promise<void>;
-  /** The last height of the table that the worker has taken; null until the worker has opened its chain, and after `close`. */
+  /** The last height of the table that the worker has taken; null while the worker has no open chain, and after `close`. */
   height(): number | null;
-  /** Why the chain has no block 0 yet (E15), or null. */
+  /**
+   * Adds a validator or observer that shares this worker, and returns a function that removes it. The first one must be the
+   * source of the blocks. Only for a table with state certificates.
+   */
+  attach(link: TableLink): () => void;
+  /** Null until the worker has started. */
+  status(): ExecutorStatus | null;
+  /** Why no chain is open, or null. */
   waiting(): string | null;
   /** Resolves to null if the worker ends first. */
   request(text: string, socket: number | null, isCurrent: boolean, client?: string): Promise<string | null>;
@@ -38,19 +51,30 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
   const requests = createCalls<string | null>();
   const heads = createCalls<readonly EthereumHead[] | null>();
   const feed = createFeed(deps.source, (blocks, tableTip) => tell({ type: "append", blocks, tableTip }));
+  const links = createTableLinks(tell);
   let height: number | null = null;
-  let waiting: string | null = null;
+  let status: ExecutorStatus | null = null;
   let isClosed = false;
   return {
     async take(message) {
       switch (message.type) {
+        case "started":
+          return links.start(message.address);
+        case "status":
+          status = message.status;
+          links.report(status);
+          return deps.onStatus?.(status);
+        case "toPeers":
+          return links.send(message.peers, message.bytes);
+        case "closed":
+          height = null;
+          feed.pause();
+          return deps.onClosed?.();
         case "appended":
           height = message.tableHeight;
-          waiting = null;
           deps.onHead?.(message.head);
           return feed.appended(message.tableHeight);
         case "searched":
-          waiting = message.waiting;
           return feed.appended(message.tableHeight);
         case "response":
           return requests.settle(message.id, message.text);
@@ -71,7 +95,9 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
       }
     },
     height: () => height,
-    waiting: () => waiting,
+    attach: links.attach,
+    status: () => status,
+    waiting: () => status?.waiting ?? null,
     request: async (text, socket, isCurrent, client) =>
       isClosed ? null : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent, client })),
     headsAt: async (numbers) => (height === null ? null : heads.ask((id) => tell({ type: "getHeads", id, numbers }))),
@@ -80,6 +106,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
       isClosed = true;
       height = null;
       feed.close();
+      links.close();
       requests.settleAll(null);
       heads.settleAll(null);
     },

@@ -29,16 +29,24 @@ export function createFeed(open: OpenSource, append: (blocks: readonly FedBlock[
   /** The height that the worker waits for; null while the worker or the source is busy. */
   let wanted: number | null = null;
   let retry: ReturnType<typeof setTimeout> | undefined;
+  /** Tells a read in progress that the worker wants other blocks by now. */
+  let turn = 0;
   let isClosed = false;
   const wake = (): void => void (wanted === null || supply(wanted));
   const source = open(wake);
 
-  async function supply(from: number): Promise<void> {
+  function pause(): void {
     wanted = null;
     clearTimeout(retry);
+    turn++;
+  }
+
+  async function supply(from: number): Promise<void> {
+    pause();
+    const ownTurn = turn;
     const read = source.read(from);
     const { blocks, willWake, onSent } = read instanceof Promise ? await read : read;
-    if (isClosed) return;
+    if (isClosed || turn !== ownTurn) return;
     if (blocks.length > 0) append(blocks, source.tip());
     else {
       wanted = from;
@@ -50,6 +58,8 @@ export function createFeed(open: OpenSource, append: (blocks: readonly FedBlock[
   return {
     /** The worker is ready for the blocks after this height. */
     appended: (tableHeight: number): void => void (isClosed || supply(tableHeight + 1)),
+    /** The worker wants no blocks until the next call of `appended`. */
+    pause,
     close(): void {
       isClosed = true;
       clearTimeout(retry);

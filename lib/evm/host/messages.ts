@@ -2,6 +2,8 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { FedBlock } from "@/lib/evm/chain/tableBlock";
 import type { EvmHeader } from "@/lib/evm/chain/types";
+import type { ExecutorStatus, Facts } from "@/lib/evm/executor/types";
+import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 
 export type EthereumHead = Pick<EvmHeader, "number" | "hash" | "stateRoot" | "tableHeight">;
 
@@ -23,16 +25,25 @@ export type ToWorker =
       /** A gateway's name for the sender of the request. The worker repeats it when it submits for that client. */
       readonly client?: string | undefined;
     }
+  | { readonly type: "facts"; readonly facts: Facts }
+  | { readonly type: "bindings"; readonly bindings: readonly StateBinding[] }
+  | { readonly type: "fromPeer"; readonly peer: string; readonly bytes: Bytes }
   | { readonly type: "disconnect"; readonly socket: number }
   | { readonly type: "getHeads"; readonly id: number; readonly numbers: readonly number[] }
   | { readonly type: "submitted"; readonly id: number; readonly reasons: readonly (string | null)[] }
   | { readonly type: "receipt"; readonly id: number; readonly receipt: unknown };
 
 export type FromWorker =
-  /** Sent after the start and after each `append`: the worker can take the blocks after `tableHeight`. */
+  /** The first message. `address` is that of the key which signs states in this run. */
+  | { readonly type: "started"; readonly address: `0x${string}` }
+  | { readonly type: "status"; readonly status: ExecutorStatus }
+  | { readonly type: "toPeers"; readonly peers: readonly string[]; readonly bytes: Bytes }
+  /** Sent when the chain has opened, and after each `append`: the worker can take the blocks after `tableHeight`. */
   | { readonly type: "appended"; readonly tableHeight: number; readonly head: EthereumHead }
   /** Sent instead while the chain has no block 0, because a piece of its first accounts is missing (E15). */
-  | { readonly type: "searched"; readonly tableHeight: number; readonly waiting: string }
+  | { readonly type: "searched"; readonly tableHeight: number }
+  /** The chain is being replaced by a snapshot. All subscriptions and filters are lost. */
+  | { readonly type: "closed" }
   | { readonly type: "response"; readonly id: number; readonly text: string }
   | { readonly type: "notification"; readonly socket: number; readonly text: string }
   | { readonly type: "heads"; readonly id: number; readonly heads: readonly EthereumHead[] }

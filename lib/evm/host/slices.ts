@@ -1,14 +1,26 @@
-/** Runs a long job of a worker in slices, so that the worker answers requests in between. */
+/** Runs the steps of a worker's job in slices, so that the worker answers requests in between. */
 
 const SLICE_MS = 50;
 
-export function createSlices() {
+/** @param step returns true if more work is left */
+export function createSlices(step: () => boolean, afterSlice: () => void) {
+  let isPaused = false;
   let isClosed = false;
   /** An exception of the first slice is thrown. One of a later slice is an unhandled rejection, which ends the worker too. */
-  function run(job: Iterator<void>): void {
-    for (const untilMs = performance.now() + SLICE_MS; performance.now() < untilMs; )
-      if (isClosed || job.next().done) return;
-    void new Promise((resume) => setTimeout(resume)).then(() => run(job));
+  function run(): void {
+    if (isPaused || isClosed) return;
+    // After an exception the flag stays set, so no step follows a failed one.
+    isPaused = true;
+    const untilMs = performance.now() + SLICE_MS;
+    let hasMore = true;
+    while (hasMore && !isClosed && performance.now() < untilMs) hasMore = step();
+    isPaused = hasMore;
+    afterSlice();
+    if (hasMore)
+      void new Promise((resume) => setTimeout(resume)).then(() => {
+        isPaused = false;
+        run();
+      });
   }
   return {
     run,

@@ -2,7 +2,7 @@
 import { unavailable } from "./errors";
 
 const TIMELESS =
-  /^(eth_(chainId|syncing|accounts|unsubscribe|uninstallFilter)|net_(version|listening)|web3_clientVersion)$/;
+  /^(eth_(chainId|syncing|accounts|unsubscribe|uninstallFilter)|net_(version|listening)|web3_clientVersion|roundtable_get(Certificate|Pieces))$/;
 
 export const needsNewestBlock = (method: string): boolean => !TIMELESS.test(method);
 

@@ -14,6 +14,8 @@ export const CODES = {
   reverted: 3,
   /** EIP-7966 */
   notExecutedYet: 4,
+  /** EIP-4444 */
+  pruned: 4444,
 } as const;
 
 export class RpcError extends Error {
@@ -32,6 +34,7 @@ export const invalidParams = (message: string): RpcError => new RpcError(CODES.i
 export const overLimit = (message: string): RpcError => new RpcError(CODES.limit, message);
 /** EIP-1474 gives this code to a resource that is unavailable, and geth gives it to a timeout. */
 export const unavailable = (message: string): RpcError => new RpcError(CODES.timeout, message);
+export const pruned = (): RpcError => new RpcError(CODES.pruned, "pruned history unavailable");
 export const timedOut = (): RpcError => unavailable("request timed out");
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

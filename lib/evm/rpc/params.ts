@@ -3,7 +3,7 @@ import type { Hex } from "ox/Hex";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { EvmChain, EvmHeader } from "@/lib/evm/chain/types";
 import type { State } from "@/lib/evm/engine/types";
-import { invalidParams, refused } from "./errors";
+import { invalidParams, pruned, refused } from "./errors";
 
 /** Methods by name. A method returns its result, or a promise of it. */
 export type Methods = Readonly<Record<string, (params: readonly unknown[]) => unknown>>;
@@ -80,12 +80,14 @@ const LATEST_TAGS: readonly unknown[] = ["latest", "safe", "finalized", "pending
 
 export const isLatest = (value: unknown): boolean => isAbsent(value) || LATEST_TAGS.includes(value);
 
-/** A tag or a number. The block need not exist. */
+/** A tag or a number. The block need not exist yet. */
 export function parseBlockNumber(chain: EvmChain, value: unknown): number {
   if (LATEST_TAGS.includes(value)) return chain.head().number;
-  if (value === "earliest") return 0;
+  if (value === "earliest") return chain.firstBlock();
   if (isAbsent(value)) throw invalid("block", "a number or a tag");
-  return Number(parseQuantity(value, "block"));
+  const number = Number(parseQuantity(value, "block"));
+  if (number < chain.firstBlock()) throw pruned();
+  return number;
 }
 
 /** A tag, a number, a hash, or an object of EIP-1898. */

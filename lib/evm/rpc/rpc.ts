@@ -3,6 +3,7 @@ import type { Derived } from "@/lib/evm/chain/types";
 import { Damage } from "@/lib/evm/engine/damage";
 import { callMethods } from "./calls";
 import { catchingUp, needsNewestBlock } from "./catchingUp";
+import { type CertifiedStates, certifiedMethods } from "./certified";
 import { CODES, RpcError, refused } from "./errors";
 import { feeMethods } from "./fees";
 import { createFilters } from "./filters";
@@ -15,10 +16,13 @@ import { accountMethods, blockMethods, nodeMethods, type TableReader } from "./r
 import { createWaiters, sendingMethods } from "./sending";
 import { createSubscriptions } from "./subscriptions";
 import { toolMethods } from "./tools";
+import { witnessMethods } from "./witness";
 
 export interface RpcDeps extends PoolDeps, TableReader {
   /** A request has found the storage damaged. The client gets an internal error. */
   onDamage(damage: Damage): void;
+  /** Absent where no executor runs the chain. */
+  readonly certified?: CertifiedStates;
   /** Adds and replaces methods, as a devnet does. */
   readonly extend?: ((server: Extended) => Extension) | undefined;
 }
@@ -70,6 +74,8 @@ export function createRpc(deps: RpcDeps): Rpc {
     ...callMethods(chain, pool),
     ...toolMethods(chain, pool),
     ...sendingMethods(pool, waiters),
+    ...(deps.certified && certifiedMethods(chain, deps.certified)),
+    ...witnessMethods(chain),
     ...filters.methods,
     ...funds.methods,
   };

@@ -1,0 +1,83 @@
+/** Writes a chain's tip to the storage table `marks`, and reads it again. */
+import { keccak256 } from "ox/Hash";
+import { Damage } from "@/lib/evm/engine/damage";
+import type { Batch } from "./batch";
+import { QUEUE_LENGTH_MAX, type Tip } from "./derive";
+import { encodeHeader, FIXED_HEADER } from "./header";
+import { NONE_OPENED } from "./opened";
+import {
+  EVM_STORAGE_VERSION,
+  FAUCET,
+  HEADER,
+  MARK,
+  NETWORK_ID,
+  NUMBER,
+  OPENED,
+  PACING,
+  PROGRESS,
+  QUEUED,
+  queueKey,
+} from "./records";
+import type { EvmGenesis, Storage } from "./types";
+
+export const isEmpty = (storage: Storage): boolean => storage.get("marks", MARK.version) === undefined;
+
+/** Writes all marks into a storage that has none. */
+export function setFirstTip(batch: Batch, networkId: string, tip: Tip): void {
+  batch.set("marks", MARK.version, NUMBER.encode(EVM_STORAGE_VERSION));
+  batch.set("marks", MARK.networkId, NETWORK_ID.encode(networkId));
+  batch.set("marks", MARK.faucet, FAUCET.encode(tip.faucet));
+  setDifference(batch, { ...tip, queue: [], opened: NONE_OPENED, firstBlock: 0 }, tip);
+  setProgress(batch, tip);
+}
+
+/** Writes only what has changed, so a transaction that did not have to wait is never stored in the queue. */
+export function setDifference(batch: Batch, before: Tip, after: Tip): void {
+  const gone = new Set(before.queue);
+  for (const queued of after.queue)
+    if (!gone.delete(queued)) batch.set("marks", queueKey(queued), QUEUED.encode(queued));
+  for (const queued of gone) batch.set("marks", queueKey(queued), null);
+  if (after.faucet !== before.faucet) batch.set("marks", MARK.faucet, FAUCET.encode(after.faucet));
+  if (after.opened !== before.opened) batch.set("marks", MARK.opened, OPENED.encode(after.opened));
+  if (after.firstBlock !== before.firstBlock) batch.set("marks", MARK.firstBlock, NUMBER.encode(after.firstBlock));
+}
+
+export function setProgress(batch: Batch, { tableHeight, head, oldestState, pacing }: Tip): void {
+  if (pacing !== null) batch.set("marks", MARK.pacing, PACING.encode(pacing));
+  batch.set("marks", MARK.progress, PROGRESS.encode({ tableHeight, head: head.number, oldestState }));
+}
+
+/** @throws Damage */
+export function readTip(storage: Storage, genesis: EvmGenesis, isPaced: boolean): Tip {
+  const version = NUMBER.decode(storage.get("marks", MARK.version));
+  if (version !== EVM_STORAGE_VERSION)
+    throw new Damage(
+      `the storage of the Ethereum chain has format version ${version}, and this release reads version ${EVM_STORAGE_VERSION}`,
+    );
+  const networkId = NETWORK_ID.decode(storage.get("marks", MARK.networkId));
+  if (networkId !== genesis.networkId)
+    throw new Damage(`the storage of the Ethereum chain belongs to network ${networkId}, not to ${genesis.networkId}`);
+  const { tableHeight, head, oldestState } = PROGRESS.decode(storage.get("marks", MARK.progress));
+  const rows = storage.entries("marks", MARK.queueStart, MARK.queueEnd, QUEUE_LENGTH_MAX);
+  const queue = rows.map(([, stored]) => QUEUED.decode(stored));
+  const header = HEADER.decode(storage.get("headers", NUMBER.encode(head)));
+  // The engine gets both, and would trap on a changed byte or derive another chain.
+  if (
+    keccak256(encodeHeader(header, FIXED_HEADER)) !== header.hash ||
+    queue.some(({ raw, hash }) => keccak256(raw, { as: "Hex" }) !== hash)
+  )
+    throw new Damage(
+      "the storage of the Ethereum chain is damaged: the newest header or a queued transaction does not match its hash",
+    );
+  const [opened, firstBlock] = [storage.get("marks", MARK.opened), storage.get("marks", MARK.firstBlock)];
+  return {
+    tableHeight,
+    head: header,
+    oldestState,
+    firstBlock: firstBlock === undefined ? 0 : NUMBER.decode(firstBlock),
+    queue,
+    faucet: FAUCET.decode(storage.get("marks", MARK.faucet)),
+    pacing: isPaced ? PACING.decode(storage.get("marks", MARK.pacing)) : null,
+    opened: opened === undefined ? NONE_OPENED : OPENED.decode(opened),
+  };
+}

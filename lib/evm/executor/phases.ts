@@ -1,0 +1,138 @@
+/** E18, E19: whether an executor runs its chain or loads a snapshot, and how it gets from one to the other. */
+import { unreachable } from "@/lib/base/assert";
+import { collectAlloc, type Origin } from "@/lib/evm/chain/alloc";
+import { needsOrigin, openChain } from "@/lib/evm/chain/chain";
+import type { OpenBlocks } from "@/lib/evm/chain/opening";
+import { isEmpty } from "@/lib/evm/chain/storedTip";
+import { abandon, beginLoading, install, isLoading } from "@/lib/evm/snapshot/store";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import { type Certifier, createCertifier, pumpCertifier } from "./certifier";
+import type { Context } from "./context";
+import { createJoining, type Joining, pumpJoining } from "./joining";
+
+export type Phase =
+  | { readonly type: "starting" }
+  /** E15: the chain has no block 0 yet. */
+  | { readonly type: "searching"; readonly collect: ReturnType<typeof collectAlloc>; missing: number }
+  | { readonly type: "running"; readonly certifier: Certifier; readonly openBlocks: OpenBlocks }
+  | { readonly type: "joining"; readonly joining: Joining }
+  | { readonly type: "too-large" };
+
+export interface Node extends Context {
+  phase: Phase;
+  /** Executes blocks, or installs or deletes a snapshot. */
+  job: Iterator<void> | null;
+  /** The last table block that the node has taken. It is ahead of the chain while an envelope waits. */
+  fed: { readonly height: number; readonly timestampMs: number };
+  /** Since when the node has waited for a table block that is final. */
+  hungryAtMs: number;
+  hasCaughtUp: boolean;
+  divergedAt: number | null;
+}
+
+/** A table this young is replayed in about a second, and the node then has the whole history. */
+const YOUNG = { height: 512, logSize: 2_048 };
+/** If the table's blocks exist, a node executes them after it has waited this long for a snapshot to begin or to go on. */
+const PATIENCE_MS = { unbegun: 5_000, begun: 60_000 };
+/** All peers may have pruned a block that the validator skipped during its sync. */
+const STARVED_MS = 30_000;
+const CAUGHT_UP_MS = 5_000;
+
+/** Returns true if more work is left. */
+export function advance(node: Node): boolean {
+  const { phase } = node;
+  switch (phase.type) {
+    case "starting":
+      return start(node);
+    case "searching":
+    case "running":
+      return watchChain(node, phase.type === "running" ? phase.certifier : null);
+    case "joining":
+      return node.job === null && watchJoining(node, phase.joining);
+    case "too-large":
+      return false;
+    default:
+      return unreachable(phase);
+  }
+}
+
+function start(node: Node): boolean {
+  const { storage, genesis, policy } = node.deps;
+  const { seats, tip } = node.facts;
+  const isFree = hasStateCertificates(genesis.params) && policy.history !== "all" && isEmpty(storage);
+  if (seats === null && (isFree || isLoading(storage))) return false;
+  const isOld = tip.height > YOUNG.height || tip.logSize > YOUNG.logSize;
+  if (isLoading(storage) || (isFree && isOld)) join(node, 1);
+  else open(node);
+  return true;
+}
+
+export function open(node: Node, origin?: Origin): void {
+  const { engine, storage, genesis, policy } = node.deps;
+  if (origin === undefined && needsOrigin(storage, genesis)) {
+    const missing = genesis.params.rules?.alloc?.length ?? 0;
+    node.phase = { type: "searching", collect: collectAlloc(genesis), missing };
+    node.fed = { height: 0, timestampMs: 0 };
+    return;
+  }
+  const chain = openChain(engine, storage, genesis, policy.stateSeconds, origin);
+  node.phase = { type: "running", certifier: createCertifier(node, chain), openBlocks: node.deps.newOpening() };
+  node.fed = { height: chain.tableHeight(), timestampMs: 0 };
+  node.deps.onChain(chain);
+}
+
+function watchChain(node: Node, certifier: Certifier | null): boolean {
+  const { facts, fed, deps } = node;
+  if (facts.seats === null || node.job !== null || fed.height >= facts.tip.height) node.hungryAtMs = node.nowMs;
+  if (facts.seats === null) return false;
+  node.hasCaughtUp ||= fed.height >= facts.tip.height || facts.tip.timestampMs - fed.timestampMs <= CAUGHT_UP_MS;
+  if (certifier !== null) pumpCertifier(node, certifier);
+  if (certifier?.divergedAt) {
+    node.divergedAt = certifier.divergedAt;
+    // A restart must not bring the wrong chain back.
+    beginLoading(deps.storage);
+    join(node, certifier.divergedAt);
+    return true;
+  }
+  const isStarved = deps.policy.history !== "all" && node.nowMs - node.hungryAtMs >= STARVED_MS;
+  if (node.job !== null || (fed.height + 1 >= facts.first && !(isStarved && facts.peers.length > 0))) return false;
+  join(node, fed.height + 1);
+  return true;
+}
+
+function join(node: Node, from: number): void {
+  const wasRunning = node.phase.type === "running";
+  node.phase = { type: "joining", joining: createJoining(node, from) };
+  node.job = null;
+  node.hasCaughtUp = false;
+  if (wasRunning) node.deps.onChain(null);
+}
+
+function watchJoining(node: Node, joining: Joining): boolean {
+  const { storage, genesis, policy } = node.deps;
+  const hasMore = pumpJoining(node, joining);
+  const { download } = joining;
+  if (download !== null && download.walk.progress.bytes > (policy.snapshotBytesMax ?? Number.POSITIVE_INFINITY)) {
+    node.phase = { type: "too-large" };
+    node.job = abandon(storage);
+  } else if (download?.walk.progress.missing === 0) {
+    const certified = { certificate: download.certificate, remainder: download.walk.remainder() };
+    node.job = thenOpen(node, install(storage, genesis.networkId, certified, download.hadPieces));
+  } else if (prefersBlocks(node, joining)) node.job = thenOpen(node, isLoading(storage) ? abandon(storage) : []);
+  return hasMore;
+}
+
+function prefersBlocks({ deps, facts, nowMs }: Node, joining: Joining): boolean {
+  const isAlone = facts.peers.length === 0;
+  const idleMs = nowMs - joining.progress.atMs;
+  if (!isAlone && idleMs < PATIENCE_MS.unbegun) return false;
+  if (!isLoading(deps.storage)) return facts.first <= joining.from;
+  // A node that has lost its links keeps its pieces.
+  if (isAlone) joining.progress = { ...joining.progress, atMs: nowMs };
+  return !isAlone && facts.first <= 1 && idleMs >= PATIENCE_MS.begun;
+}
+
+function* thenOpen(node: Node, writes: Iterable<void>): Generator<void> {
+  yield* writes;
+  open(node);
+}

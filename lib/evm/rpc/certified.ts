@@ -1,0 +1,31 @@
+/** The methods that give a client the newest certified state (E17) and its snapshot (E18). The client checks both. */
+import { present } from "@/lib/base/assert";
+import { certificateCodec } from "@/lib/evm/certificates/format";
+import { encodeHeader, FIXED_HEADER } from "@/lib/evm/chain/header";
+import type { EvmChain } from "@/lib/evm/chain/types";
+import type { Executor } from "@/lib/evm/executor/types";
+import { PIECES_PER_REQUEST_MAX } from "@/lib/evm/snapshot/pieces";
+import { bytesOf, hexOf, type Methods, parseCount, parseData, parseList, quantity } from "./params";
+
+export type CertifiedStates = Pick<Executor, "certificate" | "pieces">;
+
+export const certifiedMethods = (chain: EvmChain, states: CertifiedStates): Methods => ({
+  roundtable_getCertificate() {
+    const certificate = states.certificate();
+    if (certificate === null) return null;
+    const { tableHeight, blockNumber, blockHash, stateRoot } = certificate.state;
+    return {
+      certificate: hexOf(certificateCodec.encode(certificate)),
+      header: encodeHeader(present(chain.header(blockNumber), "the certified block"), FIXED_HEADER),
+      tableHeight: quantity(tableHeight),
+      blockNumber: quantity(blockNumber),
+      blockHash,
+      stateRoot,
+      signers: certificate.votes.map(({ signingKey }) => signingKey),
+    };
+  },
+  roundtable_getPieces([tableHeight, list]) {
+    const keys = parseList(list, "keys", PIECES_PER_REQUEST_MAX).map((key) => bytesOf(parseData(key, "keys")));
+    return states.pieces(parseCount(tableHeight, "tableHeight"), keys).map(hexOf);
+  },
+});

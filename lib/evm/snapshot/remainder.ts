@@ -1,0 +1,53 @@
+/** E16: all that the derivation needs besides the trie, and the pieces into which it is cut. */
+import type { Hex } from "ox/Hex";
+import { present } from "@/lib/base/assert";
+import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
+import { QUEUE_LENGTH_MAX, type Tip } from "@/lib/evm/chain/derive";
+import { BODY, FAUCET, HEADER, OPENED, PACING, QUEUED, record } from "@/lib/evm/chain/records";
+import type { EvmBody, Pacing } from "@/lib/evm/chain/types";
+import { listUpTo, struct } from "@/lib/protocol/chain/codec";
+import { sha256 } from "@/lib/protocol/crypto/hash";
+import { keyOf, PIECE, PIECE_BYTES_MAX } from "./pieces";
+
+export interface Remainder extends Pick<Tip, "head" | "queue" | "faucet" | "opened"> {
+  readonly pacing: Pacing;
+  /** Of the head, so that a node can serve its newest block at once. */
+  readonly body: EvmBody;
+}
+
+export const REMAINDER = record(
+  "remainder",
+  struct<Remainder>({
+    head: HEADER.part,
+    body: BODY.part,
+    queue: listUpTo(QUEUE_LENGTH_MAX, QUEUED.part),
+    faucet: FAUCET.part,
+    pacing: PACING.part,
+    opened: OPENED.part,
+  }),
+);
+
+export const encodeRemainder = (tip: Tip, body: EvmBody): Bytes =>
+  REMAINDER.encode({ ...tip, body, pacing: present(tip.pacing, "the pacing of the second rules") });
+
+export interface CutRemainder {
+  readonly bytes: Bytes;
+  /** Of the index, which is the hashes of the parts. */
+  readonly hash: Hex;
+  /** The index and the parts, by their keys in hexadecimal. */
+  readonly pieces: ReadonlyMap<string, Bytes>;
+}
+
+export function cutRemainder(bytes: Bytes): CutRemainder {
+  const pieces = new Map<string, Bytes>();
+  function add(kind: number, value: Bytes): Bytes {
+    const hash = sha256(value);
+    pieces.set(toHex(keyOf(kind, hash)), value);
+    return hash;
+  }
+  const index = concatBytes(...slicesOf(bytes, PIECE_BYTES_MAX).map((part) => add(PIECE.part, part)));
+  return { bytes, hash: `0x${toHex(add(PIECE.index, index))}`, pieces };
+}
+
+export const slicesOf = (bytes: Bytes, length: number): Bytes[] =>
+  Array.from({ length: Math.ceil(bytes.length / length) }, (_, at) => bytes.subarray(at * length, (at + 1) * length));
