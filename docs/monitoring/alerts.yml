@@ -67,3 +67,17 @@ groups:
         for: 10m
         annotations:
           summary: "Seat {{ $labels.seat }} of table {{ $labels.table }} proposes consistently late"
+      - alert: CertificatesStalled
+        expr: roundtable_state_certificate_age_seconds > 180
+        for: 5m
+        annotations:
+          summary: "Table {{ $labels.table }} has no certificate for a recent Ethereum state"
+      # A maximum, because a validator with a wrong state soon loads a snapshot and agrees again.
+      - alert: SeatStateDiffers
+        expr: max_over_time(roundtable_seat_state_differs[15m]) == 1
+        annotations:
+          summary: "{{ $labels.name }} (seat {{ $labels.seat }}) of table {{ $labels.table }} has signed another Ethereum state"
+      - alert: GatewayStateDiverged
+        expr: roundtable_state_diverged == 1
+        annotations:
+          summary: "The gateway {{ $labels.instance }} has computed another Ethereum state than table {{ $labels.table }}"

@@ -57,3 +57,22 @@ groups:
         for: 10m
         annotations:
           summary: "The proposals of seat {{ $labels.seat }} reach the validator {{ $labels.instance }} consistently late"
+      - alert: ValidatorExecutorFailed
+        expr: roundtable_validator_not_ready{reason="executor-failed"} == 1
+        for: 2m
+        annotations:
+          summary: "The validator {{ $labels.instance }} cannot execute the Ethereum chain; its log says why"
+      - alert: ValidatorLacksCertificates
+        expr: roundtable_validator_state_certificate_age_seconds > 180
+        for: 5m
+        annotations:
+          summary: "The validator {{ $labels.instance }} has no certificate for a recent Ethereum state"
+      # A maximum, because a validator with a wrong state soon loads a snapshot and agrees again.
+      - alert: ValidatorSeesOtherState
+        expr: max_over_time(roundtable_validator_seat_state_differs[15m]) == 1
+        annotations:
+          summary: "{{ $labels.name }} (seat {{ $labels.seat }}) has signed another Ethereum state than {{ $labels.instance }}"
+      - alert: ValidatorStateDiverged
+        expr: roundtable_validator_state_diverged == 1
+        annotations:
+          summary: "The validator {{ $labels.instance }} has computed another Ethereum state than the quorum"

@@ -9,7 +9,7 @@ import { block, tableOf } from "@/lib/trace/testing/samples";
 import { EMPTY_SEAT } from "@/lib/trace/view";
 import { createValidatorMetrics } from "./metrics";
 import type { Vitals } from "./readiness";
-import { DUTIES, vitalsAfter } from "./testing";
+import { CERTIFIED, DUTIES, executing, vitalsAfter } from "./testing";
 
 const WELL = vitalsAfter([]);
 const TABLE = tableOf();
@@ -30,7 +30,27 @@ const STATES: readonly (readonly [Vitals, readonly string[], Readonly<Record<str
   [vitalsAfter([], { peers: WELL.view.peers.slice(1) }), ["ValidatorsMissing"]],
   [vitalsAfter([], { seats: Array(4).fill({ ...EMPTY_SEAT, clockOffMs: 20_000 }) }), ["ValidatorClockOff"]],
   [vitalsAfter([], { final: 0.85 * TABLE.params.maxLogSize }), ["ValidatorLogNearlyFull"]],
+  [executing({ certified: { ...CERTIFIED, timestampMs: CERTIFIED.timestampMs - 61_000 } }), []],
+  [
+    executing({ certified: { ...CERTIFIED, timestampMs: CERTIFIED.timestampMs - 200_000 } }),
+    ["ValidatorLacksCertificates"],
+  ],
+  [
+    executing({ differing: TABLE.validators.slice(3).map((each) => ({ ...each, tableHeight: 1 })) }),
+    ["ValidatorSeesOtherState"],
+  ],
+  [executing({ divergedAt: 1 }), ["ValidatorStateDiverged"]],
+  [executing({}, { status: null, failure: "the disk is full" }), ["ValidatorExecutorFailed", NOT_READY]],
+  [WELL, [], { roundtable_state_certificate_age_seconds: "60x20" }],
+  [WELL, ["CertificatesStalled"], { roundtable_state_certificate_age_seconds: "0+60x20" }],
+  [WELL, ["SeatStateDiffers"], { roundtable_seat_state_differs: "0x9 1 0x9" }],
+  [WELL, ["GatewayStateDiverged"], { roundtable_state_diverged: "1x20" }],
 ];
+
+/** A healthy gateway beside the validator. */
+const GATEWAY = ["streams_open", "state_certificate_age_seconds", "seat_state_differs", "state_diverged"].map(
+  (name) => `roundtable_${name}`,
+);
 
 /** Twenty minutes of one state, as a test of promtool. */
 async function unitTestOf([vitals, alerts, replaced = {}]: (typeof STATES)[number]) {
@@ -43,7 +63,7 @@ async function unitTestOf([vitals, alerts, replaced = {}]: (typeof STATES)[numbe
     input_series: Array.from(samples, ([, name = "", labels = "", value]) => ({
       series: `${name}{job="roundtable-validator",${labels}}`,
       values: series[name] ?? `${value}+0x20`,
-    })),
+    })).concat(GATEWAY.map((name) => ({ series: name, values: series[name] ?? "0x20" }))),
     promql_expr_test: [
       { expr, eval_time: "15m", exp_samples: alerts.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 })) },
     ],
@@ -53,9 +73,9 @@ async function unitTestOf([vitals, alerts, replaced = {}]: (typeof STATES)[numbe
 test.skipIf(spawnSync("promtool", ["--version"]).error)("each fault fires its alerts, and no others", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-alerts-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const rules = resolve(ROOT, "docs/monitoring/validator-alerts.yml");
+  const rules = ["validator-alerts.yml", "alerts.yml"].map((name) => resolve(ROOT, "docs/monitoring", name));
   const path = join(folder, "tests.yml");
-  writeFileSync(path, JSON.stringify({ rule_files: [rules], tests: await Promise.all(STATES.map(unitTestOf)) }));
+  writeFileSync(path, JSON.stringify({ rule_files: rules, tests: await Promise.all(STATES.map(unitTestOf)) }));
   const { status, stdout, stderr } = spawnSync("promtool", ["test", "rules", path], { encoding: "utf8" });
   expect(status, stdout + stderr).toBe(0);
 });

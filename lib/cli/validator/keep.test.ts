@@ -33,19 +33,21 @@ test.each([
 
 const KEEP = { entries: 5, ageMs: 0 };
 const PRUNABLE = unboundedParams(PRESETS.live);
-const ETHEREUM = { ...PRUNABLE, evm: defaultEvm() };
+const CERTIFIED = { ...PRUNABLE, evm: defaultEvm() };
+const FIRST_RULES = { ...PRUNABLE, evm: { ...defaultEvm(), rules: undefined } };
 
 test("--keep gets a warning on a table that needs every block", () => {
   const started = { event: "sealed", networkId: hashOf<NetworkId>("a table") } as const;
-  for (const params of [PRESETS.live, ETHEREUM])
+  for (const params of [PRESETS.live, FIRST_RULES])
     expect(keepWarning(started, KEEP, params)).toMatchObject({ event: "warning", code: "keep-ignored" });
-  expect([keepWarning(started, KEEP, PRUNABLE), keepWarning(started, undefined, PRESETS.live)]).toEqual([null, null]);
+  for (const params of [PRUNABLE, CERTIFIED]) expect(keepWarning(started, KEEP, params)).toBeNull();
+  expect(keepWarning(started, undefined, PRESETS.live)).toBeNull();
 });
 
 test("a validator that should keep everything warns when it lacks the first blocks", () => {
   const history = { event: "history", first: 23 } as const;
   const warning = { code: "history-incomplete", detail: expect.stringContaining("before height 23") };
   expect(keepWarning(history, undefined, PRUNABLE)).toMatchObject(warning);
-  expect(keepWarning(history, KEEP, ETHEREUM)).toMatchObject(warning);
+  expect(keepWarning(history, KEEP, FIRST_RULES)).toMatchObject(warning);
   expect(keepWarning(history, KEEP, PRUNABLE)).toBeNull();
 });

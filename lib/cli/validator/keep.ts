@@ -2,6 +2,7 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import type { OptionSpec } from "@/lib/cli/arguments";
 import type { Params } from "@/lib/protocol/chain/params";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 
@@ -49,5 +50,6 @@ export function keepWarning(event: HeadlessEvent, keep: Keep, params: Params | u
 
 function whyKeepsAll({ dedupWindow, evm }: Params): string | null {
   if (dedupWindow === undefined) return "a table of genesis version 1 or 2 needs the whole log";
-  return evm === undefined ? null : "every new node executes the table's Ethereum chain from block 1";
+  if (evm === undefined || hasStateCertificates(evm)) return null;
+  return "the table's Ethereum chain has the first rules, so every new node executes it from block 1";
 }

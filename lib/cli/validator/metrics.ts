@@ -2,6 +2,7 @@
 
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
 import { VERSION } from "@/lib/base/version";
+import { DIFFERS_GAUGE, differingSeats, STATE_GAUGES } from "@/lib/gateway/evm/signals";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";
 import type { View } from "@/lib/trace/view";
@@ -62,6 +63,15 @@ const GAUGES: readonly (readonly [
     "1 if former validators have signed a conflicting old block since this process started",
     ({ dispute }) => dispute !== null,
   ],
+  [
+    "ethereum_lag_blocks",
+    "Final blocks that the Ethereum chain's executor has yet to execute",
+    ({ tip }, { execution }) => Math.max(0, tip.height - (execution?.height ?? Number.NaN)),
+  ],
+  ...STATE_GAUGES.map(
+    ([name, help, read]) =>
+      [name, help, (view: View, { execution }: Vitals) => execution?.status && read(execution.status, view)] as const,
+  ),
 ];
 
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: boolean];
@@ -97,6 +107,15 @@ const LABELLED: readonly (readonly [string, string, readonly string[], (vitals: 
     "1 if this node holds evidence that the validator with this `seat` and `name` signed conflicting messages",
     ["seat", "name"],
     (vitals) => bySeat(vitals, vitals.duties?.accused ?? []),
+  ],
+  [
+    ...DIFFERS_GAUGE,
+    ["seat", "name"],
+    (vitals) => {
+      const status = vitals.execution?.status;
+      const seats = status && differingSeats(status, vitals.view).map(({ seat }) => seat);
+      return seats ? bySeat(vitals, seats) : [];
+    },
   ],
 ];
 

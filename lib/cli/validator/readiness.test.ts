@@ -4,7 +4,7 @@ import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_SEAT } from "@/lib/trace/view";
 import { missingWords } from "@/lib/validator/headless/attendance";
 import { clockAheadMs, missingIn, NO_VITALS, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
-import { DUTIES, vitalsAfter } from "./testing";
+import { DUTIES, executing, vitalsAfter } from "./testing";
 
 const WELL = vitalsAfter([]);
 const { params } = tableOf();
@@ -14,6 +14,9 @@ const observer = (why: Extract<Mode, { type: "observing" }>["why"]): Vitals =>
 /** How far the clock of each seat is ahead of Ada's. */
 const withClocks = (...offsMs: (number | null)[]): Vitals =>
   vitalsAfter([], { seats: offsMs.map((clockOffMs) => ({ ...EMPTY_SEAT, clockOffMs })) });
+const LOADING = executing({ waiting: "it loads a snapshot" }, { height: null });
+const FAILED = executing({}, { failure: "the disk is full" });
+const lagging = (lateMs: number): Vitals => executing({}, { lateMs });
 const reasonsOf = (vitals: Vitals) => whyNotReady(vitals).map(({ reason }) => reason);
 
 test.each<[string, Vitals]>([
@@ -21,6 +24,8 @@ test.each<[string, Vitals]>([
   ["a validator that lacks one peer of three", vitalsAfter([], { peers: WELL.view.peers.slice(1) })],
   ["a validator of an idle table", { ...vitalsAfter([IDLE]), roundMs: 62_000, heightMs: 62_000 }],
   ["a validator beside one wrong clock", withClocks(null, 3_600_000, 5, -5)],
+  ["a validator whose executor trails by a second", lagging(1_000)],
+  ["a validator whose peers sign no states", executing({ certified: null })],
   ["an observer with one link", { ...observer("asked"), roundMs: 60_000, heightMs: 60_000 }],
   ["a newcomer that waits for a seat", observer("standing-in")],
 ])("%s is ready", (_, vitals) => expect(whyNotReady(vitals)).toEqual([]));
@@ -60,8 +65,20 @@ test.each<[string, Vitals, string]>([
   ["has a full disk", vitalsAfter([{ type: "storage", full: true }]), "disk-full"],
   ["has a full log", vitalsAfter([], { final: params.maxLogSize }), "log-full"],
   ["does not answer envelopes", { ...WELL, duties: { ...DUTIES, answersLateBlocks: 33 } }, "answers-late"],
+  ["has a failed executor", FAILED, "executor-failed"],
+  ["has an executor that gave up", executing({ waiting: "it is too large", hasGivenUp: true }), "executor-failed"],
+  ["starts its executor", executing({}, { status: null, height: null }), "executor-loading"],
+  ["loads a snapshot", LOADING, "executor-loading"],
+  ["replays its Ethereum chain", executing({ isReady: false }), "executor-loading"],
+  ["has an executor that hangs", lagging(60_000), "executor-behind"],
   ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
 ])("a process that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));
+
+test("an executor that has failed or is loading makes its validator unhealthy, unless it lacks a quorum to load from", () => {
+  const alone = (vitals: Vitals): Vitals => ({ ...vitals, view: { ...vitals.view, peers: [] } });
+  const reasons = [alone(FAILED), LOADING, alone(LOADING), lagging(60_000)].map((each) => whyUnhealthy(each)?.reason);
+  expect(reasons).toEqual(["executor-failed", "executor-loading", undefined, undefined]);
+});
 
 test("a table that stands makes no validator unhealthy, and names the validators that it waits for", () => {
   const votes = [0, 1].map((seat) => ({ ...counted("nullify", seat, { reason: 1 }), height: 2 }) as TraceFact);

@@ -9,6 +9,7 @@ import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { Mode, ObserverReason, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { connectedSeats, type Missing, missingOf } from "@/lib/validator/headless/attendance";
+import type { Execution } from "./execution";
 
 /** The facts about a running validator (vitals.ts collects them). */
 export interface Vitals {
@@ -22,6 +23,8 @@ export interface Vitals {
   readonly isStopping: boolean;
   /** The file that records a fork (P24) which this validator saw before its start; null if there is none. */
   readonly forkFile: string | null;
+  /** Null on a table without state certificates. */
+  readonly execution: Execution | null;
 }
 
 export const NO_VITALS: Vitals = {
@@ -32,6 +35,7 @@ export const NO_VITALS: Vitals = {
   isOnline: false,
   isStopping: false,
   forkFile: null,
+  execution: null,
 };
 
 export interface Unready {
@@ -39,8 +43,17 @@ export interface Unready {
   readonly detail: string;
 }
 
-/** Why the validator cannot continue; null while it runs. A missing quorum is no reason, because a restart won't help. */
-export function whyUnhealthy({ view: { mode } }: Vitals): Unready | null {
+/**
+ * Why the validator or its executor does not run; null if both do. A missing quorum is no reason, because a restart won't
+ * help, and neither is an executor that cannot load its state without that quorum.
+ */
+export function whyUnhealthy(vitals: Vitals): Unready | null {
+  const reasons = whyNotReady(vitals);
+  const find = (wanted: Reason) => reasons.find(({ reason }) => reason === wanted) ?? null;
+  return whyEnded(vitals) ?? find("executor-failed") ?? (find("no-quorum") ? null : find("executor-loading"));
+}
+
+function whyEnded({ view: { mode } }: Vitals): Unready | null {
   if (mode.type === "halted")
     return { reason: "fork", detail: "the validator has halted because it saw two final blocks at one height" };
   return mode.type === "stopped" ? { reason: "stopped", detail: `the validator has stopped: ${mode.detail}` } : null;
@@ -50,7 +63,7 @@ export function whyUnhealthy({ view: { mode } }: Vitals): Unready | null {
 export function whyNotReady(vitals: Vitals): readonly Unready[] {
   const { view, duties, isStopping, forkFile } = vitals;
   const { table } = view;
-  const first = whyUnhealthy(vitals);
+  const first = whyEnded(vitals);
   if (first !== null) return [first];
   if (isStopping) return [{ reason: "stopped", detail: "the validator is shutting down" }];
   if (forkFile !== null)
@@ -69,6 +82,9 @@ type Started = Vitals & { readonly table: TableView; readonly duties: Duties };
 
 /** P38: a proposer with an answer that is this late takes no more envelopes. */
 const ANSWERS_LATE_BLOCKS = 32;
+
+/** Far more than the heaviest Ethereum block takes. */
+const EXECUTION_LATE_MS = 30_000;
 
 /** Each check returns a sentence, or false if it finds nothing wrong. */
 const CHECKS = {
@@ -99,11 +115,29 @@ const CHECKS = {
   "answers-late": ({ duties: { answersLateBlocks } }) =>
     answersLateBlocks > ANSWERS_LATE_BLOCKS &&
     `the validator's answers to sealed transactions are up to ${answersLateBlocks} blocks late`,
+  "executor-failed"({ execution }) {
+    const failure = execution && failureOf(execution);
+    return failure !== null && `the Ethereum chain's executor has failed: ${failure}`;
+  },
+  "executor-loading"({ execution }) {
+    if (execution === null || failureOf(execution) !== null || isLoaded(execution)) return false;
+    return `the Ethereum chain is not loaded yet: ${execution.status?.waiting ?? "the executor is catching up"}`;
+  },
+  "executor-behind": ({ execution }) =>
+    execution !== null &&
+    isLoaded(execution) &&
+    execution.lateMs > EXECUTION_LATE_MS &&
+    `the Ethereum chain's executor is ${Math.round(execution.lateMs / 1_000)} s behind the table`,
   backfilling: ({ view: { missing } }) => missing > 0 && `the validator lacks ${countOf(missing, "older block")}`,
 } as const satisfies Record<string, (started: Started) => string | false>;
 
 type Reason = "fork" | "stopped" | "not-started" | keyof typeof CHECKS;
 export const REASONS = ["fork", "stopped", "not-started", ...Object.keys(CHECKS)] as readonly Reason[];
+
+const failureOf = ({ failure, status }: Execution): string | null =>
+  failure ?? (status?.hasGivenUp ? status.waiting : null);
+
+const isLoaded = ({ status }: Execution): boolean => status?.waiting === null && status.isReady;
 
 /** The observers that were meant to vote. An observer by choice and a waiting newcomer have no entry. */
 const SEAT_LOST: Readonly<Partial<Record<ObserverReason, string>>> = {

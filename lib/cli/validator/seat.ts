@@ -11,9 +11,11 @@ import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { reportWaits } from "@/lib/validator/headless/waiting";
+import { tableLinkOf } from "@/lib/validator/session/tableLink";
 import { submitAlloc } from "./alloc";
 import { fillingGap } from "./continuity";
 import { ignoringAbsentServer } from "./defaultServer";
+import { keepExecutor } from "./execution";
 import { keepWarning } from "./keep";
 import type { Monitor } from "./monitor";
 import { readMonitorAddress } from "./monitorAddress";
@@ -34,8 +36,13 @@ export interface Restart {
   readonly height: Height | null;
 }
 
-/** @param restart null for the first run */
-export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: HeadlessEvent) => void): Seat {
+type Tell = (event: HeadlessEvent) => void;
+
+/**
+ * @param restart null for the first run
+ * @param linkOf for a test that changes the messages of the executor
+ */
+export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, linkOf = tableLinkOf): Seat {
   let headless: Headless | null = null;
   let monitor: Monitor | null = null;
   let watch: VitalsWatch | null = null;
@@ -87,7 +94,8 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
     take({ event: "listening", peers: headless.address, metrics: monitor?.url ?? null });
     report(session, take);
-    watch = watchVitals(session, wanted.folder, take);
+    const executor = keepExecutor({ session, folder: wanted.folder, linkOf, tell: take });
+    watch = watchVitals(session, wanted.folder, take, executor.read);
     const stopReporting = reportWaits(session.store, take, wanted.genesis?.genesis.validators);
     const closeControl = await openControl(wanted, headless, vitals, take);
     void session.start();
@@ -98,6 +106,8 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
     watch.stop();
     closeControl();
     stopReporting();
+    // The lock of the folder also covers the executor's file.
+    await executor.close();
     const notFinal = await pending();
     await close();
     if (notFinal > 0) take(pendingWarning(notFinal, wanted.folder));
@@ -118,12 +128,7 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: (event: H
 }
 
 /** Some file systems have no sockets. The validator then runs without `roundtable seats`. */
-const openControl = (
-  { folder, identity, origin }: Wanted,
-  headless: Headless,
-  vitals: () => Vitals,
-  tell: (event: HeadlessEvent) => void,
-) =>
+const openControl = ({ folder, identity, origin }: Wanted, headless: Headless, vitals: () => Vitals, tell: Tell) =>
   serveControl(folder, (line) =>
     respondTo(line, { ...headless, vitals, origin, hasKeyFile: identity !== undefined }),
   ).catch((fault) => {

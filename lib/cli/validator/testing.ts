@@ -1,7 +1,9 @@
 /** The vitals of Ada, a healthy validator in seat 0 of four, for the tests of her signals. */
+import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { block, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import type { Execution } from "./execution";
 import { NO_VITALS, type Vitals } from "./readiness";
 
 export const DUTIES = { answersLateBlocks: 0, isReplaced: false, accused: [] };
@@ -12,3 +14,33 @@ export function vitalsAfter(facts: readonly TraceFact[], changes: Partial<View> 
   const view = viewOf([...[1, 2, 3].map(peerUp), final, entered(0, "decided", 2), ...facts]);
   return { ...NO_VITALS, view: { ...view, ...changes }, duties: DUTIES };
 }
+
+const HASH = "0x00";
+export const CERTIFIED = {
+  tableHeight: 1,
+  timestampMs: block(1).timestampMs,
+  blockNumber: 7,
+  signers: [],
+  tableBlockId: HASH,
+  blockHash: HASH,
+  stateRoot: HASH,
+  remainderHash: HASH,
+} as const;
+
+/** Ada's executor, which has a certificate for block 1. */
+export const STATUS: ExecutorStatus = {
+  keepFrom: 2,
+  isReady: true,
+  waiting: null,
+  hasGivenUp: false,
+  snapshot: null,
+  firstBlock: 0,
+  certified: CERTIFIED,
+  differing: [],
+  divergedAt: null,
+};
+
+export const executing = (status: Partial<ExecutorStatus>, changes: Partial<Execution> = {}): Vitals => ({
+  ...vitalsAfter([]),
+  execution: { status: { ...STATUS, ...status }, height: 1, lateMs: 0, failure: null, ...changes },
+});

@@ -5,8 +5,8 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";
 import { lineOf } from "./lines";
-import { whyNotReady } from "./readiness";
-import { DUTIES, vitalsAfter } from "./testing";
+import { type Vitals, whyNotReady } from "./readiness";
+import { DUTIES, executing, vitalsAfter } from "./testing";
 import { watchVitals } from "./vitals";
 
 let folder = "";
@@ -19,11 +19,16 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-function watched() {
+function watched(execution: Vitals["execution"] = null) {
   const state: { view: View } = { view: vitalsAfter([]).view };
   const session = { store: { getState: () => state }, node: () => ({ ask: async () => DUTIES }) } as unknown as Session;
   const lines: string[] = [];
-  const watch = watchVitals(session, folder, (event) => lines.push(lineOf(event)));
+  const watch = watchVitals(
+    session,
+    folder,
+    (event) => lines.push(lineOf(event)),
+    () => execution,
+  );
   return { state, lines, watch, reasons: () => whyNotReady(watch.read()).map(({ reason }) => reason) };
 }
 
@@ -37,6 +42,13 @@ test("the log says once that the table stands, whatever the wall clock does, and
   state.view = { ...state.view, height: 3, tip: { ...state.view.tip, height: 2 } };
   await vi.advanceTimersByTimeAsync(1_000);
   expect(lines).toEqual(["ready", expect.stringMatching(/^not ready: .* stands at height 1; not voting: /), "ready"]);
+});
+
+test("a newcomer says once that it waits for its executor", async () => {
+  const { state, lines } = watched(executing({ isReady: false }).execution);
+  state.view = { ...state.view, seat: null, mode: { type: "observing", why: "standing-in" } };
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(lines.filter((line) => line.startsWith("waiting for the Ethereum chain's executor"))).toHaveLength(1);
 });
 
 test("a restart does not hide a fork", async () => {

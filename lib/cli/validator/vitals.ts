@@ -19,11 +19,16 @@ const LOOK_MS = 500;
 /** A reason is logged when it has lasted this many looks, so that the log leaves out the stages of an ordinary start. */
 const LOOKS_UNTIL_TOLD = 10;
 
-export function watchVitals(session: Session, folder: string, tell: (event: HeadlessEvent) => void): VitalsWatch {
+export function watchVitals(
+  session: Session,
+  folder: string,
+  tell: (event: HeadlessEvent) => void,
+  execution = (): Vitals["execution"] => null,
+): VitalsWatch {
   const path = join(folder, "halted");
   const forkFile = existsSync(path) ? path : null;
   const [inRound, atHeight] = [createStopwatch(), createStopwatch()];
-  const logChange = createChangeLog(tell);
+  const logs = [createChangeLog(tell), createWaitLog(tell)];
   let duties: Duties | null = null;
   let isStopping = false;
 
@@ -31,13 +36,13 @@ export function watchVitals(session: Session, folder: string, tell: (event: Head
     const { view, online } = session.store.getState();
     const roundMs = inRound(`${view.height}/${view.rounds.at(-1)?.round}/${view.rounds.at(-1)?.enteredAt}`);
     const heightMs = atHeight(`${view.beganAt}/${view.tip.height}`);
-    return { view, duties, roundMs, heightMs, isOnline: online === true, isStopping, forkFile };
+    return { view, duties, roundMs, heightMs, isOnline: online === true, isStopping, forkFile, execution: execution() };
   }
 
   const ask = async () => session.node().ask({ type: "duties" });
   const timer = setInterval(async () => {
     duties = await ask().catch(() => null);
-    if (!isStopping) logChange(read());
+    if (!isStopping) for (const log of logs) log(read());
   }, LOOK_MS);
 
   return {
@@ -78,5 +83,16 @@ function createChangeLog(tell: (event: HeadlessEvent) => void): (vitals: Vitals)
     // The event `waiting` reports these two reasons.
     if (first?.reason === "not-started" || first?.reason === "no-quorum") return;
     tell({ event: "readiness", reason: first?.reason ?? null, detail: first?.detail ?? "", missing });
+  };
+}
+
+/** E19: the validators do not list such a newcomer yet, so its own log must say why. */
+function createWaitLog(tell: (event: HeadlessEvent) => void): (vitals: Vitals) => void {
+  const detail = "the Ethereum chain's executor to catch up, before this newcomer asks for a seat";
+  let looks = 0;
+  return ({ view: { mode }, execution }) => {
+    const isNewcomer = mode.type === "observing" && mode.why === "standing-in";
+    looks = isNewcomer && execution !== null && !execution.status?.isReady ? looks + 1 : 0;
+    if (looks === LOOKS_UNTIL_TOLD) tell({ event: "waiting", what: "executor", detail });
   };
 }

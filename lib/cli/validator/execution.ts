@@ -1,0 +1,155 @@
+/**
+ * Keeps the executor of a headless validator or observer running, on a table with state certificates (E17). The executor
+ * is a gateway's EVM worker without clients. Its failure never stops the validator, which votes without it.
+ */
+import { present } from "@/lib/base/assert";
+import type { EvmGenesis } from "@/lib/evm/chain/types";
+import type { ExecutorStatus } from "@/lib/evm/executor/types";
+import { sessionBlocks } from "@/lib/evm/host/sessionBlocks";
+import { chainFileIn, evmGenesisOf } from "@/lib/gateway/evm/plan";
+import { createStateLog } from "@/lib/gateway/evm/signals";
+import { type Ending, startThread, type Thread } from "@/lib/gateway/evm/thread";
+import type { TableLink } from "@/lib/port/execution";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import type { Session } from "@/lib/validator/session/session";
+import { createLagClock, inBatches } from "./executionPace";
+
+export interface ExecutionDeps {
+  readonly session: Session;
+  readonly folder: string;
+  linkOf(session: Session): TableLink;
+  tell(event: HeadlessEvent): void;
+}
+
+export interface Execution {
+  /** Null while no worker runs. */
+  readonly status: ExecutorStatus | null;
+  /** The last table block that the executor has taken; null while it has no chain. */
+  readonly height: number | null;
+  /** Roughly how long a final block waits for its execution. */
+  readonly lateMs: number;
+  /** Why a worker has ended. It stays set until a later worker has passed the blocks that may have caused the failure. */
+  readonly failure: string | null;
+}
+
+export interface KeptExecutor {
+  /** Null unless the table has started and has state certificates. */
+  read(): Execution | null;
+  /** Resolves when the chain's file is closed. */
+  close(): Promise<void>;
+}
+
+interface State extends ExecutionDeps {
+  readonly genesis: EvmGenesis;
+  readonly file: string;
+  readonly link: TableLink;
+  readonly log: ReturnType<typeof createStateLog>;
+  readonly lateMs: ReturnType<typeof createLagClock>;
+  thread: Thread | null;
+  restart: NodeJS.Timeout | undefined;
+  pauseMs: number;
+  failure: { readonly detail: string; readonly tipHeight: number } | null;
+  /** If a new file fails soon, the file is probably not the cause, so it must not overwrite the one that was set aside. */
+  isFileNew: boolean;
+  isClosed: boolean;
+}
+
+/** The pause before a restart doubles with each run that is shorter than {@link STABLE_MS}. */
+const PAUSE_MS = { first: 1_000, longest: 30_000 };
+const STABLE_MS = 60_000;
+
+/** Call it before the session starts. */
+export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
+  let state: State | null = null;
+  const unsubscribe = deps.session.store.subscribe(({ record, view }, before) => {
+    if (state === null && record !== null && hasStateCertificates(record.genesis.params.evm)) {
+      state = createState(deps, present(evmGenesisOf(record.genesis), "the genesis of the Ethereum chain"));
+      start(state, false);
+    } else if (state !== null && view.tip !== before.view.tip) look(state);
+  });
+  return {
+    read: () => state && read(state),
+    async close() {
+      unsubscribe();
+      if (state === null) return;
+      state.isClosed = true;
+      clearTimeout(state.restart);
+      await state.thread?.close();
+    },
+  };
+}
+
+const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
+  ...deps,
+  genesis,
+  file: chainFileIn(deps.folder, genesis.networkId),
+  link: deps.linkOf(deps.session),
+  log: createStateLog(deps.tell),
+  lateMs: createLagClock(),
+  thread: null,
+  restart: undefined,
+  pauseMs: PAUSE_MS.first,
+  failure: null,
+  isFileNew: false,
+  isClosed: false,
+});
+
+function read({ thread, failure, session, lateMs }: State): Execution {
+  const height = thread?.height() ?? null;
+  return {
+    status: thread?.status() ?? null,
+    height,
+    lateMs: lateMs(height ?? 0, session.store.getState().view.tip.height),
+    failure: failure?.detail ?? null,
+  };
+}
+
+function start(state: State, isDamaged: boolean): void {
+  const { session, genesis, file, link } = state;
+  const startedMs = performance.now();
+  let detail = "its thread has ended";
+  const thread = startThread({
+    plan: { genesis, policy: { history: "none" }, file, fileBytesMax: Number.POSITIVE_INFINITY, isDamaged },
+    source: (wake) => inBatches(sessionBlocks(session, genesis, wake)),
+    submit: async (txs) => txs.map(() => "not-ready: a validator serves no JSON-RPC"),
+    receipt: async () => null,
+    notify: () => undefined,
+    onStatus: () => look(state),
+    onHead: () => look(state),
+    warn(fault) {
+      detail = fault instanceof Error ? fault.message : String(fault);
+    },
+  });
+  state.thread = thread;
+  thread.attach(link);
+  void thread.ended.then((ending) => {
+    state.thread = null;
+    if (state.isClosed) return;
+    // E19: a newcomer whose executor has failed must not take a seat.
+    link.report({ keepFrom: 0, isReady: false });
+    if (performance.now() - startedMs >= STABLE_MS) [state.pauseMs, state.isFileNew] = [PAUSE_MS.first, false];
+    recover(state, ending, detail);
+  });
+}
+
+function look(state: State): void {
+  const { thread, failure, session, log } = state;
+  if (failure !== null && (thread?.height() ?? -1) >= failure.tipHeight) state.failure = null;
+  const status = thread?.status();
+  if (status) log(status, session.store.getState().view, performance.now());
+}
+
+function recover(state: State, ending: Ending, detail: string): void {
+  const warn = (code: string, text: string) => state.tell({ event: "warning", code, detail: text });
+  if (detail !== state.failure?.detail)
+    warn("executor-failed", `the Ethereum chain's executor has failed, and will be restarted: ${detail}`);
+  state.failure = { detail, tipHeight: state.session.store.getState().view.tip.height };
+  const isReplaced = ending === "damaged" && !state.isFileNew;
+  if (isReplaced) {
+    state.isFileNew = true;
+    warn("state-damaged", `the Ethereum state will be loaded again, and its file renamed to ${state.file}.damaged`);
+  }
+  state.restart = setTimeout(() => start(state, isReplaced), state.pauseMs);
+  state.pauseMs = Math.min(2 * state.pauseMs, PAUSE_MS.longest);
+}
