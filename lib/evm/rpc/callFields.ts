@@ -1,5 +1,5 @@
 /** Parses a call with its overrides, and completes it for the block in which it runs. */
-import type { EvmChain } from "@/lib/evm/chain/types";
+import type { ChainRules, EvmChain } from "@/lib/evm/chain/types";
 import type { Authorization, BlockContext, Call, State } from "@/lib/evm/engine/types";
 import { TARIFF, type Tariff } from "@/lib/evm/engine/work";
 import { SKIP_TEXTS } from "./admission";
@@ -21,6 +21,11 @@ import {
 } from "./params";
 import { effectiveGasPrice } from "./transaction";
 
+/** What a call needs of a chain. A verifying client has this much without any storage. */
+export interface CallChain extends Pick<EvmChain, "chainId" | "engine"> {
+  readonly rules: Pick<ChainRules, "metering">;
+}
+
 export interface CallRequest {
   readonly call: Required<Omit<Call, "gas" | "gasPrice" | "seesBaseFee" | "tariff" | "rawBytes">>;
   /** The type of the transaction that has the request's fields. */
@@ -35,7 +40,7 @@ export interface CallRequest {
 }
 
 export function parseCall(
-  chain: EvmChain,
+  chain: CallChain,
   value: unknown,
   stateOverrides?: unknown,
   blockOverrides?: unknown,
@@ -86,7 +91,7 @@ export function parseCall(
 }
 
 /** The call as `eth_call` runs it. */
-export function callIn(chain: EvmChain, request: CallRequest, state: State, context: BlockContext): Call {
+export function callIn(chain: CallChain, request: CallRequest, state: State, context: BlockContext): Call {
   const { call, feeCap } = request;
   const gasPrice = effectiveGasPrice(request, context.baseFeePerGas);
   if (gasPrice >= 2n ** 128n) throw refused(SKIP_TEXTS["insufficient-funds"]);
@@ -100,7 +105,7 @@ export function callIn(chain: EvmChain, request: CallRequest, state: State, cont
   return { ...call, gas: Math.min(gas, CALL_GAS_MAX), gasPrice, tariff };
 }
 
-const balanceOf = (chain: EvmChain, { call }: CallRequest, state: State): bigint =>
+const balanceOf = (chain: CallChain, { call }: CallRequest, state: State): bigint =>
   call.overrides.findLast(({ address }) => address === call.from)?.balance ??
   chain.engine.account(state, call.from).balance;
 

@@ -4,7 +4,7 @@ import type { EvmChain } from "@/lib/evm/chain/types";
 import type { AccountOverride, Call, CallResult, SkipReason } from "@/lib/evm/engine/types";
 import { TARIFF } from "@/lib/evm/engine/work";
 import { SKIP_TEXTS } from "./admission";
-import { type CallRequest, callIn, parseCall } from "./callFields";
+import { type CallChain, type CallRequest, callIn, parseCall } from "./callFields";
 import { encodeUnsigned } from "./encodings";
 import { CODES, RpcError, refused } from "./errors";
 import { SUGGESTED_TIP } from "./fees";
@@ -36,9 +36,7 @@ export function callMethods(chain: EvmChain, pool: Pool): Methods {
   return {
     eth_call(params) {
       const { run, gas } = prepare(params, params[1] === "pending", false);
-      const result = run(gas);
-      if (result.type !== "success") throw errorOf(result);
-      return result.output;
+      return outputOf(run(gas));
     },
     eth_estimateGas(params) {
       const { request, balance, run, later } = prepare(params, isLatest(params[1]), true);
@@ -62,11 +60,23 @@ export function callMethods(chain: EvmChain, pool: Pool): Methods {
   };
 }
 
+/** The run of `eth_call` after an existing block. */
+export function callAt(chain: CallChain, request: CallRequest, setting: Setting): CallResult {
+  const { run, gas } = runner(chain, request, setting, false, {});
+  return run(gas);
+}
+
+/** @throws RpcError unless the call has succeeded */
+export function outputOf(result: CallResult): Hex {
+  if (result.type !== "success") throw errorOf(result);
+  return result.output;
+}
+
 /**
  * As in geth, a call without a fee sees a gas price and a base fee of zero. No transaction does, so in the next block such a
  * call gets the suggested price, and its sender gets the ether for that gas.
  */
-function runner(chain: EvmChain, request: CallRequest, setting: Setting, inNextBlock: boolean, more: Partial<Call>) {
+function runner(chain: CallChain, request: CallRequest, setting: Setting, inNextBlock: boolean, more: Partial<Call>) {
   const { call, feeCap, nonce } = request;
   const { state } = setting;
   const context = { ...setting.context, ...request.context };
