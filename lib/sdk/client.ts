@@ -1,35 +1,25 @@
 /** A client of one table over its server's HTTP interface. It puts the parts of this folder together. */
-import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import type { Client, ClientOptions, Payload } from "./api";
-import { durationOf, heightOf, idOf, namespaceOf, rangeOf, tableOf, watchOf } from "./arguments";
+import { durationOf, heightOf, idOf, namespaceOf, rangeOf, watchOf } from "./arguments";
 import { readBlock, readBlocks, readHeaders, readNamespace } from "./blocks";
+import { connect, TIMEOUT_MS } from "./connection";
 import { createOutbox } from "./outbox";
 import { malformed } from "./refusals";
-import { whileStale } from "./retry";
+import { once, whileStale } from "./retry";
 import { openBlocks } from "./sealed/opening";
 import { createSender } from "./sealed/sender";
 import { waitForOpening } from "./sealed/waitForOpening";
 import { watchOpened } from "./sealed/watchOpened";
-import { serverOf } from "./server";
 import { submissionOf, submitMany, submitOne, transactionOf } from "./submit";
-import { openTable, tableView } from "./table";
+import { tableView } from "./table";
 import { createTransactions } from "./transactions";
-import { createTransport } from "./transport";
 import { watch } from "./watch";
-
-const TIMEOUT_MS = 60_000;
 
 /** @throws RoundtableError `malformed` if an option is not what it should be */
 export function createClient(options: ClientOptions): Client {
-  const { checkpoint: store, onRetry } = options;
-  const timeoutMs = durationOf(options.timeoutMs ?? TIMEOUT_MS);
-  const headAgeMaxMs = options.headAgeMaxMs === undefined ? null : durationOf(options.headAgeMaxMs, "headAgeMaxMs");
-  const wanted = tableOf(options);
-  const server = serverOf(options.url, options.key);
-  const transport = createTransport({ server, table: wanted.table, timeoutMs, onRetry });
-  const verifier = createVerifier(globalThis.crypto?.subtle);
+  const { transport, verifier, timeoutMs, headAgeMaxMs, onRetry, verifyTable } = connect(options);
   const open = once(async () => {
-    const opened = await whileStale(timeoutMs, () => openTable({ transport, verifier, store, wanted }), onRetry);
+    const opened = await verifyTable();
     const outbox = createOutbox({ transport, table: opened.table, timeoutMs, onRetry });
     return { ...opened, outbox, sender: createSender({ ...opened, outbox, timeoutMs, headAgeMaxMs, onRetry }) };
   });
@@ -89,16 +79,4 @@ function singleOf(payload: Payload, namespace: number) {
   const tx = transactionOf({ payload, namespace });
   if (tx.payload.length === 0) throw malformed("got an empty payload, want at least 1 byte");
   return tx;
-}
-
-/** Does it once for all callers; after a failure the next caller begins anew. */
-function once<T>(make: () => Promise<T>): () => Promise<T> {
-  let made: Promise<T> | null = null;
-  return () => {
-    made ??= make().catch((fault: unknown) => {
-      made = null;
-      throw fault;
-    });
-    return made;
-  };
 }

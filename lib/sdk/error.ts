@@ -7,7 +7,7 @@ export interface OwnCodes {
   unreachable: true;
   /** A wait ran out of time. The transaction may still become final, or be opened. */
   timeout: true;
-  /** The gateway is behind: it lacks a block that the client knows to be final, or its head is too old for sealing. */
+  /** The gateway is behind: it lacks a block that is known to be final, or has no recent head or state certificate. */
   stale: true;
   /** A response or a receipt failed verification, or does not match the request. */
   "not-proven": false;
@@ -19,6 +19,10 @@ export interface OwnCodes {
   "sealing-off": false;
   /** `roundtable-sdk/viem`: the table has no Ethereum chain. */
   "no-ethereum": false;
+  /** `roundtable-sdk/viem`: the table's validators sign no state, or the gateway is too old to serve certificates. */
+  "no-certificates": false;
+  /** `roundtable-sdk/viem`: the method or block has no proof, or the gateway refused to send one. */
+  unverifiable: false;
   /** `roundtable-sdk/viem`: the nonce, chain ID, fee or balance did not fit, or an earlier transaction failed. Nothing was sent. */
   "not-sent": false;
   /** `roundtable-sdk/viem`: the envelope is void, so the transaction was not executed. */

@@ -65,3 +65,15 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
     signal?.addEventListener("abort", end);
   });
 }
+
+/** Does it once for all callers; after a failure the next caller begins anew. */
+export function once<T>(make: () => Promise<T>): () => Promise<T> {
+  let made: Promise<T> | null = null;
+  return () => {
+    made ??= make().catch((fault: unknown) => {
+      made = null;
+      throw fault;
+    });
+    return made;
+  };
+}

@@ -1,4 +1,5 @@
 /** Opens a table: its signed genesis is verified before anything else is believed. */
+import { chainIdOf } from "@/lib/evm/chain/chainId";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
@@ -87,6 +88,6 @@ export function tableView({ table, first }: OpenTable): Table {
     maxTxBytes,
     first,
     ...(sealedMax ? { sealedMax } : {}),
-    ...(evm && { evm: { namespace: evm.namespace, rules: evm.rules ? 2 : 1 } }),
+    ...(evm && { evm: { namespace: evm.namespace, rules: evm.rules ? 2 : 1, chainId: chainIdOf(networkId, evm) } }),
   };
 }

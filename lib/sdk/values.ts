@@ -55,8 +55,8 @@ export interface Table {
   readonly maxTxBytes: number;
   /** The maximum number of sealed transactions in a block. Absent if the table takes no sealed transactions. */
   readonly sealedMax?: number;
-  /** Present if the table has an Ethereum chain, with the namespace of that chain's transactions. */
-  readonly evm?: { readonly namespace: number; readonly rules: 1 | 2 };
+  /** Present if the table has an Ethereum chain, with the namespace of that chain's transactions and its chain ID. */
+  readonly evm?: { readonly namespace: number; readonly rules: 1 | 2; readonly chainId: number };
   /**
    * The first height in the gateway's archive when the client first connected: 1, unless all peers had pruned older blocks.
    * It is not part of the genesis and is not verified. Reading an older block throws `pruned`.

@@ -1,8 +1,11 @@
-/** `roundtable-sdk/viem`: a chain definition for a table's Ethereum chain, and a transport that seals transactions. */
+/** `roundtable-sdk/viem`: a table's chain definition, a transport that verifies reads, and one that seals transactions. */
 import { type Chain, createTransport, type EIP1193RequestFn, MethodNotSupportedRpcError, type Transport } from "viem";
+import { durationOf } from "./arguments";
 import { type ClientOptions, createClient } from "./index";
+import { malformed } from "./refusals";
 import { endpointOf, evmOf } from "./viemEndpoint";
 import { createSender } from "./viemSender";
+import { createRequests } from "./viemVerifier";
 
 const MULTICALL3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
 
@@ -14,11 +17,11 @@ const MULTICALL3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
  */
 export async function getChain(options: ClientOptions): Promise<Chain> {
   const table = await createClient(options).getTable();
-  const { rules } = evmOf(table);
+  const { rules, chainId } = evmOf(table);
   // Unlike the table's code, the network ID never names another chain later.
-  const { url, transport } = endpointOf(options, table.networkId);
+  const { url } = endpointOf(options, table.networkId);
   return {
-    id: Number(await transport({}).request({ method: "eth_chainId" })),
+    id: chainId,
     name: `Roundtable ${table.roomCode}`,
     nativeCurrency: { name: "Test ether", symbol: "ETH", decimals: 18 },
     rpcUrls: { default: { http: [url], webSocket: [url.replace(/^http/, "ws")] } },
@@ -26,6 +29,37 @@ export async function getChain(options: ClientOptions): Promise<Chain> {
     // viem polls at half of this time, but at most every 500 ms.
     blockTime: 1_000,
     testnet: true,
+  };
+}
+
+export interface VerifyingOptions extends ClientOptions {
+  /**
+   * The greatest age of a state certificate by the local clock, in milliseconds, and the default of `headAgeMaxMs`. An idle
+   * table certifies once a minute. `Infinity` means no limit. Default: 120,000 plus four times the table's `roundMs`.
+   */
+  readonly stateAgeMaxMs?: number;
+  /** Gets the methods that have no proof, such as sending, receipts, logs and the pending nonce. Default: they are refused. */
+  readonly unverified?: Transport;
+}
+
+/**
+ * A viem transport that checks balances, nonces, code, storage and `eth_call` against a state that a quorum has signed.
+ * After a failed check, `error.walk()` returns a `RoundtableError`.
+ *
+ * @param options As for `createClient`. `timeoutMs` also bounds the wait for a certificate.
+ * @throws RoundtableError `malformed` if an option is invalid.
+ */
+export function verifyingTransport(options: VerifyingOptions): Transport {
+  const { unverified, stateAgeMaxMs: ageMs } = options;
+  // This only checks the options, so that a mistake shows before the first read.
+  createClient(options);
+  if (unverified !== undefined && typeof unverified !== "function")
+    throw malformed(`got unverified of type ${typeof unverified}, want a viem transport such as http()`);
+  const requestWith = createRequests(options, ageMs === undefined ? null : durationOf(ageMs, "stateAgeMaxMs"));
+  return (parameters) => {
+    const request = requestWith(unverified?.(parameters).request) as EIP1193RequestFn;
+    // viem's `createTransport` would replace the errors' messages.
+    return { config: { key: "verifying", name: "Roundtable verifying", type: "verifying", request }, request };
   };
 }
 

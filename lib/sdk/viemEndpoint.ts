@@ -2,7 +2,7 @@
 import { http, type Transport } from "viem";
 import type { ClientOptions } from "./api";
 import { tableOf } from "./arguments";
-import { RoundtableError } from "./error";
+import { noEthereum } from "./refusals";
 import { serverOf } from "./server";
 import type { Table } from "./values";
 
@@ -15,6 +15,6 @@ export function endpointOf(options: ClientOptions, networkId?: string): { url: s
 
 /** @throws RoundtableError `no-ethereum` */
 export function evmOf({ evm }: Table): NonNullable<Table["evm"]> {
-  if (evm === undefined) throw new RoundtableError("no-ethereum", "this table has no Ethereum chain");
+  if (evm === undefined) throw noEthereum();
   return evm;
 }

@@ -2,6 +2,7 @@
  * The package roundtable-sdk, made of lib/sdk: one ES module that needs no other package, its types and its manual. The
  * module runs in Node and in browsers. A second module, `roundtable-sdk/viem`, imports the first and viem. A third file has
  * the WebAssembly for envelopes. The first module imports it with the first envelope, and uses JavaScript if it is missing.
+ * The verifying transport imports a fourth file with its first read, and a fifth, which has the EVM, with its first call.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,15 +15,20 @@ import { ROOT } from "@/lib/cli/tools";
 import { declarations } from "./declarations";
 import { bundledIn, licensesOf } from "./licenses";
 
+/** The source of each file of the package. */
+const MODULES = {
+  "index.mjs": "lib/sdk/index",
+  "curve.mjs": "lib/protocol/crypto/wasm/wasmCurve",
+  "viem.mjs": "lib/sdk/viem",
+  "verifying.mjs": "lib/sdk/verifying/reader",
+  "engine.mjs": "lib/sdk/verifying/localCall",
+};
+
 /** Resolves to the tarball, and the size of the module when it is compressed. */
 export async function packSdk(): Promise<{ readonly tarball: Buffer; readonly moduleBytes: number }> {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-sdk-"));
   try {
-    const bundled = [
-      await buildModule("index", folder, [CURVE_APART]),
-      await buildModule("curve", folder, [], CURVE),
-      await buildModule("viem", folder, [IMPORT_INSTEAD]),
-    ];
+    const bundled = await Promise.all(Object.entries(MODULES).map((module) => buildModule(folder, ...module)));
     writeFileSync(join(folder, "LICENSES.txt"), licensesOf(bundled.flat()));
     for (const [name, text] of declarations(["lib/sdk/index.ts", "lib/sdk/viem.ts"], TYPE_IMPORTS))
       writeFileSync(join(folder, `${name}.d.ts`), text);
@@ -36,39 +42,36 @@ export async function packSdk(): Promise<{ readonly tarball: Buffer; readonly mo
   }
 }
 
-/** The second module shares the first one's client and error class, and uses the program's own viem. */
+/** The other files share the first one's client and error class, and use the program's own viem. */
 const IMPORT_INSTEAD: Plugin = {
   name: "import-instead",
   setup({ onResolve }) {
+    const index = { path: "./index.mjs", external: true, sideEffects: false };
     onResolve({ filter: /^viem$/ }, () => ({ external: true }));
+    onResolve({ filter: /^@\/lib\/sdk\/error$/ }, () => index);
     onResolve({ filter: /^\.\/(index|error)$/ }, ({ resolveDir }) =>
-      resolveDir === resolve(ROOT, "lib/sdk") ? { path: "./index.mjs", external: true } : undefined,
+      resolveDir === resolve(ROOT, "lib/sdk") ? index : undefined,
     );
   },
 };
 const TYPE_IMPORTS = { viem: "viem", "./index": "./index.js" };
 
-const CURVE = "lib/protocol/crypto/wasm/wasmCurve";
-const CURVE_APART: Plugin = {
-  name: "curve-apart",
+const MODULES_APART: Plugin = {
+  name: "modules-apart",
   setup({ onResolve }) {
-    onResolve({ filter: new RegExp(`^@/${CURVE}$`) }, () => ({ path: "./curve.mjs", external: true }));
+    for (const [file, entry] of Object.entries(MODULES))
+      onResolve({ filter: new RegExp(`^@/${entry}$`) }, () => ({ path: `./${file}`, external: true }));
   },
 };
 
 /** Resolves to the bundled files. */
-async function buildModule(
-  name: string,
-  folder: string,
-  plugins: Plugin[],
-  entry = `lib/sdk/${name}`,
-): Promise<readonly string[]> {
+async function buildModule(folder: string, file: string, entry: string): Promise<readonly string[]> {
   const { metafile } = await build({
     metafile: true,
     absWorkingDir: ROOT,
     entryPoints: [`${entry}.ts`],
-    outfile: join(folder, `${name}.mjs`),
-    plugins,
+    outfile: join(folder, file),
+    plugins: file === "index.mjs" ? [MODULES_APART] : [MODULES_APART, IMPORT_INSTEAD],
     bundle: true,
     minify: true,
     // Node prints the whole line that threw an error which nobody catches.
@@ -103,7 +106,7 @@ function manifest(): object {
     peerDependenciesMeta: { viem: { optional: true } },
     types: "./index.d.ts",
     sideEffects: false,
-    files: ["index.mjs", "index.d.ts", "curve.mjs", "viem.mjs", "viem.d.ts", "LICENSES.txt"],
+    files: [...Object.keys(MODULES), "index.d.ts", "viem.d.ts", "LICENSES.txt"],
   };
 }
 

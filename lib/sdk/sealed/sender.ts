@@ -9,6 +9,7 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { readNamespace } from "@/lib/sdk/blocks";
+import { type CurrentSetDeps, createCurrentSet } from "@/lib/sdk/currentSet";
 import { RoundtableError } from "@/lib/sdk/error";
 import { malformed } from "@/lib/sdk/refusals";
 import { LIST_MAX } from "@/lib/sdk/responses";
@@ -16,7 +17,6 @@ import { pause, waitAfter } from "@/lib/sdk/retry";
 import { type SubmitDeps, submitOne } from "@/lib/sdk/submit";
 import type { Transport } from "@/lib/sdk/transport";
 import type { Submitted } from "@/lib/sdk/values";
-import { type CurrentSetDeps, createCurrentSet } from "./currentSet";
 import { loadEnvelopes } from "./load";
 
 export interface Sender {

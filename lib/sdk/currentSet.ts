@@ -1,12 +1,12 @@
 /**
- * Chooses the validator set for which a payload is sealed: the set that the newest verified head names (P30). A gateway
- * cannot invent a set. It can hide a change by showing an old head, so that former validators get the shares, and
- * therefore the head must be recent by the client's clock.
+ * The validator set for which a payload is sealed, and whose votes certify a state: the set that the newest verified head
+ * names (P30). A gateway cannot invent a set. It can hide a change by showing an old head, so that the client relies on
+ * former validators, and therefore the head must be recent by the client's clock.
  */
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import { stale } from "@/lib/sdk/refusals";
-import { hasCode, whileStale } from "@/lib/sdk/retry";
-import type { OpenTable } from "@/lib/sdk/table";
+import { stale } from "./refusals";
+import { hasCode, whileStale } from "./retry";
+import type { OpenTable } from "./table";
 
 export interface CurrentSetDeps extends OpenTable {
   readonly timeoutMs: number;
@@ -15,10 +15,11 @@ export interface CurrentSetDeps extends OpenTable {
   readonly onRetry: ((error: Error) => void) | undefined;
 }
 
-/** For this long, further payloads are sealed without a new request for the head. */
+/** For this long, the set is used without a new request for the head. */
 const KEPT_MS = 2_000;
-/** The default allows for a wrong clock and for a few failed rounds. */
-const HEAD_AGE = { ms: 120_000, rounds: 4 };
+
+/** An idle table makes one block a minute. The rest allows for a wrong clock and for a few failed rounds. */
+export const defaultAgeMs = ({ roundMs }: ChainConfig["params"]): number => 120_000 + 4 * roundMs;
 
 /** The returned function takes the hash of a set that is known to have been replaced, if there is one. */
 export function createCurrentSet(deps: CurrentSetDeps): (former?: ChainConfig["setHash"]) => Promise<ChainConfig> {
@@ -51,7 +52,7 @@ async function readSet({ heads, lineage, table, headAgeMaxMs }: CurrentSetDeps):
     return null;
   });
   const ageMs = Date.now() - (growth?.head.header.timestampMs ?? table.genesis.genesisTimeMs);
-  const ageMaxMs = headAgeMaxMs ?? HEAD_AGE.ms + HEAD_AGE.rounds * table.params.roundMs;
+  const ageMaxMs = headAgeMaxMs ?? defaultAgeMs(table.params);
   // A clock that is far behind would make every old head look recent. A proposer's clock may be ahead by `maxDriftMs` (P15).
   if (-ageMs > ageMaxMs + table.params.maxDriftMs)
     throw stale(

@@ -1,0 +1,25 @@
+/** What a client and a verifying transport share: their checked options, their requests, and the opening of the table. */
+import { createVerifier } from "@/lib/protocol/crypto/verifier";
+import type { ClientOptions } from "./api";
+import { durationOf, tableOf } from "./arguments";
+import { whileStale } from "./retry";
+import { serverOf } from "./server";
+import { openTable } from "./table";
+import { createTransport } from "./transport";
+
+export const TIMEOUT_MS = 60_000;
+
+export type Connection = ReturnType<typeof connect>;
+
+/** Sends no request. @throws RoundtableError `malformed` if an option is invalid */
+export function connect(options: ClientOptions) {
+  const { checkpoint: store, onRetry } = options;
+  const timeoutMs = durationOf(options.timeoutMs ?? TIMEOUT_MS);
+  const headAgeMaxMs = options.headAgeMaxMs === undefined ? null : durationOf(options.headAgeMaxMs, "headAgeMaxMs");
+  const wanted = tableOf(options);
+  const server = serverOf(options.url, options.key);
+  const transport = createTransport({ server, table: wanted.table, timeoutMs, onRetry });
+  const verifier = createVerifier(globalThis.crypto?.subtle);
+  const verifyTable = () => whileStale(timeoutMs, () => openTable({ transport, verifier, store, wanted }), onRetry);
+  return { transport, verifier, timeoutMs, headAgeMaxMs, onRetry, verifyTable };
+}

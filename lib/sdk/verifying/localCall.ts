@@ -1,0 +1,37 @@
+/** Runs `eth_call` in this process, on the trie nodes and code of a witness. In the package, it is the file with the engine. */
+import { keccak256 } from "ox/Hash";
+import type { Hex } from "ox/Hex";
+import type { Bytes } from "@/lib/base/bytes";
+import { loadEngine } from "@/lib/evm/engine/engine";
+import { parseCall } from "@/lib/evm/rpc/callFields";
+import { callAt, outputOf } from "@/lib/evm/rpc/calls";
+import { bytesOf, hexOf, quantity } from "@/lib/evm/rpc/params";
+import { WITNESS_ITEMS_MAX } from "@/lib/evm/rpc/witness";
+import type { EvmRules } from "@/lib/protocol/chain/evmParams";
+import { list } from "@/lib/protocol/lightClient/forms";
+import { notProven } from "@/lib/sdk/refusals";
+import { type Ask, dataForm } from "./gateway";
+import type { ProvenBlock } from "./proofs";
+
+const witnessForm = list(WITNESS_ITEMS_MAX, dataForm);
+
+/** @throws RpcError as the gateway's `eth_call` does; RoundtableError */
+export async function proveCall(
+  ask: Ask,
+  block: ProvenBlock,
+  { keyless }: EvmRules,
+  [transaction, , ...overrides]: readonly unknown[],
+): Promise<Hex> {
+  const chain = { chainId: block.chainId, rules: { metering: { keyless } }, engine: await loadEngine() };
+  const request = parseCall(chain, transaction, overrides[0], overrides[1]);
+  const witness = await ask(witnessForm, "roundtable_getWitness", transaction, quantity(block.number), ...overrides);
+  const values = new Map(witness.map(bytesOf).map((value) => [keccak256(value, { as: "Hex" }), value]));
+  // Each key ends with the hash of its value. The exception ends the whole run, so no contract can catch it.
+  function get(key: Bytes): Bytes {
+    const hash = hexOf(key.subarray(-32));
+    const value = values.get(hash);
+    if (value === undefined) throw notProven(`the call's witness lacks the trie node or code with hash ${hash}`);
+    return value;
+  }
+  return outputOf(callAt(chain, request, { state: { root: block.stateRoot, reader: { get } }, context: block }));
+}

@@ -1,0 +1,56 @@
+/** The JSON-RPC methods that `verifyingTransport` answers from certified states. It loads this file with its first read. */
+import type { Hex } from "ox/Hex";
+import { chainIdOf } from "@/lib/evm/chain/chainId";
+import { isAbsent, parseAddress, parseSlot, quantity } from "@/lib/evm/rpc/params";
+import type { ClientOptions } from "@/lib/sdk/api";
+import { connect } from "@/lib/sdk/connection";
+import { RoundtableError } from "@/lib/sdk/error";
+import { noEthereum, unverifiable } from "@/lib/sdk/refusals";
+import { createCertified } from "./certified";
+import { createAsk } from "./gateway";
+import { type ProvenBlock, proveAccount, proveAncestor, proveCode, proveSlot } from "./proofs";
+
+export type Reader = Awaited<ReturnType<typeof openReader>>;
+
+/**
+ * @param written returns the newest block in which the caller has seen a receipt
+ * @throws RoundtableError `no-ethereum`, `no-certificates`, and otherwise as `getTable`
+ */
+export async function openReader(options: ClientOptions, stateAgeMaxMs: number | null, written: () => number) {
+  const connection = connect(options);
+  const opened = await connection.verifyTable();
+  const { evm } = opened.table.params;
+  if (evm === undefined) throw noEthereum();
+  const { rules } = evm;
+  if (rules === undefined)
+    throw new RoundtableError(
+      "no-certificates",
+      "this table's genesis has no `evm.rules`, so its validators sign no state",
+    );
+  const chainId = chainIdOf(opened.table.networkId, evm);
+  const ask = createAsk(connection);
+  const certified = createCertified({ ...connection, ...opened, ask, chainId, stateAgeMaxMs });
+
+  async function blockAt(tag: unknown): Promise<ProvenBlock> {
+    if (isAbsent(tag) || tag === "latest") return certified.latest(written());
+    if (tag === "safe" || tag === "finalized") return certified.newest(0);
+    if (typeof tag !== "string" || !/^0x[0-9a-f]{1,13}$/i.test(tag))
+      throw unverifiable(`got block ${JSON.stringify(tag)}, want a number, "latest", "safe" or "finalized"`);
+    return proveAncestor(ask, await certified.newest(Number(tag)), Number(tag));
+  }
+
+  const accountAt = async (address: Hex, tag: unknown) => proveAccount(ask, await blockAt(tag), address);
+  return {
+    eth_chainId: async () => quantity(chainId),
+    eth_blockNumber: async () => quantity((await blockAt("latest")).number),
+    eth_getBalance: async ([address, tag]) => quantity((await accountAt(parseAddress(address), tag)).balance),
+    eth_getTransactionCount: async ([address, tag]) => quantity((await accountAt(parseAddress(address), tag)).nonce),
+    eth_getCode: async ([address, tag]) => proveCode(ask, await blockAt(tag), parseAddress(address)),
+    eth_getStorageAt: async ([address, slot, tag]) =>
+      proveSlot(ask, await blockAt(tag), parseAddress(address), parseSlot(slot)),
+    async eth_call(params) {
+      const [{ proveCall }, block] = await Promise.all([import("@/lib/sdk/verifying/localCall"), blockAt(params[1])]);
+      return proveCall(ask, block, rules, params);
+    },
+  } satisfies Record<string, (params: readonly unknown[]) => Promise<Hex>>;
+}

@@ -1,0 +1,308 @@
+/** The verifying transport against the real JSON-RPC server, on a table whose keys the test has. */
+import {
+  BaseError,
+  ContractFunctionRevertedError,
+  createPublicClient,
+  custom,
+  ExecutionRevertedError,
+  fallback,
+  type Hex,
+  numberToHex,
+} from "viem";
+import { expect, test, vi } from "vitest";
+import { present } from "@/lib/base/assert";
+import { toHex } from "@/lib/base/bytes";
+import { certificateCodec, type SignedState, stateDigest } from "@/lib/evm/certificates/format";
+import { createStateSigner } from "@/lib/evm/certificates/signatures";
+import { encodeHeader, FIXED_HEADER } from "@/lib/evm/chain/header";
+import { ACCOUNTS, secondRules } from "@/lib/evm/chain/testing/testChain";
+import { hexOf } from "@/lib/evm/rpc/params";
+import { addressOf, GET, PROXY, STORE, serverWithContracts, setting, word } from "@/lib/evm/rpc/testing/contracts";
+import { STORE_ABI } from "@/lib/evm/rpc/testing/testServer";
+import { defaultEvm, type EvmParams } from "@/lib/protocol/chain/evmParams";
+import { bindingBytes } from "@/lib/protocol/chain/stateBinding";
+import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { createTestGateway } from "@/lib/sdk/testing/gateway";
+import type { TestResponse } from "@/lib/sdk/testing/responses";
+import { getChain, type VerifyingOptions, verifyingTransport } from "@/lib/sdk/viem";
+
+const RULES = secondRules({ chainId: 4_242 });
+const ALICE = { address: ACCOUNTS[0].address };
+const STORED = { address: STORE, abi: STORE_ABI, functionName: "get" } as const;
+/** A read that waits for a better certificate ends after this time. */
+const IMPATIENT = { timeoutMs: 1_000 };
+
+async function setUp(evm: EvmParams | null = { ...defaultEvm(), ...RULES }) {
+  const table = await growingChain({ dedupWindow: 1_024, ...(evm && { evm }) }, Date.now());
+  await table.add([]);
+  const { networkId } = table.table;
+  const server = await serverWithContracts(RULES);
+  const gateway = {
+    http: createTestGateway(table),
+    certificate: null as unknown,
+    asked: [] as string[],
+    /** By method. Each gets the true result, and returns the response. */
+    lies: {} as Record<string, (result: TestResponse) => unknown>,
+  };
+  vi.stubGlobal("fetch", async (url: string, init: RequestInit) => {
+    if (!url.endsWith("/rpc")) return gateway.http.fetch(url, init);
+    const request = JSON.parse(String(init.body));
+    gateway.asked.push(request.method);
+    const isCertificate = request.method === "roundtable_getCertificate";
+    const response = isCertificate ? { result: gateway.certificate } : await server.post(request);
+    return Response.json((await gateway.lies[request.method]?.(response.result)) ?? response);
+  });
+
+  /** Lets founders sign the newest block. `altered` changes the state after they have signed. */
+  async function certify({
+    seats = [0, 1, 2],
+    signedFor = `${networkId}`,
+    boundFor = `${networkId}`,
+    ageMs = 0,
+    altered = {},
+  } = {}) {
+    const head = server.chain.head();
+    const state: SignedState = {
+      ...{ tableHeight: server.chain.tableHeight(), tableBlockId: word(1), timestampMs: Date.now() - ageMs },
+      ...{ blockNumber: head.number, blockHash: head.hash, stateRoot: head.stateRoot, remainderHash: word(2) },
+    };
+    const votes = seats.map(async (seat) => {
+      const [key, signer] = [present(table.keys[seat], "a key"), createStateSigner()];
+      const binding = await key.sign(bindingBytes(boundFor, signer.address));
+      return { signingKey: toHex(key.publicKey), binding, signature: signer.sign(stateDigest(signedFor, state)) };
+    });
+    const encoded = certificateCodec.encode({ state: { ...state, ...altered }, votes: await Promise.all(votes) });
+    gateway.certificate = { certificate: hexOf(encoded), header: encodeHeader(head, FIXED_HEADER) };
+  }
+  await certify();
+  const options = { url: "http://gateway.test", table: networkId };
+  const clientOf = (more: Partial<VerifyingOptions> = {}) =>
+    createPublicClient({ transport: verifyingTransport({ ...options, ...more }) });
+  return { table, server, gateway, certify, options, clientOf };
+}
+
+const causeOf = (error: unknown) => (error instanceof BaseError ? error.walk() : error);
+const failureOf = (read: Promise<unknown>) =>
+  read.then(
+    (answer) => `answered ${answer}`,
+    (error) => Object(causeOf(error)).message,
+  );
+const flipped = (hex: string): string => `${hex.slice(0, -1)}${hex.endsWith("0") ? 1 : 0}`;
+
+test("accounts, slots and code equal the gateway's, whether they exist or not, and need no witness", async () => {
+  const { server, gateway, certify, clientOf } = await setUp();
+  // The hashes of the last two slots share 8 nibbles, so their leaves are embedded in a branch below an extension.
+  const slots = [...Array.from({ length: 12 }, (_, i) => i), 40364, 105566];
+  const stores = slots.map((slot) => `600162${numberToHex(slot, { size: 3 }).slice(2)}55`);
+  const payments = Array.from({ length: 30 }, (_, i) => ({ to: addressOf(1_000 + i), value: BigInt(i + 1) }));
+  const [hash] = await server.include({ data: `0x${stores.join("")}` }, ...payments);
+  const { contractAddress } = await server.call("eth_getTransactionReceipt", hash);
+  expect(await server.call("eth_getStorageAt", contractAddress, word(105566))).toBe(word(1));
+  await certify();
+  const addresses = [ALICE.address, STORE, ...Array.from({ length: 60 }, (_, i) => addressOf(1_000 + i))];
+  const requests: [string, ...Hex[]][] = [["eth_blockNumber"], ["eth_chainId"]];
+  for (const address of addresses) {
+    for (const name of ["Balance", "Code", "TransactionCount"]) requests.push([`eth_get${name}`, address]);
+    requests.push(["eth_getStorageAt", address, "0x0"], ["eth_getStorageAt", contractAddress, address]);
+  }
+  for (const slot of slots) requests.push(["eth_getStorageAt", contractAddress, word(slot)]);
+  const { request } = clientOf().transport;
+  expect(await Promise.all(requests.map(([method, ...params]) => request({ method, params })))).toEqual(
+    await Promise.all(requests.map((each) => server.call(...each))),
+  );
+  expect(gateway.asked.filter((method) => method.startsWith("roundtable_"))).toEqual(["roundtable_getCertificate"]);
+});
+
+test("a call has the result or the error of the gateway's eth_call", async () => {
+  const { server, certify, clientOf } = await setUp();
+  await server.include({ to: STORE, data: setting(8) });
+  await certify();
+  // BLOCKHASH(1), GASPRICE, COINBASE to CHAINID, BASEFEE, BLOBBASEFEE and GAS, each appended to the memory.
+  const seen = ["600140", "3a", "41", "42", "43", "44", "45", "46", "48", "4a", "5a"];
+  const data = `0x${seen.map((code) => `${code}5952`).join("")}595ff3`;
+  const calls = [
+    [{ to: STORE, data: GET }],
+    [{ to: STORE, data: GET }, "0x1"],
+    [{ to: STORE, data: GET }, "0x0"],
+    [{ to: PROXY, data: setting(5) }],
+    [{ to: STORE, data: setting(0) }],
+    [{ to: STORE, data: setting(1), gas: "0x10000" }],
+    [{ to: STORE, from: addressOf(999), value: "0x1" }],
+    [{ to: "0x12" }],
+    [{ data }],
+    [{ data, from: ALICE.address, maxFeePerGas: "0xffffffffff" }],
+    [{ data }, "latest", {}, { time: "0x5", number: "0x9" }],
+    [{ to: STORE, data: GET }, "latest", { [STORE]: { stateDiff: { [word(0)]: word(9) } } }],
+    [{ to: STORE }, "latest", { [STORE]: { code: data } }],
+  ];
+  const { request } = clientOf().transport;
+  function errorOf(error: unknown) {
+    const { code, message, data: output } = Object(causeOf(error));
+    return { code, message, output };
+  }
+  for (const params of calls)
+    expect(await request({ method: "eth_call", params }).catch(errorOf)).toEqual(
+      await server.call("eth_call", ...params).catch(errorOf),
+    );
+});
+
+test("viem decodes a proven revert and a multicall, and takes the chain ID from the genesis", async () => {
+  const { gateway, options } = await setUp();
+  gateway.lies.eth_chainId = () => ({ result: "0x1" });
+  const client = createPublicClient({ chain: await getChain(options), transport: verifyingTransport(options) });
+  expect([client.chain.id, await client.getChainId()]).toEqual([4_242, 4_242]);
+  const zero = { ...STORED, functionName: "set", args: [0n] } as const;
+  await expect(client.simulateContract(zero)).rejects.toMatchObject({ cause: { reason: "zero" } });
+  const results = await client.multicall({ contracts: [STORED, zero] });
+  expect(results).toMatchObject([{ result: 7n }, { error: { cause: { reason: "zero" } } }]);
+});
+
+test("a false or incomplete proof, code, witness or header is refused", async () => {
+  const { gateway, clientOf } = await setUp();
+  const client = clientOf();
+  const balance = () => client.getBalance(ALICE);
+  const slot = () => client.getStorageAt({ address: STORE, slot: "0x0" });
+  const call = () => client.readContract(STORED);
+  const cases: [string, (result: TestResponse) => unknown, () => Promise<unknown>][] = [
+    ["roundtable_getCertificate", (given) => ({ ...given, header: flipped(given.header) }), balance],
+    ["roundtable_getCertificate", (given) => ({ ...given, certificate: "0x00" }), balance],
+    ["eth_getProof", (given) => ({ ...given, balance: "0x1" }), balance],
+    ["eth_getProof", (given) => ({ ...given, nonce: "0x0" }), () => client.getTransactionCount(ALICE)],
+    ["eth_getProof", (given) => ({ ...given, accountProof: given.accountProof.map(flipped) }), balance],
+    [
+      "eth_getProof",
+      (given) => ({ ...given, balance: "0x0", nonce: "0x0", accountProof: given.accountProof.slice(0, -1) }),
+      balance,
+    ],
+    ["eth_getProof", () => null, balance],
+    ["eth_getProof", (given) => ({ ...given, storageProof: [{ ...given.storageProof[0], value: "0x8" }] }), slot],
+    ["eth_getProof", (given) => ({ ...given, storageProof: [{ value: "0x0", proof: [] }] }), slot],
+    ["eth_getCode", () => "0x", () => client.getCode({ address: STORE })],
+    ["debug_getRawHeader", flipped, () => client.getBalance({ ...ALICE, blockNumber: 0n })],
+    ["roundtable_getWitness", () => [], call],
+  ];
+  for (const [method, change, read] of cases) {
+    gateway.lies = { [method]: (result) => ({ result: change(result) }) };
+    expect(await failureOf(read()), `${method}: ${change}`).toMatch(/^not-proven/);
+  }
+  // The proxy contract succeeds whatever its inner call does, and must still not hide a missing item.
+  for (let at = 0, length = 1; at < length; at++) {
+    gateway.lies.roundtable_getWitness = (items) => {
+      length = items.length;
+      return { result: items.with(at, flipped(items[at])) };
+    };
+    expect(await failureOf(client.call({ to: PROXY, data: GET }))).toMatch(/^not-proven: the call's witness/);
+  }
+  gateway.lies = {};
+  expect(await call()).toBe(7n);
+});
+
+test.each([
+  ["one vote too few", { seats: [0, 1] }, /^not-proven.* 2 valid votes/],
+  ["one signer twice", { seats: [0, 1, 1] }, /^not-proven.* 2 valid votes/],
+  ["votes for another network", { signedFor: "ab".repeat(32) }, /^not-proven.* 0 valid votes/],
+  ["bindings for another network", { boundFor: "ab".repeat(32) }, /^not-proven.* 0 valid votes/],
+  ["votes for another state", { altered: { timestampMs: Date.now() } }, /^not-proven.* 0 valid votes/],
+  ["an age of ten minutes", { ageMs: 600_000 }, /^stale.* s old/],
+])("E17: a certificate with %s is refused", async (_, fault, error) => {
+  const { certify, clientOf } = await setUp();
+  await certify(fault);
+  expect(await failureOf(clientOf(IMPATIENT).getBalance(ALICE))).toMatch(error);
+});
+
+test("the certificate of an idle table is recent enough, unless the caller asks for less", async () => {
+  const { certify, clientOf } = await setUp();
+  await certify({ ageMs: 70_000 });
+  expect(await clientOf().readContract(STORED)).toBe(7n);
+  expect(await failureOf(clientOf({ ...IMPATIENT, stateAgeMaxMs: 60_000 }).readContract(STORED))).toMatch(/^stale/);
+});
+
+test("P34: a former validator's vote does not count, even if the gateway hides the change", async () => {
+  const { table, gateway, clientOf } = await setUp();
+  await table.replace(0);
+  const { blockId } = await table.add([]);
+  expect(await failureOf(clientOf(IMPATIENT).getBalance(ALICE))).toMatch(/^not-proven.* 2 valid votes/);
+  const forged = table.fork(1);
+  while (forged.blocks.length < 4) await forged.add([]);
+  gateway.http = createTestGateway(forged);
+  const linked = clientOf({ table: `${table.table.networkId}.3.${blockId}` });
+  expect(await failureOf(linked.getBalance(ALICE))).toMatch(/^diverged/);
+});
+
+test("a read waits for the first certificate, for one of a new set, and for one of the newest block", async () => {
+  const { table, server, gateway, certify, clientOf } = await setUp();
+  const responses = [null, gateway.certificate];
+  await table.replace(0);
+  await certify({ seats: [1, 2, 3] });
+  responses.push(gateway.certificate);
+  await server.include({ to: STORE, data: setting(8) });
+  expect(await clientOf().readContract({ ...STORED, blockTag: "finalized" })).toBe(7n);
+  await certify({ seats: [1, 2, 3] });
+  gateway.lies.roundtable_getCertificate = (result) => ({ result: responses.length > 0 ? responses.shift() : result });
+  expect(await clientOf().readContract(STORED)).toBe(8n);
+});
+
+test("a read stops waiting for the certificate of an empty block", async () => {
+  const { server, clientOf } = await setUp();
+  while (server.chain.head().number === 1) server.order([]);
+  expect(await clientOf().getBlockNumber()).toBe(1n);
+});
+
+test("a gateway can neither hide a write whose receipt the client has, nor return to an older state", async () => {
+  const { server, gateway, certify, clientOf } = await setUp();
+  const client = clientOf({ ...IMPATIENT, unverified: custom(server.provider) });
+  const older = gateway.certificate;
+  gateway.lies.eth_blockNumber = () => ({ result: "0x1" });
+  const [hash = "0x"] = await server.include({ to: STORE, data: setting(8) });
+  await client.getTransactionReceipt({ hash });
+  expect(await failureOf(client.readContract(STORED))).toMatch(/^stale.* want block 2/);
+  await certify();
+  expect(await client.readContract(STORED)).toBe(8n);
+  gateway.certificate = older;
+  expect(await client.readContract({ ...STORED, blockTag: "finalized" })).toBe(8n);
+});
+
+test.each([
+  ["a revert", { error: { code: 3, message: "execution reverted", data: "0x12345678" } }],
+  ["an internal error", { error: { code: -32603, message: "internal error" } }],
+  ["a text", { result: "execution reverted" }],
+  ["nothing", { result: [] }],
+])("if the gateway sends %s for a witness, viem sees no revert and uses no other transport", async (_, response) => {
+  const { gateway, options } = await setUp();
+  gateway.lies.roundtable_getWitness = () => response;
+  const request = vi.fn(async () => word(666));
+  const verifying = verifyingTransport({ ...options, unverified: custom({ request }) });
+  for (const transport of [verifying, fallback([verifying, custom({ request })])]) {
+    const error = await createPublicClient({ transport }).readContract(STORED).catch(Object);
+    expect(causeOf(error)).toMatchObject({ name: "RoundtableError" });
+    for (const revert of [ContractFunctionRevertedError, ExecutionRevertedError])
+      expect(error.walk((each: unknown) => each instanceof revert)).toBeNull();
+  }
+  expect(request).not.toHaveBeenCalled();
+});
+
+test("a method without a proof needs `unverified`, which never gets a read of the state", async () => {
+  const { server, clientOf } = await setUp();
+  const [strict, lenient] = [clientOf(), clientOf({ unverified: custom(server.provider) })];
+  const pending = { ...ALICE, blockTag: "pending" } as const;
+  const refused = [
+    strict.getLogs(),
+    strict.getTransactionCount(pending),
+    strict.sendRawTransaction({ serializedTransaction: "0x02" }),
+    lenient.getBalance(pending),
+    lenient.readContract({ ...STORED, blockHash: server.chain.head().hash }),
+  ];
+  for (const failure of await Promise.all(refused.map(failureOf))) expect(failure).toMatch(/^unverifiable/);
+  expect(await lenient.getTransactionCount(pending)).toBe(3);
+  for (const option of [{ unverified: true }, { stateAgeMaxMs: "1" }, { table: "?" }])
+    expect(() => clientOf(Object(option))).toThrow(/^malformed/);
+});
+
+test("a table or a gateway without certificates gets an error that says so", async () => {
+  const { rules: _, ...firstRules } = defaultEvm();
+  expect(await failureOf((await setUp(null)).clientOf().getBalance(ALICE))).toMatch(/^no-ethereum/);
+  expect(await failureOf((await setUp(firstRules)).clientOf().getBalance(ALICE))).toMatch(/^no-certificates/);
+  const { gateway, clientOf } = await setUp();
+  gateway.lies.roundtable_getCertificate = () => ({ error: { code: -32601, message: "no such method" } });
+  await expect(clientOf().getBalance(ALICE)).rejects.toThrow(/^no-certificates.*use a newer gateway/);
+});
