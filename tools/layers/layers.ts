@@ -90,7 +90,8 @@ export const LAYERS = {
     what: "whole validators on a virtual clock, network and disk; an oracle that judges them",
     program: "worker",
     folders: ["lib"],
-    packages: [],
+    // Only the folder states, which no sandbox loads, uses lib/evm and ox.
+    packages: ["ox"],
   },
   "lib/evm/chain": {
     what: "derives an Ethereum chain from one namespace of a table, and stores it",
