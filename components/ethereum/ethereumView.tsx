@@ -6,6 +6,7 @@ import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useWallet } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { AccountCard } from "./accountCard";
+import { CertificateCard } from "./certificateCard";
 import { ContractsCard } from "./contracts/contractsCard";
 import { EthereumExplorer } from "./explorer/explorer";
 import { NodeCard, NodeLine } from "./nodeStatus";
@@ -22,7 +23,7 @@ export function EthereumView() {
         <NodeLine node={node} />
         <OwnAccount node={node} />
         <div className={PAIR}>
-          <NodeCard node={node} />
+          {node.hasCertificates ? <CertificateCard node={node} /> : <NodeCard node={node} />}
           <WalletCard node={node} />
         </div>
         <div className="mt-2">

@@ -1,11 +1,12 @@
 "use client";
-/** The state of this tab's node, and whether the other tabs have computed the same state root. */
+/** The state of this tab's node, and whether the others have computed the same state. */
 import { ExternalLink } from "lucide-react";
 import { Hash } from "@/components/glyphs/hash";
 import { Row, Rows } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { certifiedSummary, differingWords, type Signers, snapshotWords } from "@/lib/page/selectors/certifiedWords";
 import { rootSummary } from "@/lib/page/selectors/rootWords";
 import type { EthereumNode, EthereumPeer, EthereumState } from "@/lib/page/state/ethereum/node";
 import { useNodeState } from "@/lib/page/state/ethereum/wallet/useWallet";
@@ -36,10 +37,19 @@ const SUMMARY_COLORS = {
 
 const ALARM = "mt-3 rounded-md border border-fail/40 bg-fail/8 p-3 text-sm";
 
-export const NodeLine = ({ node }: { readonly node: EthereumNode }) => <StateLine {...useNodeState(node)} />;
+export function NodeLine({ node }: { readonly node: EthereumNode }) {
+  const table = useTabState(({ view }) => view.table);
+  return <StateLine {...useNodeState(node)} hasCertificates={node.hasCertificates} table={table} />;
+}
 
-export function StateLine({ status, detail, head, peers }: EthereumState) {
-  const { verdict, text } = rootSummary(peers);
+interface LineProps extends EthereumState, Pick<EthereumNode, "hasCertificates"> {
+  readonly table: Signers | null;
+}
+
+export function StateLine({ hasCertificates, table, ...state }: LineProps) {
+  const { status, detail, head, peers, snapshot, divergedAt } = state;
+  const { verdict, text } = hasCertificates ? certifiedSummary(state) : rootSummary(peers);
+  const differing = table && differingWords(table, state.differing);
   return (
     <div>
       <div className="flex items-baseline justify-between gap-3">
@@ -63,7 +73,23 @@ export function StateLine({ status, detail, head, peers }: EthereumState) {
         </p>
       ) : (
         <p className="mt-1 text-muted text-sm">
-          {detail ?? "The table orders the transactions, and every tab executes them itself. The ether has no value."}
+          {(snapshot && snapshotWords(snapshot)) ??
+            detail ??
+            "The table orders the transactions, and every tab executes them itself. The ether has no value."}
+        </p>
+      )}
+      {differing && (
+        <p role="alert" className={ALARM}>
+          <b className="font-medium">{differing.fact}</b> {differing.meaning}
+        </p>
+      )}
+      {divergedAt !== null && (
+        <p role="alert" className={ALARM}>
+          <b className="font-medium">{`This tab's state differed from the certified state at table block #${divergedAt}.`}</b>{" "}
+          {status === "live"
+            ? "The tab has loaded the certified state since."
+            : "The tab signs no states until it has loaded the certified one."}{" "}
+          Balances that it showed earlier may have been wrong.
         </p>
       )}
       {verdict === "different" && (
@@ -86,12 +112,7 @@ export function NodeCard({ node }: { readonly node: EthereumNode }) {
       ) : (
         <>
           <Rows>
-            <Row name="Head">
-              <BlockLink number={head.number} />
-              <span className="text-muted">
-                {durable ? " · stored in this browser" : " · in memory, executed again after a reload"}
-              </span>
-            </Row>
+            <HeadRow number={head.number} durable={durable} />
             <Row name="This tab's root">
               <Hash hash={head.stateRoot.slice(2)} whole className="text-xs" />
             </Row>
@@ -105,10 +126,17 @@ export function NodeCard({ node }: { readonly node: EthereumNode }) {
           )}
         </>
       )}
-      <AnotherTab isAlone={peers.length === 0} />
+      <AnotherTab hasHint={peers.length === 0} />
     </Card>
   );
 }
+
+export const HeadRow = ({ number, durable }: { readonly number: number; readonly durable: boolean }) => (
+  <Row name="Head">
+    <BlockLink number={number} />
+    <span className="text-muted">{durable ? " · stored in this browser" : " · in memory, rebuilt after a reload"}</span>
+  </Row>
+);
 
 const Peer = ({ peer: { name, seat, number, stateRoot, verdict } }: { readonly peer: EthereumPeer }) => (
   <li className={cn("flex min-h-9 flex-wrap items-center gap-x-3 py-1", verdict === "different" && "text-fail")}>
@@ -119,7 +147,7 @@ const Peer = ({ peer: { name, seat, number, stateRoot, verdict } }: { readonly p
   </li>
 );
 
-function AnotherTab({ isAlone }: { readonly isAlone: boolean }) {
+export function AnotherTab({ hasHint }: { readonly hasHint: boolean }) {
   const { roomCode } = useTab();
   const identity = useTabState(identityOf);
   return (
@@ -129,7 +157,7 @@ function AnotherTab({ isAlone }: { readonly isAlone: boolean }) {
           <ExternalLink /> Open another tab
         </a>
       </Button>
-      {isAlone && <p className="text-faint text-xs">It gets its own node and its own account.</p>}
+      {hasHint && <p className="text-faint text-xs">It gets its own node and its own account.</p>}
     </div>
   );
 }

@@ -11,6 +11,7 @@ const STAGES = {
   executed: { tone: "final", text: "Executed", note: "in block " },
   reverted: { tone: "fail", text: "Reverted", note: "in block " },
   dropped: { tone: "warn", text: "Dropped", note: "not in a block or in this tab's pool" },
+  pruned: { tone: "plain", text: "Unknown", note: "may be in a block that this tab does not have" },
   sealed: { tone: "wait", text: "Pending", note: "unreadable until a quorum orders it" },
   opening: { tone: "wait", text: "Opening", note: "its place is final" },
   lost: { tone: "warn", text: "Dropped", note: "the table has not ordered its envelope; send it again" },

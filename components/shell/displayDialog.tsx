@@ -56,8 +56,8 @@ export function DisplayDialog() {
           />
           <p className="text-muted text-sm sm:col-span-2">
             From the next reload, “Recent only” permanently deletes old blocks from this browser. Your validator keeps
-            voting, but cannot show or prove their transactions. Tables with an Ethereum chain, and tables of genesis
-            version 1 or 2, keep every block.
+            voting, but cannot show or prove their transactions. An Ethereum chain keeps its current state. Tables of
+            genesis version 1 or 2, and Ethereum chains without state certificates, keep every block.
           </p>
         </Setting>
       </div>

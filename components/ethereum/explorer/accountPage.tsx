@@ -76,7 +76,7 @@ function History({ address }: { readonly address: Hex }) {
   const search = useMemo(() => createHistorySearch(address, from), [address, from]);
   const reading = useRead(search, from === null ? LIVE : ONCE);
   const history = reading.type === "read" ? reading.value : null;
-  const older = history !== null && history.oldest > 0 ? history.oldest - 1 : null;
+  const older = history?.hasOlder ? history.oldest - 1 : null;
   return (
     <>
       <div className="flex flex-wrap items-center gap-1.5">

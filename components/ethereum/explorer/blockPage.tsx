@@ -9,6 +9,7 @@ import { grantsIn } from "@/lib/page/explorer/accounts";
 import { readBlock } from "@/lib/page/explorer/blocks";
 import { type Block, headOf, type Provider } from "@/lib/page/explorer/rpc";
 import { countWords, gasWords, gweiWords } from "@/lib/page/selectors/etherWords";
+import { useFirstBlock } from "@/lib/page/state/ethereum/useEthereum";
 import { LINK, PageLink, TableLink } from "./links";
 import { GrantList, TransactionList } from "./lists";
 import { BlockTime, Copyable, StepLink, Title, Unread } from "./parts";
@@ -21,8 +22,11 @@ export function BlockPage({ id }: { readonly id: number | `0x${string}` }) {
     useCallback((provider: Provider) => readBlock(provider, id), [id]),
     exists,
   );
+  const first = useFirstBlock();
   if (reading.type !== "read") return <Unread reading={reading} />;
   const block = reading.value;
+  if (block === null && typeof id === "number" && id < first)
+    return <Title text={`Ethereum block #${id} is not in this tab`} />;
   if (block === null)
     return (
       <>

@@ -22,7 +22,7 @@ export function BlocksPage({ from }: { readonly from: number | null }) {
   const [reading, show] = useState(latest);
   if (latest.type !== "loading" && latest !== reading && !(isHeld && reading.type === "read")) show(latest);
   if (reading.type !== "read") return <Unread reading={reading} />;
-  const { head, blocks } = reading.value;
+  const { first, head, blocks } = reading.value;
   const { newer, older, oldest } = stepsFrom(reading.value);
   return (
     <>
@@ -33,7 +33,7 @@ export function BlocksPage({ from }: { readonly from: number | null }) {
       {head === 0 && (
         <p className="text-muted text-sm">The next block appears when there is a transaction to execute.</p>
       )}
-      {head >= BLOCKS_PER_PAGE && (
+      {head - first >= BLOCKS_PER_PAGE && (
         <nav aria-label="Pages of blocks" className="flex flex-wrap justify-center gap-1.5">
           <StepLink page={from === null ? null : NEWEST_BLOCKS}>Newest</StepLink>
           <StepLink page={newer}>
@@ -49,14 +49,14 @@ export function BlocksPage({ from }: { readonly from: number | null }) {
   );
 }
 
-function stepsFrom({ head, blocks }: BlockRun): Record<"newer" | "older" | "oldest", ExplorerPage | null> {
+function stepsFrom({ first, head, blocks }: BlockRun): Record<"newer" | "older" | "oldest", ExplorerPage | null> {
   const top = blocks[0]?.number ?? head;
   const at = (from: number): ExplorerPage => ({ type: "blocks", from: from < head ? from : null });
-  const hasOlder = top >= BLOCKS_PER_PAGE;
+  const hasOlder = top - first >= BLOCKS_PER_PAGE;
   return {
     newer: top < head ? at(top + BLOCKS_PER_PAGE) : null,
     older: hasOlder ? at(top - BLOCKS_PER_PAGE) : null,
-    oldest: hasOlder ? at(BLOCKS_PER_PAGE - 1) : null,
+    oldest: hasOlder ? at(first + BLOCKS_PER_PAGE - 1) : null,
   };
 }
 

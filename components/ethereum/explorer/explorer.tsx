@@ -13,6 +13,7 @@ import { AccountPage } from "./accountPage";
 import { BlockPage } from "./blockPage";
 import { BlocksPage } from "./blocksPage";
 import { PageLink } from "./links";
+import { OlderBlocks } from "./olderBlocks";
 import { TransactionPage } from "./transactionPage";
 
 const HOME = formatExplorerPage(NEWEST_BLOCKS);
@@ -61,6 +62,7 @@ export function EthereumExplorer() {
       </div>
       <div key={path} className="flex flex-col gap-4 [&>section]:mt-1">
         <Page page={page} />
+        <OlderBlocks />
       </div>
     </section>
   );

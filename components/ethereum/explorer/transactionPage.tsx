@@ -20,6 +20,7 @@ import {
 } from "@/lib/page/explorer/transactions";
 import { countWords, etherWords, gasWords, gweiWords, shortHex, wholeWords } from "@/lib/page/selectors/etherWords";
 import { shortHash } from "@/lib/page/selectors/hashes";
+import { useFirstBlock } from "@/lib/page/state/ethereum/useEthereum";
 import { Arguments, LogItem, ShownRows } from "./decoded";
 import { Calls, Reason } from "./execution";
 import { AddressLink, BlockLink, TableLink } from "./links";
@@ -40,6 +41,7 @@ export function TransactionPage({ hash }: { readonly hash: Hex }) {
     useCallback((provider: Provider) => readTransaction(provider, hash), [hash]),
     isExecuted,
   );
+  const first = useFirstBlock();
   if (reading.type !== "read") return <Unread reading={reading} />;
   const outcome = reading.value;
   return (
@@ -51,8 +53,7 @@ export function TransactionPage({ hash }: { readonly hash: Hex }) {
         <>
           <Copyable text={hash} label="Copy the transaction hash" />
           <Missing>
-            This transaction is not in any block that this tab has executed. It may still be sealed or pending at
-            another node, or it may have been dropped. It will appear here if it is executed.
+            {`This transaction is not in any block that this tab has. It may ${first > 0 ? `be in a block before #${first}, it may ` : ""}still be sealed or pending at another node, or it may have been dropped. It will appear here if it is executed.`}
           </Missing>
         </>
       ) : (

@@ -2,13 +2,22 @@
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { FromWorker, ToWorker } from "@/lib/evm/host/messages";
 
-/** `stored` continues a stored chain. `fresh` deletes the store first. `memory` deletes the store and uses none. */
-export type StoreMode = "stored" | "fresh" | "memory";
+/**
+ * `stored` continues a stored chain. `fresh` deletes the store first. `memory` deletes the store and uses none. `beside`
+ * uses none, and leaves the store as it is.
+ */
+export type StoreMode = "stored" | "fresh" | "memory" | "beside";
 
 export type ToEthereum =
   | ToWorker
-  /** The first message. The page sends no other before `appended`. `slot` is the store that this tab had before. */
-  | { readonly type: "open"; readonly genesis: EvmGenesis; readonly mode: StoreMode; readonly slot: number | null };
+  /** The first message. The page sends no other before `started`. `slot` is the store that this tab had before. */
+  | {
+      readonly type: "open";
+      readonly genesis: EvmGenesis;
+      readonly mode: StoreMode;
+      readonly slot: number | null;
+      readonly history: "recent" | "all";
+    };
 
 export type FromEthereum =
   | FromWorker
@@ -18,8 +27,8 @@ export type FromEthereum =
   | ({ readonly type: "failed" } & EthereumFault);
 
 export interface EthereumFault {
-  /** `load`: code could not be fetched. `store`: the store is damaged, or the disk is full. */
-  readonly cause: "load" | "store" | "crash";
+  /** `load`: code could not be fetched. `damage`: the store is damaged. `store`: the disk is full or has failed. */
+  readonly cause: "load" | "damage" | "store" | "crash";
   readonly detail: string;
 }
 

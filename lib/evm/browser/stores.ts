@@ -27,7 +27,7 @@ const HANDOVER_STEP_MS = 50;
 export async function takeSlot(networkId: string, before: number | null, mode: StoreMode): Promise<Slot | null> {
   const { locks, storage }: Partial<typeof navigator> = navigator;
   const root = await storage?.getDirectory?.().catch(() => undefined);
-  if (locks === undefined || root === undefined) return null;
+  if (mode === "beside" || locks === undefined || root === undefined) return null;
   const others = mode === "memory" ? [] : Array.from({ length: SLOTS_MAX }, (_, number) => number);
   /** One deadline for all slots, because a failing disk refuses every slot. */
   let untilMs: number | undefined;
@@ -75,6 +75,33 @@ async function probe(folder: FileSystemDirectoryHandle): Promise<void> {
 /** Declares the method itself, because tests are compiled with a page's types, which lack it. */
 const isFile = (entry: object): entry is { createSyncAccessHandle(): Promise<{ close(): void }> } =>
   "createSyncAccessHandle" in entry;
+
+/** The largest snapshots that a tab loads. In memory, a row takes several times its bytes. */
+const SNAPSHOT_BYTES_MAX = { stored: 512 * 2 ** 20, inMemory: 64 * 2 ** 20 };
+/** SQLite needs twice the bytes of a snapshot, and half of the free space is left for the validator. */
+const FREE_SPACE_SHARE = 1 / 4;
+
+/** E18. The store's own bytes count as free, so that a reload in the middle of a download does not lower the limit. */
+export async function snapshotBytesMax(slot: Slot | null): Promise<number> {
+  if (slot === null) return SNAPSHOT_BYTES_MAX.inMemory;
+  try {
+    const { quota = Number.POSITIVE_INFINITY, usage = 0 } = await navigator.storage.estimate();
+    const root = await navigator.storage.getDirectory();
+    const own = await root.getDirectoryHandle(slot.name).then(bytesIn, () => 0);
+    return Math.min(SNAPSHOT_BYTES_MAX.stored, Math.floor(Math.max(0, quota - usage + own) * FREE_SPACE_SHARE));
+  } catch {
+    return SNAPSHOT_BYTES_MAX.stored;
+  }
+}
+
+async function bytesIn(folder: FileSystemDirectoryHandle): Promise<number> {
+  let bytes = 0;
+  for await (const entry of folder.values()) {
+    if (entry instanceof FileSystemDirectoryHandle) bytes += await bytesIn(entry);
+    else if (entry instanceof FileSystemFileHandle) bytes += (await entry.getFile()).size;
+  }
+  return bytes;
+}
 
 /** @throws if the store is damaged or the disk is full */
 export async function openStore(sqlite: Sqlite3Static, { name }: Slot, onFault: OnFault): Promise<Storage> {

@@ -3,19 +3,19 @@
  * exception the page terminates the worker and starts another (lib/page/state/ethereum/fullNode.ts).
  */
 import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
-import { loadOpening } from "@/lib/evm/chain/opening";
+import { loadOpenings } from "@/lib/evm/chain/opening";
 import { Damage } from "@/lib/evm/engine/damage";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import { type Served, serveChain } from "@/lib/evm/host/serve";
 import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
 import { loadSqlite } from "./sqlite";
-import { openStore, takeSlot } from "./stores";
+import { openStore, snapshotBytesMax, takeSlot } from "./stores";
 
 const say = (message: FromEthereum): void => self.postMessage(message);
 const fail = (cause: EthereumFault["cause"], fault: unknown): void =>
   say({
     type: "failed",
-    cause: fault instanceof Damage ? "store" : cause,
+    cause: fault instanceof Damage || /SQLITE_(CORRUPT|NOTADB)/.test(String(fault)) ? "damage" : cause,
     detail: fault instanceof Error ? fault.message : String(fault),
   });
 
@@ -23,13 +23,14 @@ const fail = (cause: EthereumFault["cause"], fault: unknown): void =>
 let cause: EthereumFault["cause"] = "load";
 let served: Served | undefined;
 
-async function open({ genesis, mode, slot: before }: ToEthereum & { type: "open" }): Promise<void> {
-  const [engine, openBlocks, slot] = await Promise.all([
+async function open({ genesis, mode, slot: before, history }: ToEthereum & { type: "open" }): Promise<void> {
+  const [engine, newOpening, slot] = await Promise.all([
     loadEngine(),
-    loadOpening(genesis),
+    loadOpenings(genesis),
     takeSlot(genesis.networkId, before, mode),
   ]);
-  const sqlite = slot && (await loadSqlite());
+  const [sqlite, bytesMax] = await Promise.all([slot && loadSqlite(), snapshotBytesMax(slot)]);
+  const policy = { history, snapshotBytesMax: bytesMax };
   say({ type: "opened", slot: slot?.number ?? null });
   cause = "store";
   const storage =
@@ -39,10 +40,11 @@ async function open({ genesis, mode, slot: before }: ToEthereum & { type: "open"
     engine,
     storage,
     genesis,
-    openBlocks,
+    policy,
+    newOpening,
     say,
     connect: (rpc, socket) => rpc.connect((text) => say({ type: "notification", socket, text })),
-    onDamage: (damage) => fail("store", damage),
+    onDamage: (damage) => fail("damage", damage),
   });
 }
 

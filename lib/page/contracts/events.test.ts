@@ -4,10 +4,11 @@ import { createLogSearch, LOGS_MAX } from "./events";
 
 /** A node with one log in each of these blocks, which refuses a range of more than `blocksMax` blocks. */
 function nodeWith(blocks: readonly number[], head: number, blocksMax = Number.POSITIVE_INFINITY) {
-  const node = { head, ranges: [] as (readonly [number, number])[] };
+  const node = { first: 0, head, ranges: [] as (readonly [number, number])[] };
   const provider: Provider = {
     async request({ method, params }) {
       if (method === "eth_blockNumber") return `0x${node.head.toString(16)}`;
+      if (method === "eth_getBlockByNumber") return { number: node.first };
       const [{ fromBlock, toBlock }] = Object(params);
       const [from, to] = [Number(fromBlock), Number(toBlock)];
       if (to - from >= blocksMax) throw Object.assign(new Error("query timeout exceeded"), { code: -32005 });
@@ -41,6 +42,14 @@ test("keeps the newest logs, and asks for fewer blocks if the node refuses a ran
   const { node, read } = nodeWith(blocks, 900, 40);
   expect(await read()).toEqual({ blocks: blocks.toReversed().slice(0, LOGS_MAX), isAll: false });
   expect(node.ranges).toHaveLength(2);
+});
+
+test("searches only the blocks that the node has, and again when it has loaded older ones", async () => {
+  const { node, read } = nodeWith([5, 40], 50);
+  node.first = 30;
+  expect(await read()).toEqual({ blocks: [40], isAll: false });
+  node.first = 0;
+  expect(await read()).toEqual({ blocks: [40, 5], isAll: true });
 });
 
 test("searches a bounded number of blocks, and lists no logs from before a gap", async () => {

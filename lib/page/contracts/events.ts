@@ -1,6 +1,6 @@
 /** Follows the newest logs of one contract. The node has no index by address, so the search is bounded. */
 import type { Hex } from "ox/Hex";
-import { ask, headOf, type Log, type Provider, quantity } from "@/lib/page/explorer/rpc";
+import { ask, firstOf, headOf, type Log, type Provider, quantity } from "@/lib/page/explorer/rpc";
 import { failureOf } from "@/lib/page/state/ethereum/wallet/responses";
 
 export interface Recent {
@@ -18,17 +18,21 @@ const STEP_BLOCKS_MAX = 500;
 /** EIP-1474 */
 const LIMIT_EXCEEDED = -32005;
 
+const NOTHING: Recent & Readonly<Record<"first" | "head", number>> = { logs: [], isAll: true, first: 0, head: 0 };
+
 /** Returns a search that reads only the blocks that are new since its last run. */
 export function createLogSearch(address: Hex): (provider: Provider) => Promise<Recent> {
-  let known: Recent & { readonly head: number } = { logs: [], isAll: true, head: 0 };
+  let known = NOTHING;
   return async (provider) => {
-    const [before, head] = [known, await headOf(provider)];
+    const [first, head] = await Promise.all([firstOf(provider), headOf(provider)]);
+    // The node has loaded older blocks, or a snapshot.
+    const before = first < known.first || first > known.head ? NOTHING : known;
     if (head <= before.head) return before;
-    const oldest = Math.max(before.head + 1, head - SEARCHED_BLOCKS_MAX + 1);
+    const oldest = Math.max(first, before.head + 1, head - SEARCHED_BLOCKS_MAX + 1);
     const found = await searchBack(provider, address, oldest, head);
     const hasGap = oldest > before.head + 1;
     const logs = hasGap ? found : [...found, ...before.logs];
-    known = { logs: logs.slice(0, LOGS_MAX), isAll: before.isAll && !hasGap && logs.length <= LOGS_MAX, head };
+    known = { logs: logs.slice(0, LOGS_MAX), isAll: before.isAll && !hasGap && logs.length <= LOGS_MAX, first, head };
     return known;
   };
 }

@@ -4,7 +4,7 @@ import type { Hex } from "ox/Hex";
 import { present } from "@/lib/base/assert";
 import { cached } from "./cache";
 import { decodeLog, delegateIn, TRANSFER_TOPIC } from "./decode";
-import { ask, type Block, fullBlock, headOf, type Log, type Provider, type Transaction } from "./rpc";
+import { ask, type Block, firstOf, fullBlock, headOf, type Log, type Provider, type Transaction } from "./rpc";
 import { readSupply, readToken, type Token } from "./tokens";
 
 export interface Account {
@@ -64,6 +64,8 @@ export interface History extends Activity {
   /** The searched blocks, both inclusive. */
   readonly oldest: number;
   readonly newest: number;
+  /** True if the node has blocks before `oldest`. */
+  readonly hasOlder: boolean;
 }
 
 export const SEARCHED_BLOCKS_MAX = 250;
@@ -78,12 +80,22 @@ export function createHistorySearch(address: Hex, from: number | null): (provide
   const inBlock = cached(2 * SEARCHED_BLOCKS_MAX, (provider, number: number) =>
     readActivity(provider, address, number),
   );
-  return async (provider) => searchBack(from ?? (await headOf(provider)), (number) => inBlock(provider, number));
+  return async (provider) => {
+    const first = await firstOf(provider);
+    return searchBack(first, Math.max(first, from ?? (await headOf(provider))), (number) => inBlock(provider, number));
+  };
 }
 
-async function searchBack(newest: number, search: (number: number) => Promise<BlockActivity>): Promise<History> {
+async function searchBack(
+  first: number,
+  newest: number,
+  search: (number: number) => Promise<BlockActivity>,
+): Promise<History> {
   const found: Activity[] = [];
-  for (let items = 0; found.length < Math.min(SEARCHED_BLOCKS_MAX, newest + 1) && items < SEARCHED_ITEMS_MAX; ) {
+  for (
+    let items = 0;
+    found.length < Math.min(SEARCHED_BLOCKS_MAX, newest + 1 - first) && items < SEARCHED_ITEMS_MAX;
+  ) {
     const activity = await search(newest - found.length);
     items += activity.items;
     found.push(activity);
@@ -91,6 +103,7 @@ async function searchBack(newest: number, search: (number: number) => Promise<Bl
   return {
     oldest: newest + 1 - found.length,
     newest,
+    hasOlder: newest - found.length >= first,
     transactions: found.flatMap((it) => it.transactions.toReversed()),
     transfers: found.flatMap((it) => it.transfers.toReversed()),
     grants: found.flatMap((it) => it.grants.toReversed()),

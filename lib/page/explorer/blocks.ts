@@ -2,14 +2,16 @@
 import type { Hex } from "ox/Hex";
 import { present } from "@/lib/base/assert";
 import { cached } from "./cache";
-import { ask, type Block, headOf, type Provider, quantity } from "./rpc";
+import { ask, type Block, firstOf, headOf, nullIfPruned, type Provider, quantity } from "./rpc";
 
 export const BLOCKS_PER_PAGE = 10;
 
+/** Null if the node does not have the block yet, or no longer. */
 export const readBlock = (provider: Provider, id: number | Hex): Promise<Block | null> =>
-  typeof id === "number"
+  (typeof id === "number"
     ? ask(provider, "eth_getBlockByNumber", quantity(id), false)
-    : ask(provider, "eth_getBlockByHash", id, false);
+    : ask(provider, "eth_getBlockByHash", id, false)
+  ).catch(nullIfPruned);
 
 export interface BlockSummary {
   readonly number: number;
@@ -25,7 +27,10 @@ const SUMMARIES_MAX = 512;
 
 /** The block must exist. */
 export const readSummary = cached(SUMMARIES_MAX, async (provider, number: number): Promise<BlockSummary> => {
-  const block = present(await readBlock(provider, number), "a block at or below the head");
+  const block = present(
+    await ask(provider, "eth_getBlockByNumber", quantity(number), false),
+    "a block at or below the head",
+  );
   return {
     number,
     hash: block.hash,
@@ -38,6 +43,8 @@ export const readSummary = cached(SUMMARIES_MAX, async (provider, number: number
 });
 
 export interface BlockRun {
+  /** The numbers of the node's oldest and newest blocks. */
+  readonly first: number;
   readonly head: number;
   /** Newest first. */
   readonly blocks: readonly BlockSummary[];
@@ -45,10 +52,10 @@ export interface BlockRun {
 
 /** @param from the highest number; null or a number above the head stands for the head */
 export async function readBlocks(provider: Provider, from: number | null): Promise<BlockRun> {
-  const head = await headOf(provider);
-  const top = Math.min(from ?? head, head);
-  const length = Math.min(BLOCKS_PER_PAGE, top + 1);
-  return { head, blocks: await Promise.all(Array.from({ length }, (_, i) => readSummary(provider, top - i))) };
+  const [first, head] = await Promise.all([firstOf(provider), headOf(provider)]);
+  const top = Math.max(first, Math.min(from ?? head, head));
+  const length = Math.min(BLOCKS_PER_PAGE, top + 1 - first);
+  return { first, head, blocks: await Promise.all(Array.from({ length }, (_, i) => readSummary(provider, top - i))) };
 }
 
 export interface DerivedBlocks {
@@ -62,7 +69,7 @@ export interface DerivedBlocks {
 /** The blocks that were derived from the table's block of this height (E4). */
 export async function readDerivedBlocks(provider: Provider, tableHeight: number): Promise<DerivedBlocks> {
   const head = await headOf(provider);
-  const first = await firstAbove(provider, tableHeight - 1, 0, head + 1);
+  const first = await firstAbove(provider, tableHeight - 1, await firstOf(provider), head + 1);
   const end = await firstAbove(provider, tableHeight, first, head + 1);
   const length = Math.min(BLOCKS_PER_PAGE, end - first);
   const blocks = await Promise.all(Array.from({ length }, (_, i) => readSummary(provider, first + i)));

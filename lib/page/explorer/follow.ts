@@ -13,6 +13,16 @@ const PAUSE_FACTOR = 4;
 /** Without a new block, a transaction can still enter or leave the node's pool. */
 const IDLE_MS = 2000;
 
+let last: { readonly provider: Provider; readonly divergedAt: number; readonly reader: Provider } | undefined;
+
+/** Results are cached by provider (cache.ts). Those of a chain that has turned out to be wrong (E19) must not be used again. */
+function readerOf(provider: Provider, divergedAt: number | null): Provider {
+  if (!divergedAt) return provider;
+  if (last?.provider !== provider || last.divergedAt !== divergedAt)
+    last = { provider, divergedAt, reader: { ...provider } };
+  return last.reader;
+}
+
 /** Reads at once, and again after new blocks or a failure, until `isFinal`. @returns a function that stops it */
 export function follow<T>(
   { provider, store }: EthereumNode,
@@ -25,7 +35,7 @@ export function follow<T>(
   async function run(): Promise<void> {
     const head = store.getState().head?.hash;
     const startMs = performance.now();
-    const reading = await read(provider).then(
+    const reading = await read(readerOf(provider, store.getState().divergedAt)).then(
       (value): Reading<T> => ({ type: "read", value }),
       (error): Reading<T> => ({ type: "failed", detail: messageOf(error) }),
     );

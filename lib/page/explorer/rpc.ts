@@ -100,6 +100,19 @@ export const fullBlock = (provider: Provider, number: number) =>
 
 export const headOf = async (provider: Provider): Promise<number> => Number(await ask(provider, "eth_blockNumber"));
 
+/** Above 0 if the node has loaded a snapshot, or has pruned blocks. */
+export const firstOf = async (provider: Provider): Promise<number> =>
+  Number((await ask(provider, "eth_getBlockByNumber", "earliest", false))?.number ?? 0);
+
+/** geth's code for "pruned history unavailable". */
+const PRUNED = 4444;
+
+/** Takes what a node has pruned for unknown. @throws every other error */
+export function nullIfPruned(error: unknown): null {
+  if (error instanceof Error && "code" in error && error.code === PRUNED) return null;
+  throw error;
+}
+
 export const quantity = (number: number): Hex => `0x${number.toString(16)}`;
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

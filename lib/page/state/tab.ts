@@ -100,7 +100,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
   const { faults, lab } = controlsOf(session, practice, devnet);
   const starter = starterOf(sessionMemory(), roomCode);
-  const ethereum = watchForEthereum(page, session);
+  const ethereum = watchForEthereum(page, session, practice.sessions);
   page.roundtable = createApi(session, faults, ethereum.provider);
   const stops = [
     ethereum.close,

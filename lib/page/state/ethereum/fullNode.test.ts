@@ -1,9 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/evm/browser/messages";
+import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { showStorageWarning } from "@/lib/validator/session/storageWarning";
+import { createTableLink } from "@/lib/validator/session/tableLink";
 import { openFullNode } from "./fullNode";
 import type { EthereumWorker } from "./workerRun";
 
@@ -13,18 +15,59 @@ afterEach(() => void vi.useRealTimers());
 const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 const HEAD = { number: 0, hash: "0x01", stateRoot: "0x02", tableHeight: 0 } as const;
 
+const STATUS: ExecutorStatus = {
+  keepFrom: 0,
+  isReady: false,
+  waiting: null,
+  hasGivenUp: false,
+  snapshot: null,
+  firstBlock: 0,
+  certified: null,
+  differing: [],
+  divergedAt: null,
+};
+
+function linkedValidator() {
+  const validator = createTestValidator();
+  const { link } = createTableLink(() => undefined);
+  const report = vi.spyOn(link, "report");
+  return {
+    ...validator,
+    session: { ...validator.session, tableLink: link },
+    reported: () => report.mock.lastCall?.[0],
+  };
+}
+
 /** The test plays the worker. e2e/ethereumNodes.spec.ts runs the real one. */
 function open() {
-  const validator = createTestValidator();
+  const validator = linkedValidator();
+  const sessions = [validator.session];
+  const lasting = { getItem: () => null, setItem: vi.fn(), removeItem() {} };
   const told: ToEthereum[] = [];
   const worker: EthereumWorker = { postMessage: (it) => told.push(it), onmessage: null, onerror: null, terminate() {} };
   const genesis = { networkId: hexId(1), genesisTimeMs: 0, params: defaultEvm() };
-  const node = openFullNode({ session: validator.session, after, genesis, memory: null, spawn: () => worker });
+  const node = openFullNode({
+    session: validator.session,
+    after,
+    genesis,
+    validators: () => sessions,
+    memory: null,
+    lasting,
+    spawn: () => worker,
+  });
   const say = (data: FromEthereum) => worker.onmessage?.(new MessageEvent("message", { data }));
   return {
     ...validator,
     ...node,
     say,
+    told,
+    lasting,
+    status: (part: Partial<ExecutorStatus>) => say({ type: "status", status: { ...STATUS, ...part } }),
+    addPractice() {
+      const added = linkedValidator();
+      validator.session.store.setState({ practice: sessions.push(added.session) - 1 });
+      return added;
+    },
     opens: () => told.filter((it) => it.type === "open"),
     requests: () => told.filter((it) => it.type === "request"),
     appended: (tableHeight = 0) => say({ type: "appended", tableHeight, head: HEAD }),
@@ -60,11 +103,13 @@ test("a fault after a healthy minute does not count as a repetition", async () =
 });
 
 test("a node is not live while its chain lacks its first accounts (E15)", async () => {
-  const { grow, say, appended, store } = open();
+  const { grow, say, status, appended, store } = open();
   grow(5);
-  say({ type: "searched", tableHeight: 5, waiting: "a piece is missing" });
+  status({ waiting: "a piece is missing" });
+  say({ type: "searched", tableHeight: 5 });
   await pass(100);
   expect(store.getState()).toMatchObject({ status: "syncing", detail: "This tab waits, because a piece is missing." });
+  status({});
   appended(5);
   await pass(100);
   expect(store.getState()).toMatchObject({ status: "live", detail: null });
@@ -130,6 +175,7 @@ test.each(["almost full", "full"])("the store gives way for good if the validato
   appended();
   if (disk === "full") showStorageWarning(session.store, { code: "disk-full", detail: "" });
   else show({ storageFull: true });
+  await pass(0);
   expect(store.getState()).toMatchObject({ status: "starting", detail: expect.stringContaining("disk is full") });
   say({ type: "opened", slot: null });
   appended();
@@ -141,12 +187,97 @@ test.each(["almost full", "full"])("the store gives way for good if the validato
   expect(opens().slice(1)).toMatchObject([{ mode: "memory", slot: 3 }, { mode: "memory" }]);
 });
 
-test("a full disk restarts neither a chain in memory nor a closed node", () => {
+test("a full disk restarts neither a chain in memory nor a closed node", async () => {
   const [inMemory, closed] = [open(), open()];
   inMemory.say({ type: "opened", slot: null });
   closed.close();
   for (const { show, opens } of [inMemory, closed]) {
     show({ storageFull: true });
+    await pass(0);
     expect(opens()).toHaveLength(1);
   }
+});
+
+test.each([
+  [3, 40],
+  [null, 0],
+])("with the store %s, all validators of the page keep the blocks from %i on (E19)", (slot, keepFrom) => {
+  const { say, status, reported, addPractice } = open();
+  say({ type: "opened", slot });
+  status({ keepFrom: 40, isReady: true });
+  for (const progress of [reported(), addPractice().reported()]) expect(progress).toEqual({ keepFrom, isReady: true });
+});
+
+test("once the validator has pruned, only damage deletes the store", async () => {
+  const { say, status, chain, show, fail, loadHistory, opens, reported, lasting } = open();
+  say({ type: "opened", slot: 3 });
+  status({ keepFrom: 40 });
+  // The view does not show the pruning yet.
+  chain.first = 30;
+  show({ storageFull: true });
+  expect(reported()?.keepFrom).toBe(0);
+  expect(await loadHistory()).toBe(false);
+  expect([opens().length, reported()?.keepFrom]).toEqual([1, 40]);
+  await fail("store");
+  await fail("store");
+  expect(opens().map(({ mode }) => mode)).toEqual(["stored", "stored", "beside"]);
+  show({ firstKept: 30 });
+  expect(lasting.setItem.mock.calls).toEqual([[expect.stringContaining("seat-store"), "3"]]);
+
+  const damaged = open();
+  damaged.chain.first = 30;
+  await damaged.fail("damage");
+  expect(damaged.opens().at(-1)?.mode).toBe("fresh");
+});
+
+test("a node that has failed for good does not keep its validator from a seat", async () => {
+  const [crashed, refused] = [open(), open()];
+  for (let count = 0; count < 4; count++) await crashed.fail("crash");
+  refused.status({ waiting: "the state is too large", hasGivenUp: true });
+  for (const { store, reported } of [crashed, refused])
+    expect([store.getState().status, reported()?.isReady]).toEqual(["failed", true]);
+  await expect(refused.provider.request({ method: "eth_call" })).rejects.toThrow("the state is too large");
+});
+
+test("a snapshot disconnects the provider, and requests wait for it", async () => {
+  const { provider, say, appended, requests } = open();
+  const events: string[] = [];
+  provider.on("connect", () => events.push("connect")).on("disconnect", () => events.push("disconnect"));
+  appended();
+  say({ type: "closed" });
+  void provider.request({ method: "eth_call" });
+  await pass(1_000);
+  expect(requests()).toEqual([]);
+  appended();
+  await pass(0);
+  expect([requests().length, events]).toEqual([1, ["connect", "disconnect", "connect"]]);
+});
+
+test.each(["is paused", "has left", "is cut off"])(
+  "a practice validator supplies blocks if the tab's own %s",
+  async (how) => {
+    const { show, session, appended, addPractice, told } = open();
+    appended();
+    const practice = addPractice();
+    if (how === "is paused") show({ mode: { type: "paused" } });
+    if (how === "has left") session.store.setState({ left: true });
+    practice.grow(how === "is cut off" ? 9 : 1);
+    await pass(0);
+    expect(told.at(-1)?.type).toBe("append");
+  },
+);
+
+test("a signer leaves the page only if its votes stay away", async () => {
+  const { status, store } = open();
+  const state = { ...HEAD, tableBlockId: "0x", timestampMs: 0, blockHash: "0x", remainderHash: "0x" } as const;
+  const certify = (blockNumber: number, keys: string) =>
+    status({ certified: { ...state, blockNumber, signers: [...keys] } });
+  const shown = new Set<string>();
+  certify(1, "abcd");
+  store.subscribe(({ certified }) => shown.add(`${certified?.blockNumber} ${certified?.signers.join("")}`));
+  certify(2, "dba");
+  certify(2, "dbac");
+  certify(3, "abc");
+  await pass(3_000);
+  expect([...shown]).toEqual(["2 abcd", "3 abc"]);
 });

@@ -1,20 +1,25 @@
 /** Keeps a tab's Ethereum worker running, publishes its state, and holds requests back until the chain is up to date. */
 import { createStore, type StoreApi } from "zustand/vanilla";
-import type { EthereumFault } from "@/lib/evm/browser/messages";
+import type { EthereumFault, StoreMode } from "@/lib/evm/browser/messages";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
+import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import type { Timers } from "@/lib/page/state/browser/timers";
-import type { TabMemory } from "@/lib/validator/session/platform";
+import { shared } from "@/lib/page/state/display/sharing";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { EthereumNode, EthereumState } from "./node";
+import { type PageValidator, type PageValidators, watchValidators } from "./pageValidators";
 import { createProvider, PROVIDER_CODES, type Provider, ProviderError } from "./provider";
-import { FIRST_START, type Recovery, recoveryAfter } from "./recovery";
+import { FIRST_START, hasAllBlocks, type Recovery, recoveryAfter, WITHOUT_DELETING } from "./recovery";
+import { steadyCertificate } from "./steadyCertificate";
+import { createStoreMemory, type StoreMemories } from "./storeMemory";
 import { LEFT, type Progress } from "./validatorSource";
 import { type EthereumWorker, type RunDeps, startRun, type WorkerRun } from "./workerRun";
 
-export interface FullNodeDeps extends Pick<RunDeps, "session">, Timers {
+export interface FullNodeDeps extends Pick<RunDeps, "session">, Timers, StoreMemories {
   readonly genesis: EvmGenesis;
-  /** Remembers the tab's store across a reload. */
-  readonly memory: TabMemory | null;
+  /** The tab's own validator first. */
+  validators(): readonly PageValidator[];
   spawn(): EthereumWorker;
 }
 
@@ -27,15 +32,25 @@ interface Running {
   readonly deps: FullNodeDeps;
   readonly store: StoreApi<EthereumState>;
   readonly front: Provider;
+  readonly validators: PageValidators;
+  readonly slots: ReturnType<typeof createStoreMemory>;
+  readonly showCertified: ReturnType<typeof steadyCertificate>;
   run: WorkerRun | null;
+  /** How far the worker has come with the validator's blocks. */
+  fed: Progress;
+  history: "recent" | "all";
+  /** The number of open decisions about deleting the store. The validators do not prune meanwhile. */
+  deciding: number;
   /** False while the chain is behind, because its nonces and balances are then out of date. */
   isServing: boolean;
   slot: number | null;
   recovery: Recovery;
   /** Cancels the restart, or the timer that declares the run healthy. */
   cancel(): void;
-  /** True once the validator has found the disk full. The chain then stays in memory until the page is reloaded. */
+  hasSeenFullDisk: boolean;
+  /** True once the store has made room for the validator. The chain then stays in memory until the page is reloaded. */
   hasYieldedDisk: boolean;
+  isClosed: boolean;
 }
 
 /** The whole page is one connection. */
@@ -45,39 +60,91 @@ const START_MS = 30_000;
 /** A fault this long after the node has caught up is not counted as a repetition of the one before. */
 const HEALTHY_MS = 60_000;
 
+const STARTING: Progress = { status: "starting", detail: null };
+
+export const startingState = (chainId: number): EthereumState => ({
+  ...STARTING,
+  durable: true,
+  chainId,
+  head: null,
+  peers: [],
+  certified: null,
+  differing: [],
+  divergedAt: null,
+  snapshot: null,
+  firstBlock: 0,
+});
+
 export function openFullNode(deps: FullNodeDeps): FullNode {
-  const chainId = chainIdOf(deps.genesis.networkId, deps.genesis.params);
-  const store = createStore<EthereumState>(() => ({ ...STARTING, durable: true, chainId, head: null, peers: [] }));
+  const { session, genesis } = deps;
+  const chainId = chainIdOf(genesis.networkId, genesis.params);
+  const hasCertificates = hasStateCertificates(genesis.params);
+  const store = createStore(() => startingState(chainId));
   const front = createProvider(chainId, (text, method) => send(node, text, method));
-  const slot = rememberedSlot(deps);
+  const slots = createStoreMemory(deps, genesis.networkId);
   const node: Running = {
     deps,
     store,
     front,
+    validators: watchValidators(session, hasCertificates ? deps.validators : () => []),
+    slots,
+    showCertified: steadyCertificate(deps.after, (certified) => show(node, { certified })),
     run: null,
+    fed: STARTING,
+    history: "recent",
+    deciding: 0,
     isServing: false,
-    slot,
+    slot: slots.read(session.store.getState()),
     recovery: FIRST_START,
     cancel() {},
-    hasYieldedDisk: isDiskFull(deps),
+    hasSeenFullDisk: false,
+    hasYieldedDisk: false,
+    isClosed: false,
   };
-  start(node);
-  const stopWatching = deps.session.store.subscribe(() => {
-    if (!node.hasYieldedDisk && isDiskFull(deps)) yieldDisk(node);
-  });
+  function watchStorage(): void {
+    if (node.slot !== null) slots.write(session.store.getState(), node.slot);
+    if (!node.hasSeenFullDisk && isDiskFull(deps)) yieldDisk(node);
+  }
+  start(node, "stored");
+  watchStorage();
+  const stopWatching = session.store.subscribe(watchStorage);
   return {
     store,
+    hasCertificates,
     provider: front.provider,
     setSigner: front.setSigner,
     headsAt: async (numbers) => node.run?.headsAt(numbers) ?? null,
+    loadHistory: () => loadHistory(node),
     close() {
+      node.isClosed = true;
       stopWatching();
+      node.validators.close();
       stop(node, { status: "failed", detail: "This tab has closed the table." });
     },
   };
 }
 
-const STARTING: Progress = { status: "starting", detail: null };
+/** Keeps the identity of unchanged parts, and tells no listener if nothing has changed. */
+const show = ({ store }: Running, changes: Partial<EthereumState>): void =>
+  store.setState((state) => shared(state, { ...state, ...changes }), true);
+
+/** E19. A chain in memory must be rebuilt after a reload, perhaps without a peer, so its validators keep every block. */
+function report({ validators, store, run, deciding }: Running): void {
+  const { durable, status } = store.getState();
+  const { keepFrom = 0, isReady = false } = run?.status() ?? {};
+  validators.report({ keepFrom: durable && deciding === 0 ? keepFrom : 0, isReady: isReady || status === "failed" });
+}
+
+/** Tells `act` whether the validator's blocks can replace the store. If they cannot, the store may be the only copy. */
+async function decideOnStore(node: Running, act: (mayDelete: boolean) => void): Promise<boolean> {
+  node.deciding++;
+  report(node);
+  const mayDelete = !hasStateCertificates(node.deps.genesis.params) || (await hasAllBlocks(node.deps.session));
+  if (!node.isClosed) act(mayDelete);
+  node.deciding--;
+  report(node);
+  return mayDelete;
+}
 
 /** The validator refuses transactions (P22), or has stopped until there is room. */
 function isDiskFull({ session }: FullNodeDeps): boolean {
@@ -85,39 +152,100 @@ function isDiskFull({ session }: FullNodeDeps): boolean {
   return view.storageFull || trouble?.code === "disk-full";
 }
 
-/** Deletes the store and executes the chain again in memory: the validator's votes cannot be derived, but the chain can. */
+/** Deletes the store and rebuilds the chain in memory: the validator's votes cannot be derived, but the chain can. */
 function yieldDisk(node: Running): void {
-  node.hasYieldedDisk = true;
-  if (!node.store.getState().durable) return;
-  stop(node, { status: "starting", detail: "The disk is full, so the tab is moving its Ethereum chain to memory." });
-  start(node);
+  node.hasSeenFullDisk = true;
+  void decideOnStore(node, (mayDelete) => {
+    node.hasYieldedDisk = mayDelete;
+    if (!mayDelete || !node.store.getState().durable) return;
+    stop(node, { status: "starting", detail: "The disk is full, so the tab is moving its Ethereum chain to memory." });
+    start(node, "memory");
+  });
 }
 
-function start(node: Running): void {
-  const { deps, store, front, slot, recovery } = node;
+const loadHistory = (node: Running): Promise<boolean> =>
+  decideOnStore(node, (mayDelete) => {
+    if (!mayDelete) return;
+    node.history = "all";
+    stop(node, { status: "starting", detail: "The tab is executing the chain from block 1." });
+    start(node, node.store.getState().durable ? "fresh" : "beside");
+  });
+
+function restart(node: Running): void {
+  const { mode, isDamaged } = node.recovery;
+  if (node.hasYieldedDisk) return start(node, "memory");
+  if (mode === "stored" || isDamaged) return start(node, mode);
+  void decideOnStore(node, (mayDelete) => {
+    // Another decision may have started the worker meanwhile.
+    if (node.run === null) start(node, mayDelete ? mode : WITHOUT_DELETING[mode]);
+  });
+}
+
+function start(node: Running, mode: StoreMode): void {
+  const { deps, front, slot, history, validators } = node;
+  const { session, genesis } = deps;
+  node.fed = STARTING;
   node.run = startRun(
     deps.spawn(),
-    { type: "open", genesis: deps.genesis, mode: node.hasYieldedDisk ? "memory" : recovery.mode, slot },
+    { type: "open", genesis, mode, slot, history },
     {
-      session: deps.session,
-      genesis: deps.genesis,
+      session,
+      genesis,
+      validators,
       onOpened(opened) {
-        if (opened !== null) rememberSlot(node, opened);
-        store.setState({ durable: opened !== null });
+        node.slot = opened ?? node.slot;
+        if (opened !== null) node.slots.write(session.store.getState(), opened);
+        show(node, { durable: opened !== null });
       },
       onHead(head) {
-        if (head.hash !== store.getState().head?.hash) store.setState({ head });
+        if (head.hash !== node.store.getState().head?.hash) show(node, { head });
       },
       onProgress: (progress) => onProgress(node, progress),
+      onStatus: (status) => onStatus(node, status),
+      onClosed() {
+        onProgress(node, { status: "syncing", detail: null });
+        show(node, { head: null });
+        front.setDisconnected("The tab is replacing its Ethereum chain with a snapshot.");
+      },
       notify: front.notify,
       onFault: (fault) => onFault(node, fault),
     },
   );
+  validators.attachTo(node.run);
+}
+
+function onStatus(node: Running, { snapshot, firstBlock, divergedAt, differing, certified }: ExecutorStatus): void {
+  show(node, {
+    snapshot,
+    firstBlock,
+    divergedAt: divergedAt ?? node.store.getState().divergedAt,
+    differing: differing.map(({ signingKey }) => signingKey),
+  });
+  node.showCertified(
+    certified && {
+      blockNumber: certified.blockNumber,
+      stateRoot: certified.stateRoot,
+      signers: certified.signers.toSorted(),
+    },
+  );
+  onProgress(node, node.fed);
+  report(node);
+}
+
+/** The worker's reason for having no chain takes precedence over the progress of its blocks. */
+function progressOf(fed: Progress, status: ExecutorStatus | null | undefined): Progress {
+  if (!status?.waiting || fed.status === "failed") return fed;
+  if (!status.hasGivenUp) return { status: "syncing", detail: `This tab waits, because ${status.waiting}.` };
+  return {
+    status: "failed",
+    detail: `This tab cannot run the Ethereum chain, because ${status.waiting}. The tab still follows the table, but signs no states. Use a gateway or a headless validator for this chain.`,
+  };
 }
 
 function onProgress(node: Running, fed: Progress): void {
-  const waiting = fed.status === "live" && node.run?.waiting();
-  const progress: Progress = waiting ? { status: "syncing", detail: `This tab waits, because ${waiting}.` } : fed;
+  node.fed = fed;
+  const progress = progressOf(fed, node.run?.status());
+  if (progress === STARTING) return;
   const { status, detail } = node.store.getState();
   // A tab that has left its table still answers from the blocks that it has.
   if (progress.status === "syncing" && progress !== LEFT) node.isServing = false;
@@ -138,15 +266,17 @@ function onFault(node: Running, fault: EthereumFault): void {
   if (recovery === null) return stop(node, { status: "failed", detail: `${what} Reload the page to try again.` });
   stop(node, { status: "starting", detail: `${what} The tab is restarting it.` });
   node.recovery = recovery;
-  node.cancel = node.deps.after(recovery.delayMs, () => start(node));
+  node.cancel = node.deps.after(recovery.delayMs, () => restart(node));
 }
 
 function stop(node: Running, progress: Progress & { readonly detail: string }): void {
   node.cancel();
   node.run?.close();
   node.run = null;
+  node.validators.attachTo(null);
   node.isServing = false;
-  node.store.setState(progress);
+  show(node, { ...progress, snapshot: null });
+  report(node);
   node.front.setDisconnected(progress.detail);
 }
 
@@ -178,19 +308,3 @@ const until = ({ store, deps }: Running, isMet: () => boolean): Promise<void> =>
     const unsubscribe = store.subscribe(() => (isMet() ? end() : undefined));
     const cancel = deps.after(START_MS, end);
   });
-
-const slotKey = ({ genesis }: FullNodeDeps): string => `roundtable/ethereum-store/${genesis.networkId}`;
-
-function rememberedSlot(deps: FullNodeDeps): number | null {
-  const text = deps.memory?.getItem(slotKey(deps)) ?? "";
-  return /^\d{1,2}$/.test(text) ? Number(text) : null;
-}
-
-function rememberSlot(node: Running, slot: number): void {
-  node.slot = slot;
-  try {
-    node.deps.memory?.setItem(slotKey(node.deps), String(slot));
-  } catch {
-    // The session storage is full. After a reload the tab takes the first free store.
-  }
-}

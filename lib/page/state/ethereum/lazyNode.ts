@@ -16,7 +16,11 @@ export interface LazyNode {
 
 const RELOAD_MS = 5_000;
 
-export function watchForEthereum(page: Window & typeof globalThis, session: Session): LazyNode {
+export function watchForEthereum(
+  page: Window & typeof globalThis,
+  session: Session,
+  practice: () => readonly Session[],
+): LazyNode {
   const store = createStore<EthereumNode | null>(() => null);
   let isClosed = false;
   /** Ends whatever is running: the wait for the genesis, the pause before another attempt, or the node. */
@@ -32,7 +36,7 @@ export function watchForEthereum(page: Window & typeof globalThis, session: Sess
       });
       return "the page could not load the Ethereum node, and will try again";
     }
-    const node = await module.openPageNode(page, session, genesis);
+    const node = await module.openPageNode(page, session, practice, genesis);
     if (isClosed) {
       node.close();
       return "this tab has left the table";

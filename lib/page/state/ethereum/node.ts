@@ -1,5 +1,6 @@
 /** A tab's full node of the table's Ethereum chain, as components see it. This file has only types. */
 import type { StoreApi } from "zustand/vanilla";
+import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import type { EthereumHead } from "@/lib/evm/host/messages";
 import type { EthereumProvider } from "@/lib/port/ethereum";
 import type { Wallet } from "./wallet/wallet";
@@ -12,6 +13,10 @@ export interface EthereumNode {
   readonly provider: EthereumProvider;
   /** The page's account, which also signs for `provider`. */
   readonly wallet: Wallet;
+  /** False under the first rules. Such a table's tabs compare their state roots instead. */
+  readonly hasCertificates: boolean;
+  /** Executes the chain again from block 1. Resolves to false, and changes nothing, if the validator lacks old blocks. */
+  loadHistory(): Promise<boolean>;
 }
 
 export interface Signer {
@@ -21,15 +26,20 @@ export interface Signer {
   readonly methods: Readonly<Record<string, (params: unknown) => Promise<unknown>>>;
 }
 
-export interface EthereumState {
+export type Certified = Pick<NonNullable<ExecutorStatus["certified"]>, "blockNumber" | "stateRoot" | "signers">;
+
+export interface EthereumState extends Pick<ExecutorStatus, "snapshot" | "firstBlock" | "divergedAt"> {
   readonly status: "starting" | "syncing" | "live" | "failed";
   /** Why the node has failed or waits, as a sentence for the page. */
   readonly detail: string | null;
-  /** False if the chain is in memory, and so is executed again after a reload. */
+  /** False if the chain is in memory, and so is lost in a reload. */
   readonly durable: boolean;
   readonly chainId: number;
   readonly head: EthereumHead | null;
-  /** What the other tabs report, compared with this tab's own block of the same number. */
+  readonly certified: Certified | null;
+  /** The signing keys of the seats that vote for another state than this tab has. */
+  readonly differing: readonly string[];
+  /** What the other tabs report, compared with this tab's own block of the same number. Empty with certificates. */
   readonly peers: readonly EthereumPeer[];
 }
 

@@ -18,6 +18,7 @@ import { createWallet } from "./wallet/wallet";
 export async function openPageNode(
   page: Window & typeof globalThis,
   session: Session,
+  practice: () => readonly Session[],
   genesis: EvmGenesis,
 ): Promise<EthereumNode & { close(): void }> {
   const { after } = pageTimers;
@@ -28,14 +29,17 @@ export async function openPageNode(
     genesis.networkId,
     name(),
   );
-  const node = openFullNode({ session, genesis, spawn, after, memory: sessionMemory() });
+  const validators = () => [session, ...practice()];
+  const memories = { memory: sessionMemory(), lasting: localMemory() };
+  const node = openFullNode({ session, validators, genesis, spawn, after, ...memories });
+  const firstBlock = () => node.store.getState().firstBlock;
   const head = () => node.store.getState().head?.number;
   const sealer =
     genesis.sealing === undefined ? null : createSealer(session, genesis.networkId, genesis.params.namespace);
-  const wallet = createWallet({ provider: node.provider, head, keyring, sealer, name, after });
+  const wallet = createWallet({ provider: node.provider, head, firstBlock, keyring, sealer, name, after });
   node.setSigner(signerOf(wallet.account, node.store.getState().chainId));
   const stops = [
-    exchangeRoots({ session, store: node.store, headsAt: node.headsAt, after }),
+    ...(node.hasCertificates ? [] : [exchangeRoots({ session, store: node.store, headsAt: node.headsAt, after })]),
     announceProvider(page, node.provider),
     node.close,
     keyring.close,

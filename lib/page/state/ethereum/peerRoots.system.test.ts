@@ -6,6 +6,7 @@ import type { SessionId } from "@/lib/network/signaling/fields";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { peerUp, viewOf } from "@/lib/trace/testing/samples";
+import { startingState } from "./fullNode";
 import type { EthereumState } from "./node";
 import { exchangeRoots } from "./peerRoots";
 
@@ -27,12 +28,8 @@ function open() {
   show(viewOf([peerUp(2)]));
   const peer = session.store.getState().view.peers[0]?.session as SessionId;
   const store = createStore<EthereumState>(() => ({
-    status: "live",
-    detail: null,
-    durable: true,
-    chainId: 1,
+    ...startingState(1),
     head: headAt(5),
-    peers: [],
   }));
   const sent: (string | null)[] = [];
   let receive = (_: Received): void => {};

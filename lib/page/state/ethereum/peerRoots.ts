@@ -1,6 +1,7 @@
 /**
  * Tells the linked tabs this tab's newest Ethereum block, and compares their reports with this tab's own blocks. A report
- * proves nothing: it is only displayed, and never changes the chain.
+ * proves nothing: it is only displayed, and never changes the chain. Only for tables without state certificates, whose
+ * tabs have every block.
  */
 import type { StoreApi } from "zustand/vanilla";
 import { remember } from "@/lib/base/recent";

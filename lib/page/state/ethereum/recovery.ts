@@ -1,5 +1,7 @@
 /** Decides how a tab's Ethereum worker is restarted after a fault. */
 import type { EthereumFault, StoreMode } from "@/lib/evm/browser/messages";
+import { NodeError } from "@/lib/validator/session/node";
+import type { Session } from "@/lib/validator/session/session";
 
 /** The steps for consecutive faults of the store: execute again into an empty store, and then in memory. */
 const AFTER_STORE_FAULTS: readonly StoreMode[] = ["fresh", "memory"];
@@ -8,12 +10,14 @@ const CRASHES_MAX = 3;
 
 export interface Recovery {
   readonly mode: StoreMode;
+  /** True if the store is of no use, so that nothing is lost with it. */
+  readonly isDamaged: boolean;
   readonly storeFaults: number;
   readonly crashes: number;
   readonly delayMs: number;
 }
 
-export const FIRST_START: Recovery = { mode: "stored", storeFaults: 0, crashes: 0, delayMs: 0 };
+export const FIRST_START: Recovery = { mode: "stored", isDamaged: false, storeFaults: 0, crashes: 0, delayMs: 0 };
 
 const RESTART_MS = 250;
 const RELOAD_MS = 5_000;
@@ -27,5 +31,25 @@ export function recoveryAfter(last: Recovery, { cause }: EthereumFault): Recover
     return last.crashes < CRASHES_MAX ? { ...last, mode, crashes: last.crashes + 1, delayMs: RESTART_MS } : null;
   }
   const mode = AFTER_STORE_FAULTS[last.storeFaults];
-  return mode === undefined ? null : { ...last, mode, storeFaults: last.storeFaults + 1, delayMs: RESTART_MS };
+  if (mode === undefined) return null;
+  return { ...last, mode, isDamaged: cause === "damage", storeFaults: last.storeFaults + 1, delayMs: RESTART_MS };
+}
+
+/** What takes the place of a mode that would delete the only copy of a chain. */
+export const WITHOUT_DELETING = { stored: "stored", fresh: "stored", memory: "beside", beside: "beside" } as const;
+
+/**
+ * True if the tab could execute its chain again. Asks the validator, because the view lags behind its pruning. The caller
+ * must have stopped the pruning before.
+ */
+export async function hasAllBlocks(session: Pick<Session, "store" | "node">): Promise<boolean> {
+  try {
+    await session.node().ask({ type: "blocks", from: 1, count: 1 });
+    return true;
+  } catch (fault) {
+    if (fault instanceof NodeError && fault.code === "pruned") return false;
+    // A validator that does not respond has stopped, and so has its pruning.
+    const { table, firstKept = 1 } = session.store.getState().view;
+    return table !== null && firstKept === 1;
+  }
 }

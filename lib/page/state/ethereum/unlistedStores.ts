@@ -1,5 +1,7 @@
-/** Deletes the stored Ethereum chains of tables that this browser no longer lists. A tab can execute such a chain again. */
+/** Deletes the stored Ethereum chains of tables that this browser no longer lists. */
 import { networkOfStore } from "@/lib/evm/browser/messages";
+import { localMemory } from "@/lib/page/state/browser/storages";
+import { itemsWith, seatStorePrefix } from "./storedKeys";
 
 /** Leaves the stores that an open tab is using. Never rejects: the next call deletes what this call could not. */
 export async function removeUnlistedStores(
@@ -14,6 +16,8 @@ export async function removeUnlistedStores(
     for (const name of names) {
       const network = networkOfStore(name);
       if (network === undefined || listed.some(({ networkId }) => networkId === network)) continue;
+      // A seat that has pruned blocks cannot execute its chain again.
+      if (itemsWith(localMemory(), seatStorePrefix(network)).length > 0) continue;
       await locks.request(name, { ifAvailable: true }, (lock) => lock && root.removeEntry(name, { recursive: true }));
     }
   } catch {

@@ -10,6 +10,11 @@ const NONE = createStore<EthereumNode | null>(() => null);
 /** Null until the node's code has loaded, and wherever {@link useHasEthereum} is false. */
 export const useEthereum = (): EthereumNode | null => useStore(useTab().ethereum ?? NONE);
 
+const UNPRUNED = createStore(() => ({ firstBlock: 0 }));
+
+/** The number of the oldest Ethereum block that the tab has. */
+export const useFirstBlock = (): number => useStore(useEthereum()?.store ?? UNPRUNED, ({ firstBlock }) => firstBlock);
+
 /** True on a live table with the parameter `evm`. False in the sandbox and in replays. */
 export function useHasEthereum(): boolean {
   const hasEvm = useTabState(({ record }) => record?.genesis.params.evm !== undefined);

@@ -1,10 +1,12 @@
 /** One run of a tab's Ethereum worker: starts the worker, and connects it to the validator. */
 import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/evm/browser/messages";
 import { type ClientDeps, createWorkerClient, type WorkerClient } from "@/lib/evm/host/client";
+import type { BlockSource } from "@/lib/evm/host/feed";
 import type { Submitted } from "@/lib/evm/host/messages";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { loadProofWriters } from "@/lib/validator/session/api";
 import { NodeError } from "@/lib/validator/session/node";
+import type { PageValidators } from "./pageValidators";
 import { type SourceDeps, validatorSource } from "./validatorSource";
 
 export interface EthereumWorker {
@@ -14,18 +16,19 @@ export interface EthereumWorker {
   terminate(): void;
 }
 
-export interface RunDeps extends SourceDeps, Pick<ClientDeps, "notify" | "onHead"> {
+export interface RunDeps extends SourceDeps, Pick<ClientDeps, "notify" | "onHead" | "onStatus" | "onClosed"> {
+  readonly validators: Pick<PageValidators, "supplier" | "onSupplier">;
   onOpened(slot: number | null): void;
   /** The caller must close the run. */
   onFault(fault: EthereumFault): void;
 }
 
-export type WorkerRun = Pick<WorkerClient, "height" | "waiting" | "request" | "headsAt" | "close">;
+export type WorkerRun = Pick<WorkerClient, "attach" | "status" | "height" | "request" | "headsAt" | "close">;
 
 export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "open" }, deps: RunDeps): WorkerRun {
   const client = createWorkerClient({
     ...deps,
-    source: (wake) => validatorSource(deps, wake),
+    source: (wake) => supplierSource(deps, wake),
     tell: (message) => worker.postMessage(message),
     submit: (txs, withinMs) => submit(deps.session, txs, withinMs),
     receipt: (tableId) => receipt(deps.session, tableId),
@@ -39,7 +42,7 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
     event.preventDefault();
     // The event has a message if the script threw, and none if it did not load.
     const detail = event.message || "got no script for the worker";
-    deps.onFault({ cause: client.height() === null ? "load" : "crash", detail });
+    deps.onFault({ cause: client.status() === null ? "load" : "crash", detail });
   };
   worker.postMessage(open);
   return {
@@ -50,6 +53,24 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
       // Each write is a transaction, so the store needs no orderly end.
       worker.terminate();
       client.close();
+    },
+  };
+}
+
+function supplierSource(deps: RunDeps, wake: () => void): BlockSource {
+  const open = () => validatorSource({ ...deps, session: deps.validators.supplier() }, wake);
+  let source = open();
+  const stop = deps.validators.onSupplier(() => {
+    source.close();
+    source = open();
+    wake();
+  });
+  return {
+    read: (from) => source.read(from),
+    tip: () => source.tip(),
+    close() {
+      stop();
+      source.close();
     },
   };
 }

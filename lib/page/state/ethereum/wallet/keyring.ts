@@ -14,7 +14,11 @@ const keptSchema = z.object({
   /** Of the tab that used the key last. */
   name: z.string(),
   /** The account's latest transactions, newest first. `envelope` is the ID of the table's transaction, for a sealed one. */
-  sent: z.array(z.object({ hash: hexField, title: z.string(), envelope: z.optional(z.string()) })),
+  sent: z.array(
+    z.object({ hash: hexField, title: z.string(), envelope: z.optional(z.string()), after: z.optional(z.number()) }),
+  ),
+  /** The contracts whose tokens the account has received. The node may no longer have the blocks that say so. */
+  tokens: z.optional(z.array(hexField)),
 });
 export type Kept = z.output<typeof keptSchema>;
 
@@ -28,7 +32,7 @@ export interface Keyring {
   readonly isKept: boolean;
   /** The browser's other accounts at this table. */
   others(): readonly KeptAccount[];
-  keep(changes: Pick<Kept, "name" | "sent">): void;
+  keep(changes: Partial<Omit<Kept, "privateKey">>): void;
   /** Lets another tab take the key. */
   close(): void;
 }
@@ -77,13 +81,14 @@ export async function openKeyring(platform: KeyringPlatform, networkId: string, 
   }
 
   const own = { ...(await choose()), name };
-  const keep = (changes: Pick<Kept, "name" | "sent">) =>
-    write(local, prefix + own.address, JSON.stringify({ privateKey: own.privateKey, ...changes }));
+  const { address: ownAddress, ...item } = own;
+  const keep = (changes: Partial<Kept>) =>
+    write(local, prefix + ownAddress, JSON.stringify(Object.assign(item, changes)));
   write(session, prefix, own.address);
   return {
     own,
-    isKept: keep({ name, sent: own.sent }),
-    others: () => all().filter(({ address }) => address !== own.address),
+    isKept: keep({}),
+    others: () => all().filter(({ address }) => address !== ownAddress),
     keep,
     close: () => release(),
   };

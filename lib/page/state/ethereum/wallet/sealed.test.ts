@@ -35,13 +35,14 @@ async function fundedWallet(params: Parameters<typeof createTestServer>[0] = {},
   /** Opens the wallet with what the previous one has stored. */
   function open() {
     const wallet = createWallet({
+      firstBlock: () => 0,
       provider: server.provider,
       head: () => server.chain.head().number,
       keyring: {
         ...keyring,
         own: { ...keyring.own, sent },
         keep(changes) {
-          sent = changes.sent;
+          sent = changes.sent ?? sent;
         },
       },
       sealer: real ?? sealer,

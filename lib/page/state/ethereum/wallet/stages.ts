@@ -10,12 +10,16 @@ export interface Sent {
   readonly title: string;
   /** For a sealed transaction: the ID of its newest envelope. */
   readonly envelope?: string | undefined;
+  /** The number of the newest block when the transaction was sent. */
+  readonly after?: number | undefined;
   readonly stage: Stage;
 }
 
 export type Stage =
   /** `unread`: sent by an earlier page, and not looked up yet. `dropped`: neither in a block nor in the node's pool. */
   | { readonly type: "unread" | "pending" | "dropped" }
+  /** Not found, but the node lacks blocks in which it may have been executed. */
+  | { readonly type: "pruned" }
   /** The envelope is `sealed` until it is final, and then `opening`. It is `lost` if the validator does not know it. */
   | { readonly type: "sealed" | "opening" | "lost" }
   | { readonly type: "void"; readonly reason: VoidReason }
@@ -35,7 +39,20 @@ export interface Sealer {
   openingOf(id: string): Promise<Opening | null>;
 }
 
-export async function stageOf(node: Requester, sealer: Sealer | null, sent: Sent): Promise<Stage> {
+/** @param firstBlock the number of the node's oldest block */
+export async function stageOf(
+  node: Requester,
+  sealer: Sealer | null,
+  sent: Sent,
+  firstBlock: () => number,
+): Promise<Stage> {
+  const stage = await stageInKept(node, sealer, sent);
+  const isMissing = stage.type === "dropped" || stage.type === "lost" || stage.type === "skipped";
+  // A user who took an executed payment for a dropped one would pay twice.
+  return isMissing && firstBlock() > (sent.after ?? 0) + 1 ? { type: "pruned" } : stage;
+}
+
+async function stageInKept(node: Requester, sealer: Sealer | null, sent: Sent): Promise<Stage> {
   const { hash, envelope, stage } = sent;
   if (envelope === undefined || sealer === null) {
     if ((await ask(node, z.unknown(), "eth_getTransactionByHash", hash)) === null) return { type: "dropped" };

@@ -53,6 +53,7 @@ async function fundedWallet() {
       return () => clearTimeout(timer);
     };
     const wallet = createWallet({
+      firstBlock: () => 0,
       provider: server.provider,
       head: () => server.chain.head().number,
       keyring,

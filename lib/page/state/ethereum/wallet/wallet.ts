@@ -5,7 +5,7 @@ import * as z from "zod/mini";
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { present } from "@/lib/base/assert";
 import { type Account, createAccount, type TransactionRequest } from "@/lib/page/state/ethereum/account";
-import type { Keyring } from "./keyring";
+import type { KeptAccount, Keyring } from "./keyring";
 import { ask, quantityField, type Requester } from "./responses";
 import { type Sealer, type Sent, stageOf } from "./stages";
 import { readToken, type Token, tokensReceived } from "./token";
@@ -41,6 +41,8 @@ export interface WalletDeps {
   readonly provider: Requester;
   /** The number of the node's newest block. */
   readonly head: () => number | undefined;
+  /** The number of the node's oldest block. */
+  readonly firstBlock: () => number;
   readonly keyring: Keyring;
   /** Null if the table has no `sealedMax`. */
   readonly sealer: Sealer | null;
@@ -58,8 +60,8 @@ const PAUSE_MS = 200;
 /** No block announces a dropped transaction or the account of a new tab. */
 const POLL_MS = 2_000;
 
-export function createWallet({ provider, head, keyring, sealer, name, after }: WalletDeps): Wallet {
-  const readStage = (sent: Sent) => stageOf(provider, sealer, sent);
+export function createWallet({ provider, head, firstBlock, keyring, sealer, name, after }: WalletDeps): Wallet {
+  const readStage = (sent: Sent) => stageOf(provider, sealer, sent, firstBlock);
   const account: Account = createAccount(provider, keyring.own, (isSealed) =>
     awaitTurn(
       {
@@ -78,9 +80,8 @@ export function createWallet({ provider, head, keyring, sealer, name, after }: W
     sent: keyring.own.sent.map((sent) => ({ ...sent, stage: { type: "unread" } })),
     others: [],
   }));
-  const readTokens = tokenReader(provider, account.address);
-  const keep = (sent: readonly Sent[]) =>
-    keyring.keep({ name: name(), sent: sent.map(({ hash, title, envelope }) => ({ hash, title, envelope })) });
+  const readTokens = tokenReader(provider, keyring.own, firstBlock, (found) => keyring.keep({ tokens: found }));
+  const keep = (sent: readonly Sent[]) => keyring.keep({ name: name(), sent: sent.map(({ stage, ...kept }) => kept) });
   const listWith = (added: Sent) =>
     [added, ...store.getState().sent.filter(({ hash }) => hash !== added.hash)].slice(0, SENT_MAX);
   function list(added: Sent): Hex {
@@ -106,7 +107,8 @@ export function createWallet({ provider, head, keyring, sealer, name, after }: W
   }
 
   async function sendSealed(title: string, raw: Hex): Promise<Hex> {
-    const sentIn = (envelope: string): Sent => ({ hash: keccak256(raw), title, envelope, stage: { type: "sealed" } });
+    const sent = { hash: keccak256(raw), title, after: head() };
+    const sentIn = (envelope: string): Sent => ({ ...sent, envelope, stage: { type: "sealed" } });
     const sending = present(sealer ?? undefined, "a table with sealedMax").send(raw, {
       // Before the submission, so that a page which is reloaded meanwhile does not use the nonce again.
       onSealed: (id) => keep(listWith(sentIn(id))),
@@ -123,7 +125,7 @@ export function createWallet({ provider, head, keyring, sealer, name, after }: W
     watch: () => repeatOnBlocks(head, after, refresh),
     async send(title, request, isSealed = false) {
       if (isSealed) return account.send(request, (raw) => sendSealed(title, raw));
-      return list({ hash: await account.send(request), title, stage: { type: "pending" } });
+      return list({ after: head(), hash: await account.send(request), title, stage: { type: "pending" } });
     },
     async requestFunds() {
       const grant = z.object({ amount: quantityField });
@@ -162,15 +164,22 @@ function repeatOnBlocks(
 }
 
 /** Each call searches only the blocks that are new since the previous call. */
-function tokenReader(node: Requester, owner: Hex): () => Promise<readonly Token[]> {
+function tokenReader(
+  node: Requester,
+  { address: owner, tokens: kept = [] }: KeptAccount,
+  firstBlock: () => number,
+  keep: (addresses: Hex[]) => void,
+): () => Promise<readonly Token[]> {
   let searched = 0;
-  let addresses: readonly Hex[] = [];
+  let addresses = kept;
   return async () => {
     const head = Number(await ask(node, quantityField, "eth_blockNumber"));
+    searched = Math.max(searched, firstBlock() - 1);
     while (searched < head) {
       const to = Math.min(head, searched + SEARCH_BLOCKS_MAX);
       const found = await tokensReceived(node, owner, searched + 1, to);
       addresses = [...new Set([...found.toReversed(), ...addresses])].slice(0, TOKENS_MAX);
+      if (found.length > 0) keep(addresses);
       searched = to;
     }
     const tokens = await Promise.all(addresses.map((address) => readToken(node, address, owner)));
