@@ -13,6 +13,7 @@ export interface SimPlan {
   readonly windows: number;
   readonly envelopes: number;
   readonly forgeries: number;
+  readonly states: number;
   readonly twins: number;
   readonly forks: number;
   readonly sealings: number;
@@ -32,7 +33,16 @@ export interface SimPlan {
 /** From this many seeds on, a campaign also includes forks, foundings and crashes at effects by default. */
 const CAMPAIGN_SEEDS = 100;
 /** The default, which CI uses: a few runs of every kind. */
-const BARE = { seeds: 120, changes: 120, windows: 20, envelopes: 20, forgeries: 20, twins: 480, everyEffect: 12 };
+const BARE = {
+  seeds: 120,
+  changes: 120,
+  windows: 20,
+  envelopes: 20,
+  forgeries: 20,
+  states: 8,
+  twins: 480,
+  everyEffect: 12,
+};
 /** A run of a larger table takes minutes. */
 const SEATS_MAX = 16;
 /** The maximum number of runs of each kind. This takes weeks, and the list of parts still fits in memory. */
@@ -49,6 +59,7 @@ const KINDS = [
   "windows",
   "envelopes",
   "forgeries",
+  "states",
   "twins",
   "forks",
   "sealings",
@@ -70,6 +81,7 @@ export const USAGE = helpText(
       "--forgeries <n>",
       "runs in which a host joins from a checkpoint beside a chain that former validators have signed",
     ],
+    ["--states <n>", "runs in which every host executes an Ethereum chain, signs its states and serves snapshots"],
     ["--twins <n>", "runs in which a seat's key is used twice at once"],
     ["--forks <n>", `runs with more liars than the protocol bears (default 40 from ${CAMPAIGN_SEEDS} seeds on)`],
     [
@@ -83,7 +95,7 @@ export const USAGE = helpText(
     ["--json", "print the figures as JSON"],
     ["--replay <file>", "repeat the run of a trace file and compare"],
   ],
-  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
+  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --states ${BARE.states} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
     "Exit code: 0 no violation, 2 safety, 3 liveness, 4 assertion, 5 nondeterminism, 64 wrong arguments.",
 );
 
@@ -100,6 +112,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
         windows: number,
         envelopes: number,
         forgeries: number,
+        states: number,
         twins: number,
         forks: number,
         sealings: number,
@@ -126,6 +139,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       windows: bare ? BARE.windows : count("windows", 0),
       envelopes: bare ? BARE.envelopes : count("envelopes", 0),
       forgeries: bare ? BARE.forgeries : count("forgeries", 0),
+      states: bare ? BARE.states : count("states", 0),
       twins: bare ? BARE.twins : count("twins", 0),
       forks: count("forks", isCampaign ? 40 : 0),
       sealings: count("sealings", isCampaign ? Math.ceil(seeds / 10) : 0),

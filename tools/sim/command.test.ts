@@ -92,6 +92,7 @@ test.each([
   failure("changes"),
   failure("envelope"),
   failure("envelope", 7),
+  failure("state"),
   failure("twins"),
   failure("fork"),
   failure("fork", 10),

@@ -11,6 +11,7 @@ import { KEY_FILE_MUTANTS } from "./keyFileMutants";
 import { LIVENESS_MUTANTS } from "./livenessMutants";
 import { edit, type Mutant } from "./mutant";
 import { SEAT_MUTANTS } from "./seatMutants";
+import { STATE_MUTANTS } from "./stateMutants";
 import { WINDOW_MUTANTS } from "./windowMutants";
 
 export const MUTANTS: readonly Mutant[] = [
@@ -286,4 +287,5 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...KEY_FILE_MUTANTS,
   ...ENVELOPE_MUTANTS,
   ...ADMISSION_MUTANTS,
+  ...STATE_MUTANTS,
 ];

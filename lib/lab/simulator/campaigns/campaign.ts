@@ -14,8 +14,8 @@ import { twinsOf } from "./twins";
 
 export interface Part {
   /**
-   * Swarm seeds, validator set changes, runs about old blocks, runs about the window, runs with envelopes or with a forged chain, Twins
-   * scenarios, crashes at an effect, planned forks, or foundings of a table.
+   * Swarm seeds, validator set changes, runs about old blocks, runs about the window, runs with envelopes or with a forged chain, runs
+   * about signed states, Twins scenarios, crashes at an effect, planned forks, or foundings of a table.
    */
   readonly kind:
     | "swarm"
@@ -24,6 +24,7 @@ export interface Part {
     | "window"
     | "envelope"
     | "forgery"
+    | "state"
     | "twins"
     | "effect"
     | "fork"
@@ -80,7 +81,7 @@ export async function runPart(part: Part): Promise<Tally> {
   for (let seed = part.from; seed < part.from + part.count; seed++) {
     if (part.kind === "fork") addFork(tally, part, seed);
     else if (part.kind === "founding") await addFounding(tally, seed);
-    else addRun(tally, part, seed);
+    else await addRun(tally, part, seed);
   }
   return tally;
 }
@@ -92,8 +93,12 @@ async function addFounding(tally: Tally, seed: number): Promise<void> {
 }
 
 /** The run of one seed, by the kind of its part. */
-const runOf = ({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number): RunResult =>
-  kind === "effect" ? runCrashingAt(seed) : run(seed, dialsFor(kind, seed, seats));
+async function runOf({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number): Promise<RunResult> {
+  if (kind !== "state") return kind === "effect" ? runCrashingAt(seed) : run(seed, dialsFor(kind, seed, seats));
+  // Only these runs load the engine.
+  const { runStates } = await import("@/lib/lab/simulator/states/run");
+  return runStates(seed, seats ?? undefined);
+}
 
 export function dialsFor(kind: Part["kind"], seed: number, seats: number | null): Dials {
   if (kind === "twins") return twinsOf(seed);
@@ -104,8 +109,8 @@ export function dialsFor(kind: Part["kind"], seed: number, seats: number | null)
   return draw(seed, seats ?? undefined);
 }
 
-function addRun(tally: Tally, part: Part, seed: number): void {
-  const result = runOf(part, seed);
+async function addRun(tally: Tally, part: Part, seed: number): Promise<void> {
+  const result = await runOf(part, seed);
   const { violation } = result;
   tally.runs++;
   tally.virtualMs += result.virtualMs;
@@ -118,7 +123,7 @@ function addRun(tally: Tally, part: Part, seed: number): void {
   if (violation !== null) tally.failures.push({ kind: part.kind, seed, seats: part.seats, ...violation });
   if (seed % REPEAT_EVERY !== 0) return;
   tally.repeated++;
-  const again = runOf(part, seed);
+  const again = await runOf(part, seed);
   if (again.digest === result.digest) return;
   tally.unequal++;
   const detail = `S12: the same seed gave ${result.digest} and ${again.digest}`;

@@ -133,7 +133,7 @@ export function judgeSizes(world: World): void {
     const { ageMs } = retentionOf(world, host);
     const oldMs = host.node.core.tip.timestampMs - 2 * ageMs;
     const young = [...chain.values()].reduce((sum, it) => sum + (it.timestampMs > oldMs ? it.txIds.length : 0), 0);
-    // E19: the blocks from `keepFrom` on stay. L13 requires that `keepFrom` advances.
+    // E19: the blocks from `keepFrom` on stay.
     const { execution, core } = host.node;
     const uncertified = execution ? core.tip.logSize - logSizeAt(world, execution.keepFrom - 1) : 0;
     const bound =

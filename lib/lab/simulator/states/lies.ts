@@ -1,0 +1,91 @@
+/** Lying executors. A liar runs the real executor, and this file changes what it sends. */
+import type { Hex } from "ox/Hex";
+import { toHex } from "@/lib/base/bytes";
+import { type SignedState, stateDigest, type Vote } from "@/lib/evm/certificates/format";
+import type { StateSigner } from "@/lib/evm/certificates/signatures";
+import type { MessageOf, PeerMessage } from "@/lib/evm/executor/messages";
+import { injectFault } from "@/lib/lab/simulator/faults/draws";
+import { noise } from "@/lib/lab/simulator/faults/envelopeMakers";
+import type { StateLie } from "@/lib/lab/simulator/faults/faultNames";
+import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
+import { signerOf } from "@/lib/lab/simulator/world/keys";
+import { integer, pick, type Random } from "@/lib/lab/simulator/world/random";
+import type { Host } from "@/lib/lab/simulator/world/world";
+import type { EvmNode, StateRun } from "./types";
+
+/** No real state has this block number, so the oracle can tell that a node downloads a forged state. */
+export const FORGED_NUMBER = 1_000_000;
+const OTHER_NETWORK = "ee".repeat(32);
+const SLOW_MS_MAX = 12_000;
+
+interface Sending {
+  readonly run: StateRun;
+  readonly node: EvmNode;
+  readonly signer: StateSigner;
+  readonly to: Host;
+}
+
+/** What a node sends in place of this message, and after which delay. */
+export function withLies(sending: Sending, message: PeerMessage): [readonly PeerMessage[], number] {
+  const { run, node } = sending;
+  const lies = node.lies.filter((lie) => message.type === (lie.endsWith("pieces") ? "pieces" : "votes"));
+  if (lies.length === 0) return [[message], 0];
+  const lie = pick(node.random, lies);
+  injectFault(run.world, lie, `host ${node.host.index}`);
+  if (message.type === "votes") return [falseVotes(sending, lie, message), 0];
+  if (message.type === "pieces" && lie === "false pieces") return [[falsePieces(node.random, message)], 0];
+  return [lie === "slow pieces" ? [message] : [], integer(node.random, 0, SLOW_MS_MAX)];
+}
+
+function falseVotes({ run, node, signer, to }: Sending, lie: StateLie, message: MessageOf<"votes">): PeerMessage[] {
+  const { keys, world, genesis } = run;
+  const { state, votes } = message.certificate;
+  const forged = forgedState(node.random, state);
+  const latest = latestSet(world.oracle);
+  const signature = signer.sign(stateDigest(genesis.networkId, forged));
+  const voteOf = (key: number, network?: string): Vote => ({ ...keys.bind(key, signer.address, network), signature });
+  const saying = (all: readonly Vote[]): PeerMessage => ({ type: "votes", certificate: { state: forged, votes: all } });
+  const own = voteOf(node.host.index);
+  switch (lie) {
+    case "vote for a wrong state":
+      return [saying(latest.keys.map(() => own))];
+    case "votes for two states":
+      return pick(node.random, [[message], [message, saying([own])], [saying([own]), message]]);
+    case "forged binding":
+      return [saying(latest.keys.map((key) => ({ ...own, signingKey: signerOf(key).publicKey })))];
+    case "copied binding": {
+      const copied = run.nodes.flatMap(({ host, worker }) =>
+        worker?.boundKey ? { ...keys.bind(host.index, worker.signer.address), signature } : [],
+      );
+      return [saying(pick(node.random, [copied, votes]))];
+    }
+    case "binding of another network":
+      return [saying(latest.keys.map((key) => voteOf(key, OTHER_NETWORK)))];
+    case "state of former validators": {
+      // P34: they could also forge the table for a host that has fallen behind. A new host must not trust them.
+      if (!to.joinsForProbe && to.disk.blocks.length < latest.from) return [message];
+      const hasLeft = (key: number) => world.hosts[key]?.gone && !latest.keys.includes(key);
+      const former = world.oracle.sets.flatMap((set) => set.keys).filter(hasLeft);
+      return [saying([...new Set([node.host.index, ...former])].map((key) => voteOf(key))), message];
+    }
+    default:
+      return [];
+  }
+}
+
+function forgedState(random: Random, state: SignedState): SignedState {
+  const hash: Hex = `0x${toHex(noise(random, 32))}`;
+  const ahead = { blockNumber: FORGED_NUMBER, tableHeight: state.tableHeight + pick(random, [0, 1, 20, 2 ** 40]) };
+  return { ...state, ...pick(random, [ahead, ahead, { remainderHash: hash }, { tableBlockId: hash }]) };
+}
+
+function falsePieces(random: Random, message: MessageOf<"pieces">): PeerMessage {
+  const { values } = message;
+  const at = integer(random, 0, values.length - 1);
+  const flipped = values.map((value, i) => {
+    const place = i === at ? integer(random, 0, value.length - 1) : -1;
+    return value.map((byte, j) => (j === place ? byte ^ 1 : byte));
+  });
+  const cut = values.map((value, i) => (i === at ? value.slice(0, pick(random, [0, -1])) : value));
+  return { ...message, values: pick(random, [flipped, flipped, cut, values.toReversed(), values.slice(0, 1), []]) };
+}

@@ -1,0 +1,102 @@
+/**
+ * A run about signed states (E16 to E19): every host also runs the real executor on the real engine. Only campaigns
+ * import this folder, so a sandbox does not load the engine.
+ */
+import { present } from "@/lib/base/assert";
+import { openChain } from "@/lib/evm/chain/chain";
+import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
+import { loadOpenings } from "@/lib/evm/chain/opening";
+import type { EvmGenesis } from "@/lib/evm/chain/types";
+import { loadEngine } from "@/lib/evm/engine/engine";
+import { STATE_LIES } from "@/lib/lab/simulator/faults/faultNames";
+import { quit } from "@/lib/lab/simulator/hosts/people";
+import { sessionOf } from "@/lib/lab/simulator/hosts/submitters";
+import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
+import { enforce, play, type RunResult, run as runWorld } from "@/lib/lab/simulator/run";
+import { tableOf } from "@/lib/lab/simulator/world/build";
+import { put } from "@/lib/lab/simulator/world/heap";
+import { primitivesOf } from "@/lib/lab/simulator/world/primitives";
+import { chance, integer, pick, shuffled } from "@/lib/lab/simulator/world/random";
+import { streamOf } from "@/lib/lab/simulator/world/streams";
+import type { Host, World } from "@/lib/lab/simulator/world/world";
+import { statesOf } from "./dials";
+import { createKeys } from "./keys";
+import { onCrash, tend, withWorker } from "./nodes";
+import { judgePruning, progressDemands } from "./oracle";
+import { createLossyStorage } from "./storage";
+import { sendTraffic } from "./traffic";
+import type { EvmNode, StateRun } from "./types";
+
+const TURN_MS = 100;
+/** The last traffic reaches the nodes that have loaded a snapshot after healing. */
+const LAST_SUBMISSIONS = 6;
+
+export async function runStates(seed: number, seats?: number): Promise<RunResult> {
+  const dials = statesOf(seed, seats);
+  const { networkId, params, genesis: founding } = tableOf(dials);
+  const genesis: EvmGenesis = {
+    networkId,
+    genesisTimeMs: founding.genesisTimeMs,
+    params: present(params.evm, "the parameter of an Ethereum chain"),
+    ...(params.sealedMax !== undefined && { sealing: params }),
+  };
+  const [engine, newOpening] = [await loadEngine(), await loadOpenings(genesis, primitivesOf(dials))];
+  return runWorld(seed, dials, {}, (world) => {
+    const reference = openChain(engine, createMemoryStorage(), genesis);
+    const crashAtWrite = pick(streamOf(world, "states"), [0, 0.05, 0.15]);
+    const books = { reference, heads: [reference.head()], signed: new Map(), exposed: [] };
+    const [keys, nodes] = [createKeys(networkId), createNodes(world)];
+    playStates({ world, engine, genesis, newOpening, keys, nodes, crashAtWrite, ...books });
+  });
+}
+
+function playStates(run: StateRun): void {
+  const { world, nodes } = run;
+  const nodeOf = ({ index }: Host): EvmNode => present(nodes[index], "the node of each host");
+  world.executors = {
+    receive: (host, from, bytes) =>
+      withWorker(run, nodeOf(host), ({ executor }) => executor.receive(sessionOf(from), bytes)),
+    crashed: (host) => onCrash(run, nodeOf(host)),
+    pruning: (host, before) => judgePruning(run, nodeOf(host), before),
+  };
+  function every(ms: number, act: () => void): void {
+    act();
+    put(world.heap, world.nowMs + ms, { type: "call", call: () => every(ms, act) });
+  }
+  for (const node of nodes) every(TURN_MS + node.host.index, () => tend(run, node));
+  every(pick(streamOf(world, "states"), [150, 400, 800, 800]), () => world.healed || sendTraffic(run));
+  // In some runs a validator dies shortly before the probe's newcomer joins, which then takes that seat.
+  const leaver = pick(streamOf(world, "states"), world.hosts);
+  put(world.heap, world.dials.chaosMs - 1, { type: "call", call: () => leaver.seat === null || quit(world, leaver) });
+  play(world);
+  for (const demand of progressDemands(run)) enforce(world, demand);
+  for (let i = 0; i < LAST_SUBMISSIONS; i++) sendTraffic(run);
+  for (const demand of progressDemands(run)) enforce(world, demand);
+}
+
+/** The observer and at most f founders lie or execute wrongly. */
+function createNodes(world: World): EvmNode[] {
+  const { seats, chaosMs } = world.dials;
+  const faulty = shuffled(streamOf(world, "states"), world.hosts.slice(0, seats)).slice(0, faultyMax(seats));
+  return world.hosts.map((host) => {
+    const random = streamOf(world, `executor ${host.index}`);
+    const mayFail = faulty.includes(host) || host === world.hosts.at(-1);
+    const fault = mayFail ? pick(random, ["none", "lies", "lies", "wrong"]) : "none";
+    const lies = chance(random, 0.25) ? SILENCE : shuffled(random, STATE_LIES).slice(0, integer(random, 2, 5));
+    return {
+      host,
+      random,
+      storage: createLossyStorage(),
+      policy: { history: pick(random, ["all", "recent", "none"] as const), stateSeconds: pick(random, [0, 600]) },
+      lies: fault === "lies" ? lies : [],
+      wrongAtMs: fault === "wrong" ? integer(random, 0, chaosMs) : Number.POSITIVE_INFINITY,
+      health: "sound",
+      durableHeight: 0,
+      hasLoaded: false,
+      wasReady: false,
+      worker: null,
+    };
+  });
+}
+
+const SILENCE = ["withheld vote", "no pieces"] as const;

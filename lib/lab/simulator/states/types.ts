@@ -1,0 +1,63 @@
+/** The state of a run about signed states. Unlike a world, it is not plain data: it holds real executors. */
+import type { Bytes } from "@/lib/base/bytes";
+import type { Certificate, SignedState } from "@/lib/evm/certificates/format";
+import type { StateSigner } from "@/lib/evm/certificates/signatures";
+import type { EvmChain, EvmHeader } from "@/lib/evm/chain/types";
+import type { Executor, ExecutorDeps, Policy } from "@/lib/evm/executor/types";
+import type { StateLie } from "@/lib/lab/simulator/faults/faultNames";
+import type { Random } from "@/lib/lab/simulator/world/random";
+import type { Host, World } from "@/lib/lab/simulator/world/world";
+import type { Keys } from "./keys";
+import type { LossyStorage } from "./storage";
+
+export interface StateRun extends Pick<ExecutorDeps, "engine" | "genesis" | "newOpening"> {
+  readonly world: World;
+  readonly keys: Keys;
+  /** In the order of the hosts. */
+  readonly nodes: readonly EvmNode[];
+  /** Replays the table from block 1, without an executor. */
+  readonly reference: EvmChain;
+  /** The reference's newest block after each table height. */
+  readonly heads: EvmHeader[];
+  /** What the first sound node has signed at each table height. */
+  readonly signed: Map<number, SignedState>;
+  /** The payloads of all opened envelopes. */
+  readonly exposed: Bytes[];
+  /** The probability of a crash at a write during a snapshot. At other writes, crashes are much rarer. */
+  readonly crashAtWrite: number;
+}
+
+/** A host's Ethereum node. */
+export interface EvmNode {
+  readonly host: Host;
+  readonly random: Random;
+  readonly storage: LossyStorage;
+  readonly policy: Policy;
+  /** Empty for an honest node. */
+  readonly lies: readonly StateLie[];
+  /** The first execution after this time goes wrong. */
+  readonly wrongAtMs: number;
+  /** The node counts as faulty from a wrong execution until it has the right chain again. */
+  health: "sound" | "wrong" | "recovered";
+  /** The table height of the newest certified state that was durable on this node's disk. */
+  durableHeight: number;
+  hasLoaded: boolean;
+  wasReady: boolean;
+  worker: Worker | null;
+}
+
+/** One run of an executor. It outlasts a restart of the validator, but not a crash of the host. */
+export interface Worker {
+  readonly executor: Executor;
+  readonly signer: StateSigner;
+  /** The last values that the executor has passed to `onChain` and `onHungry`. */
+  chain: EvmChain | null;
+  hungryAt: number | null;
+  /** The height that the validator was deciding when the executor last got facts. */
+  height: number;
+  boundKey: string | null;
+  /** The last report, with the validator's incarnation that got it. */
+  reported: string;
+  isLoading: boolean;
+  judged: Certificate | null;
+}

@@ -1,0 +1,50 @@
+/** Planted bugs in signed states and snapshots (E16 to E19), for mutantList.ts. */
+import { edit, type Mutant } from "./mutant";
+
+const bug = (name: string, file: string, find: string, replace = ""): Mutant => ({
+  name: `state: ${name}`,
+  edits: [edit(file, find, replace)],
+  hunt: "state",
+});
+
+const CERTIFIER = "evm/executor/certifier";
+const JOINING = "evm/executor/joining";
+
+export const STATE_MUTANTS: readonly Mutant[] = [
+  bug("a certificate needs a vote less", CERTIFIER, "votes.length < quorum(", "votes.length + 1 < quorum("),
+  bug("a wrong node names the other seats", CERTIFIER, " || votes.length <= faultsMax(seats.length)"),
+  bug("a node never notices that it has diverged", CERTIFIER, "divergedAt ??= tableHeight", "divergedAt ??= null"),
+  bug("a joiner believes f seats", JOINING, "votes.length <= faultsMax(", "votes.length < faultsMax("),
+  bug(
+    "a joiner counts the votes of any keys",
+    JOINING,
+    "votesOfSeats(offer, seats)",
+    "votesOfSeats(offer, [...new Set(offer.votes.map((it) => it.signingKey))])",
+  ),
+  bug("a known binding holds for any key", "evm/certificates/signatures", "address + toHex(binding)", "toHex(binding)"),
+  bug("a binding holds on any network", "protocol/chain/stateBinding", "fromHex(networkId), "),
+  bug(
+    "a request for pieces never times out",
+    "evm/executor/download",
+    " || context.nowMs - atMs >= doubled(TIMEOUT_MS, source)",
+  ),
+  bug("a piece is not checked", "evm/snapshot/walk", "!isPieceOf(wanted.key, value)", "false"),
+  bug("a snapshot has no code", "evm/snapshot/pieces", "equalBytes(codeHash, NO_CODE)", "true"),
+  bug("a snapshot forgets the opened transactions", "evm/snapshot/store", "markOpened(rest.opened.recent);"),
+  bug("a restart opens a half-loaded chain", "evm/executor/phases", "if (isLoading(storage) || ", "if ("),
+  bug("a certificate is not stored durably", "evm/chain/chain", "...changes], true)", "...changes])"),
+  bug("the certified state is pruned", "evm/chain/pruning", ", retention.pinnedFrom"),
+  bug("the validator prunes regardless of its executor", "validator/machine/sync/prune", "execution?.keepFrom ?? "),
+  bug(
+    "a newcomer does not wait for its executor",
+    "validator/machine/membership/standIn",
+    "!isReadyForSeat(node.execution, now.monotonicMs)",
+    "false",
+  ),
+  bug(
+    "a joiner trusts the seats of the genesis",
+    "validator/runtime/tableFacts",
+    "node.execution?.hasCaughtUp",
+    "true",
+  ),
+];
