@@ -9,11 +9,12 @@ import { DERIVATION } from "@/tools/fuzz/derivation";
 import { SEALED } from "@/tools/fuzz/envelope";
 import { fuzz } from "@/tools/fuzz/run";
 import { SERVED } from "@/tools/fuzz/server";
+import { STATES } from "@/tools/fuzz/states";
 import { DECODERS, PROOFS } from "@/tools/fuzz/targets";
 import { VERSION_3_DECODERS } from "@/tools/fuzz/version3";
 import { runWith } from "@/tools/help";
 
-const TARGETS = [...SIGNED, ...SEALED, ...SERVED, ...DECODERS, ...VERSION_3_DECODERS, ...PROOFS, DERIVATION];
+const TARGETS = [...SIGNED, ...SEALED, ...SERVED, ...DECODERS, ...VERSION_3_DECODERS, ...PROOFS, DERIVATION, ...STATES];
 
 const OPTIONS = {
   count: { type: "integer", what: "number of cases", min: 1, max: 1_000_000_000, default: 100_000 },
