@@ -29,10 +29,9 @@ export function statesOf(seed: number, seats?: number): Dials {
     params: { ...params, evm: evmParamsOf(random), ...(isSealed && { sealedMax: SEALED_MAX_DEFAULT }) },
     window: { ...present(drawn.window, "the window's dials"), burstEveryMs: 2_000, faultEveryMs: 1_500 },
     load: { transactions: 0, sizeMax: 40 },
-    // A lying executor's validator follows the protocol, so the table can also lose another validator.
-    weak: [],
     probe: { faultyObservers: [], attackEveryMs: 0 },
     ...(isSealed && { envelopes: ENVELOPES }),
   };
-  return chance(random, 0.6) ? withPeople(random, dials, 0) : dials;
+  // A lying executor's validator follows the protocol, so the table can also lose another validator.
+  return { ...(chance(random, 0.6) ? withPeople(random, dials, 0) : dials), weak: [] };
 }
