@@ -13,6 +13,8 @@ export const SUMMARIES = {
   seats: "Lists and changes the validator set through a running validator.",
   gateway: "Runs the HTTP API of a table: transaction submission, blocks and proofs.",
   backup: "Copies the data folder of a gateway, also while the gateway runs.",
+  snapshot:
+    "Saves the certified state of an Ethereum chain in a file, verifies the file, or restores a gateway from it.",
   submit: "Submits each line of standard input to a table as a transaction.",
   follow: "Prints a table's transactions as they become final.",
   verify: "Verifies a transaction's receipt or proof file, normally without a server.",

@@ -1,5 +1,5 @@
 /** The options that select a table. `--room` accepts a room code or a pasted link; a link also specifies the server. */
-import { addressIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
+import { addressIn, identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
@@ -49,6 +49,15 @@ export function readTable({
   const origin = readServer(address);
   if (!origin.ok) return origin;
   return ok({ roomCode, ...named, origin: origin.value, ...passwordIn(address), query });
+}
+
+/** The option `--network`: a table's link, or its part after `#`. Null if the option is absent. */
+export function readNetwork(text: string | undefined): Result<LinkIdentity | null, string> {
+  if (text === undefined) return ok(null);
+  const network = readIdentity(tableLinkIn(text)?.identity || identityIn(text));
+  return network
+    ? ok(network)
+    : err(`got --network ${text}, want 64 hexadecimal digits, or a link that has them after the #`);
 }
 
 /** The server's origin; its default if nothing is given. */

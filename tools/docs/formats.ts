@@ -56,6 +56,7 @@ const FORMATS = [
     "evm/chain/records.ts EVM_STORAGE_VERSION",
     "Version 1 is upgraded. Otherwise the node derives the chain again.",
   ],
+  ["Snapshot file", "cli/snapshot/file.ts SNAPSHOT_VERSION", "The file is rejected."],
   ["Trace file of a tab", "trace/traceFile.ts FILE_VERSION", "The file is rejected, with the line and the reason."],
   [
     "Trace file of a simulation",

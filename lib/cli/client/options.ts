@@ -3,11 +3,11 @@
 import { withoutPassword } from "@/lib/base/address";
 import { addressIn, serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import type { Options } from "@/lib/cli/arguments";
+import { attemptParse, type Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
 import { readTable, type TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { identityText } from "@/lib/protocol/chain/checkpoint";
-import type { Client } from "@/lib/sdk/api";
+import type { Client, ClientOptions } from "@/lib/sdk/api";
 import { createClient } from "@/lib/sdk/client";
 import { RoundtableError } from "@/lib/sdk/error";
 
@@ -18,12 +18,17 @@ export const KEY_VARIABLE = [
   ["ROUNDTABLE_KEY", "environment variable: API key, if the gateway requires one"],
 ] as const satisfies readonly HelpRow[];
 
+export function clientOf(...given: Parameters<typeof clientOptionsOf>): Result<Client, string> {
+  const options = clientOptionsOf(...given);
+  return options.ok ? attemptParse(() => createClient(options.value)) : options;
+}
+
 /** @param key the API key, from the environment because other users can read a process's arguments */
-export function clientOf(
+export function clientOptionsOf(
   options: Options<typeof TABLE_OPTIONS>,
   key: string | undefined,
   onRetry: (error: Error) => void,
-): Result<Client, string> {
+): Result<ClientOptions, string> {
   const wanted = readTable(options);
   if (!wanted.ok) return err(withoutPassword(wanted.error));
   const { origin, roomCode, networkId, checkpoint } = wanted.value;
@@ -32,12 +37,7 @@ export function clientOf(
       ? (networkId ?? roomCode)
       : `/r/${roomCode}#${identityText({ networkId, checkpoint })}`;
   const url = addressIn(options.server) || serverIn(options.room) || origin;
-  try {
-    const given = key === undefined || key === "" ? {} : { key };
-    return ok(createClient({ url, table, timeoutMs: PATIENCE_MS, onRetry, ...given }));
-  } catch (fault) {
-    return err(fault instanceof Error ? fault.message : String(fault));
-  }
+  return ok({ url, table, timeoutMs: PATIENCE_MS, onRetry, ...(key && { key }) });
 }
 
 /** The newest height that the gateway has; 0 before the first block. */

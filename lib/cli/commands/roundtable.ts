@@ -17,6 +17,7 @@ const COMMANDS = {
   seats: () => import("./seats"),
   gateway: () => import("./gateway"),
   backup: () => import("./backup"),
+  snapshot: () => import("./snapshot"),
   submit: () => import("./submit"),
   follow: () => import("./follow"),
   verify: () => import("./verify"),

@@ -8,14 +8,15 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { isatty } from "node:tty";
 import { parseArgs } from "node:util";
 import { fileFault } from "@/lib/base/fileFault";
-import { identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
+import { serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { checkpointFault } from "@/lib/cli/client/checkpoint";
 import { KEY_VARIABLE } from "@/lib/cli/client/options";
 import { onUnread, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
+import { readNetwork } from "@/lib/cli/tableOptions";
 import { decodePayload } from "@/lib/page/selectors/payload";
-import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
+import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
@@ -61,15 +62,16 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
     const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
     const [file, ...more] = positionals;
     if (file === undefined || more.length > 0) return err(`got ${positionals.length} files, want one`);
-    const network = values.network === undefined ? null : networkIn(values.network);
-    if (network === undefined)
-      return err(
-        `got --network ${values.network}, want ${ID_DIGITS} hexadecimal digits, or a link that has them after the #`,
-      );
+    const network = readNetwork(values.network);
+    if (!network.ok) return network;
     if (file === "-" && isatty(STDIN)) console.error("Paste the proof. Ctrl+D ends the input.");
     const bytes = readFile(file);
     if (!bytes.ok) return bytes;
-    return ok({ text: textOfFile(bytes.value), network, server: values.server ?? serverIn(values.network ?? "") });
+    return ok({
+      text: textOfFile(bytes.value),
+      network: network.value,
+      server: values.server ?? serverIn(values.network ?? ""),
+    });
   } catch (fault) {
     return err(fault instanceof Error ? fault.message : String(fault));
   }
@@ -91,13 +93,6 @@ function readFile(file: string): Result<Uint8Array, string> {
   return length > FILE_BYTES_MAX
     ? err(`the file is larger than ${FILE_BYTES_MAX} bytes, which is too large for a proof`)
     : ok(bytes.subarray(0, length));
-}
-
-/**
- * Reads the network ID and optional checkpoint from a table's link or its part after `#`; undefined if there is none.
- */
-function networkIn(text: string): LinkIdentity | undefined {
-  return readIdentity(tableLinkIn(text)?.identity || identityIn(text)) ?? undefined;
 }
 
 /** Explains a file that was saved before the transaction was final. Returns undefined for any other file. */

@@ -15,17 +15,16 @@ import { bytesOf, type Database, intact } from "./database";
 /** The most that the length of a list can encode. */
 const STEPS_MAX = 2 ** 32 - 1;
 
-const stepsCodec = codec(
-  "changes of the validator set",
-  listUpTo(
-    STEPS_MAX,
-    struct<SeatStep>({
-      header: headerPart,
-      certificate: certificateParts(SEATS_MAX).finality,
-      seats: listUpTo(SEATS_MAX, validatorPart),
-    }),
-  ),
+export const seatStepsPart = listUpTo(
+  STEPS_MAX,
+  struct<SeatStep>({
+    header: headerPart,
+    certificate: certificateParts(SEATS_MAX).finality,
+    seats: listUpTo(SEATS_MAX, validatorPart),
+  }),
 );
+
+const stepsCodec = codec("changes of the validator set", seatStepsPart);
 
 /** The changes of the validator set below an anchor; null if there is no anchor at this height. */
 export async function readAnchor(

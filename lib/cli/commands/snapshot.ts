@@ -1,0 +1,102 @@
+/** `roundtable snapshot`: saves the certified state of an Ethereum chain, verifies such a file, or restores a gateway from it. */
+import { parseArgs } from "node:util";
+import { err, ok, type Result } from "@/lib/base/result";
+import { countOf } from "@/lib/base/words";
+import { attemptParse } from "@/lib/cli/arguments";
+import { clientOptionsOf, KEY_VARIABLE } from "@/lib/cli/client/options";
+import { interrupted, runCommand } from "@/lib/cli/command";
+import { helpText } from "@/lib/cli/help";
+import { restoreSnapshot } from "@/lib/cli/snapshot/restore";
+import { type Snapshot, verifySnapshot } from "@/lib/cli/snapshot/verify";
+import { writeSnapshot } from "@/lib/cli/snapshot/write";
+import { readNetwork } from "@/lib/cli/tableOptions";
+import { connect, TIMEOUT_MS } from "@/lib/sdk/connection";
+
+const DATA = ".data/gateway";
+
+const USAGE = helpText(
+  "snapshot",
+  "write|verify|restore FILE [options]",
+  [
+    ["write FILE", "save a gateway's newest certified state; an existing file is never overwritten"],
+    ["verify FILE", "check the certificate and every piece, without a server"],
+    ["restore FILE", "verify the file, and make it the chain of a gateway that has none"],
+    ["--room <text>", "with write: room code or link of the table (required)"],
+    ["--server <url>", "with write: URL of the gateway (default: the link's server, or http://localhost:3000)"],
+    [
+      "--network <id>",
+      "with verify and restore: network that the file must belong to; a link, or the part after its #",
+    ],
+    ["--data <text>", `with restore: the gateway's data folder (default ${DATA})`],
+    ["--json", "print the result as JSON"],
+    ...KEY_VARIABLE,
+  ],
+  "Exit codes: 0 success, 1 invalid snapshot or other error, 64 invalid arguments.",
+);
+
+const ACTIONS = {
+  write: { options: ["room", "server"], done: "Saved" },
+  verify: { options: ["network"], done: "Verified" },
+  restore: { options: ["network", "data"], done: "Restored" },
+};
+
+interface Wanted {
+  readonly action: keyof typeof ACTIONS;
+  readonly json: boolean;
+  work(): Promise<Snapshot>;
+}
+
+process.exitCode = await runCommand({ usage: USAGE, read, run });
+
+function read(args: readonly string[]): Result<Wanted, string> {
+  const text = { type: "string" } as const;
+  const options = { room: text, server: text, network: text, data: text, json: { type: "boolean" } } as const;
+  const parsed = attemptParse(() => parseArgs({ args: [...args], options, allowPositionals: true }));
+  if (!parsed.ok) return parsed;
+  const { json = false, ...values } = parsed.value.values;
+  const [action = "no action", path, ...rest] = parsed.value.positionals;
+  if (action !== "write" && action !== "verify" && action !== "restore")
+    return err(`got ${action}, want write, verify or restore`);
+  if (!path || rest.length > 0) return err(`got ${path ? rest.length + 1 : "no"} files, want one`);
+  const foreign = Object.keys(values).find((name) => !ACTIONS[action].options.includes(name));
+  if (foreign !== undefined) return err(`got --${foreign}, which is no option of ${action}`);
+  const { room, server = "", data = DATA } = values;
+  if (action === "write") {
+    if (room === undefined) return err("missing required option --room: room code or link of the table");
+    const client = clientOptionsOf({ room, server }, process.env.ROUNDTABLE_KEY, createWaitLog());
+    if (!client.ok) return client;
+    return ok({ action, json, work: () => writeSnapshot(path, connect({ ...client.value, timeoutMs: TIMEOUT_MS })) });
+  }
+  const network = readNetwork(values.network);
+  if (!network.ok) return network;
+  const work = () =>
+    action === "verify" ? verifySnapshot(path, network.value) : restoreSnapshot(path, network.value, data);
+  return ok({ action, json, work });
+}
+
+/** Prints each new reason for a retry. */
+function createWaitLog(): (error: Error) => void {
+  let last = "";
+  return ({ message }) => {
+    if (message !== last) console.error(`Waiting: ${message}`);
+    last = message;
+  };
+}
+
+async function run({ action, json, work }: Wanted): Promise<number> {
+  // An exit, unlike a signal, removes the partial file.
+  if (action === "write") void interrupted().then((code) => process.exit(code));
+  const { table, certificate, progress } = await work();
+  const { networkId, validators, n } = table;
+  const { state, votes } = certificate;
+  const { pieces, bytes } = progress;
+  const signers = votes.map(({ signingKey }) => signingKey);
+  const names = validators.filter(({ signingKey }) => signers.includes(signingKey)).map(({ name }) => name);
+  const lines = [
+    `${ACTIONS[action].done} Ethereum block ${state.blockNumber} (${state.blockHash}): ${countOf(pieces, "piece")}, ${countOf(bytes, "byte")}.`,
+    `It is the state after table block ${state.tableHeight} of network ${networkId}, at ${new Date(state.timestampMs).toJSON()}.`,
+    `Signed by ${names.length} of ${countOf(n, "validator")}: ${names.join(", ")}.`,
+  ];
+  console.log(json ? JSON.stringify({ networkId, ...state, signers, pieces, bytes }) : lines.join("\n"));
+  return 0;
+}

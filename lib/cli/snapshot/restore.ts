@@ -1,0 +1,46 @@
+/** Makes a gateway's chain file from a snapshot file. The gateway continues with the table block after the snapshot. */
+import { join } from "node:path";
+import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
+import { install, writePieces } from "@/lib/evm/snapshot/store";
+import { openChainFile } from "@/lib/gateway/evm/chainFile";
+import { chainFileIn } from "@/lib/gateway/evm/plan";
+import { tableFolder } from "@/lib/gateway/tableFolder";
+import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { readPieces, SnapshotError } from "./file";
+import { type Snapshot, type VerifiedHead, withSnapshot } from "./verify";
+import { createWhole } from "./wholeFile";
+
+/** @param data the gateway's data folder @throws SnapshotError, and the errors of the file system */
+export const restoreSnapshot = (path: string, network: LinkIdentity | null, data: string): Promise<Snapshot> =>
+  withSnapshot(path, network, (file, head) => {
+    const { networkId, genesis } = head.table;
+    const known = tableFolder(data, genesis.roomCode, () => {}).signedGenesis();
+    if (known !== null && networkIdOf(known.genesis) !== networkId)
+      throw new SnapshotError(
+        `In ${data}, the code ${genesis.roomCode} belongs to another network than the snapshot's.`,
+      );
+    return createWhole(chainFileIn(join(data, genesis.roomCode), networkId), async (partial) =>
+      fill(partial, file, head),
+    );
+  });
+
+function fill(path: string, file: number, { certificate, table }: VerifiedHead) {
+  const database = openChainFile(path);
+  try {
+    const storage = openSqlStorage(database, () => {});
+    const walk = readPieces(file, certificate, (pieces) =>
+      writePieces(
+        storage,
+        certificate.state.blockNumber,
+        pieces.map(({ key, value }) => [key, value]),
+      ),
+    );
+    Array.from(install(storage, table.networkId, { certificate, remainder: walk.remainder() }, false));
+    // Only the file is renamed, and `close` would not report a disk that is too full for its write-ahead log.
+    database.exec("pragma wal_checkpoint(TRUNCATE)");
+    return walk;
+  } finally {
+    database.close();
+  }
+}

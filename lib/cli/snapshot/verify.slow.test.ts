@@ -1,0 +1,70 @@
+import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterAll, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { concatBytes } from "@/lib/base/bytes";
+import type { Certificate } from "@/lib/evm/certificates/format";
+import { readIdentity } from "@/lib/protocol/chain/checkpoint";
+import { encodeHead, readHead, SnapshotError } from "./file";
+import { restoreSnapshot } from "./restore";
+import { verifySnapshot } from "./verify";
+
+const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
+const NETWORK = "00c5a75ddd4d0dae0c388f40fb4f59eacb14fdc729342ab9ec55a226a7fe8920";
+const bytes = new Uint8Array(readFileSync(SAMPLE));
+const folder = mkdtempSync(join(tmpdir(), "roundtable-snapshot-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function saved(content: Uint8Array): string {
+  writeFileSync(join(folder, "changed"), content);
+  return join(folder, "changed");
+}
+
+function withCertificate(change: (certificate: Certificate) => Partial<Certificate>): Uint8Array {
+  const file = openSync(SAMPLE, "r");
+  const head = readHead(file);
+  closeSync(file);
+  const certificate = { ...head.certificate, ...change(head.certificate) };
+  return concatBytes(encodeHead({ ...head, certificate }), bytes.subarray(encodeHead(head).length));
+}
+
+test("E18: a snapshot file of version 1 verifies", async () => {
+  expect(await verifySnapshot(SAMPLE, readIdentity(NETWORK))).toMatchObject({
+    certificate: { state: { blockHash: "0xe9a108aa23bfc729093354af461aeae64438b18d40014e6e1b46720502d1a43c" } },
+    progress: { pieces: 42, missing: 0 },
+  });
+});
+
+test.each([
+  ["is empty", new Uint8Array(0), "no snapshot file"],
+  ["is compressed", gzipSync(bytes), "unpack it first"],
+  ["has a later version", bytes.with(23, 2), "format version 2"],
+  ["is cut short", bytes.subarray(0, -1), "cut short"],
+  ["is too long", concatBytes(bytes, Uint8Array.of(10)), "goes on after the last piece"],
+  ["has two votes", withCertificate(({ votes }) => ({ votes: votes.slice(2) })), "got 2 votes"],
+  ["repeats votes", withCertificate(({ votes }) => ({ votes: [...votes.slice(2), ...votes.slice(2)] })), "got 2 votes"],
+  ["has another state", withCertificate(({ state }) => ({ state: { ...state, blockNumber: 2 } })), "does not verify"],
+])("a file that %s is refused", (_, content, message) =>
+  expect(verifySnapshot(saved(content), null)).rejects.toThrow(message),
+);
+
+test("a changed bit among the pieces is found", async () => {
+  for (let at = 2_000; at < bytes.length; at += 499)
+    await expect(verifySnapshot(saved(bytes.with(at, present(bytes[at], "a byte") ^ 1)), null)).rejects.toThrow(
+      SnapshotError,
+    );
+});
+
+test("P34: a link refuses the snapshot of another network, and one that lacks its checkpoint", async () => {
+  const other = "ab".repeat(32);
+  await expect(verifySnapshot(SAMPLE, readIdentity(other))).rejects.toThrow("belongs to network");
+  await expect(verifySnapshot(SAMPLE, readIdentity(`${NETWORK}.9.${other}`))).rejects.toThrow("former validators");
+});
+
+test("a damaged file restores nothing", async () => {
+  const data = join(folder, "gateway");
+  await expect(restoreSnapshot(saved(bytes.subarray(0, -1)), null, data)).rejects.toThrow("cut short");
+  expect(readdirSync(data, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())).toEqual([]);
+});

@@ -1,0 +1,33 @@
+/** Makes a file under another name first, so that an interrupted command leaves nothing that looks complete. */
+import { existsSync, renameSync, rmSync } from "node:fs";
+import { dirname } from "node:path";
+import { syncFolder } from "@/lib/validator/headless/syncFolder";
+import { SnapshotError } from "./file";
+
+/** @param fill creates the file that it is given, and makes its content durable */
+export async function createWhole<T>(path: string, fill: (partial: string) => Promise<T>): Promise<T> {
+  const partial = `${path}.${process.pid}.partial`;
+  const removePartial = () => removeWithLog(partial);
+  function checkAbsent(): void {
+    if (existsSync(path)) throw new SnapshotError(`${path} already exists, and is not overwritten.`);
+  }
+  checkAbsent();
+  removePartial();
+  process.once("exit", removePartial);
+  try {
+    const result = await fill(partial);
+    checkAbsent();
+    // SQLite would apply the write-ahead log of a deleted database to the new one.
+    removeWithLog(path);
+    renameSync(partial, path);
+    await syncFolder(dirname(path));
+    return result;
+  } finally {
+    process.off("exit", removePartial);
+    removePartial();
+  }
+}
+
+function removeWithLog(path: string): void {
+  for (const ending of ["", "-wal", "-shm"]) rmSync(path + ending, { force: true });
+}

@@ -1,0 +1,83 @@
+/** Downloads the newest certified state from a gateway into a snapshot file. The gateway is untrusted. */
+import { type FileHandle, open } from "node:fs/promises";
+import { certificateCodec, type SignedState } from "@/lib/evm/certificates/format";
+import { bytesOf, hexOf } from "@/lib/evm/rpc/params";
+import { PIECES_PER_REQUEST_MAX } from "@/lib/evm/snapshot/pieces";
+import { createWalk } from "@/lib/evm/snapshot/walk";
+import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import { fields, list, orNull } from "@/lib/protocol/lightClient/forms";
+import type { Connection } from "@/lib/sdk/connection";
+import { notProven, stale } from "@/lib/sdk/refusals";
+import { read, seatsForm, tableForm } from "@/lib/sdk/responses";
+import { whileStale } from "@/lib/sdk/retry";
+import type { OpenTable } from "@/lib/sdk/table";
+import { type Ask, createAsk, dataForm } from "@/lib/sdk/verifying/gateway";
+import { encodeHead, encodePieces, SnapshotError } from "./file";
+import { type Snapshot, type VerifiedHead, verifyHead } from "./verify";
+import { createWhole } from "./wholeFile";
+
+/** @throws SnapshotError, RoundtableError, and the errors of the file system */
+export const writeSnapshot = (path: string, connection: Connection): Promise<Snapshot> =>
+  createWhole(path, async (partial) => {
+    const file = await open(partial, "wx");
+    try {
+      const [table, ask] = [await connection.verifyTable(), createAsk(connection)];
+      if (!hasStateCertificates(table.table.params.evm))
+        throw new SnapshotError("This table has no snapshots, because it has no Ethereum chain with the second rules.");
+      const head = await whileStale(connection.timeoutMs, () => fetchHead(table, ask), connection.onRetry);
+      await file.appendFile(encodeHead(head));
+      const progress = await copyPieces(ask, head.certificate.state, file);
+      await file.sync();
+      return { ...head, progress };
+    } finally {
+      await file.close();
+    }
+  });
+
+const certificateForm = orNull(fields({ certificate: dataForm }));
+
+/** Around a change of the validator set, the responses may not fit together. The caller then tries again. */
+async function fetchHead({ transport, heads }: OpenTable, ask: Ask): Promise<VerifiedHead> {
+  const response = await ask(certificateForm, "roundtable_getCertificate");
+  if (response === null) throw stale("the gateway has no state certificate yet; check that a quorum is executing");
+  const certificate = certificateCodec.decode(bytesOf(response.certificate));
+  if (!certificate.ok) throw notProven(certificate.error.detail);
+  const { header } = (await heads.advance()).head;
+  const { signedGenesis } = read(tableForm, await transport.get(""));
+  const steps: SeatStep[] = [];
+  for (let from = 1; from <= header.height; ) {
+    const page = read(seatsForm, await transport.get("seats", { from })).steps;
+    const last = page.at(-1)?.header.height ?? 0;
+    if (last < from) break;
+    steps.push(...page);
+    from = last + 1;
+  }
+  const head = await verifyHead({ signedGenesis, steps, certificate: certificate.value });
+  if (!head.ok) throw stale(`the gateway's state is not certified: ${head.error}`);
+  // The hash of a set covers the network ID, and the SDK has checked this header against the link (P34).
+  if (head.value.table.setHash !== header.seatsAfter)
+    throw stale("the gateway's certificate is not of the current validators");
+  return head.value;
+}
+
+async function copyPieces(ask: Ask, state: SignedState, file: FileHandle) {
+  const walk = createWalk(state);
+  for (let wanted = walk.next(PIECES_PER_REQUEST_MAX); wanted.length > 0; ) {
+    const keys = wanted.map(({ key }) => hexOf(key));
+    const values = await ask(list(keys.length, dataForm), "roundtable_getPieces", state.tableHeight, keys);
+    if (values.length === 0)
+      throw new SnapshotError(
+        "The gateway has pruned the state during the download. Raise its GATEWAY_EVM_STATE_SECONDS.",
+      );
+    const pieces = values.map(bytesOf).map((value, at) => {
+      const piece = wanted[at];
+      if (piece === undefined || !walk.accept(piece, value)) throw notProven("the gateway has sent a false piece");
+      return { key: piece.key, value };
+    });
+    await file.appendFile(encodePieces(pieces));
+    const left = wanted.slice(pieces.length);
+    wanted = [...left, ...walk.next(PIECES_PER_REQUEST_MAX - left.length)];
+  }
+  return walk.progress;
+}
