@@ -1,11 +1,13 @@
-/** `npm run bench:evm`: measures the Ethereum chain of a devnet with four validators, beside anvil. */
+/** `npm run bench:evm`: measures the Ethereum chain of a devnet with four validators, beside anvil; snapshots; and pruning. */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { parseNames } from "@/tools/bench/api/options";
+import { measureDisk } from "@/tools/bench/evm/disk";
 import { LATENCY_RATE, measureLatency } from "@/tools/bench/evm/latency";
 import { ANVIL_VERSION, installAnvil } from "@/tools/bench/evm/nodes";
 import { findHistories, measureRestarts } from "@/tools/bench/evm/restart";
 import { evmTable, type Measurement, PARTS, type Part } from "@/tools/bench/evm/results";
+import { measureSnapshot, signAccounts } from "@/tools/bench/evm/snapshot";
 import { measureTransfers } from "@/tools/bench/evm/transfers";
 import { commandNow, originNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
@@ -14,7 +16,13 @@ import { runWith } from "@/tools/help";
 
 const OPTIONS = {
   parts: { type: "text", what: "comma-separated list of the parts to run", default: PARTS.join(",") },
-  times: { type: "integer", what: "runs of each part; the median is reported", min: 1, max: 99, default: 3 },
+  times: {
+    type: "integer",
+    what: "runs of each part except disk; the median is reported",
+    min: 1,
+    max: 99,
+    default: 3,
+  },
   transfers: { type: "integer", what: "transfers: number of timed transfers", min: 1, max: 1e6, default: 10_000 },
   seconds: { type: "integer", what: "latency: duration of each series", min: 1, max: 600, default: 5 },
   history: {
@@ -23,6 +31,14 @@ const OPTIONS = {
     min: 1,
     max: 1e6,
     default: 10_000,
+  },
+  accounts: { type: "integer", what: "snapshot: number of accounts", min: 1, max: 1e6, default: 100_000 },
+  window: {
+    type: "integer",
+    what: "disk: the table's deduplication window",
+    min: 1_024,
+    max: 2 ** 20,
+    default: 16_384,
   },
   json: { type: "flag", what: "print the results as JSON" },
   save: { type: "flag", what: "replace the results in bench/evm.json, and update the docs" },
@@ -36,7 +52,7 @@ async function benchEvm(options: Wanted): Promise<number> {
   const parts = parseNames("parts", options.parts, PARTS);
   if (!parts.ok) return refuse(parts.error);
   const origin = { ...originNow(), command: commandNow("bench:evm"), anvil: ANVIL_VERSION };
-  await installAnvil();
+  if (parts.value.some((part) => part === "transfers" || part === "latency")) await installAnvil();
   const measurements: Measurement[] = [];
   for (const part of parts.value) measurements.push(await measure(part, options));
   const results = { ...origin, measurements };
@@ -45,7 +61,10 @@ async function benchEvm(options: Wanted): Promise<number> {
   return 0;
 }
 
-async function measure(part: Part, { times, transfers, seconds, history }: Wanted): Promise<Measurement> {
+async function measure(
+  part: Part,
+  { times, transfers, seconds, history, accounts, window }: Wanted,
+): Promise<Measurement> {
   switch (part) {
     case "transfers":
       return { part, turns: await repeat(part, times, () => measureTransfers(transfers)) };
@@ -56,6 +75,12 @@ async function measure(part: Part, { times, transfers, seconds, history }: Wante
       const turns = await repeat(part, times, () => measureRestarts(histories));
       return { part, transfers: { short: histories.short.transfers, long: histories.long.transfers }, turns };
     }
+    case "snapshot": {
+      const blocks = signAccounts(accounts);
+      return { part, accounts, turns: await repeat(part, times, () => measureSnapshot(blocks)) };
+    }
+    case "disk":
+      return { part, window, turns: await repeat(part, 1, () => measureDisk(window)) };
   }
 }
 

@@ -11,7 +11,7 @@ import { withWorkspace } from "@/tools/harness/workspace";
 import type { RpcClient } from "./client";
 import { withDevnet } from "./nodes";
 import { checkBalances, signSetup, signTransfers } from "./token";
-import { execute } from "./transfers";
+import { execute, executeTransfers } from "./transfers";
 
 /** Milliseconds from the start of the command until the RPC has returned the head. */
 export type RestartFigures = Readonly<Record<"short" | "long", number>>;
@@ -26,9 +26,6 @@ interface History {
 }
 
 type Histories = Readonly<Record<keyof RestartFigures, History>>;
-
-/** Signing blocks the client, so a history is signed and sent in parts. */
-const PART = 10_000;
 
 /** Fills a devnet through its RPC. That takes minutes, so the folders stay in .cache. */
 export async function findHistories(transfers: number): Promise<Histories> {
@@ -53,8 +50,7 @@ export async function findHistories(transfers: number): Promise<Histories> {
 const fill = (folder: string, from: number, until: number): Promise<string> =>
   withDevnet(["--data", folder], async ({ chainId, client }) => {
     if (from === 0) await execute(client, signSetup(chainId));
-    for (let first = from; first < until; first += PART)
-      await execute(client, signTransfers(chainId, first, Math.min(PART, until - first)));
+    await executeTransfers(client, chainId, from, until);
     return headHashOf(client);
   });
 
@@ -72,9 +68,11 @@ const measureRestart = ({ folder, transfers, headHash }: History): Promise<numbe
     cpSync(folder, copy, { recursive: true });
     const startMs = performance.now();
     return withDevnet(["--data", copy], async ({ chainId, client }) => {
-      const found = await headHashOf(client);
+      await headHashOf(client);
       const ms = Math.round(performance.now() - startMs);
-      if (found !== headHash) throw new Error(`After the restart the head is ${found}, want ${headHash}.`);
+      // The chain may have added empty blocks since.
+      if ((await client.call("eth_getBlockByHash", headHash, false)) === null)
+        throw new Error(`After the restart the chain lacks its former head ${headHash}.`);
       await execute(client, signTransfers(chainId, transfers, 1));
       await checkBalances(client, transfers + 1);
       return ms;

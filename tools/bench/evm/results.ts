@@ -3,11 +3,13 @@ import { unreachable } from "@/lib/base/assert";
 import { medianOf } from "@/tools/bench/measure";
 import type { Origin } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
+import type { DiskFigures } from "./disk";
 import type { LatencyFigures } from "./latency";
 import type { RestartFigures } from "./restart";
+import type { SnapshotFigures } from "./snapshot";
 import type { TransferFigures } from "./transfers";
 
-export const PARTS = ["transfers", "latency", "restart"] as const;
+export const PARTS = ["transfers", "latency", "restart", "snapshot", "disk"] as const;
 
 export type Part = (typeof PARTS)[number];
 
@@ -15,7 +17,9 @@ export type Part = (typeof PARTS)[number];
 export type Measurement =
   | { readonly part: "transfers"; readonly turns: readonly TransferFigures[] }
   | { readonly part: "latency"; readonly rate: number; readonly turns: readonly LatencyFigures[] }
-  | { readonly part: "restart"; readonly transfers: RestartFigures; readonly turns: readonly RestartFigures[] };
+  | { readonly part: "restart"; readonly transfers: RestartFigures; readonly turns: readonly RestartFigures[] }
+  | { readonly part: "snapshot"; readonly accounts: number; readonly turns: readonly SnapshotFigures[] }
+  | { readonly part: "disk"; readonly window: number; readonly turns: readonly DiskFigures[] };
 
 export interface EvmResults extends Origin {
   readonly command: string;
@@ -65,6 +69,24 @@ function rowsOf(measured: Measurement): string[][] {
         [...cells("short"), ""],
         [...cells("long"), `${ratio.toFixed(2)} × the row above`],
       ];
+    }
+    case "snapshot": {
+      const { turns, accounts } = measured;
+      const row = (name: keyof SnapshotFigures, what: string): string[] => [
+        `${figure(accounts)} accounts: ${what}`,
+        `${(median(turns, (turn) => turn[name]) / 1_000).toFixed(2)} s of CPU`,
+        name === "replay" ? "" : `${median(turns, (turn) => turn[name] / turn.replay).toFixed(2)} × the replay`,
+      ];
+      return [row("replay", "replay"), row("loading", "loading a snapshot"), row("serving", "serving that snapshot")];
+    }
+    case "disk": {
+      const { turns, window } = measured;
+      const row = (name: keyof DiskFigures["old"], what: string): string[] => [
+        `${what}, 10 windows of ${figure(window)}`,
+        `${(median(turns, ({ old }) => old[name]) / 2 ** 20).toFixed(1)} MiB`,
+        `${median(turns, ({ young, old }) => old[name] / young[name]).toFixed(2)} × after 2 windows`,
+      ];
+      return [row("all", "disk: a pruning validator"), row("chain", "disk: only its Ethereum chain")];
     }
     default:
       return unreachable(measured);

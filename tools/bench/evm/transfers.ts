@@ -62,6 +62,14 @@ function prepare(chainId: number, count: number): (client: RpcClient, requests: 
   };
 }
 
+/** Signing blocks the client, so a long series is signed and sent in parts. */
+const PART = 10_000;
+
+export async function executeTransfers(client: RpcClient, chainId: number, from: number, until: number): Promise<void> {
+  for (let first = from; first < until; first += PART)
+    await execute(client, signTransfers(chainId, first, Math.min(PART, until - first)));
+}
+
 /**
  * Sends the transactions in batches, and reads the receipts of each new block.
  * @throws Error unless each transaction gets exactly one receipt, which reports success

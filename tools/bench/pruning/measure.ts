@@ -37,12 +37,16 @@ export async function prepareTable(origin: string, folder: string, window: numbe
   const wanted = { name: "pruning", seats: 1, preset: "fast", version: 3, params: { dedupWindow: window } };
   const table = { origin, room: await createTable(origin, wanted), folder, window };
   await withValidator(table, (validator) => validator.submit(1));
-  // A validator writes its disk reserve during its first minutes, which would count as growth.
+  await fillReserve(table);
+  return table;
+}
+
+/** A validator writes its disk reserve during its first minutes, which would count as growth. It must be stopped. */
+export async function fillReserve(table: Pick<Table, "folder">): Promise<void> {
   const store = await openSqliteSeat(databaseOf(table), { reservePauseMs: 0 });
   for (let i = 0; i < 2; i++) await store.usage();
   store.close();
   await store.closed();
-  return table;
 }
 
 /** Grows the log to `age` windows in one process. Resolves to the sizes at that moment, in bytes. */
@@ -80,8 +84,8 @@ export function measureRestart(table: Table): Promise<number> {
   return withValidator(table, (validator) => validator.submit(1).then(() => performance.now() - beganMs));
 }
 
-function databaseOf({ folder }: Table): string {
-  const file = readdirSync(folder, { recursive: true, encoding: "utf8" }).find((name) => name.endsWith(".db"));
+function databaseOf({ folder }: Pick<Table, "folder">): string {
+  const file = readdirSync(folder, { recursive: true, encoding: "utf8" }).find((name) => /^(?!evm-).*\.db$/.test(name));
   return join(folder, present(file, "the validator's database"));
 }
 

@@ -1,0 +1,41 @@
+/** Measures the files of a pruning validator after 2 and after 10 windows of transfers between the same accounts. */
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { DEVNET_CHAIN_ID } from "@/lib/cli/devnet/ethereum";
+import { fillReserve } from "@/tools/bench/pruning/measure";
+import { withWorkspace } from "@/tools/harness/workspace";
+import { certifiedHead, createPruningTable, startGateway } from "./nodes";
+import { checkBalances, signSetup } from "./token";
+import { execute, executeTransfers } from "./transfers";
+
+/** In windows. */
+const AGES = { young: 2, old: 10 } as const;
+
+/** The bytes of the running validator's whole folder, and of its Ethereum chain alone. */
+export type DiskFigures = Readonly<Record<keyof typeof AGES, { readonly all: number; readonly chain: number }>>;
+
+export const measureDisk = (window: number): Promise<DiskFigures> =>
+  withWorkspace("bench-evm", async (workspace) => {
+    const { args, startValidator } = await createPruningTable(workspace, window);
+    const { folder, end } = await startValidator();
+    await end();
+    await fillReserve({ folder });
+    await startValidator();
+    const gateway = await startGateway(workspace, "gateway", args);
+    await certifiedHead(gateway);
+    await execute(gateway.client, signSetup(DEVNET_CHAIN_ID));
+    async function grow(from: number, until: number) {
+      await executeTransfers(gateway.client, DEVNET_CHAIN_ID, from * window, until * window);
+      // The only validator has then executed every transfer.
+      await certifiedHead(gateway);
+      return { all: bytesIn(folder, ""), chain: bytesIn(folder, "evm-") };
+    }
+    const figures = { young: await grow(0, AGES.young), old: await grow(AGES.young, AGES.old) };
+    await checkBalances(gateway.client, AGES.old * window);
+    return figures;
+  });
+
+const bytesIn = (folder: string, prefix: string): number =>
+  readdirSync(folder)
+    .filter((name) => name.startsWith(prefix))
+    .reduce((sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0);
