@@ -160,6 +160,41 @@ describe("P22: with skipped blocks", () => {
     });
     expect(firsts).toEqual([1, 5, 9]);
   });
+
+  test.each([
+    ["all peers have pruned them", {}, true],
+    ["only f validators are linked", { linked: [0] }, false],
+    ["a peer may still have one", { prunedBelow: 8 }, false],
+    ["it keeps everything", { maySkip: false }, false],
+    ["its executor needs one", { keepFrom: 8 }, false],
+  ])("whether a node gives them up if %s", (_, changes, givesUp) => {
+    const { linked, prunedBelow, maySkip, keepFrom } = {
+      linked: [0, 2],
+      prunedBelow: 9,
+      maySkip: true,
+      keepFrom: 9,
+      ...changes,
+    };
+    const it = skipping(null);
+    it.node.retention = { entries: null, ageMs: 0, maySkip };
+    report(it, keepFrom);
+    for (const seat of linked) {
+      it.link(seat);
+      it.hear(seat, { type: "range", from: 2, blocks: [], prunedBelow });
+    }
+    // The attempts at the newest blocks have failed already.
+    it.node.history.backfill.upwardsUntilMs = Number.POSITIVE_INFINITY;
+    pass(it, 2_000);
+    const effects = it.dispatch({ type: "history", input: { type: "surveyed", links: [], nextParentId: null } });
+    expect(ioOf(effects)).toMatchObject(givesUp ? [{ type: "findAnchor", from: 9, until: 10, logSizeMax: 576 }] : []);
+  });
+
+  test("a node that has pruned them asks its store again what is missing", () => {
+    const it = skipping(null);
+    report(it, 9);
+    it.dispatch({ type: "history", input: { type: "anchorFound", header: present(chain[8], "a block").header } });
+    expect(ioOf(pass(it, 2_000))).toMatchObject([{ type: "readMissing" }]);
+  });
 });
 
 test.each([

@@ -10,6 +10,7 @@ import type { HistoryResult, Job, Task } from "@/lib/validator/machine/state/his
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { Span } from "@/lib/validator/records/blocks";
 import { PROOF_BLOCKS_MAX } from "./proof";
+import { pruneLostBlocks } from "./prune";
 
 /**
  * The delay before backfill or a background certificate check starts. If the validator is still catching up when the
@@ -60,7 +61,8 @@ export function nextBackfill(context: Context): Task | null {
   const { node, now } = context;
   const { backfill } = node.history;
   const { missing, count, beyond } = backfill;
-  if (backfill.isStale || missing === null) {
+  // Pruning may have dropped the missing heights.
+  if (backfill.isStale || missing === null || missing.until <= node.kept.height) {
     backfill.dueMs = now.monotonicMs + BACKGROUND_DELAY_MS;
     readMissing(context);
     return null;
@@ -93,7 +95,9 @@ export function isStoredWhole(
  * Plans the next step after a backfill job.
  * @param got the number of consecutive blocks that the job obtained; null if the store failed
  */
-export function onBackfilled({ node, now }: Context, { task, beganMs }: Job, got: number | null): void {
+export function onBackfilled(context: Context, { task, beganMs }: Job, got: number | null): void {
+  if (task.type === "oldest" && got === 0) pruneLostBlocks(context);
+  const { node, now } = context;
   const { backfill } = node.history;
   const nowMs = now.monotonicMs;
   // Pause for as long as the job took, so that backfill runs at most half of the time and does not starve consensus.

@@ -4,9 +4,11 @@
  */
 
 import type { Height } from "@/lib/protocol/chain/ids";
+import { windowStart } from "@/lib/protocol/chain/params";
+import { hasPruned } from "@/lib/protocol/sync/anchoring";
 import { firstNeeded } from "@/lib/validator/machine/state/answeringState";
 import { firstUnresolved } from "@/lib/validator/machine/state/answerLanes";
-import { type Context, trace } from "@/lib/validator/machine/state/context";
+import { type Context, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
@@ -45,6 +47,30 @@ export function pumpPruning({ node, out }: Context): void {
   const until = Math.min(height, held + 1, keepFromOf(node) + 1);
   const timestampMaxMs = timestampMs - retention.ageMs;
   out.push({ type: "historyIo", io: { type: "findAnchor", from: kept.height, until, logSizeMax, timestampMaxMs } });
+}
+
+/**
+ * Runs after a backfill has failed. An anchor at a peer's `keepFrom` has no slack, so the peers may prune the blocks that
+ * the node has just skipped. The node then gives up its anchor too, and its history begins after the gap.
+ */
+export function pruneLostBlocks(context: Context): void {
+  const { node, out } = context;
+  const { retention, kept, joining, table, core } = node;
+  const { missing } = node.history.backfill;
+  if (node.execution === undefined || !retention.maySkip || missing?.from !== kept.height + 1) return;
+  const from = missing.until;
+  if (
+    seatedPeers(context).length <= table.f ||
+    !neighbours(context).every((peer) => hasPruned(joining, peer, from - 1))
+  )
+    return;
+  if (from > Math.min(firstNeeded(node.answering), firstUnresolved(node), keepFromOf(node))) return;
+  const { ageMs } = retention;
+  const limits = {
+    logSizeMax: windowStart(table.params, core.tip.logSize),
+    timestampMaxMs: core.tip.timestampMs - ageMs,
+  };
+  out.push({ type: "historyIo", io: { type: "findAnchor", from, until: from + 1, ...limits } });
 }
 
 /** E19: the blocks after the newest certified state stay, because a node that loads that state must execute them. */
