@@ -31,7 +31,11 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   bug("a piece is not checked", "evm/snapshot/walk", "!isPieceOf(wanted.key, value)", "false"),
   bug("a snapshot has no code", "evm/snapshot/pieces", "equalBytes(codeHash, NO_CODE)", "true"),
   bug("a snapshot forgets the opened transactions", "evm/snapshot/store", "markOpened(rest.opened.recent);"),
-  bug("a restart opens a half-loaded chain", "evm/executor/phases", "if (isLoading(storage) || ", "if ("),
+  bug(
+    "a resumed snapshot loses its earlier pieces",
+    "evm/executor/download",
+    "writePieces(storage, download.certificate.state.blockNumber, pieces);",
+  ),
   bug("a certificate is not stored durably", "evm/chain/chain", "...changes], true)", "...changes])"),
   bug("the certified state is pruned", "evm/chain/pruning", ", retention.pinnedFrom"),
   bug("the validator prunes regardless of its executor", "validator/machine/sync/prune", "execution?.keepFrom ?? "),

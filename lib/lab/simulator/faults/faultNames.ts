@@ -57,7 +57,6 @@ export const STATE_LIES = [
   "forged binding",
   "copied binding",
   "binding of another network",
-  "state of former validators",
   "false pieces",
   "slow pieces",
   "no pieces",
@@ -132,6 +131,7 @@ export const FAULT_NAMES = [
   "envelope in a change",
   "crash before answering",
   ...STATE_LIES,
+  "state of former validators",
   "wrong execution",
   "crash at a write of an executor",
 ] as const;

@@ -27,13 +27,16 @@ export function createKeys(networkId: string) {
     return isValid;
   };
 
+  function newSigner(): StateSigner {
+    const address = expand(++signers, ADDRESS_BYTES);
+    const sign = (digest: Hex) => Uint8Array.of(...masked(address, digest), ...new Uint8Array(44), 27);
+    return { address: `0x${toHex(address)}`, sign };
+  }
+
   return {
     checkVote,
-    newSigner(): StateSigner {
-      const address = expand(++signers, ADDRESS_BYTES);
-      const sign = (digest: Hex) => Uint8Array.of(...masked(address, digest), ...new Uint8Array(44), 27);
-      return { address: `0x${toHex(address)}`, sign };
-    },
+    newSigner,
+    forger: newSigner(),
     bind(key: number, address: Hex, network = networkId): StateBinding {
       const seat = signerOf(key);
       const id = network + seat.publicKey + address;

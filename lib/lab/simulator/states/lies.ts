@@ -10,8 +10,7 @@ import type { StateLie } from "@/lib/lab/simulator/faults/faultNames";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { integer, pick, type Random } from "@/lib/lab/simulator/world/random";
-import type { Host } from "@/lib/lab/simulator/world/world";
-import type { EvmNode, StateRun } from "./types";
+import type { EvmNode, StateRun, Worker } from "./types";
 
 /** No real state has this block number, so the oracle can tell that a node downloads a forged state. */
 export const FORGED_NUMBER = 1_000_000;
@@ -22,7 +21,6 @@ interface Sending {
   readonly run: StateRun;
   readonly node: EvmNode;
   readonly signer: StateSigner;
-  readonly to: Host;
 }
 
 /** What a node sends in place of this message, and after which delay. */
@@ -37,7 +35,7 @@ export function withLies(sending: Sending, message: PeerMessage): [readonly Peer
   return [lie === "slow pieces" ? [message] : [], integer(node.random, 0, SLOW_MS_MAX)];
 }
 
-function falseVotes({ run, node, signer, to }: Sending, lie: StateLie, message: MessageOf<"votes">): PeerMessage[] {
+function falseVotes({ run, node, signer }: Sending, lie: StateLie, message: MessageOf<"votes">): PeerMessage[] {
   const { keys, world, genesis } = run;
   const { state, votes } = message.certificate;
   const forged = forgedState(node.random, state);
@@ -61,16 +59,26 @@ function falseVotes({ run, node, signer, to }: Sending, lie: StateLie, message: 
     }
     case "binding of another network":
       return [saying(latest.keys.map((key) => voteOf(key, OTHER_NETWORK)))];
-    case "state of former validators": {
-      // P34: they could also forge the table for a host that has fallen behind. A new host must not trust them.
-      if (!to.joinsForProbe && to.disk.blocks.length < latest.from) return [message];
-      const hasLeft = (key: number) => world.hosts[key]?.gone && !latest.keys.includes(key);
-      const former = world.oracle.sets.flatMap((set) => set.keys).filter(hasLeft);
-      return [saying([...new Set([node.host.index, ...former])].map((key) => voteOf(key))), message];
-    }
     default:
       return [];
   }
+}
+
+/** The validators that have left sign a forged state together with the liars. Null if they spare this node. */
+export function offerOfFormer(run: StateRun, { host, random }: EvmNode, worker: Worker): PeerMessage | null {
+  const { world, keys, nodes, signed, genesis } = run;
+  const latest = latestSet(world.oracle);
+  // P34: they could also forge the table for a host that has fallen behind. A new host must not trust them.
+  if (Math.max(worker.height, host.joinsForProbe ? worker.startHeight : 0) < latest.from) return null;
+  const real = [...signed.values()].at(-1);
+  if (latest.from === 1 || real === undefined || !injectFault(world, "state of former validators", "")) return null;
+  const state = forgedState(random, real);
+  const signature = keys.forger.sign(stateDigest(genesis.networkId, state));
+  const hasLeft = (key: number) => world.hosts[key]?.gone && !latest.keys.includes(key);
+  const votes = [...new Set(world.oracle.sets.flatMap((set) => set.keys))]
+    .filter((key) => hasLeft(key) || nodes[key]?.lies.length)
+    .map((key) => ({ ...keys.bind(key, keys.forger.address), signature }));
+  return { type: "votes", certificate: { state, votes } };
 }
 
 function forgedState(random: Random, state: SignedState): SignedState {

@@ -12,16 +12,16 @@ import { crashAndReturn } from "@/lib/lab/simulator/faults/failures";
 import { finalIn } from "@/lib/lab/simulator/hosts/finals";
 import { readAsClient } from "@/lib/lab/simulator/hosts/history";
 import { dispatch } from "@/lib/lab/simulator/hosts/host";
-import { indexOfPeer, send } from "@/lib/lab/simulator/network/network";
+import { send } from "@/lib/lab/simulator/network/network";
 import { sealTableOf } from "@/lib/lab/simulator/oracle/envelopes";
 import { setAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { fail, Violation } from "@/lib/lab/simulator/oracle/state";
 import { instantOf } from "@/lib/lab/simulator/world/clock";
 import { put } from "@/lib/lab/simulator/world/heap";
-import { pick } from "@/lib/lab/simulator/world/random";
+import { chance, pick } from "@/lib/lab/simulator/world/random";
 import { mark } from "@/lib/lab/simulator/world/world";
 import { peersBySession, tableFactsOf } from "@/lib/validator/runtime/tableFacts";
-import { withLies } from "./lies";
+import { offerOfFormer, withLies } from "./lies";
 import { judgeDerived, judgeOpened, judgeSent, judgeStatus, noteDurable, replay } from "./oracle";
 import type { EvmNode, StateRun, Worker } from "./types";
 
@@ -46,6 +46,9 @@ export function tend(run: StateRun, node: EvmNode): void {
     if (signingKey !== worker.boundKey)
       executor.setBindings(signingKey === null ? [] : [run.keys.bind(host.index, signer.address)]);
     worker.boundKey = signingKey;
+    work(run, node, worker);
+    const offer = chance(node.random, worker.chain === null ? 1 : 0.02) && offerOfFormer(run, node, worker);
+    if (offer) executor.receive("a former validator", peerMessageCodec.encode(offer));
     for (let feeds = 0; feeds < FEEDS_MAX && worker.hungryAt !== null; feeds++) {
       const blocks = blocksAfter(run, node, worker.hungryAt);
       if (blocks.length === 0) break;
@@ -111,7 +114,8 @@ function start(run: StateRun, node: EvmNode): Worker {
     onHungry: (hungryAt) => Object.assign(worker, { hungryAt }),
   });
   const unused = { chain: null, hungryAt: null, boundKey: null, judged: null };
-  const worker: Worker = { executor, signer, height: 1, reported: "", isLoading: false, ...unused };
+  const startHeight = world.oracle.chain.size + 1;
+  const worker: Worker = { executor, signer, height: 1, startHeight, reported: "", isLoading: false, ...unused };
   return worker;
 }
 
@@ -162,8 +166,7 @@ function sendTo(run: StateRun, node: EvmNode, signer: StateSigner, sessions: rea
   const message = judgeSent(run, node, bytes);
   const peers = peersBySession(present(host.node, "a running validator"));
   for (const peer of sessions.flatMap((session) => peers.get(session) ?? [])) {
-    const to = present(world.hosts[indexOfPeer(peer)], "the host of a peer");
-    const [messages, delayMs] = withLies({ run, node, signer, to }, message);
+    const [messages, delayMs] = withLies({ run, node, signer }, message);
     for (const each of messages) {
       const call = () => send(world, host, peer, { type: "executor", bytes: peerMessageCodec.encode(each) });
       put(world.heap, world.nowMs + delayMs, { type: "call", call });

@@ -55,6 +55,8 @@ export interface Worker {
   hungryAt: number | null;
   /** The height that the validator was deciding when the executor last got facts. */
   height: number;
+  /** The height that the table was deciding when the executor started. */
+  readonly startHeight: number;
   boundKey: string | null;
   /** The last report, with the validator's incarnation that got it. */
   reported: string;
