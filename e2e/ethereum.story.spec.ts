@@ -76,9 +76,9 @@ test("a visitor gets funds, pays another tab in ether and in a token, and adds t
   await expect(card(ben, "Your account")).toContainText("250 EXT");
   for (const page of [ada, ben]) {
     await expect(
-      page.getByRole("heading", { name: "Ethereum block 4 · same state root as 1 other tab" }),
+      page.getByRole("heading", { name: /^Ethereum block \d+ · certified up to block [1-9]/ }),
     ).toBeVisible();
-    await expect(page.getByRole("list", { name: "Other tabs" })).toContainText(/at #4.*equal/);
+    await expect(card(page, "State certificate")).toContainText(/signed.*The only seat signs alone/);
   }
 
   const tools = card(ada, "Wallets and tools");

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, type Page } from "@playwright/test";
 import type { FromEthereum } from "@/lib/evm/browser/messages";
-import { type Actor, createNetwork, expectGuest, expectRole, JOIN_MS, test } from "./actors";
+import { type Actor, createNetwork, expectGuest, expectRole, JOIN_MS, openView, test } from "./actors";
 import { EVM, headOf, paymentsOn, type Rpc, rpcOf } from "./ethereumNodes";
 import { test as withBrowsers } from "./ownBrowsers";
 import { plainOf, SWITCHES } from "./plainHttp";
@@ -36,6 +36,8 @@ test("payments continue without one validator, wait without two, and are each ex
   await Promise.all([cai.resume(), dee.resume()]);
   await payments.expectExecuted(tabs.map(rpcOf));
   expect(await announcedChainId(ada.page)).toBe(await rpcOf(ada)("eth_chainId"));
+  await openView(ada.page, "Ethereum");
+  await expect(ada.page.getByRole("heading", { name: /same state root as 3 other tabs/ })).toBeVisible();
 });
 
 /** Asks the provider that the page announces by EIP-6963. */

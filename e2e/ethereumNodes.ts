@@ -5,7 +5,7 @@ import { ACCOUNTS, testGenesis } from "@/lib/evm/chain/testing/testChain";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Actor, JOIN_MS } from "./actors";
 
-/** The parameters of a table whose genesis funds `ACCOUNTS`. */
+/** The parameters of a table with the first rules whose genesis funds `ACCOUNTS`. */
 export const EVM = { evm: testGenesis().params };
 
 export type Rpc = (method: string, params?: readonly unknown[]) => Promise<unknown>;
@@ -27,8 +27,8 @@ export interface Payments {
   expectExecuted(nodes: readonly Rpc[]): Promise<void>;
 }
 
-export async function paymentsOn(actor: Actor): Promise<Payments> {
-  const chainId = chainIdOf((await actor.status()).networkId ?? "", EVM.evm);
+export async function paymentsOn(actor: Actor, { evm } = EVM): Promise<Payments> {
+  const chainId = chainIdOf((await actor.status()).networkId ?? "", evm);
   const nonces: [number, number, number] = [0, 0, 0];
   let paid = 0n;
   return {
