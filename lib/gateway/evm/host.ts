@@ -231,9 +231,9 @@ function openThread(state: State, archive: TableArchive, plan: WorkerPlan): Thre
     drop: (socket) => clients.get(socket)?.drop(),
     onClosed: () => dropClients(state),
     onHead: log,
-    onStatus({ hasGivenUp, waiting }) {
+    onStatus({ hasGivenUp }) {
       if (!hasGivenUp) return log();
-      if (state.exceeded === null) stopAt(state, `${diskBound(state)}, because ${waiting}`);
+      if (state.exceeded === null) stopAt(state, `${diskBound(state)}, because its snapshot would not fit`);
       void thread.close();
     },
     warn,
