@@ -44,8 +44,15 @@ export const hasPieces = (storage: Storage): boolean => storage.entries("state",
 export const isLoading = (storage: Storage): boolean => storage.get("marks", MARK.loading) !== undefined;
 
 /** Gives up the stored chain, if there is one. */
-export const beginLoading = (storage: Storage): void =>
-  storage.write([["marks", MARK.loading, Uint8Array.of(1)]], true);
+export function beginLoading(storage: Storage): void {
+  if (isLoading(storage)) return;
+  // A state this small, such as that of block 0, is not worth a search for each piece and a sweep at the end.
+  const rows = storage.entries("state", START, END, REUSED_PIECES_MIN);
+  const dropped = rows.length < REUSED_PIECES_MIN ? rows.map(([key]): Change => ["state", key, null]) : [];
+  storage.write([["marks", MARK.loading, Uint8Array.of(1)], ...dropped], true);
+}
+
+const REUSED_PIECES_MIN = 256;
 
 /** The block's number also tells these pieces from those of earlier attempts. */
 export function writePieces(storage: Storage, blockNumber: number, pieces: readonly (readonly [Bytes, Bytes])[]): void {
