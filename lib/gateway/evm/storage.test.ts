@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { sqlDatabaseOf } from "@/lib/evm/browser/sqlite";
 import { faucetRequest } from "@/lib/evm/chain/faucet";
+import { STATE_KEY } from "@/lib/evm/chain/records";
 import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, sign } from "@/lib/evm/chain/testing/testChain";
 import { STORAGE_TABLES, type Storage } from "@/lib/evm/chain/types";
 import { openSqlStorage, type SqlDatabase } from "@/lib/evm/host/sqlStorage";
@@ -60,6 +61,9 @@ describe.each([
     const fresh = await createTestChain({ blockSeconds: 1 });
     fresh.order([await pay(0), faucetRequest(alice.address)]);
     fresh.order([await pay(1), faucetRequest(bob.address)], GENESIS_TIME_MS + 1_500);
+    // Only snapshots need the addresses, and a chain of release 1.1.0 has no snapshots.
+    const addresses = fresh.storage.entries("state", bytes(STATE_KEY.address), bytes(STATE_KEY.address + 1), 999);
+    fresh.storage.write(addresses.map(([key]) => ["state", key, null]));
     expect(rowsOf(storage).slice(0, -1)).toEqual(rowsOf(fresh.storage).slice(0, -1));
     expect(storedEntries(storage)).toMatchObject([{ raw: await sign(bob, { nonce: 1, to: alice.address }) }]);
 
