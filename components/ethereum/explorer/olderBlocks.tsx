@@ -1,6 +1,7 @@
 "use client";
 /** Says that this tab lacks old Ethereum blocks, and offers to execute them if the table's blocks still exist. */
 import { Button } from "@/components/ui/button";
+import { countWords } from "@/lib/page/selectors/etherWords";
 import { useEthereum, useFirstBlock } from "@/lib/page/state/ethereum/useEthereum";
 import { useTabState } from "@/lib/page/state/useTab";
 
@@ -8,6 +9,7 @@ export function OlderBlocks() {
   const node = useEthereum();
   const first = useFirstBlock();
   const isPruned = useTabState(({ view }) => (view.firstKept ?? 1) > 1);
+  const missing = useTabState(({ view }) => view.missing);
   if (first === 0) return null;
   return (
     <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
@@ -16,9 +18,10 @@ export function OlderBlocks() {
         {isPruned
           ? "A gateway with a full archive has the older ones."
           : "It can execute the older ones too. Until it has caught up again, it answers no requests and signs no new states."}
+        {!isPruned && missing > 0 && ` The tab must first download ${countWords(missing, "more block")} of the table.`}
       </p>
       {!isPruned && (
-        <Button size="sm" onClick={() => void node?.loadHistory()}>
+        <Button size="sm" disabled={missing > 0} onClick={() => void node?.loadHistory()}>
           Execute from block 1
         </Button>
       )}

@@ -230,6 +230,15 @@ test("once the validator has pruned, only damage deletes the store", async () =>
   expect(damaged.opens().at(-1)?.mode).toBe("fresh");
 });
 
+test("the history is executed into a fresh store, once the validator has backfilled its blocks", async () => {
+  const { show, loadHistory, opens } = open();
+  for (const missing of [5, 0]) {
+    show({ missing });
+    await loadHistory();
+  }
+  expect(opens()).toMatchObject([{ history: "recent" }, { mode: "fresh", history: "all" }]);
+});
+
 test("a node that has failed for good does not keep its validator from a seat", async () => {
   const [crashed, refused] = [open(), open()];
   for (let count = 0; count < 4; count++) await crashed.fail("crash");

@@ -43,6 +43,8 @@ export const WITHOUT_DELETING = { stored: "stored", fresh: "stored", memory: "be
  * must have stopped the pruning before.
  */
 export async function hasAllBlocks(session: Pick<Session, "store" | "node">): Promise<boolean> {
+  // The peers may prune skipped blocks before the validator has backfilled them.
+  if (session.store.getState().view.missing > 0) return false;
   try {
     await session.node().ask({ type: "blocks", from: 1, count: 1 });
     return true;
