@@ -55,6 +55,8 @@ export interface RunResult {
 const HEALED_ROUNDS = 60;
 /** A run with more events counts as an endless loop. */
 const EVENTS_MAX = 3_000_000;
+/** Longer than two reads and a write on the slowest disk. */
+const PRUNING_MS = 250;
 
 export function run(seed: number, dials: Dials = swarmOf(seed), options: RunOptions = {}, plot = play): RunResult {
   let world: World | null = null;
@@ -130,6 +132,8 @@ export function play(world: World): void {
   markEnd(world);
   if (dials.probe !== undefined) {
     for (const demand of probe(world)) enforce(world, demand);
+    // L6 is met by the last write of backfill. After an anchor as old as a certified state, S19 needs the pruning that follows.
+    if (world.executors !== undefined) advance(world, world.nowMs + PRUNING_MS, () => false);
     observe.end(world);
   }
   if (dials.forgery !== undefined) {
