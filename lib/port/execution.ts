@@ -34,6 +34,6 @@ export interface TableFacts {
 export interface ExecutionProgress {
   /** The node prunes no block from this height on (P22). 0 until the executor has stored a certified state. */
   readonly keepFrom: number;
-  /** A newcomer asks for a seat only when this is true (P31): its executor has caught up, or cannot. */
+  /** A newcomer asks for a seat only when this is true (P31): its executor has caught up, or no peer has the chain. */
   readonly isReady: boolean;
 }

@@ -18,14 +18,18 @@ const VERIFIED: Readonly<Record<keyof Reader, true>> = {
   eth_call: true,
 };
 const RETURNS_RECEIPT = ["eth_getTransactionReceipt", "eth_sendRawTransactionSync"];
+/** A receipt is unproven, so it must not hold reads back for ever. By then, a certificate that lacks its block is too old. */
+const RECEIPT_MS = 10 * 60_000;
 
 /** Returns a function that makes the `request` of one viem client. All these clients share what has been verified. */
 export function createRequests(options: ClientOptions, stateAgeMaxMs: number | null) {
   const { url } = endpointOf(options);
-  let written = 0;
+  let receipt = { blockNumber: 0, atMs: 0 };
+  const written = (): number =>
+    Date.now() - receipt.atMs < Math.max(RECEIPT_MS, stateAgeMaxMs ?? 0) ? receipt.blockNumber : 0;
   const open = once(async () => {
     const { openReader } = await import("@/lib/sdk/verifying/reader");
-    return openReader(options, stateAgeMaxMs, () => written);
+    return openReader(options, stateAgeMaxMs, written);
   });
 
   return (unverified: EIP1193RequestFn | undefined) =>
@@ -46,7 +50,8 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
         );
       }
       const result = await unverified(request, requestOptions);
-      if (RETURNS_RECEIPT.includes(method)) written = Math.max(written, Number(Object(result).blockNumber) || 0);
+      const blockNumber = RETURNS_RECEIPT.includes(method) ? Number(Object(result).blockNumber) : 0;
+      if (blockNumber > written()) receipt = { blockNumber, atMs: Date.now() };
       return result;
     };
 }

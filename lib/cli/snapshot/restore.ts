@@ -36,7 +36,7 @@ function fill(path: string, file: number, { certificate, table }: VerifiedHead) 
         pieces.map(({ key, value }) => [key, value]),
       ),
     );
-    Array.from(install(storage, table.networkId, { certificate, remainder: walk.remainder() }, false));
+    Array.from(install(storage, table.networkId, { certificate, hasQuorum: true, remainder: walk.remainder() }, false));
     // Only the file is renamed, and `close` would not report a disk that is too full for its write-ahead log.
     database.exec("pragma wal_checkpoint(TRUNCATE)");
     return walk;

@@ -16,8 +16,10 @@ export interface Certifier {
   /** The newest due state, until it is in `states`. A node that is far behind skips most of them. */
   due: Due | null;
   newest: OwnState | null;
-  /** Stored durably. After a snapshot, it may have the votes of only f + 1 seats. */
+  /** Stored durably. */
   certified: Certificate | null;
+  /** False after a snapshot that had the votes of only f + 1 seats. */
+  hasQuorum: boolean;
   /** For each seat, the result of the newest comparison with this node's state. */
   readonly verdicts: Map<string, { readonly tableHeight: number; readonly isEqual: boolean }>;
   /** The height at which a quorum has signed another state than this node's. */
@@ -39,10 +41,29 @@ export function createCertifier({ deps }: Context, chain: OpenChain): Certifier 
     addVotes(tally, state.tableHeight, digest, votes);
   }
   const [certified, asking] = [stored?.certificate ?? null, { atMs: 0, pauseMs: ASK_MS.first, count: 0 }];
-  return { chain, states, tally, due: null, newest: null, certified, verdicts: new Map(), divergedAt: null, asking };
+  const [newest = null] = states.values();
+  const hasQuorum = stored?.hasQuorum ?? false;
+  return {
+    chain,
+    states,
+    tally,
+    due: null,
+    newest,
+    certified,
+    hasQuorum,
+    verdicts: new Map(),
+    divergedAt: null,
+    asking,
+  };
 }
 
 const certifiedHeight = ({ certified }: Certifier): number => certified?.state.tableHeight ?? 0;
+
+/** The lowest height at which a quorum would be news. */
+const openHeight = (certifier: Certifier): number => certifiedHeight(certifier) + (certifier.hasQuorum ? 1 : 0);
+
+export const certificateOf = (certifier: Certifier | null | undefined): Certificate | null =>
+  certifier?.hasQuorum ? certifier.certified : null;
 
 export function pumpCertifier(context: Context, certifier: Certifier): void {
   const { facts, nowMs } = context;
@@ -53,9 +74,9 @@ export function pumpCertifier(context: Context, certifier: Certifier): void {
   const { newest } = certifier;
   if (newest === null) return;
   vote(context, certifier, newest);
-  if (newest.state.tableHeight <= certifiedHeight(certifier) || nowMs < asking.atMs) return;
+  if (newest.state.tableHeight < openHeight(certifier) || nowMs < asking.atMs) return;
   const peer = facts.peers[asking.count++ % facts.peers.length];
-  if (peer !== undefined) send(context, [peer], { type: "wantVotes", from: certifiedHeight(certifier) + 1 });
+  if (peer !== undefined) send(context, [peer], { type: "wantVotes", from: openHeight(certifier) });
   asking.atMs = nowMs + asking.pauseMs;
   asking.pauseMs = Math.min(2 * asking.pauseMs, ASK_MS.longest);
 }
@@ -119,9 +140,10 @@ function judge({ facts }: Context, certifier: Certifier, { state, digest, remain
   if (votes.length < quorum(seats.length) || tableHeight < certifiedHeight(certifier) || remainder === null) return;
   const certificate = { state, votes };
   // E19: the validator may prune once `certified` has moved, so the write comes first.
-  if (tableHeight > certifiedHeight(certifier))
-    certifier.chain.storeDurably([certifiedRow({ certificate, remainder: remainder.bytes })]);
+  if (tableHeight >= openHeight(certifier))
+    certifier.chain.storeDurably([certifiedRow({ certificate, hasQuorum: true, remainder: remainder.bytes })]);
   certifier.certified = certificate;
+  certifier.hasQuorum = true;
 }
 
 /**

@@ -1,7 +1,7 @@
 /** E18: fetches the pieces of one state from several peers, and leaves a peer that sends false, slow or no pieces. */
 import type { Bytes } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/evm/certificates/format";
-import { PIECES_PER_REQUEST_MAX, RESPONSE_BYTES, type Wanted } from "@/lib/evm/snapshot/pieces";
+import { isPieceOf, PIECES_PER_REQUEST_MAX, RESPONSE_BYTES, type Wanted } from "@/lib/evm/snapshot/pieces";
 import { beginLoading, hasPieces, readPiece, writePieces } from "@/lib/evm/snapshot/store";
 import { createWalk, type Walk } from "@/lib/evm/snapshot/walk";
 import { ban, type Context, isShunned, send } from "./context";
@@ -15,13 +15,25 @@ export interface Download {
   readonly hadPieces: boolean;
   /** Missing pieces that are in no request. */
   readonly unasked: Wanted[];
-  readonly requests: Map<string, { readonly id: number; readonly wanted: readonly Wanted[]; readonly atMs: number }>;
-  /** Whether a peer has failed to deliver. It may have released the state. */
-  hasMissed: boolean;
+  readonly requests: Map<string, Request>;
+  /** A piece can be in two requests, and counts only once. */
+  readonly arrived: WeakSet<Wanted>;
+  /** When the last piece arrived, from a peer or from the storage. */
+  grownAtMs: number;
+}
+
+interface Request {
+  readonly id: number;
+  readonly wanted: readonly Wanted[];
+  readonly atMs: number;
+  /** Its pieces have been given to other peers too. */
+  isHedged: boolean;
 }
 
 /** A peer that runs an executor. */
-export interface Source {
+interface Source {
+  /** Unchecked. It waits until this node has the state's table block. */
+  offer: Certificate | null;
   /** Of its last request. */
   tookMs: number;
   /** In a row. Each one doubles the peer's rest and its timeout, so that a slow link works if no other does. */
@@ -35,16 +47,20 @@ export interface Sources {
   lastId: number;
 }
 
-const REQUESTS_MAX = 4;
+const REQUESTS_MAX = 6;
+const LATE_MS = 500;
 const TIMEOUT_MS = { first: 3_000, longest: 24_000 };
 const REST_MS = { first: 500, longest: 8_000 };
 
 const doubled = ({ first, longest }: typeof REST_MS, { failures }: Source) => Math.min(first * 2 ** failures, longest);
 
-export function startDownload({ deps }: Context, certificate: Certificate): Download {
+/** An untried peer ranks after those that have delivered in time, so new sessions cannot keep taking their turns. */
+export const newSource = (): Source => ({ offer: null, tookMs: LATE_MS, failures: 0, restsUntilMs: 0 });
+
+export function startDownload({ deps, nowMs }: Context, certificate: Certificate): Download {
   beginLoading(deps.storage);
   const [walk, hadPieces] = [createWalk(certificate.state), hasPieces(deps.storage)];
-  return { certificate, walk, hadPieces, unasked: [], requests: new Map(), hasMissed: false };
+  return { certificate, walk, hadPieces, unasked: [], requests: new Map(), arrived: new WeakSet(), grownAtMs: nowMs };
 }
 
 /** Returns true if more work is left that needs no peer. */
@@ -53,36 +69,48 @@ export function pumpDownload(context: Context, download: Download, sources: Sour
   for (const [peer, { atMs }] of requests) {
     const source = sources.byPeer.get(peer);
     if (source === undefined || context.nowMs - atMs >= doubled(TIMEOUT_MS, source))
-      endRequest(context, download, sources, peer, 0, false);
+      endRequest(context, download, sources, peer, false);
   }
   const found = unasked.length < PIECES_PER_REQUEST_MAX ? download.walk.next(PIECES_PER_REQUEST_MAX) : [];
   takeStored(context, download, found);
+  if (found.length === 0 && unasked.length === 0) hedge(context, download);
   const peer = unasked.length > 0 && requests.size < REQUESTS_MAX ? nextPeer(context, download, sources) : undefined;
   if (peer === undefined) return found.length > 0;
-  const [id, wanted] = [++sources.lastId, unasked.splice(-PIECES_PER_REQUEST_MAX)];
-  requests.set(peer, { id, wanted, atMs: context.nowMs });
+  const [id, wanted] = [++sources.lastId, missingOf(download, unasked.splice(-PIECES_PER_REQUEST_MAX))];
+  if (wanted.length === 0) return true;
+  requests.set(peer, { id, wanted, atMs: context.nowMs, isHedged: false });
   const { tableHeight } = download.certificate.state;
   send(context, [peer], { type: "wantPieces", id, tableHeight, keys: wanted.map(({ key }) => key) });
   return true;
 }
 
-function takeStored({ deps: { storage } }: Context, download: Download, found: readonly Wanted[]): void {
+function takeStored({ deps: { storage }, nowMs }: Context, download: Download, found: readonly Wanted[]): void {
   const pieces: [Bytes, Bytes][] = [];
   for (const wanted of found) {
     const value = download.hadPieces ? readPiece(storage, wanted.key) : undefined;
     if (value !== undefined && download.walk.accept(wanted, value)) pieces.push([wanted.key, value]);
     else download.unasked.push(wanted);
   }
+  if (pieces.length > 0) download.grownAtMs = nowMs;
   writePieces(storage, download.certificate.state.blockNumber, pieces);
 }
 
-/** The fastest free peer among those with the fewest failures. A new peer counts as fast, so each gets a turn. */
+/** With nothing else to ask for, the node also asks another peer for the pieces of a late request. */
+function hedge({ nowMs }: Context, download: Download): void {
+  for (const request of download.requests.values()) {
+    if (request.isHedged || nowMs - request.atMs < LATE_MS) continue;
+    request.isHedged = true;
+    download.unasked.push(...missingOf(download, request.wanted));
+  }
+}
+
+const missingOf = ({ arrived }: Download, wanted: readonly Wanted[]) => wanted.filter((each) => !arrived.has(each));
+
+/** The fastest free peer among those with the fewest failures. */
 function nextPeer(context: Context, { requests }: Download, { byPeer }: Sources): string | undefined {
-  const usable = [...byPeer].filter(([peer]) => !isShunned(context, peer));
-  const fewest = Math.min(...usable.map(([, { failures }]) => failures));
-  return usable
-    .filter(([peer, it]) => it.failures === fewest && !requests.has(peer) && it.restsUntilMs <= context.nowMs)
-    .sort(([, a], [, b]) => a.tookMs - b.tookMs)[0]?.[0];
+  return [...byPeer]
+    .filter(([peer, it]) => !requests.has(peer) && it.restsUntilMs <= context.nowMs && !isShunned(context, peer))
+    .sort(([, a], [, b]) => a.failures - b.failures || a.tookMs - b.tookMs)[0]?.[0];
 }
 
 export function onPieces(
@@ -95,32 +123,28 @@ export function onPieces(
   const request = download.requests.get(peer);
   if (request?.id !== id) return;
   const pieces: [Bytes, Bytes][] = [];
-  for (const [at, value] of values.entries()) {
+  const isTrue = values.every((value, at) => {
     const wanted = request.wanted[at];
-    if (wanted === undefined || !download.walk.accept(wanted, value)) break;
+    if (wanted === undefined) return false;
+    if (download.arrived.has(wanted)) return isPieceOf(wanted.key, value);
+    if (!download.walk.accept(wanted, value)) return false;
+    download.arrived.add(wanted);
+    download.grownAtMs = context.nowMs;
     pieces.push([wanted.key, value]);
-  }
+    return true;
+  });
   writePieces(context.deps.storage, download.certificate.state.blockNumber, pieces);
-  const isTrue = pieces.length === values.length;
   if (!isTrue) ban(context, peer);
   // A peer that sends a few pieces at a time must not keep its turn.
   const isWhole = values.length === request.wanted.length || sizeOf(values) >= RESPONSE_BYTES;
-  endRequest(context, download, sources, peer, pieces.length, isTrue && isWhole);
+  endRequest(context, download, sources, peer, isTrue && isWhole);
 }
 
-function endRequest(
-  { nowMs }: Context,
-  download: Download,
-  sources: Sources,
-  peer: string,
-  got: number,
-  isGood: boolean,
-): void {
+function endRequest({ nowMs }: Context, download: Download, sources: Sources, peer: string, isGood: boolean): void {
   const [request, source] = [download.requests.get(peer), sources.byPeer.get(peer)];
   if (request === undefined) return;
   download.requests.delete(peer);
-  download.unasked.push(...request.wanted.slice(got));
-  download.hasMissed ||= !isGood;
+  if (!request.isHedged) download.unasked.push(...missingOf(download, request.wanted));
   if (source === undefined) return;
   source.tookMs = nowMs - request.atMs;
   source.restsUntilMs = isGood ? 0 : nowMs + doubled(REST_MS, source);

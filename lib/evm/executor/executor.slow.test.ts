@@ -90,7 +90,7 @@ describe("E17: certificates", () => {
       table.seat(seats);
       table.start(`${leaver}2`, { history: "none", first: table.blocks.length });
       table.node(at < 3 ? "d" : "a2").filter = withholding;
-      await table.pay(2);
+      await table.pay(4);
       expect(table.status(`${leaver}2`).certified?.tableHeight).toBe(table.blocks.length);
     }
   });
@@ -186,6 +186,49 @@ describe("E18: snapshots", () => {
       waiting: expect.stringContaining("larger than this node's limit"),
     });
     expect(keysIn(joined, "state")).toEqual([]);
+  });
+
+  test("a state of f + 1 seats is loaded and signed, and is reported only once it has a quorum", async () => {
+    const table = await startTable({}, {}, ["a", "b"]);
+    await table.pay(4);
+    const { storage } = table.start("observer", { first: 5 });
+    table.wait(3_000);
+    expect(table.status("observer")).toMatchObject({ waiting: null, certified: null });
+    table.start("c", { first: 5 });
+    table.wait(3_000);
+    table.nodes.clear();
+    table.start("observer", { storage });
+    table.wait(250);
+    expect(table.status("observer").certified?.signers).toHaveLength(3);
+  });
+
+  test("each silent peer delays a download by half a second, and none is asked once another has delivered", async () => {
+    const table = await oldTable();
+    for (let i = 0; i < 8; i++) table.start(`observer ${i}`);
+    table.wait(3_000);
+    const asked = new Set<string>();
+    const joined = table.start("new", { first: 5 });
+    joined.filter = (message, to) => (message.type === "wantPieces" && asked.add(to) && to !== "c" ? null : message);
+    table.wait(1_250);
+    expect([joined.chain?.firstBlock(), [...asked]]).toEqual([6, ["a", "b", "c"]]);
+  });
+
+  test("P34: a download ends when its signers turn out to be former validators, and is no reason to ask for a seat", async () => {
+    const table = await oldTable();
+    table.start("new", { first: 5 }).filter = (message) => (message.type === "wantPieces" ? null : message);
+    table.wait(130_000);
+    expect(table.status("new")).toMatchObject({ isReady: false, snapshot: { blockNumber: 6 } });
+    table.seat(["a", "x", "y", "z"]);
+    table.wait(250);
+    expect(table.status("new").snapshot).toBeNull();
+  });
+
+  test("P34: a state above the node's own tip is not loaded", async () => {
+    const table = await oldTable();
+    table.blocks.pop();
+    table.start("new", { first: 5 });
+    table.wait(5_000);
+    expect(table.status("new").waiting).toContain("no peer has offered");
   });
 
   test("P34: a state that only former validators and one seat have signed is not loaded", async () => {

@@ -5,7 +5,7 @@
 import { unreachable } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import type { FedBlock } from "@/lib/evm/chain/tableBlock";
-import { type Certifier, offerOf, onVotes } from "./certifier";
+import { type Certifier, certificateOf, offerOf, onVotes } from "./certifier";
 import { ban, charge, isShunned, NO_FACTS, send } from "./context";
 import { onPieces } from "./download";
 import { onOffer } from "./joining";
@@ -73,7 +73,7 @@ export function createExecutor(deps: ExecutorDeps): Executor {
       return hasMore;
     },
     status: () => statusOf(node),
-    certificate: () => certifier()?.certified ?? null,
+    certificate: () => certificateOf(certifier()),
     pieces: (tableHeight, keys) => piecesOf(node, certifier()?.states, tableHeight, keys),
   };
 }
@@ -124,8 +124,10 @@ function receive(node: Node, serving: Serving, peer: string, bytes: Bytes): void
   const joining = phase.type === "joining" && node.job === null ? phase.joining : null;
   switch (message.type) {
     case "votes":
+      if (message.certificate.votes.length === 0) return ban(node, peer);
+      charge(node, peer, 1);
       if (phase.type === "running") onVotes(node, phase.certifier, peer, message.certificate);
-      else if (joining !== null) onOffer(node, joining, peer, message.certificate);
+      else if (joining !== null) onOffer(joining, peer, message.certificate);
       return;
     case "wantVotes": {
       charge(node, peer, 4);
@@ -138,6 +140,7 @@ function receive(node: Node, serving: Serving, peer: string, bytes: Bytes): void
       return;
     case "pieces":
       if (joining?.download) onPieces(node, joining.download, joining.sources, peer, message);
+      else charge(node, peer, 8);
       return;
     default:
       return unreachable(message);

@@ -1,9 +1,9 @@
 /** E18: finds a state that an honest seat has signed, and moves to a newer one if the peers release it during the download. */
 import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/lib/evm/certificates/format";
 import { votesOfSeats } from "@/lib/evm/certificates/signatures";
-import { faultsMax } from "@/lib/protocol/chain/quorum";
+import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import { type Context, checkVotes, send } from "./context";
-import { type Download, pumpDownload, type Sources, startDownload } from "./download";
+import { type Download, newSource, pumpDownload, type Sources, startDownload } from "./download";
 
 export interface Joining {
   /** A state below this height is of no use. */
@@ -13,7 +13,7 @@ export interface Joining {
   best: Certificate | null;
   download: Download | null;
   askAtMs: number;
-  /** From this time on, the node may start on `best`, even if that is old or another download runs. */
+  /** From this time on, the node may start on `best`, even if that is old or has no quorum, or another download runs. */
   startAtMs: number;
   starts: number;
   /** The most pieces that a download has had, and when. */
@@ -36,33 +36,50 @@ export const createJoining = ({ nowMs, deps }: Context, from: number): Joining =
   progress: { pieces: 0, atMs: nowMs },
 });
 
-/** The node must have, or be able to fetch, the table block after the state. */
-const lowestOf = ({ facts }: Context, { from }: Joining): number => Math.max(from, facts.first - 1);
+export function onOffer({ sources: { byPeer } }: Joining, peer: string, offer: Certificate): void {
+  const source = byPeer.get(peer) ?? newSource();
+  byPeer.set(peer, source);
+  if (offer.votes.length > (source.offer?.votes.length ?? 0)) source.offer = offer;
+}
 
-export function onOffer(context: Context, joining: Joining, peer: string, offer: Certificate): void {
-  const { seats } = context.facts;
-  const { byPeer } = joining.sources;
-  if (!byPeer.has(peer)) byPeer.set(peer, { tookMs: 0, failures: 0, restsUntilMs: 0 });
-  if (seats === null || offer.state.tableHeight <= (joining.best?.state.tableHeight ?? 0)) return;
+/** The votes of the current seats, if one of them must be honest. */
+function trustedVotes(offer: Certificate, seats: readonly string[]): Certificate["votes"] | null {
   const votes = votesOfSeats(offer, seats);
-  if (votes.length <= faultsMax(seats.length)) return;
-  const digest = stateDigest(context.deps.genesis.networkId, offer.state);
-  if (checkVotes(context, peer, digest, votes)) joining.best = { state: offer.state, votes };
+  return votes.length <= faultsMax(seats.length) ? null : votes;
+}
+
+/** P34: a node that lacks a state's table block may not know the seats of that time, so such an offer waits. */
+function checkOffers(context: Context, joining: Joining, seats: readonly string[]): void {
+  for (const [peer, source] of joining.sources.byPeer) {
+    const { offer } = source;
+    if (offer === null || offer.state.tableHeight > context.facts.tip.height) continue;
+    source.offer = null;
+    const [{ state }, votes, { best }] = [offer, trustedVotes(offer, seats), joining];
+    if (votes === null) continue;
+    const lead = best === null ? 1 : state.tableHeight - best.state.tableHeight || votes.length - best.votes.length;
+    if (lead > 0 && checkVotes(context, peer, stateDigest(context.deps.genesis.networkId, state), votes))
+      joining.best = { state, votes };
+  }
 }
 
 /** Returns true if more work is left that needs no peer. */
 export function pumpJoining(context: Context, joining: Joining): boolean {
   const { facts, nowMs } = context;
-  const { sources, best } = joining;
-  if (facts.seats === null) return false;
+  const [{ sources }, { seats }] = [joining, facts];
+  if (seats === null) return false;
+  checkOffers(context, joining, seats);
   for (const peer of sources.byPeer.keys()) if (!facts.peers.includes(peer)) sources.byPeer.delete(peer);
-  const from = lowestOf(context, joining);
-  if ((joining.download?.certificate.state.tableHeight ?? from) < from) joining.download = null;
+  // The node must have, or be able to fetch, the table block after the state.
+  const from = Math.max(joining.from, facts.first - 1);
+  const isUseless = (it: Certificate) => it.state.tableHeight < from || trustedVotes(it, seats) === null;
+  if (joining.best !== null && isUseless(joining.best)) joining.best = null;
+  if (joining.download !== null && isUseless(joining.download.certificate)) joining.download = null;
+  const { best } = joining;
   if (nowMs >= joining.askAtMs) {
     send(context, facts.peers, { type: "wantVotes", from });
     joining.askAtMs = nowMs + ASK_MS[joining.download === null ? "searching" : "downloading"];
   }
-  if (best !== null && best.state.tableHeight >= from && shouldStart(context, joining, best)) {
+  if (best !== null && shouldStart(context, joining, best)) {
     joining.download = startDownload(context, best);
     joining.startAtMs = nowMs + Math.min(START_MS.first * 2 ** ++joining.starts, START_MS.longest);
     for (const source of sources.byPeer.values()) source.restsUntilMs = 0;
@@ -76,9 +93,11 @@ export function pumpJoining(context: Context, joining: Joining): boolean {
 
 function shouldStart({ facts, nowMs }: Context, { download, startAtMs, sources }: Joining, best: Certificate): boolean {
   const isRecent = facts.tip.timestampMs - best.state.timestampMs <= 4 * STATE_PERIOD_MS;
-  if (download === null) return isRecent || nowMs >= startAtMs;
-  // One peer that fails must not make the node start again while the others deliver.
+  if (download === null)
+    return (isRecent && best.votes.length >= quorum(facts.seats?.length ?? 0)) || nowMs >= startAtMs;
+  // Peers that fail must not make the node start again while the others deliver.
   const all = [...sources.byPeer.values()];
-  const isReleased = download.hasMissed && 2 * all.filter(({ failures }) => failures > 0).length > all.length;
-  return isReleased && best !== download.certificate && nowMs >= startAtMs;
+  const isReleased =
+    nowMs - download.grownAtMs >= START_MS.first && 2 * all.filter(({ failures }) => failures > 0).length > all.length;
+  return isReleased && best.state.tableHeight > download.certificate.state.tableHeight && nowMs >= startAtMs;
 }

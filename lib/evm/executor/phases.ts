@@ -1,10 +1,12 @@
 /** E18, E19: whether an executor runs its chain or loads a snapshot, and how it gets from one to the other. */
 import { unreachable } from "@/lib/base/assert";
+import { votesOfSeats } from "@/lib/evm/certificates/signatures";
 import { collectAlloc, type Origin } from "@/lib/evm/chain/alloc";
 import { needsOrigin, openChain } from "@/lib/evm/chain/chain";
 import type { OpenBlocks } from "@/lib/evm/chain/opening";
 import { isEmpty } from "@/lib/evm/chain/storedTip";
 import { abandon, beginLoading, install, isLoading } from "@/lib/evm/snapshot/store";
+import { quorum } from "@/lib/protocol/chain/quorum";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { type Certifier, createCertifier, pumpCertifier } from "./certifier";
 import type { Context } from "./context";
@@ -87,6 +89,9 @@ function watchChain(node: Node, certifier: Certifier | null): boolean {
   if (facts.seats === null) return false;
   node.hasCaughtUp ||= fed.height >= facts.tip.height || facts.tip.timestampMs - fed.timestampMs <= CAUGHT_UP_MS;
   if (certifier !== null) pumpCertifier(node, certifier);
+  // P34: former validators could forge a snapshot whose clock is so far ahead that no state is ever due and compared.
+  const isFromFuture = fed.timestampMs > 0 && (certifier?.chain.tip().pacing?.tableMs ?? 0) > fed.timestampMs;
+  if (certifier !== null && node.job === null && isFromFuture) certifier.divergedAt ??= fed.height;
   if (certifier?.divergedAt) {
     node.divergedAt = certifier.divergedAt;
     // A restart must not bring the wrong chain back.
@@ -110,13 +115,17 @@ function join(node: Node, from: number): void {
 
 function watchJoining(node: Node, joining: Joining): boolean {
   const { storage, genesis, policy } = node.deps;
+  const { seats } = node.facts;
+  if (seats === null) return false;
   const hasMore = pumpJoining(node, joining);
   const { download } = joining;
   if (download !== null && download.walk.progress.bytes > (policy.snapshotBytesMax ?? Number.POSITIVE_INFINITY)) {
     node.phase = { type: "too-large" };
     node.job = abandon(storage);
   } else if (download?.walk.progress.missing === 0) {
-    const certified = { certificate: download.certificate, remainder: download.walk.remainder() };
+    const { certificate, walk } = download;
+    const hasQuorum = votesOfSeats(certificate, seats).length >= quorum(seats.length);
+    const certified = { certificate, hasQuorum, remainder: walk.remainder() };
     node.job = thenOpen(node, install(storage, genesis.networkId, certified, download.hadPieces));
   } else if (prefersBlocks(node, joining)) node.job = thenOpen(node, isLoading(storage) ? abandon(storage) : []);
   return hasMore;

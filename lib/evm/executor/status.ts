@@ -1,6 +1,7 @@
 /** What an executor reports to its host, for the validator, the page, the log and the metrics. */
 import { unreachable } from "@/lib/base/assert";
 import { countOf } from "@/lib/base/words";
+import { certificateOf } from "./certifier";
 import { wholeStates } from "./ownStates";
 import type { Node } from "./phases";
 import type { ExecutorStatus } from "./types";
@@ -12,13 +13,13 @@ export function statusOf(node: Node): ExecutorStatus {
   const { phase, nowMs } = node;
   const certifier = phase.type === "running" ? phase.certifier : null;
   const joining = phase.type === "joining" ? phase.joining : null;
-  const [certified, download] = [certifier?.certified ?? null, joining?.download ?? null];
-  const oldest = certifier && certified && wholeStates(certifier.states)[0];
+  const [certified, download] = [certificateOf(certifier), joining?.download ?? null];
+  const oldest = certifier?.certified && wholeStates(certifier.states)[0];
   const hasGivenUp = phase.type === "too-large";
   return {
     // E19: a peer that loads any of the kept states needs the table blocks after it.
     keepFrom: oldest ? oldest.state.tableHeight + 1 : 0,
-    isReady: node.hasCaughtUp || hasGivenUp || (joining !== null && nowMs - joining.progress.atMs >= HOPELESS_MS),
+    isReady: node.hasCaughtUp || (joining?.best === null && nowMs - joining.progress.atMs >= HOPELESS_MS),
     waiting: waitingOf(node),
     hasGivenUp,
     snapshot: download && { blockNumber: download.certificate.state.blockNumber, ...download.walk.progress },

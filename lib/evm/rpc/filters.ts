@@ -1,7 +1,7 @@
 /** The filters that clients poll. A filter is only a cursor, so one that is never polled collects nothing. */
 import type { Hex } from "ox/Hex";
 import type { EvmChain } from "@/lib/evm/chain/types";
-import { overLimit, refused } from "./errors";
+import { overLimit, pruned, refused } from "./errors";
 import { FILTER_HASHES_MAX, FILTER_IDLE_MS, FILTERS_MAX } from "./limits";
 import { getLogs, type LogQuery, parseLogQuery, scanLogs } from "./logs";
 import { hexOf, invalid, type Methods, randomBytes } from "./params";
@@ -57,6 +57,7 @@ export function createFilters(chain: EvmChain): { readonly methods: Methods; onA
     }
     const ofBlocks = kind.type === "blocks";
     const from = filter.next;
+    if (ofBlocks && from < chain.firstBlock()) throw pruned();
     const lost = ofBlocks ? 0 : acceptedCount - accepted.size - from;
     if (lost > 0) {
       filter.next += lost;

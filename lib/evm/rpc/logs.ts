@@ -1,7 +1,7 @@
 /** Finds logs. The results and the time are limited, but not the range of blocks, because tools ask from block 0. */
 import type { Hex } from "ox/Hex";
 import type { EvmBlock, EvmChain } from "@/lib/evm/chain/types";
-import { invalidParams, overLimit, refused } from "./errors";
+import { invalidParams, overLimit, pruned, refused } from "./errors";
 import { bloomBits, formatLog } from "./format";
 import { FILTER_TERMS_MAX, LOGS_MAX, SEARCH_MS_MAX } from "./limits";
 import {
@@ -65,6 +65,7 @@ export function getLogs(chain: EvmChain, query: LogQuery) {
 
 /** Reads whole blocks until the range ends or a limit is exceeded. `next` is the first block that it has not read. */
 export function scanLogs(chain: EvmChain, query: LogQuery, from: number, to: number) {
+  if (from < chain.firstBlock() && from <= to) throw pruned();
   const deadline = performance.now() + SEARCH_MS_MAX;
   const groups = [query.addresses, ...query.topics]
     .filter((terms) => terms.size > 0)

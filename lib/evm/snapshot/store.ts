@@ -11,19 +11,21 @@ import { hashesInPage, pageKey } from "@/lib/evm/chain/opened";
 import { MARK, NUMBER, openedKey, record, STATE_ENTRY } from "@/lib/evm/chain/records";
 import { setFirstTip } from "@/lib/evm/chain/storedTip";
 import type { Change, Storage, StorageTable } from "@/lib/evm/chain/types";
-import { bytesUpTo, struct } from "@/lib/protocol/chain/codec";
+import { bytesUpTo, flag, struct } from "@/lib/protocol/chain/codec";
 import { isStored } from "./pieces";
 import { REMAINDER } from "./remainder";
 
 /** With the storage table `state`, it is a whole snapshot. */
 export interface Certified {
   readonly certificate: Certificate;
+  /** Whether a quorum of the seats of that time has voted, and not only f + 1. */
+  readonly hasQuorum: boolean;
   readonly remainder: Bytes;
 }
 
 const CERTIFIED = record(
   "certified state",
-  struct<Certified>({ certificate: certificatePart, remainder: bytesUpTo(2 ** 32 - 1) }),
+  struct<Certified>({ certificate: certificatePart, hasQuorum: flag, remainder: bytesUpTo(2 ** 32 - 1) }),
 );
 
 export const certifiedRow = (certified: Certified): Change => ["marks", MARK.certified, CERTIFIED.encode(certified)];

@@ -1,6 +1,6 @@
 /**
  * The newest certified state that a client has verified (E17). A certificate needs a quorum of the current validator set,
- * because former validators still have their keys (P34). The client never returns to an older state.
+ * because former validators still have their keys (P34). Under one set, the client never returns to an older state.
  */
 import {
   type Certificate,
@@ -98,7 +98,7 @@ function followCertificates(deps: CertifiedDeps) {
   const { ask, table, chainId } = deps;
   const currentSet = createCurrentSet({ ...deps, headAgeMaxMs: deps.headAgeMaxMs ?? deps.stateAgeMaxMs });
   const checkVote = createVoteCheck(table.networkId);
-  let known: { readonly state: SignedState; readonly block: ProvenBlock } | null = null;
+  let known: { readonly state: SignedState; readonly block: ProvenBlock; readonly set: ChainConfig } | null = null;
   let running: Promise<RoundtableError | null> | null = null;
 
   function shortfallOf(certificate: Certificate, { validators, q }: ChainConfig): RoundtableError | null {
@@ -115,9 +115,12 @@ function followCertificates(deps: CertifiedDeps) {
     const certificate = certificateCodec.decode(bytesOf(response.certificate));
     if (!certificate.ok) throw notProven(certificate.error.detail);
     const { state } = certificate.value;
+    const set = await currentSet();
+    // A former set could have signed any height, and must not outrank the current one.
+    if (known?.set.setHash !== set.setHash) known = null;
     if (known !== null && state.tableHeight <= known.state.tableHeight) return null;
-    const shortfall = shortfallOf(certificate.value, await currentSet());
-    if (shortfall === null) known = { state, block: proveHeader(response.header, state.blockHash, chainId) };
+    const shortfall = shortfallOf(certificate.value, set);
+    if (shortfall === null) known = { state, set, block: proveHeader(response.header, state.blockHash, chainId) };
     return shortfall;
   }
 

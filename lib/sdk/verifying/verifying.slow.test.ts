@@ -9,7 +9,7 @@ import {
   type Hex,
   numberToHex,
 } from "viem";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { certificateCodec, type SignedState, stateDigest } from "@/lib/evm/certificates/format";
@@ -227,6 +227,23 @@ test("P34: a former validator's vote does not count, even if the gateway hides t
   gateway.http = createTestGateway(forged);
   const linked = clientOf({ table: `${table.table.networkId}.3.${blockId}` });
   expect(await failureOf(linked.getBalance(ALICE))).toMatch(/^diverged/);
+});
+
+test("neither a former set's false height nor a false receipt holds a client back for good", async () => {
+  const { table, server, certify, clientOf } = await setUp();
+  const unverified = custom({ request: async () => ({ blockNumber: "0xffffffff" }) });
+  const client = clientOf({ ...IMPATIENT, unverified, headAgeMaxMs: 3_600_000 });
+  vi.spyOn(server.chain, "tableHeight").mockReturnValueOnce(2 ** 50);
+  await certify();
+  expect(await client.readContract(STORED)).toBe(7n);
+  await client.getTransactionReceipt({ hash: word(1) });
+  await table.replace(0);
+  await server.include({ to: STORE, data: setting(8) });
+  const { now } = Date;
+  const later = vi.spyOn(Date, "now").mockImplementation(() => now() + 601_000);
+  onTestFinished(() => later.mockRestore());
+  await certify({ seats: [1, 2, 3] });
+  expect(await client.readContract(STORED)).toBe(8n);
 });
 
 test("a read waits for the first certificate, for one of a new set, and for one of the newest block", async () => {
