@@ -56,7 +56,7 @@ const HEALED_ROUNDS = 60;
 /** A run with more events counts as an endless loop. */
 const EVENTS_MAX = 3_000_000;
 /** Longer than two reads and a write on the slowest disk. */
-const PRUNING_MS = 250;
+export const PRUNING_MS = 250;
 
 export function run(seed: number, dials: Dials = swarmOf(seed), options: RunOptions = {}, plot = play): RunResult {
   let world: World | null = null;

@@ -134,8 +134,8 @@ export function judgeSizes(world: World): void {
     const oldMs = host.node.core.tip.timestampMs - 2 * ageMs;
     const young = [...chain.values()].reduce((sum, it) => sum + (it.timestampMs > oldMs ? it.txIds.length : 0), 0);
     // E19: the blocks from `keepFrom` on stay.
-    const { execution, core } = host.node;
-    const uncertified = execution ? core.tip.logSize - logSizeAt(world, execution.keepFrom - 1) : 0;
+    const neededFrom = world.executors?.neededFrom(host);
+    const uncertified = neededFrom === undefined ? 0 : host.node.core.tip.logSize - logSizeAt(world, neededFrom - 1);
     const bound =
       2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped + young + heldFor(world, host) + uncertified;
     if (disk.ids.length > bound || disk.places.size > bound)

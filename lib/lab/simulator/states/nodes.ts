@@ -70,8 +70,10 @@ export function withWorker(run: StateRun, node: EvmNode, input: (worker: Worker)
     input(worker);
     const { keepFrom, isReady } = work(run, node, worker);
     const report = [host.incarnation, keepFrom, isReady].join();
-    if (report !== worker.reported) dispatch(world, host, { type: "executed", keepFrom, isReady });
+    if (report === worker.reported) return;
     worker.reported = report;
+    node.reports.push({ atMs: world.nowMs, keepFrom });
+    dispatch(world, host, { type: "executed", keepFrom, isReady });
   } catch (cause) {
     if (cause instanceof Violation) throw cause;
     if (!(cause instanceof Crash)) fail("S27", `the executor of host ${host.index} throws ${(cause as Error).stack}`);
@@ -83,6 +85,7 @@ export function onCrash(run: StateRun, node: EvmNode): void {
   if (node.worker?.isLoading) mark(run.world, "a host crashed in the middle of a snapshot");
   if (node.storage.crash(node.random) > 0) mark(run.world, "a crash undid writes of an executor");
   noteDurable(node);
+  node.reports.push({ atMs: run.world.nowMs, keepFrom: 0 });
   node.worker = null;
 }
 

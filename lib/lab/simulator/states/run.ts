@@ -12,7 +12,7 @@ import { STATE_LIES } from "@/lib/lab/simulator/faults/faultNames";
 import { quit } from "@/lib/lab/simulator/hosts/people";
 import { sessionOf } from "@/lib/lab/simulator/hosts/submitters";
 import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
-import { enforce, play, type RunResult, run as runWorld } from "@/lib/lab/simulator/run";
+import { enforce, PRUNING_MS, play, type RunResult, run as runWorld } from "@/lib/lab/simulator/run";
 import { tableOf } from "@/lib/lab/simulator/world/build";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { primitivesOf } from "@/lib/lab/simulator/world/primitives";
@@ -58,6 +58,11 @@ function playStates(run: StateRun): void {
       withWorker(run, nodeOf(host), ({ executor }) => executor.receive(sessionOf(from), bytes)),
     crashed: (host) => onCrash(run, nodeOf(host)),
     pruning: (host, before) => judgePruning(run, nodeOf(host), before),
+    neededFrom(host) {
+      const { reports } = nodeOf(host);
+      const recent = reports.slice(reports.findLastIndex(({ atMs }) => atMs <= world.nowMs - PRUNING_MS));
+      return Math.min(...recent.map(({ keepFrom }) => keepFrom));
+    },
   };
   function every(ms: number, act: () => void): void {
     act();
@@ -92,6 +97,7 @@ function createNodes(world: World): EvmNode[] {
       wrongAtMs: fault === "wrong" ? integer(random, 0, chaosMs) : Number.POSITIVE_INFINITY,
       health: "sound",
       durableHeight: 0,
+      reports: [{ atMs: 0, keepFrom: 0 }],
       hasLoaded: false,
       wasReady: false,
       worker: null,

@@ -41,6 +41,8 @@ export interface EvmNode {
   health: "sound" | "wrong" | "recovered";
   /** The table height of the newest certified state that was durable on this node's disk. */
   durableHeight: number;
+  /** What its executors have reported to the validator, oldest first. */
+  readonly reports: { readonly atMs: number; readonly keepFrom: number }[];
   hasLoaded: boolean;
   wasReady: boolean;
   worker: Worker | null;

@@ -71,6 +71,8 @@ export interface World {
     crashed(host: Host): void;
     /** The host is about to prune the blocks below this height. */
     pruning(host: Host, before: number): void;
+    /** The first height that the executor needs, or needed so recently that the host cannot have pruned it yet. */
+    neededFrom(host: Host): number;
   };
 }
 
