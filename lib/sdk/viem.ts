@@ -57,9 +57,14 @@ export function verifyingTransport(options: VerifyingOptions): Transport {
     throw malformed(`got unverified of type ${typeof unverified}, want a viem transport such as http()`);
   const requestWith = createRequests(options, ageMs === undefined ? null : durationOf(ageMs, "stateAgeMaxMs"));
   return (parameters) => {
-    const request = requestWith(unverified?.(parameters).request) as EIP1193RequestFn;
+    const inner = unverified?.(parameters);
+    const request = requestWith(inner?.request) as EIP1193RequestFn;
     // viem's `createTransport` would replace the errors' messages.
-    return { config: { key: "verifying", name: "Roundtable verifying", type: "verifying", request }, request };
+    return {
+      config: { key: "verifying", name: "Roundtable verifying", type: "verifying", request },
+      request,
+      value: inner?.value,
+    };
   };
 }
 

@@ -85,6 +85,12 @@ async function execute(sending: Sending): Promise<RpcTransactionReceipt> {
     );
   const receipt = await rpc({ method: "eth_getTransactionReceipt", params: [hash] });
   if (receipt !== null) return receipt;
+  const earliest = rules === 2 ? await rpc({ method: "eth_getBlockByNumber", params: ["earliest", false] }) : null;
+  if (Number(Object(earliest).tableHeight) >= height)
+    throw new RoundtableError(
+      "pruned",
+      `the gateway has started from a later snapshot, and cannot tell whether ${hash} was executed; check the sender's nonce`,
+    );
   throw new RoundtableError(
     "skipped",
     rules === 2

@@ -38,9 +38,12 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
       const params = Array.isArray(request.params) ? request.params : [];
       const isPendingNonce = method === "eth_getTransactionCount" && params[1] === "pending";
       if (Object.hasOwn(VERIFIED, method) && !isPendingNonce)
-        return open()
-          .then((reader) => reader[method as keyof Reader](params))
-          .catch((fault: Error) => Promise.reject(errorOf(fault, request, url)));
+        return untilAborted(
+          requestOptions?.signal,
+          open()
+            .then((reader) => reader[method as keyof Reader](params))
+            .catch((fault: Error) => Promise.reject(errorOf(fault, request, url))),
+        );
       if (unverified === undefined) {
         const what = isPendingNonce ? "the pending nonce" : method;
         throw errorOf(
@@ -55,6 +58,15 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
       return result;
     };
 }
+
+/** Other reads share the requests for a certificate, so these go on. */
+const untilAborted = <T>(signal: AbortSignal | undefined, read: Promise<T>): Promise<T> =>
+  new Promise((resolve, reject) => {
+    const abort = () => reject(signal?.reason);
+    if (signal?.aborted) abort();
+    signal?.addEventListener("abort", abort);
+    void read.then(resolve, reject).finally(() => signal?.removeEventListener("abort", abort));
+  });
 
 const REVERTED = 3;
 

@@ -21,7 +21,8 @@ test("E18: a snapshot file restores the only node that had the chain", { timeout
   onTestFinished(close);
   const [data, file] = [join(folder, "devnet"), join(folder, "monday's state")];
   const written = await withDevnet(["--data", data], async ({ chainId, client, link }) => {
-    await execute(client, [...signSetup(chainId), ...signTransfers(chainId, 0, 3)]);
+    await execute(client, signSetup(chainId));
+    await execute(client, signTransfers(chainId, 0, 3));
     const head = Number(await client.call("eth_blockNumber"));
     const certified = async () => Number(Object(await client.call("roundtable_getCertificate")).blockNumber);
     await expect.poll(certified, { timeout: 60_000 }).toBeGreaterThanOrEqual(head);
@@ -48,7 +49,10 @@ test("E18: a snapshot file restores the only node that had the chain", { timeout
     await execute(client, signTransfers(chainId, 13, 1));
     await checkBalances(client, 14);
     expect(await client.call("eth_getBlockByNumber", "earliest", false)).toMatchObject({ hash: written.blockHash });
-    await expect(client.call("eth_getBlockByNumber", "0x0", false)).rejects.toThrow("pruned history unavailable");
+    expect(await client.call("eth_getBlockByNumber", "0x0", false)).toMatchObject({
+      mixHash: `0x${written.networkId}`,
+    });
+    await expect(client.call("eth_getBlockByNumber", "0x1", false)).rejects.toThrow("pruned history unavailable");
     await expect(client.call("eth_getLogs", { fromBlock: "0x0" })).rejects.toThrow("pruned history unavailable");
     const { oldestBlock } = await client.call<{ oldestBlock: string }>("eth_feeHistory", "0x100", "latest", [50]);
     expect(Number(oldestBlock)).toBe(written.blockNumber);

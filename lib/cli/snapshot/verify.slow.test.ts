@@ -12,7 +12,7 @@ import { restoreSnapshot } from "./restore";
 import { verifySnapshot } from "./verify";
 
 const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
-const NETWORK = "00c5a75ddd4d0dae0c388f40fb4f59eacb14fdc729342ab9ec55a226a7fe8920";
+const NETWORK = "03279fe399758c88b4ccabc5fab1da793baa7b5dfec5e6a164d2dfd0a7301a4b";
 const bytes = new Uint8Array(readFileSync(SAMPLE));
 const folder = mkdtempSync(join(tmpdir(), "roundtable-snapshot-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -32,7 +32,7 @@ function withCertificate(change: (certificate: Certificate) => Partial<Certifica
 
 test("E18: a snapshot file of version 1 verifies", async () => {
   expect(await verifySnapshot(SAMPLE, readIdentity(NETWORK))).toMatchObject({
-    certificate: { state: { blockHash: "0xe9a108aa23bfc729093354af461aeae64438b18d40014e6e1b46720502d1a43c" } },
+    certificate: { state: { blockHash: "0x49521e2935488128b110d01592d425347617fe8620c105080beabcafbe8b6c3b" } },
     progress: { pieces: 42, missing: 0 },
   });
 });

@@ -74,10 +74,10 @@ test.each<[string, Vitals, string]>([
   ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
 ])("a process that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));
 
-test("an executor that has failed or is loading makes its validator unhealthy, unless it lacks a quorum to load from", () => {
+test("an executor that has failed makes its validator unhealthy, and one that is loading does not", () => {
   const alone = (vitals: Vitals): Vitals => ({ ...vitals, view: { ...vitals.view, peers: [] } });
   const reasons = [alone(FAILED), LOADING, alone(LOADING), lagging(60_000)].map((each) => whyUnhealthy(each)?.reason);
-  expect(reasons).toEqual(["executor-failed", "executor-loading", undefined, undefined]);
+  expect(reasons).toEqual(["executor-failed", undefined, undefined, undefined]);
 });
 
 test("a table that stands makes no validator unhealthy, and names the validators that it waits for", () => {

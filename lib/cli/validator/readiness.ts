@@ -45,12 +45,10 @@ export interface Unready {
 
 /**
  * Why the validator or its executor does not run; null if both do. A missing quorum is no reason, because a restart won't
- * help, and neither is an executor that cannot load its state without that quorum.
+ * help, and neither is an executor that is loading its state.
  */
 export function whyUnhealthy(vitals: Vitals): Unready | null {
-  const reasons = whyNotReady(vitals);
-  const find = (wanted: Reason) => reasons.find(({ reason }) => reason === wanted) ?? null;
-  return whyEnded(vitals) ?? find("executor-failed") ?? (find("no-quorum") ? null : find("executor-loading"));
+  return whyEnded(vitals) ?? whyNotReady(vitals).find(({ reason }) => reason === "executor-failed") ?? null;
 }
 
 function whyEnded({ view: { mode } }: Vitals): Unready | null {

@@ -149,7 +149,7 @@ function readsOf(
       const number = storage.get("hashes", blockHashKey(which));
       return number === undefined ? null : header(NUMBER.decode(number));
     }
-    if (!Number.isInteger(which) || which < tip().firstBlock || which > tip().head.number) return null;
+    if (!Number.isInteger(which) || (which !== 0 && which < tip().firstBlock) || which > tip().head.number) return null;
     return which === tip().head.number ? tip().head : HEADER.decode(storage.get("headers", NUMBER.encode(which)));
   }
 

@@ -45,11 +45,12 @@ export function pruneStates(batch: Batch, oldestState: number, head: EvmHeader, 
 /** @returns the number of the oldest block that is left */
 export function pruneBlocks(batch: Batch, firstBlock: number, oldestState: number, { tableFirst }: Retention): number {
   let first = firstBlock;
-  // Block 0 has the table height 0, and stays while the table has all its blocks.
   for (; tableFirst > 1 && first < Math.min(firstBlock + PRUNED_PER_BLOCK_MAX, oldestState); first++) {
     const key = NUMBER.encode(first);
     const header = HEADER.decode(batch.get("headers", key));
     if (header.tableHeight >= tableFirst) break;
+    // As in geth, block 0 stays, because tools recognize a chain by it.
+    if (first === 0) continue;
     for (const { hash } of BODY.decode(batch.get("bodies", key)).transactions)
       batch.set("hashes", transactionHashKey(hash), null);
     batch.set("hashes", blockHashKey(header.hash), null);

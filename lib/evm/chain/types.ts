@@ -157,9 +157,9 @@ export interface EvmChain {
   nextContext(nowMs: number): BlockContext;
   /** Why the faucet would refuse a request at this time, or at the table's time if that is later; null if it would not. */
   faucetRefusal(address: Hex, nowMs: number): FaucetRefusal | null;
-  /** The number of the oldest block that this node has. */
+  /** The number of the oldest block that this node has, apart from block 0. */
   firstBlock(): number;
-  /** By number or by hash. Null also for a block below `firstBlock`. */
+  /** By number or by hash. Null also for a pruned block. */
   header(block: number | Hex): EvmHeader | null;
   block(block: number | Hex): EvmBlock | null;
   locate(transactionHash: Hex): { readonly number: number; readonly index: number } | null;

@@ -1,6 +1,5 @@
 /** E16, E19: the due states that this node has derived lately, and which of them it keeps whole for snapshots. */
 import type { Hex } from "ox/Hex";
-import { present } from "@/lib/base/assert";
 import { type SignedState, STATE_PERIOD_MS, stateDigest } from "@/lib/evm/certificates/format";
 import type { Tip } from "@/lib/evm/chain/derive";
 import type { EvmChain, TableBlock } from "@/lib/evm/chain/types";
@@ -36,7 +35,7 @@ export const isDue = (before: Tip, after: Tip): boolean => periodOf(after) > per
 
 export function ownStateOf(chain: EvmChain, { tip, blockId, timestampMs }: Due): OwnState {
   const { head, tableHeight } = tip;
-  const remainder = cutRemainder(encodeRemainder(tip, present(chain.block(head.number), "the block of a due state")));
+  const remainder = cutRemainder(encodeRemainder(chain, tip));
   const state: SignedState = {
     tableHeight,
     tableBlockId: `0x${blockId}`,

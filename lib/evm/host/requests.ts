@@ -2,8 +2,6 @@
 import { unreachable } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
 import type { EvmChain, EvmHeader } from "@/lib/evm/chain/types";
-import { unavailable } from "@/lib/evm/rpc/errors";
-import { refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import { createRpc, type Rpc, type RpcDeps } from "@/lib/evm/rpc/rpc";
 import type { EthereumHead, FromWorker, ToWorker } from "./messages";
 
@@ -17,8 +15,11 @@ export interface RequestDeps extends Pick<RpcDeps, "storage" | "onDamage" | "ext
 
 type Message = Extract<ToWorker, { type: "request" | "disconnect" | "getHeads" | "submitted" | "receipt" }>;
 
-/** @param waiting tells why no chain is open */
-export function createRequests(deps: RequestDeps & Pick<RpcDeps, "tableTip" | "certified">, waiting: () => string) {
+/** @param withoutChain answers while no chain is open */
+export function createRequests(
+  deps: RequestDeps & Pick<RpcDeps, "tableTip" | "certified">,
+  withoutChain: Rpc["handle"],
+) {
   const { say } = deps;
   const submissions = createCalls<readonly (string | null)[]>();
   const receipts = createCalls<unknown>();
@@ -44,12 +45,13 @@ export function createRequests(deps: RequestDeps & Pick<RpcDeps, "tableTip" | "c
     switch (message.type) {
       case "request": {
         const { id, socket } = message;
-        if (open === null) return say({ type: "response", id, text: refuseAll(message.text, unavailable(waiting())) });
+        const respond = (text: string) => say({ type: "response", id, text });
+        if (open === null) return void withoutChain(message.text).then(respond);
         isCurrent = message.isCurrent;
         client = message.client ?? "";
         if (socket !== null && !sockets.has(socket)) sockets.set(socket, deps.connect(open.rpc, socket));
         const handler = (socket !== null && sockets.get(socket)) || open.rpc;
-        return void handler.handle(message.text).then((text) => say({ type: "response", id, text }));
+        return void handler.handle(message.text).then(respond);
       }
       case "disconnect":
         sockets.get(message.socket)?.close();

@@ -3,6 +3,7 @@ import { createStateSigner, createVoteCheck } from "@/lib/evm/certificates/signa
 import { engineRecover } from "@/lib/evm/executor/engineRecover";
 import { createExecutor } from "@/lib/evm/executor/executor";
 import { type ExecutorDeps, TICK_MS } from "@/lib/evm/executor/types";
+import { answerWithoutChain } from "@/lib/evm/rpc/withoutChain";
 import type { ToWorker } from "./messages";
 import { createRequests, type RequestDeps } from "./requests";
 import { createSlices } from "./slices";
@@ -45,8 +46,8 @@ export function serveChain(deps: ServeDeps): Served {
       say(head === null ? { type: "searched", tableHeight } : { type: "appended", tableHeight, head });
     },
   });
-  const waiting = (): string => executor.status().waiting ?? "the Ethereum chain is closing";
-  const requests = createRequests({ ...deps, tableTip: () => tableTip, certified: executor }, waiting);
+  const withoutChain = (text: string) => answerWithoutChain(text, deps.genesis, executor.status());
+  const requests = createRequests({ ...deps, tableTip: () => tableTip, certified: executor }, withoutChain);
   const slices = createSlices(executor.step, tellStatus);
 
   function tellStatus(): void {

@@ -86,7 +86,7 @@ export function parseBlockNumber(chain: EvmChain, value: unknown): number {
   if (value === "earliest") return chain.firstBlock();
   if (isAbsent(value)) throw invalid("block", "a number or a tag");
   const number = Number(parseQuantity(value, "block"));
-  if (number < chain.firstBlock()) throw pruned();
+  if (number > 0 && number < chain.firstBlock()) throw pruned();
   return number;
 }
 

@@ -32,14 +32,19 @@ export interface TableReader {
   isCurrent(): boolean;
 }
 
+/** They need no block. */
+export const identityMethods = (chainId: number): Methods => ({
+  web3_clientVersion: () => `Roundtable/v${VERSION}`,
+  net_version: () => String(chainId),
+  net_listening: () => true,
+  eth_chainId: () => quantity(chainId),
+});
+
 export function nodeMethods(chain: EvmChain, table: TableReader): Methods {
   return {
-    web3_clientVersion: () => `Roundtable/v${VERSION}`,
-    net_version: () => String(chain.chainId),
-    net_listening: () => true,
+    ...identityMethods(chain.chainId),
     // Without this response, Hardhat Ignition waits for five more blocks, which an idle chain never makes.
     hardhat_getAutomine: () => true,
-    eth_chainId: () => quantity(chain.chainId),
     eth_accounts: () => [],
     eth_blockNumber: () => quantity(chain.head().number),
     eth_syncing() {

@@ -4,12 +4,14 @@ import { present } from "@/lib/base/assert";
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { QUEUE_LENGTH_MAX, type Tip } from "@/lib/evm/chain/derive";
 import { BODY, FAUCET, HEADER, OPENED, PACING, QUEUED, record } from "@/lib/evm/chain/records";
-import type { EvmBody, Pacing } from "@/lib/evm/chain/types";
+import type { EvmBody, EvmChain, EvmHeader, Pacing } from "@/lib/evm/chain/types";
 import { listUpTo, struct } from "@/lib/protocol/chain/codec";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { keyOf, PIECE, PIECE_BYTES_MAX } from "./pieces";
 
 export interface Remainder extends Pick<Tip, "head" | "queue" | "faucet" | "opened"> {
+  /** Block 0, by which tools recognize a chain. It has no body. */
+  readonly first: EvmHeader;
   readonly pacing: Pacing;
   /** Of the head, so that a node can serve its newest block at once. */
   readonly body: EvmBody;
@@ -18,6 +20,7 @@ export interface Remainder extends Pick<Tip, "head" | "queue" | "faucet" | "open
 export const REMAINDER = record(
   "remainder",
   struct<Remainder>({
+    first: HEADER.part,
     head: HEADER.part,
     body: BODY.part,
     queue: listUpTo(QUEUE_LENGTH_MAX, QUEUED.part),
@@ -27,8 +30,13 @@ export const REMAINDER = record(
   }),
 );
 
-export const encodeRemainder = (tip: Tip, body: EvmBody): Bytes =>
-  REMAINDER.encode({ ...tip, body, pacing: present(tip.pacing, "the pacing of the second rules") });
+export const encodeRemainder = (chain: EvmChain, tip: Tip): Bytes =>
+  REMAINDER.encode({
+    ...tip,
+    first: present(chain.header(0), "block 0"),
+    body: present(chain.block(tip.head.number), "the head"),
+    pacing: present(tip.pacing, "the pacing of the second rules"),
+  });
 
 export interface CutRemainder {
   readonly bytes: Bytes;

@@ -74,7 +74,7 @@ export function* install(
   certified: Certified,
   hadPieces: boolean,
 ): Generator<void> {
-  const { body, ...rest } = REMAINDER.decode(certified.remainder);
+  const { first, body, ...rest } = REMAINDER.decode(certified.remainder);
   const { number } = rest.head;
   yield* removeChain(storage);
   if (hadPieces) yield* remove(storage, "state", (_, stored) => STATE_ENTRY.decode(stored).writtenAt !== number);
@@ -85,6 +85,7 @@ export function* install(
     yield markOpened(hashesInPage(present(readPiece(storage, pageKey(page)), "a page of opened transactions")));
   markOpened(rest.opened.recent);
   const batch = createBatch(storage);
+  addBlock(batch, first, { transactions: [], withdrawals: [] });
   addBlock(batch, rest.head, body);
   setFirstTip(batch, networkId, { ...rest, tableHeight, oldestState: number, firstBlock: number });
   storage.write([...batch.changes(), certifiedRow(certified), ["marks", MARK.loading, null]], true);

@@ -8,6 +8,7 @@ import {
   fallback,
   type Hex,
   numberToHex,
+  webSocket,
 } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
@@ -244,6 +245,12 @@ test("neither a former set's false height nor a false receipt holds a client bac
   onTestFinished(() => later.mockRestore());
   await certify({ seats: [1, 2, 3] });
   expect(await client.readContract(STORED)).toBe(8n);
+});
+
+test("a read ends with its signal, and the client keeps the socket functions of `unverified`", async () => {
+  const { request, transport } = (await setUp()).clientOf({ unverified: webSocket("ws://127.0.0.1:1") });
+  await expect(request({ method: "eth_blockNumber" }, { signal: AbortSignal.abort() })).rejects.toThrow("aborted");
+  expect(transport.getRpcClient).toBeTypeOf("function");
 });
 
 test("a read waits for the first certificate, for one of a new set, and for one of the newest block", async () => {

@@ -239,12 +239,12 @@ test("the history is executed into a fresh store, once the validator has backfil
   expect(opens()).toMatchObject([{ history: "recent" }, { mode: "fresh", history: "all" }]);
 });
 
-test("a node that has failed for good does not keep its validator from a seat", async () => {
+test("a node that has failed for good keeps its validator from a seat, which could sign no state", async () => {
   const [crashed, refused] = [open(), open()];
   for (let count = 0; count < 4; count++) await crashed.fail("crash");
   refused.status({ waiting: "the state is too large", hasGivenUp: true });
   for (const { store, reported } of [crashed, refused])
-    expect([store.getState().status, reported()?.isReady]).toEqual(["failed", true]);
+    expect([store.getState().status, reported()?.isReady]).toEqual(["failed", false]);
   await expect(refused.provider.request({ method: "eth_call" })).rejects.toThrow("the state is too large");
 });
 

@@ -130,9 +130,9 @@ const show = ({ store }: Running, changes: Partial<EthereumState>): void =>
 
 /** E19. A chain in memory must be rebuilt after a reload, perhaps without a peer, so its validators keep every block. */
 function report({ validators, store, run, deciding }: Running): void {
-  const { durable, status } = store.getState();
+  const { durable } = store.getState();
   const { keepFrom = 0, isReady = false } = run?.status() ?? {};
-  validators.report({ keepFrom: durable && deciding === 0 ? keepFrom : 0, isReady: isReady || status === "failed" });
+  validators.report({ keepFrom: durable && deciding === 0 ? keepFrom : 0, isReady });
 }
 
 /** Tells `act` whether the validator's blocks can replace the store. If they cannot, the store may be the only copy. */
@@ -281,7 +281,8 @@ function stop(node: Running, progress: Progress & { readonly detail: string }): 
 }
 
 async function send(node: Running, text: string, method: string): Promise<string> {
-  const isReady = (): boolean => node.isServing || (method === "eth_syncing" && typeof node.run?.height() === "number");
+  const isReady = (): boolean =>
+    node.isServing || (method === "eth_syncing" && (node.run?.height() ?? node.run?.waiting() ?? null) !== null);
   const hasFailed = (): boolean => node.store.getState().status === "failed";
   if (!isReady() && !hasFailed()) await until(node, () => isReady() || hasFailed());
   if (!isReady() && !hasFailed())

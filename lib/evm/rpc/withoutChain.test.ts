@@ -1,0 +1,14 @@
+import { expect, test } from "vitest";
+import { secondRules, testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { answerWithoutChain } from "./withoutChain";
+
+test("a node that loads a snapshot tells its chain ID and its progress, and gives its reason for other requests", async () => {
+  const batch = ["eth_chainId", "eth_syncing", "eth_blockNumber"].map((method, id) => ({ jsonrpc: "2.0", id, method }));
+  const status = { waiting: "it is loading", snapshot: { blockNumber: 16, pieces: 1, bytes: 1, missing: 1 } };
+  const text = await answerWithoutChain(JSON.stringify(batch), testGenesis(secondRules({ chainId: 9 })), status);
+  expect(JSON.parse(text)).toMatchObject([
+    { result: "0x9" },
+    { result: { highestBlock: "0x10" } },
+    { error: { code: -32002, message: "it is loading" } },
+  ]);
+});
