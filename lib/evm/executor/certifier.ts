@@ -124,7 +124,7 @@ export function onVotes(context: Context, certifier: Certifier, peer: string, ce
 }
 
 /** Compares the votes for one height with this node's state. */
-function judge({ facts }: Context, certifier: Certifier, { state, digest, remainder }: OwnState): void {
+function judge({ facts, nowMs }: Context, certifier: Certifier, { state, digest, remainder }: OwnState): void {
   const { tableHeight } = state;
   const seats = facts.seats ?? [];
   const byDigest = votesAt(certifier.tally, seats, tableHeight);
@@ -144,6 +144,7 @@ function judge({ facts }: Context, certifier: Certifier, { state, digest, remain
     certifier.chain.storeDurably([certifiedRow({ certificate, hasQuorum: true, remainder: remainder.bytes })]);
   certifier.certified = certificate;
   certifier.hasQuorum = true;
+  trim(certifier.states, tableHeight, nowMs);
 }
 
 /**

@@ -282,7 +282,8 @@ function stop(node: Running, progress: Progress & { readonly detail: string }): 
 
 async function send(node: Running, text: string, method: string): Promise<string> {
   const isReady = (): boolean =>
-    node.isServing || (method === "eth_syncing" && (node.run?.height() ?? node.run?.waiting() ?? null) !== null);
+    node.isServing ||
+    (method === "eth_syncing" && (node.run?.height() ?? node.run?.status()?.waiting ?? null) !== null);
   const hasFailed = (): boolean => node.store.getState().status === "failed";
   if (!isReady() && !hasFailed()) await until(node, () => isReady() || hasFailed());
   if (!isReady() && !hasFailed())
