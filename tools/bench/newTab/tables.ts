@@ -4,6 +4,7 @@
  */
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { assert } from "@/lib/base/assert";
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { DEVNET_CHAIN_ID, evmParamsOf } from "@/lib/cli/devnet/ethereum";
@@ -38,6 +39,8 @@ const PARAMS = unboundedParams({ ...PRESETS.fast, ...EVM, evm: sortedEvm(EVM.evm
 /** About the gas target of an Ethereum block, so that the base fee stays low. */
 const TRANSFERS_PER_BLOCK = 400;
 const BLOCKS_PER_GROUP = 256;
+/** Collecting metrics takes CPU time from the execution. */
+const LOOK_MS = 500;
 const EXECUTION_MS = 1_200_000;
 /** The secrets of `keysOf(0)`. */
 const SECRETS = {
@@ -64,12 +67,15 @@ export async function prepareTable(workspace: Workspace, origin: string, past: P
 /** Resolves when the validator has certified a current state. */
 export async function startTable(workspace: Workspace, origin: string, { code }: Past) {
   const port = await freePort();
-  const args = ["--server", origin, "--room", code, "--json", "--metrics", `127.0.0.1:${port}`];
-  const validator = startPeer(workspace, "validator", code, args, { env: UNSUPERVISED });
+  const args = ["--server", origin, "--room", code, "--json"];
+  const env = { ...UNSUPERVISED, METRICS_HOST: "127.0.0.1", METRICS_PORT: String(port) };
+  const validator = startPeer(workspace, "validator", code, args, { env });
   await validator.until("a block", () => validator.of("block")[0]);
   async function isCertified(): Promise<boolean> {
+    await pause(LOOK_MS);
     const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
-    const gauge = (name: string) => Number(new RegExp(`^roundtable_${name}\\S* (\\S+)`, "m").exec(metrics)?.[1]);
+    const gauge = (name: string) =>
+      Number(new RegExp(`^roundtable_validator_${name}\\S* (\\S+)`, "m").exec(metrics)?.[1]);
     return gauge("state_certified_block") > 0 && gauge("state_certificate_age_seconds") <= 2;
   }
   await validator.until("a certificate", isCertified, EXECUTION_MS);
