@@ -58,7 +58,8 @@ test.each(["alerts.yml", "grafana.json"])("docs/monitoring/%s asks for figures t
     /\broundtable_\w+/g,
   );
   const text = await (await gateway.ask("/metrics")).text();
-  const given = new Set(Array.from(text.matchAll(/^\w+/gm), ([name]) => name));
+  // The gauges of signed states have no samples here, because this table has no Ethereum chain.
+  const given = new Set(Array.from(text.matchAll(/^\w+|(?<=^# TYPE )\w+_state_\w+/gm), ([name]) => name));
   const names = new Set(Array.from(asked, ([name]) => name));
   expect(names.size).toBeGreaterThan(0);
   expect([...names].filter((name) => !given.has(name))).toEqual([]);
