@@ -37,6 +37,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     "writePieces(storage, download.certificate.state.blockNumber, pieces);",
   ),
   bug("a certificate is not stored durably", "evm/chain/chain", "...changes], true)", "...changes])"),
+  bug("a newcomer never becomes ready", "evm/executor/status", "node.hasCaughtUp || "),
   bug("the certified state is pruned", "evm/chain/pruning", ", retention.pinnedFrom"),
   bug("the validator prunes regardless of its executor", "validator/machine/sync/prune", "execution?.keepFrom ?? "),
   bug(

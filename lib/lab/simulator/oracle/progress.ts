@@ -84,7 +84,7 @@ export function seatDemand(world: World, newcomer: Host): Demand {
   return {
     invariant: "L5",
     ms: (table.params.awayMs ?? 0) + NOTICE_MS + turns * TURN_MS,
-    blocks: BLOCKS_MIN + blocksFor(world, backlogOf(world)),
+    blocks: BLOCKS_MIN + blocksFor(world, backlogOf(world)) + anchorWait(world),
     isMet: () => latestSet(oracle) !== set,
     describe() {
       const { node, index } = newcomer;
@@ -92,6 +92,12 @@ export function seatDemand(world: World, newcomer: Host): Demand {
       return `host ${index} has no seat: ${vouched}, it is at height ${node?.core.tip.height} of ${oracle.chain.size} and asks for seat ${node?.seating.own?.seat}`;
     },
   };
+}
+
+/** P38: a validator that may owe answers for blocks below its anchor attests no change until they are 256 heights old. */
+function anchorWait(world: World): number {
+  const heights = world.hosts.flatMap(({ node }) => node?.answering.lostHeight ?? []);
+  return Math.max(0, ...heights.map((height) => height + 256 - world.oracle.chain.size));
 }
 
 /** The number of final blocks above a height whose proposer is correct. */
