@@ -1,6 +1,7 @@
 /** Opens a table: its signed genesis is verified before anything else is believed. */
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
 import type { CheckpointStore } from "./api";
@@ -8,10 +9,10 @@ import { checkpointOf, type WantedTable } from "./arguments";
 import type { BlocksDeps } from "./blocks";
 import { RoundtableError } from "./error";
 import { createHeads, type Heads, pointOf } from "./heads";
-import { createLineage } from "./lineage";
+import { createLineage, type TrustedBlock } from "./lineage";
 import { createProver, type Prover } from "./prover";
 import { notProven, stale } from "./refusals";
-import { headersForm, read, tableForm } from "./responses";
+import { headersForm, read, seatsForm, tableForm } from "./responses";
 import type { Transport } from "./transport";
 import type { Checkpoint, Table } from "./values";
 
@@ -48,11 +49,27 @@ export async function openTable({ transport, verifier, store, wanted }: OpenDeps
     );
   const prover = createProver({ transport, verifier, table });
   const lineage = createLineage(transport, prover);
-  const linked = wanted.block === undefined ? null : await linkedBlock(transport, prover, table, wanted.block);
-  if (linked !== null) await lineage.pin(linked);
+  const { block } = wanted;
+  const change = block !== undefined && block.height < first ? await linkedChange(transport, block) : null;
+  const linked = block === undefined || change !== null ? null : await linkedBlock(transport, prover, table, block);
+  const pinned = change ?? linked;
+  if (pinned !== null) await lineage.pin(pinned);
   const heads = createHeads({ transport, prover, lineage, table, linked, known, store });
   if (known !== null) await heads.advance();
   return { transport, lineage, table, heads, first };
+}
+
+/**
+ * An archive that starts late still has each block that changed the validator set, and links name such a block. The set in its
+ * header signs all that the archive has, so no consistency proof is needed.
+ */
+async function linkedChange(
+  transport: Transport,
+  block: NonNullable<WantedTable["block"]>,
+): Promise<TrustedBlock | null> {
+  const header = read(seatsForm, await transport.get("seats", { from: block.height })).steps[0]?.header;
+  const isLinked = header?.height === block.height && blockIdOf(header) === block.blockId;
+  return isLinked ? { ...block, seats: header.seatsAfter } : null;
 }
 
 /** P34: former validators could sign another chain, which their genesis alone does not tell from the right one. */

@@ -20,14 +20,14 @@ const USAGE = helpText(
   [
     ["write FILE", "save a gateway's newest certified state; an existing file is never overwritten"],
     ["verify FILE", "check the certificate and every piece, without a server"],
-    ["restore FILE", "verify the file, and make it the chain of a gateway that has none"],
+    ["restore FILE", "verify the file, and make it the chain of a gateway or validator that has none"],
     ["--room <text>", "with write: room code or link of the table (required)"],
     ["--server <url>", "with write: URL of the gateway (default: the link's server, or http://localhost:3000)"],
     [
       "--network <id>",
       "with verify and restore: network that the file must belong to; a link, or the part after its #",
     ],
-    ["--data <text>", `with restore: the gateway's data folder (default ${DATA})`],
+    ["--data <text>", `with restore: the data folder of that node (default ${DATA})`],
     ["--json", "print the result as JSON"],
     ...KEY_VARIABLE,
   ],

@@ -1,4 +1,5 @@
-/** Makes a gateway's chain file from a snapshot file. The gateway continues with the table block after the snapshot. */
+/** Makes the chain file of a gateway or a validator from a snapshot file. The node continues with the table block after the snapshot. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
 import { install, writePieces } from "@/lib/evm/snapshot/store";
@@ -11,7 +12,7 @@ import { readPieces, SnapshotError } from "./file";
 import { type Snapshot, type VerifiedHead, withSnapshot } from "./verify";
 import { createWhole } from "./wholeFile";
 
-/** @param data the gateway's data folder @throws SnapshotError, and the errors of the file system */
+/** @param data the node's data folder @throws SnapshotError, and the errors of the file system */
 export const restoreSnapshot = (path: string, network: LinkIdentity | null, data: string): Promise<Snapshot> =>
   withSnapshot(path, network, (file, head) => {
     const { networkId, genesis } = head.table;
@@ -20,9 +21,9 @@ export const restoreSnapshot = (path: string, network: LinkIdentity | null, data
       throw new SnapshotError(
         `In ${data}, the code ${genesis.roomCode} belongs to another network than the snapshot's.`,
       );
-    return createWhole(chainFileIn(join(data, genesis.roomCode), networkId), async (partial) =>
-      fill(partial, file, head),
-    );
+    // A gateway has a folder for each table, which looks like a validator's whole folder.
+    const folder = existsSync(join(data, "memory.json")) ? data : join(data, genesis.roomCode);
+    return createWhole(chainFileIn(folder, networkId), async (partial) => fill(partial, file, head));
   });
 
 function fill(path: string, file: number, { certificate, table }: VerifiedHead) {

@@ -7,6 +7,7 @@ import { present } from "@/lib/base/assert";
 import { concatBytes } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/evm/certificates/format";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
+import { openFolder } from "@/lib/validator/headless/folder";
 import { encodeHead, readHead, SnapshotError } from "./file";
 import { restoreSnapshot } from "./restore";
 import { verifySnapshot } from "./verify";
@@ -67,4 +68,13 @@ test("a damaged file restores nothing", async () => {
   const data = join(folder, "gateway");
   await expect(restoreSnapshot(saved(bytes.subarray(0, -1)), null, data)).rejects.toThrow("cut short");
   expect(readdirSync(data, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())).toEqual([]);
+});
+
+test("a validator's folder gets the chain's file where the validator reads it", async () => {
+  const data = join(folder, "validator");
+  const seat = await openFolder(data);
+  seat.memory.setItem("seat", "0");
+  await seat.release();
+  await restoreSnapshot(SAMPLE, null, data);
+  expect(readdirSync(data)).toContain(`evm-${NETWORK}.db`);
 });

@@ -32,7 +32,7 @@ export function statusOf(node: Node): ExecutorStatus {
   };
 }
 
-function waitingOf({ phase, deps }: Node): string | null {
+function waitingOf({ phase, deps, facts }: Node): string | null {
   switch (phase.type) {
     case "running":
       return null;
@@ -41,8 +41,9 @@ function waitingOf({ phase, deps }: Node): string | null {
     case "searching":
       return `the Ethereum chain lacks ${countOf(phase.missing, "piece")} of its first accounts, which a validator with the genesis file submits`;
     case "joining": {
-      const { download } = phase.joining;
-      if (download === null) return "the Ethereum chain needs a snapshot, and no peer has offered one yet";
+      const { download, from } = phase.joining;
+      if (download === null)
+        return `the Ethereum chain needs a snapshot of table block ${Math.max(from, facts.first - 1)} or later, and no peer has offered one yet`;
       return `the Ethereum chain is loading the snapshot of block ${download.certificate.state.blockNumber} (${mib(download.walk.progress.bytes)} so far)`;
     }
     case "too-large":

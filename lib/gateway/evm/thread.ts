@@ -60,9 +60,9 @@ const DAMAGED_FILE = /^SQLITE_(CORRUPT|NOTADB|IOERR_SHORT_READ|ERROR|CONSTRAINT|
 function endingOf(worker: Worker, warn: ThreadDeps["warn"]): Promise<Ending> {
   let ending: Ending = "closed";
   worker.on("error", (fault) => {
-    // An error of libsql arrives as a plain object.
-    warn(fault instanceof Error ? fault : JSON.stringify(fault));
+    // An error of libsql arrives as a plain object, without its message.
     const code = String(Object(fault).code);
+    warn(fault instanceof Error ? fault : `SQLite cannot use the chain's file (${code})`);
     if (code === "ERR_WORKER_OUT_OF_MEMORY") ending = "heap-limit";
     else ending = code === DAMAGE_CODE || DAMAGED_FILE.test(code) ? "damaged" : "failed";
   });

@@ -253,6 +253,25 @@ test("a read ends with its signal, and the client keeps the socket functions of 
   expect(transport.getRpcClient).toBeTypeOf("function");
 });
 
+test("P34: a link to a change of the set works at a gateway whose archive starts later", async () => {
+  const { table, gateway, certify, clientOf } = await setUp();
+  await table.replace(0);
+  const link = `${table.table.networkId}.2.${table.blocks[1]?.blockId}`;
+  const forged = table.fork(1);
+  for (const chain of [table, forged]) while (chain.blocks.length < 4) await chain.add([]);
+  await certify({ seats: [1, 2, 3] });
+  function readFrom(chain: typeof table) {
+    gateway.http = createTestGateway(chain);
+    gateway.http.change = (path, response) => {
+      if (path !== "headers" && path !== "consistency") return path === "" ? { ...response, first: 4 } : response;
+      return Response.json({ code: "pruned", detail: "block 2", retryable: false }, { status: 410 });
+    };
+    return failureOf(clientOf({ table: link }).readContract(STORED));
+  }
+  expect(await readFrom(table)).toBe("answered 7");
+  expect(await readFrom(forged)).toMatch(/^pruned/);
+});
+
 test("a read waits for the first certificate, for one of a new set, and for one of the newest block", async () => {
   const { table, server, gateway, certify, clientOf } = await setUp();
   const responses = [null, gateway.certificate];
