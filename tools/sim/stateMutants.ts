@@ -34,7 +34,8 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   bug(
     "a resumed snapshot loses its earlier pieces",
     "evm/executor/download",
-    "writePieces(storage, download.certificate.state.blockNumber, pieces);",
+    "accept(wanted, value)) keep(context, download, wanted, value);",
+    "accept(wanted, value)) continue;",
   ),
   bug("a certificate is not stored durably", "evm/chain/chain", "...changes], true)", "...changes])"),
   bug("a newcomer never becomes ready", "evm/executor/status", "node.hasCaughtUp || "),

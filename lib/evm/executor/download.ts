@@ -18,6 +18,8 @@ export interface Download {
   readonly requests: Map<string, Request>;
   /** A piece can be in two requests, and counts only once. */
   readonly arrived: WeakSet<Wanted>;
+  /** Checked pieces that are not in the storage yet, their size, and when the oldest arrived. */
+  unwritten: { readonly pieces: [Bytes, Bytes][]; bytes: number; readonly atMs: number } | null;
   /** When the last piece arrived, from a peer or from the storage. */
   grownAtMs: number;
 }
@@ -49,6 +51,8 @@ export interface Sources {
 
 const REQUESTS_MAX = 6;
 const LATE_MS = 500;
+/** Pieces lie all over the storage's index, so a small write changes as many pages as a large one. A crash loses this much. */
+const UNWRITTEN_MAX = { bytes: 4 * 1024 * 1024, ms: 3_000 };
 const TIMEOUT_MS = { first: 3_000, longest: 24_000 };
 const REST_MS = { first: 500, longest: 8_000 };
 
@@ -60,7 +64,16 @@ export const newSource = (): Source => ({ offer: null, tookMs: LATE_MS, failures
 export function startDownload({ deps, nowMs }: Context, certificate: Certificate): Download {
   beginLoading(deps.storage);
   const [walk, hadPieces] = [createWalk(certificate.state), hasPieces(deps.storage)];
-  return { certificate, walk, hadPieces, unasked: [], requests: new Map(), arrived: new WeakSet(), grownAtMs: nowMs };
+  return {
+    certificate,
+    walk,
+    hadPieces,
+    unasked: [],
+    requests: new Map(),
+    arrived: new WeakSet(),
+    unwritten: null,
+    grownAtMs: nowMs,
+  };
 }
 
 /** Returns true if more work is left that needs no peer. */
@@ -73,6 +86,9 @@ export function pumpDownload(context: Context, download: Download, sources: Sour
   }
   const found = unasked.length < PIECES_PER_REQUEST_MAX ? download.walk.next(PIECES_PER_REQUEST_MAX) : [];
   takeStored(context, download, found);
+  const { bytes = 0, atMs = context.nowMs } = download.unwritten ?? {};
+  const isComplete = download.walk.progress.missing === 0;
+  if (isComplete || bytes >= UNWRITTEN_MAX.bytes || context.nowMs - atMs >= UNWRITTEN_MAX.ms) flush(context, download);
   if (found.length === 0 && unasked.length === 0) hedge(context, download);
   const peer = unasked.length > 0 && requests.size < REQUESTS_MAX ? nextPeer(context, download, sources) : undefined;
   if (peer === undefined) return found.length > 0;
@@ -84,15 +100,24 @@ export function pumpDownload(context: Context, download: Download, sources: Sour
   return true;
 }
 
-function takeStored({ deps: { storage }, nowMs }: Context, download: Download, found: readonly Wanted[]): void {
-  const pieces: [Bytes, Bytes][] = [];
+function takeStored(context: Context, download: Download, found: readonly Wanted[]): void {
   for (const wanted of found) {
-    const value = download.hadPieces ? readPiece(storage, wanted.key) : undefined;
-    if (value !== undefined && download.walk.accept(wanted, value)) pieces.push([wanted.key, value]);
+    const value = download.hadPieces ? readPiece(context.deps.storage, wanted.key) : undefined;
+    if (value !== undefined && download.walk.accept(wanted, value)) keep(context, download, wanted, value);
     else download.unasked.push(wanted);
   }
-  if (pieces.length > 0) download.grownAtMs = nowMs;
-  writePieces(storage, download.certificate.state.blockNumber, pieces);
+}
+
+function keep({ nowMs }: Context, download: Download, { key }: Wanted, value: Bytes): void {
+  download.unwritten ??= { pieces: [], bytes: 0, atMs: nowMs };
+  download.unwritten.pieces.push([key, value]);
+  download.unwritten.bytes += key.length + value.length;
+  download.grownAtMs = nowMs;
+}
+
+export function flush({ deps }: Context, download: Download): void {
+  writePieces(deps.storage, download.certificate.state.blockNumber, download.unwritten?.pieces ?? []);
+  download.unwritten = null;
 }
 
 /** With nothing else to ask for, the node also asks another peer for the pieces of a late request. */
@@ -122,18 +147,15 @@ export function onPieces(
 ): void {
   const request = download.requests.get(peer);
   if (request?.id !== id) return;
-  const pieces: [Bytes, Bytes][] = [];
   const isTrue = values.every((value, at) => {
     const wanted = request.wanted[at];
     if (wanted === undefined) return false;
     if (download.arrived.has(wanted)) return isPieceOf(wanted.key, value);
     if (!download.walk.accept(wanted, value)) return false;
     download.arrived.add(wanted);
-    download.grownAtMs = context.nowMs;
-    pieces.push([wanted.key, value]);
+    keep(context, download, wanted, value);
     return true;
   });
-  writePieces(context.deps.storage, download.certificate.state.blockNumber, pieces);
   if (!isTrue) ban(context, peer);
   // A peer that sends a few pieces at a time must not keep its turn.
   const isWhole = values.length === request.wanted.length || sizeOf(values) >= RESPONSE_BYTES;

@@ -143,7 +143,7 @@ describe("E18: snapshots", () => {
       return message;
     };
     const { storage } = Object.assign(table.start("new", { first: 5 }), { filter });
-    table.wait(500);
+    table.wait(3_500);
     const before = present(table.status("new").snapshot, "progress").pieces;
     expect(before).toBeGreaterThan(200);
     table.nodes.delete("new");

@@ -3,7 +3,7 @@ import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/lib/evm/certif
 import { votesOfSeats } from "@/lib/evm/certificates/signatures";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import { type Context, checkVotes, send } from "./context";
-import { type Download, newSource, pumpDownload, type Sources, startDownload } from "./download";
+import { type Download, flush, newSource, pumpDownload, type Sources, startDownload } from "./download";
 
 export interface Joining {
   /** A state below this height is of no use. */
@@ -80,6 +80,7 @@ export function pumpJoining(context: Context, joining: Joining): boolean {
     joining.askAtMs = nowMs + ASK_MS[joining.download === null ? "searching" : "downloading"];
   }
   if (best !== null && shouldStart(context, joining, best)) {
+    if (joining.download !== null) flush(context, joining.download);
     joining.download = startDownload(context, best);
     joining.startAtMs = nowMs + Math.min(START_MS.first * 2 ** ++joining.starts, START_MS.longest);
     for (const source of sources.byPeer.values()) source.restsUntilMs = 0;

@@ -184,7 +184,8 @@ async function grow(index: Index): Promise<void> {
   while (hasFullRun(index)) {
     // A run has fewer IDs than positions if the log begins inside it, or if an ID occurs again later.
     const end = covered(index) + shape.runIds;
-    const ids = [...tail].filter(([, placed]) => placed.index < end);
+    const ids: [TxId, Placed][] = [];
+    tail.forEach((placed, id) => void (placed.index < end && ids.push([id, placed])));
     const entries = ids.map(([id, { first, index: at }]) => [keyOf(id), { first, offset: at - first }] as const);
     const run = await writeRun(engine, shape, end / shape.runIds - 1, entries);
     setRuns(index, [...index.runs, run]);

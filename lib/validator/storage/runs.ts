@@ -66,14 +66,24 @@ export function keyMaker(secret: Bytes): (id: TxId) => Key {
   const words = new DataView(taggedHash("rt/index/v1", secret).buffer);
   const keys = [0, 4, 8, 12].map((at) => words.getUint32(at)) as [number, number, number, number];
   return (id) => {
-    let a = Number.parseInt(id.slice(0, 8), 16);
-    let b = Number.parseInt(id.slice(8, 16), 16);
+    let a = wordAt(id, 0);
+    let b = wordAt(id, 8);
     a = (a ^ scramble(b ^ keys[0])) >>> 0;
     b = (b ^ scramble(a ^ keys[1])) >>> 0;
     a = (a ^ scramble(b ^ keys[2])) >>> 0;
     b = (b ^ scramble(a ^ keys[3])) >>> 0;
     return [a, b];
   };
+}
+
+/** Eight hexadecimal digits. A joining node reads every ID of the window twice, for which `parseInt` is too slow. */
+function wordAt(id: TxId, from: number): number {
+  let word = 0;
+  for (let at = from; at < from + 8; at++) {
+    const code = id.charCodeAt(at);
+    word = (word << 4) | ((code & 15) + 9 * (code >> 6));
+  }
+  return word;
 }
 
 /** The finalizer of MurmurHash3. */
@@ -101,7 +111,13 @@ export const bucketBytes = (bucket: Bucket): Bytes => new Uint8Array(bucket.buff
 
 export function bucketWith(entries: readonly (readonly [key: Key, spot: Spot])[]): Bucket {
   const bucket = new Uint32Array(ENTRY_WORDS * entries.length);
-  for (const [i, [key, { first, offset }]] of entries.entries()) bucket.set([...key, first, offset], ENTRY_WORDS * i);
+  let at = 0;
+  for (const [key, { first, offset }] of entries) {
+    bucket[at++] = key[0];
+    bucket[at++] = key[1];
+    bucket[at++] = first;
+    bucket[at++] = offset;
+  }
   return bucket;
 }
 
@@ -136,8 +152,9 @@ export function redistribute(from: readonly Bucket[], count: number, bucketFor: 
   for (const bucket of from)
     for (let at = 0; at < bucket.length; at += ENTRY_WORDS) {
       const target = bucketFor(bucket[at] as number);
-      (into[target] as Bucket).set(bucket.subarray(at, at + ENTRY_WORDS), ends[target]);
-      ends[target] = (ends[target] as number) + ENTRY_WORDS;
+      const [words, end] = [into[target] as Bucket, ends[target] as number];
+      for (let word = 0; word < ENTRY_WORDS; word++) words[end + word] = bucket[at + word] as number;
+      ends[target] = end + ENTRY_WORDS;
     }
   return into;
 }
