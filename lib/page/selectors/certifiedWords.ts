@@ -1,5 +1,5 @@
 /** What the Ethereum view says about state certificates (E17), snapshots (E18) and seats whose state differs (E19). */
-import { withSeat } from "@/lib/base/words";
+import { countOf, withSeat } from "@/lib/base/words";
 import { countWords, wholeWords } from "./etherWords";
 import type { RootSummary } from "./rootWords";
 import { listWords } from "./rounds";
@@ -16,8 +16,8 @@ export const certifiedSummary = ({ certified }: { readonly certified: { blockNum
 /** What a certificate of this table is worth. */
 export function quorumWords({ n, f, q }: Signers): string {
   if (n === 1) return "The only seat signs alone, so no fault is tolerated. Four seats tolerate one.";
-  if (f > 0) return `${q} of ${n} seats must sign the same state. ${f} may be offline or wrong.`;
-  return `${q === n ? "Every seat" : `${q} of ${n} seats`} must sign the same state. With fewer than four seats, no fault is tolerated.`;
+  if (f > 0) return `${q} of ${countOf(n, "seat")} must sign the same state. ${f} may be offline or wrong.`;
+  return "Every seat must sign the same state. With fewer than four seats, no fault is tolerated.";
 }
 
 /** Null if no current seat has one of these keys. */
