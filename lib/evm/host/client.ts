@@ -64,6 +64,8 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
           status = message.status;
           links.report(status);
           return deps.onStatus?.(status);
+        case "taken":
+          return links.taken();
         case "toPeers":
           return links.send(message.peers, message.bytes);
         case "closed":

@@ -33,10 +33,14 @@ export type ToWorker =
   | { readonly type: "submitted"; readonly id: number; readonly reasons: readonly (string | null)[] }
   | { readonly type: "receipt"; readonly id: number; readonly receipt: unknown };
 
+export const PEER_MESSAGES_PER_RECEIPT = 16;
+
 export type FromWorker =
   /** The first message. `address` is that of the key which signs states in this run. */
   | { readonly type: "started"; readonly address: `0x${string}` }
   | { readonly type: "status"; readonly status: ExecutorStatus }
+  /** The worker has taken another {@link PEER_MESSAGES_PER_RECEIPT} messages of peers. */
+  | { readonly type: "taken" }
   | { readonly type: "toPeers"; readonly peers: readonly string[]; readonly bytes: Bytes }
   /** Sent when the chain has opened, and after each `append`: the worker can take the blocks after `tableHeight`. */
   | { readonly type: "appended"; readonly tableHeight: number; readonly head: EthereumHead }

@@ -4,7 +4,7 @@ import { engineRecover } from "@/lib/evm/executor/engineRecover";
 import { createExecutor } from "@/lib/evm/executor/executor";
 import { type ExecutorDeps, TICK_MS } from "@/lib/evm/executor/types";
 import { answerWithoutChain } from "@/lib/evm/rpc/withoutChain";
-import type { ToWorker } from "./messages";
+import { PEER_MESSAGES_PER_RECEIPT, type ToWorker } from "./messages";
 import { createRequests, type RequestDeps } from "./requests";
 import { createSlices } from "./slices";
 
@@ -24,6 +24,7 @@ export function serveChain(deps: ServeDeps): Served {
   const { say } = deps;
   const signer = createStateSigner();
   let tableTip = 0;
+  let peerMessages = 0;
   let toldStatus = "";
   const executor = createExecutor({
     ...deps,
@@ -63,8 +64,10 @@ export function serveChain(deps: ServeDeps): Served {
       executor.feed(message.blocks);
     } else if (message.type === "facts") executor.setFacts(message.facts);
     else if (message.type === "bindings") executor.setBindings(message.bindings);
-    else if (message.type === "fromPeer") executor.receive(message.peer, message.bytes);
-    else return requests.take(message);
+    else if (message.type === "fromPeer") {
+      executor.receive(message.peer, message.bytes);
+      if (++peerMessages % PEER_MESSAGES_PER_RECEIPT === 0) say({ type: "taken" });
+    } else return requests.take(message);
     slices.run();
   }
 

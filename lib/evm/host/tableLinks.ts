@@ -3,7 +3,7 @@ import type { Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
 import type { ExecutionProgress, TableFacts, TableLink } from "@/lib/port/execution";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
-import type { ToWorker } from "./messages";
+import { PEER_MESSAGES_PER_RECEIPT, type ToWorker } from "./messages";
 
 interface Attached {
   readonly link: TableLink;
@@ -22,16 +22,31 @@ interface Links {
   /** The keys of the bindings that the worker has. */
   bound: string;
   progress: ExecutionProgress | null;
+  /** The weights of the peers' messages that the worker has not confirmed, oldest first, and their sum. */
+  readonly unread: { readonly weights: number[]; sum: number };
 }
 
+/** The messages for a worker that gets no CPU time must not fill the memory. Each counts a fixed part too. */
+const UNREAD_BYTES = { max: 32 * 1024 * 1024, fixed: 1_024 };
+
 export function createTableLinks(tell: Links["tell"]) {
-  const links: Links = { tell, attached: new Map(), address: null, bound: "", progress: null };
+  const links: Links = {
+    tell,
+    attached: new Map(),
+    address: null,
+    bound: "",
+    progress: null,
+    unread: { weights: [], sum: 0 },
+  };
   let count = 0;
   return {
     attach: (link: TableLink) => attach(links, `${count++}/`, link),
     start(address: Hex): void {
       links.address = address;
       update(links);
+    },
+    taken(): void {
+      for (const weight of links.unread.weights.splice(0, PEER_MESSAGES_PER_RECEIPT)) links.unread.sum -= weight;
     },
     send(peers: readonly string[], bytes: Bytes): void {
       for (const [prefix, { link }] of links.attached) {
@@ -55,7 +70,7 @@ function attach(links: Links, prefix: string, link: TableLink): () => void {
   const attached: Attached = { link, stops: [], facts: null, binding: null, isBinding: false };
   links.attached.set(prefix, attached);
   attached.stops.push(
-    link.onMessage((peer, bytes) => links.address && links.tell({ type: "fromPeer", peer: prefix + peer, bytes })),
+    link.onMessage((peer, bytes) => pass(links, prefix + peer, bytes)),
     link.onFacts((facts) => {
       attached.facts = facts;
       update(links);
@@ -63,6 +78,14 @@ function attach(links: Links, prefix: string, link: TableLink): () => void {
   );
   if (links.progress !== null) link.report(links.progress);
   return () => detach(links, prefix);
+}
+
+function pass({ address, unread, tell }: Links, peer: string, bytes: Bytes): void {
+  const weight = bytes.length + UNREAD_BYTES.fixed;
+  if (address === null || unread.sum + weight > UNREAD_BYTES.max) return;
+  unread.weights.push(weight);
+  unread.sum += weight;
+  tell({ type: "fromPeer", peer, bytes });
 }
 
 function detach(links: Links, prefix: string): void {

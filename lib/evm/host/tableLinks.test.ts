@@ -1,0 +1,19 @@
+import { expect, test, vi } from "vitest";
+import type { TableLink } from "@/lib/port/execution";
+import { createTableLinks } from "./tableLinks";
+
+test("the messages that wait for a stalled worker are bounded, and flow again when it reads", () => {
+  const [tell, onMessage] = [vi.fn(), vi.fn<TableLink["onMessage"]>(() => () => {})];
+  const links = createTableLinks(tell);
+  links.attach({ onMessage, onFacts: () => () => {}, send() {}, bind: async () => null, report() {} });
+  links.start("0x01");
+  const bytes = new Uint8Array(255 * 1024);
+  function flood(): void {
+    for (let i = 0; i < 200; i++) onMessage.mock.lastCall?.[0]("peer", bytes);
+  }
+  flood();
+  expect(tell).toHaveBeenCalledTimes(128);
+  links.taken();
+  flood();
+  expect(tell).toHaveBeenCalledTimes(144);
+});
