@@ -1,6 +1,7 @@
 /** Replaces a chain's damaged or outdated file. The archive yields all of its content again, except the pool's rows. */
-import { existsSync, renameSync, rmSync } from "node:fs";
+import { existsSync, renameSync, rmSync, statSync } from "node:fs";
 import type { Change } from "@/lib/evm/chain/types";
+import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine } from "@/lib/evm/engine/types";
 import { salvage } from "@/lib/evm/host/sqlStorage";
 import { storedEntries } from "@/lib/evm/rpc/held";
@@ -33,6 +34,19 @@ export function setAside(file: string, engine: Engine): readonly Change[] {
   });
   return changes;
 }
+
+/**
+ * SQLite reads the missing end of a page as zeros, so only a later read of that page would find the damage. A write-ahead log
+ * may hold the whole page, after a crash during a checkpoint.
+ * @throws Damage
+ */
+export function checkLength(file: string): void {
+  const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  if (sizeOf(file) % PAGE_BYTES !== 0 && sizeOf(`${file}-wal`) === 0)
+    throw new Damage("the file of the Ethereum chain is damaged: it ends within a page");
+}
+
+const PAGE_BYTES = 4_096;
 
 function attempt(read: () => void): void {
   try {

@@ -12,7 +12,7 @@ import { serveChain } from "@/lib/evm/host/serve";
 import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
 import { createBacklog } from "./backlog";
 import { openChainFile } from "./chainFile";
-import { setAside } from "./damage";
+import { checkLength, setAside } from "./damage";
 import { uninterrupted } from "./interlock";
 import { EXIT_FULL, type FromThread, type ToThread, type WorkerData } from "./messages";
 import { createNotifier } from "./notifier";
@@ -36,6 +36,7 @@ const extend =
   );
 const inLibsql = <T>(call: () => T): T => uninterrupted(interlock, call);
 const rescued = isDamaged ? inLibsql(() => setAside(file, engine)) : [];
+checkLength(file);
 const database = inLibsql(() => openChainFile(file, policy.history === "none" ? "small" : "large"));
 // If the pool cannot write, it refuses the transaction, and the chain still answers other requests.
 const plain = inLibsql(() => openSqlStorage(database, (fault, access) => access === "read" && endWith(fault)));
