@@ -14,8 +14,8 @@ export type Member = Awaited<ReturnType<PruningTable["validator"]>>;
 
 export const WINDOW = 1_024;
 export const CHAIN_ID = 64_064;
-/** So many that a snapshot takes several requests at a time, which go to different peers. */
-const FIRST_ACCOUNTS = 4_000;
+/** A joiner asks an untried peer only while the others are busy. With so many accounts, it has requests for all four at once. */
+const FIRST_ACCOUNTS = 20_000;
 const COMMAND = "node_modules/.bin/roundtable";
 const KEEP = ["--keep", `${WINDOW}`, "--keep-for", "0s"];
 
