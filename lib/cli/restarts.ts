@@ -7,10 +7,16 @@ export type RestartedCommand = "validator" | "gateway" | "devnet";
 /**
  * A validator runs thousands of small functions, each a few times per block. Node 20 interprets them for minutes, or spends
  * a sixth of the CPU time on optimizing them. Its baseline compiler is the better choice until a function is really hot.
+ * Less inlining shortens each optimization by more than it slows the result.
  * Later versions of Node have a middle tier, and refuse to start with `--interrupt-budget`.
  */
 const COMPILER_FLAGS = process.versions.node.startsWith("20.")
-  ? ["--always-sparkplug", "--no-lazy-feedback-allocation", "--interrupt-budget=300000"]
+  ? [
+      "--always-sparkplug",
+      "--no-lazy-feedback-allocation",
+      "--interrupt-budget=300000",
+      "--max-inlined-bytecode-size-cumulative=300",
+    ]
   : [];
 /** Pending transactions survive a small young generation, and waking helper threads costs more than such a collection. */
 const HEAP_FLAGS = ["--min-semi-space-size=16", "--no-parallel-scavenge"];
