@@ -28,6 +28,11 @@ export interface Queued extends SignedTransaction {
   readonly tableIndex: number;
 }
 
+/** A transaction that the JSON-RPC server has accepted. */
+export interface Pooled extends SignedTransaction {
+  readonly addedAtMs: number;
+}
+
 /** The hashes of all opened transactions, in their order (E13). */
 export interface Opened {
   /** The SHA-256 of each full page. */
@@ -104,6 +109,11 @@ export const STATE_ENTRY = record(
 export const QUEUED = record(
   "queued transaction",
   struct<Queued>({ tableHeight: u64, tableIndex: u32, tableId: id, hash, from: address, raw: bytes }),
+);
+
+export const POOL_ROW = record(
+  "pending transactions",
+  listUpTo(LENGTH_MAX, struct<Pooled>({ hash, from: address, addedAtMs: u64, raw: bytes })),
 );
 
 export const HEADER = record(

@@ -1,15 +1,11 @@
-/** The transactions that the pool holds, by hash and by sender, and their rows in the storage table `pending`. */
+/** The transactions that the pool holds, by hash and by sender. */
 import type { Hex } from "ox/Hex";
 import { assert } from "@/lib/base/assert";
-import { type Bytes, concatBytes } from "@/lib/base/bytes";
-import { NUMBER } from "@/lib/evm/chain/records";
-import type { EvmChain, Storage } from "@/lib/evm/chain/types";
-import { Damage } from "@/lib/evm/engine/damage";
+import type { EvmChain } from "@/lib/evm/chain/types";
 import type { Account, SignedTransaction } from "@/lib/evm/engine/types";
 import { refused } from "./errors";
 import { POOL_BYTES_MAX, POOL_TRANSACTIONS_MAX, SENDER_TRANSACTIONS_MAX } from "./limits";
-import { bytesOf, hexOf } from "./params";
-import { decodeFields, type Fields } from "./transaction";
+import type { Fields } from "./transaction";
 
 export interface Entry extends SignedTransaction {
   readonly nonce: number;
@@ -158,22 +154,3 @@ const REPLACEMENT_SLACK_BYTES = 8;
 
 /** At least 10 % more. A tip of 0 may stay 0, because tips buy nothing. */
 const outbids = (offer: bigint, old: bigint): boolean => offer * 10n >= old * 11n;
-
-/** A row's key is the hash. Its value is the sender (20 bytes), the time of arrival (8) and the transaction. */
-export function rowOf(entry: Entry): readonly ["pending", Bytes, Bytes] {
-  return ["pending", bytesOf(entry.hash), concatBytes(bytesOf(entry.from), NUMBER.encode(entry.addedAtMs), entry.raw)];
-}
-
-/** Oldest first. This node recovered the senders before it stored them. */
-export function storedEntries(storage: Pick<Storage, "entries">): Entry[] {
-  const rows = storage.entries("pending", new Uint8Array(32), new Uint8Array(33).fill(255), 2 * POOL_TRANSACTIONS_MAX);
-  const entries = rows.map(([key, value]) => {
-    const signed = { hash: hexOf(key), from: hexOf(value.subarray(0, 20)), raw: value.slice(28) };
-    try {
-      return entryOf(signed, decodeFields(signed.raw), Number(hexOf(value.subarray(20, 28))));
-    } catch {
-      throw new Damage("the storage of the Ethereum chain is damaged: a pending transaction is malformed");
-    }
-  });
-  return entries.sort((a, b) => a.addedAtMs - b.addedAtMs);
-}

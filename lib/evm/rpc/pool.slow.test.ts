@@ -3,9 +3,10 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
-import { checkEntry, createHeld, entryOf, storedEntries } from "./held";
+import { checkEntry, createHeld, entryOf } from "./held";
 import * as limits from "./limits";
 import { hexOf } from "./params";
+import { openPoolRows } from "./poolRows";
 import { createTestServer } from "./testing/testServer";
 import { decodeFields } from "./transaction";
 
@@ -33,7 +34,7 @@ async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
     await pass();
   }
   const nonce = async (tag = "latest") => Number(await server.call("eth_getTransactionCount", alice.address, tag));
-  return { ...server, sendAll, order, nonce, stored: () => storedEntries(server.storage).length };
+  return { ...server, sendAll, order, nonce, stored: () => openPoolRows(server.storage).found.length };
 }
 
 test("P19: submits in each client's turn, and keeps a sender's pending transactions in one turn", async () => {
@@ -176,6 +177,17 @@ test("a returned hash survives a crash, and executes once", async () => {
   expect([await nonce(), stored()]).toEqual([4, 0]);
 });
 
+test("transactions that arrive together share a row, which keeps the rest when some leave", async () => {
+  const { sendAll, order, storage, restart } = await setUp();
+  const rows = () => storage.entries("pending", new Uint8Array(0), new Uint8Array(40).fill(255), 10).length;
+  const [, gapped] = await sendAll(await pay(0), await pay(2));
+  expect(rows()).toBe(1);
+  await order();
+  restart();
+  const [later] = await sendAll(await pay(3));
+  expect([rows(), openPoolRows(storage).found.map(({ hash }) => hash)]).toEqual([2, [gapped, later]]);
+});
+
 test("a failing disk refuses the transaction and keeps the one that it would replace", async () => {
   const { sendAll, table, storage, call } = await setUp();
   const [old] = await sendAll(await pay(1));
@@ -185,7 +197,7 @@ test("a failing disk refuses the transaction and keeps the one that it would rep
   const responses = await sendAll(await pay(0), await pay(1, { maxFeePerGas: parseGwei("200") }));
   expect(responses).toEqual(Array(2).fill("the transaction could not be stored: disk full"));
   await pass(1000);
-  expect([table.submissions, storedEntries(storage).map(({ hash }) => hash)]).toEqual([[], [old]]);
+  expect([table.submissions, openPoolRows(storage).found.map(({ hash }) => hash)]).toEqual([[], [old]]);
   expect(await call("eth_getTransactionByHash", old)).not.toBeNull();
 });
 

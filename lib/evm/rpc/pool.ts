@@ -8,9 +8,10 @@ import type { Derived, EvmChain, Storage } from "@/lib/evm/chain/types";
 import type { SignedTransaction } from "@/lib/evm/engine/types";
 import { admit, SKIP_TEXTS } from "./admission";
 import { CODES, messageOf, RpcError, refused } from "./errors";
-import { checkEntry, createHeld, type Entry, entryOf, type Held, rowOf, storedEntries } from "./held";
+import { checkEntry, createHeld, type Entry, entryOf, type Held } from "./held";
 import { LARGE_SUBMISSION_MIN, POOL_LIFETIME_MS, RETRY_MS_MIN } from "./limits";
-import { bytesOf, randomBytes } from "./params";
+import { randomBytes } from "./params";
+import { openPoolRows, type PoolRows } from "./poolRows";
 import { dueEntries, noteLoss, noteRefusal, noteSkip } from "./schedule";
 
 export interface PoolDeps {
@@ -61,8 +62,7 @@ interface PoolState {
   /** The senders that the next flush looks at. */
   readonly touched: Set<Hex>;
   arrivals: Arrival[];
-  /** The rows that the next flush writes, or deletes (null). */
-  readonly rows: Map<Hex, Entry | null>;
+  readonly rows: PoolRows;
   serial: number;
   /** Set from a large submission until the next sweep. Under load, fewer and larger blocks take less CPU time. */
   isGathering: boolean;
@@ -75,9 +75,9 @@ export const newSalt = (): Bytes => randomBytes(12);
 
 export function openPool(deps: PoolDeps, events: PoolEvents): Pool {
   const held = createHeld(deps.chain);
-  const work = { touched: new Set<Hex>(), arrivals: [], rows: new Map(), flushTimer: undefined };
+  const work = { touched: new Set<Hex>(), arrivals: [], rows: openPoolRows(deps.storage), flushTimer: undefined };
   const pool: PoolState = { deps, events, held, ...work, serial: 0, isGathering: false, closed: false };
-  for (const entry of storedEntries(deps.storage)) insert(pool, entry);
+  for (const entry of pool.rows.found.splice(0)) insert(pool, entry);
   const sweepTimer = setInterval(() => sweep(pool), RETRY_MS_MIN);
   return {
     add: (raw) => add(pool, raw),
@@ -119,7 +119,7 @@ function add(pool: PoolState, raw: Bytes): Promise<Hex> {
   const entry = entryOf(signed, fields, Date.now());
   checkEntry(pool.held, entry, chain.nextBaseFee());
   const replaced = insert(pool, entry, pool.deps.client?.());
-  pool.rows.set(entry.hash, entry);
+  pool.rows.add(entry);
   return new Promise((resolve, reject) => {
     pool.arrivals.push({ entry, replaced, settle: (error) => (error ? reject(error) : resolve(entry.hash)) });
   });
@@ -136,7 +136,7 @@ function insert(pool: PoolState, entry: Entry, client?: string): Entry | undefin
 
 function remove(pool: PoolState, entry: Entry): void {
   pool.held.remove(entry);
-  pool.rows.set(entry.hash, null);
+  pool.rows.remove(entry);
   touch(pool, entry.from);
 }
 
@@ -190,11 +190,7 @@ function flush(pool: PoolState): void {
     }
     const [baseFee, nowMs] = [deps.chain.nextBaseFee(), Date.now()];
     const candidates = pool.isGathering ? [] : senders.flatMap((sender) => dueEntries(held, sender, baseFee, nowMs));
-    const changes = [...pool.rows].map(([hash, entry]) =>
-      entry ? rowOf(entry) : (["pending", bytesOf(hash), null] as const),
-    );
-    if (changes.length > 0) deps.storage.write(changes, pool.arrivals.length > 0);
-    pool.rows.clear();
+    pool.rows.write(pool.arrivals.length > 0);
     due = candidates;
   } catch (error) {
     // The storage has failed. The sweep touches the senders of the older transactions again.
@@ -219,10 +215,10 @@ function flush(pool: PoolState): void {
 function undoArrivals(pool: PoolState, error: RpcError): void {
   for (const { entry, replaced, settle } of pool.arrivals.splice(0).reverse()) {
     pool.held.remove(entry);
-    pool.rows.delete(entry.hash);
+    pool.rows.remove(entry);
     if (replaced) {
       insert(pool, replaced);
-      pool.rows.set(replaced.hash, replaced);
+      pool.rows.add(replaced);
     }
     settle(error);
   }

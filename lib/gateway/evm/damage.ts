@@ -1,10 +1,11 @@
 /** Replaces a chain's damaged or outdated file. The archive yields all of its content again, except the pool's rows. */
 import { existsSync, renameSync, rmSync, statSync } from "node:fs";
+import { NUMBER } from "@/lib/evm/chain/records";
 import type { Change } from "@/lib/evm/chain/types";
 import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine } from "@/lib/evm/engine/types";
 import { salvage } from "@/lib/evm/host/sqlStorage";
-import { storedEntries } from "@/lib/evm/rpc/held";
+import { entriesInRow, poolRow } from "@/lib/evm/rpc/poolRows";
 import { openChainFile } from "./chainFile";
 
 /**
@@ -25,9 +26,11 @@ export function setAside(file: string, engine: Engine): readonly Change[] {
     attempt(() => {
       for (const row of salvage(database, "pending"))
         attempt(() => {
-          const [entry] = storedEntries({ entries: () => [row] });
-          const signed = entry && engine.recover(entry.raw);
-          if (signed && signed.hash === entry.hash && signed.from === entry.from) changes.push(["pending", ...row]);
+          const whole = entriesInRow(...row).filter(({ raw, hash, from }) => {
+            const signed = engine.recover(raw);
+            return signed?.hash === hash && signed.from === from;
+          });
+          changes.push(poolRow(NUMBER.encode(changes.length + 1), whole));
         });
     });
     database.close();

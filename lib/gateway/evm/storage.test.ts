@@ -9,7 +9,7 @@ import { STATE_KEY } from "@/lib/evm/chain/records";
 import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, sign } from "@/lib/evm/chain/testing/testChain";
 import { STORAGE_TABLES, type Storage } from "@/lib/evm/chain/types";
 import { openSqlStorage, type SqlDatabase } from "@/lib/evm/host/sqlStorage";
-import { storedEntries } from "@/lib/evm/rpc/held";
+import { openPoolRows } from "@/lib/evm/rpc/poolRows";
 import { openChainFile } from "./chainFile";
 import { setAside } from "./damage";
 
@@ -65,7 +65,7 @@ describe.each([
     const addresses = fresh.storage.entries("state", bytes(STATE_KEY.address), bytes(STATE_KEY.address + 1), 999);
     fresh.storage.write(addresses.map(([key]) => ["state", key, null]));
     expect(rowsOf(storage).slice(0, -1)).toEqual(rowsOf(fresh.storage).slice(0, -1));
-    expect(storedEntries(storage)).toMatchObject([{ raw: await sign(bob, { nonce: 1, to: alice.address }) }]);
+    expect(openPoolRows(storage).found).toMatchObject([{ raw: await sign(bob, { nonce: 1, to: alice.address }) }]);
 
     const stored = await createTestChain({ blockSeconds: 1 }, openSqlStorage(database, ignore));
     expect(stored.chain.head().hash).toBe("0xddb5f4ec24f53a4a1a0b7961a6dfb55389424141465a816491802c9ad204bd68");
@@ -133,7 +133,7 @@ test("a gateway's file of version 1 stays as it is if the upgrade fails, and its
   expect(file.prepare("select hex(value) from marks where key = x'00'", "one")([])).toEqual([["0000000000000001"]]);
   const { storage, chain } = await createTestChain();
   storage.write(setAside(file.path, chain.engine));
-  expect(storedEntries(storage)).toMatchObject([{ from: bob.address }]);
+  expect(openPoolRows(storage).found).toMatchObject([{ from: bob.address }]);
 });
 
 test("the upgrade leaves a gateway's file about as large as it was, because a chain stops at a size", () => {
