@@ -21,8 +21,15 @@ export async function loadSqlite(): Promise<Sqlite3Static> {
   return module.default();
 }
 
-/** Without shared memory, a write-ahead log needs the exclusive lock. */
-const SETTINGS = ["locking_mode = EXCLUSIVE", "journal_mode = WAL", "cache_size = -8192", "temp_store = MEMORY"];
+/** Each page is one call of the browser's file API, which is slow. Without shared memory, a write-ahead log needs the exclusive lock. */
+const SETTINGS = [
+  "page_size = 16384",
+  "wal_autocheckpoint = 500",
+  "locking_mode = EXCLUSIVE",
+  "journal_mode = WAL",
+  "cache_size = -8192",
+  "temp_store = MEMORY",
+];
 
 export function sqlDatabaseOf(database: Database): SqlDatabase {
   for (const setting of SETTINGS) database.exec(`pragma ${setting}`);
