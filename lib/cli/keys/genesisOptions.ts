@@ -10,7 +10,7 @@ import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, sortedEvm } from "@/lib/pro
 import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
-import { type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { EVM_DEDUP_WINDOW, type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { type GenesisFile, readParams } from "@/lib/validator/headless/keys/genesisFile";
 import { parseIdentity } from "@/lib/validator/headless/keys/identityLine";
@@ -153,7 +153,7 @@ function chainOf(
   if (twice !== undefined) return err(`got ${twice.address} in --fund and in --alloc, want it in one of them`);
   const rules = { ...defaultRules(), ...(allocated && { alloc: allocated.hashes }) };
   const chosen = sortedEvm({ ...defaultEvm(), faucet: !noFaucet, accounts: accounts.value, rules });
-  return ok({ maxTxBytes: EVM_MAX_TX_BYTES, evm: withEvmFields(chosen, given) });
+  return ok({ maxTxBytes: EVM_MAX_TX_BYTES, dedupWindow: EVM_DEDUP_WINDOW, evm: withEvmFields(chosen, given) });
 }
 
 function readParameter(text: string): Result<Parameter, string> {

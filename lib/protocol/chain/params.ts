@@ -73,6 +73,11 @@ export const AWAY_RANGE_MS = [120_000, 86_400_000] as const;
 
 /** The default of `dedupWindow`. It is part of the encoding (paramsCodec.ts), so it can never change. */
 export const DEDUP_WINDOW = 2 ** 22;
+/**
+ * `dedupWindow` of a new table with state certificates. A joining node downloads the whole window, which would take longer than the
+ * snapshot. Nonces already keep an Ethereum transaction from executing twice.
+ */
+export const EVM_DEDUP_WINDOW = 2 ** 15;
 /** Smallest and largest accepted `dedupWindow`, both inclusive. */
 export const DEDUP_WINDOW_RANGE = [1_024, 2 ** 26] as const;
 export const SUBMITTERS_MAX = 256;
@@ -92,7 +97,7 @@ export const unboundedParams = ({ submitters, evm, sealedMax, ...params }: Param
   ...params,
   maxLogSize: UNBOUNDED_LOG_SIZE,
   awayMs: params.awayMs ?? AWAY_MS,
-  dedupWindow: params.dedupWindow ?? DEDUP_WINDOW,
+  dedupWindow: params.dedupWindow ?? (evm?.rules === undefined ? DEDUP_WINDOW : EVM_DEDUP_WINDOW),
   ...(submitters === undefined ? {} : { submitters: [...new Set(submitters)].toSorted() }),
   ...(evm === undefined ? {} : { evm: sortedEvm(evm) }),
   ...(sealedMax === undefined || sealedMax === 0 ? {} : { sealedMax }),

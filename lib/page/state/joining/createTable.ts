@@ -40,6 +40,8 @@ export function requestOf(form: TableForm): Readonly<Record<string, unknown>> {
   const { seats, preset, delegation } = form;
   const name = tidyName(form.name);
   const usual = new Map(Object.entries(unboundedParams(PRESETS[preset])));
+  // The server's default differs with an Ethereum chain.
+  if (form.ethereum) usual.delete("dedupWindow");
   const params = Object.fromEntries(
     Object.entries(paramsOf(form)).filter(([key, value]) => key !== "delegation" && usual.get(key) !== value),
   );

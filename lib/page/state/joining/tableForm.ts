@@ -123,7 +123,7 @@ export const PARAM_TEXTS: readonly ParamText[] = [
 export function paramsOf({ seats, preset, delegation, overrides, ethereum }: TableForm): Params {
   const typed = Object.entries(overrides).map(([name, text]) => [name, readInteger(text)] as const);
   const chain = ethereum ? { evm: defaultEvm(), maxTxBytes: EVM_MAX_TX_BYTES } : {};
-  const params = { ...unboundedParams(PRESETS[preset]), ...chain, ...Object.fromEntries(typed), delegation };
+  const params = { ...unboundedParams({ ...PRESETS[preset], ...chain }), ...Object.fromEntries(typed), delegation };
   return withSealing(params, seats);
 }
 
