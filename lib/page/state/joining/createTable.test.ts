@@ -34,6 +34,7 @@ describe("asking for a table", () => {
   test("asks for an Ethereum chain with a faucet and without funded accounts", () => {
     const params = {
       evm: expect.objectContaining({ faucet: true, accounts: [] }),
+      dedupWindow: 32_768,
       maxTxBytes: 132_096,
       sealedMax: 256,
     };
