@@ -81,6 +81,7 @@ const params: Shape<Params> = record<Params>({
   awayMs: maybe(whole),
   dedupWindow: maybe(whole),
   submitters: maybe(list(hash)),
+  readers: maybe(list(hash)),
   evm: maybe(evm),
   sealedMax: maybe(whole),
 });

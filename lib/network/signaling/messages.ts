@@ -66,6 +66,7 @@ const paramsShape = {
   /** Only in genesis version 3. */
   dedupWindow: z.optional(numberIn(DEDUP_WINDOW_RANGE)),
   submitters: z.optional(z.readonly(z.array(keyField).check(z.maxLength(SUBMITTERS_MAX)))),
+  readers: z.optional(z.readonly(z.array(keyField).check(z.maxLength(SUBMITTERS_MAX)))),
   evm: z.optional(evmField),
   sealedMax: z.optional(numberIn(SEALED_MAX_RANGE)),
 } as const satisfies Record<keyof Params, z.core.$ZodType>;

@@ -44,7 +44,9 @@ export interface Genesis {
 export interface ChainConfig {
   readonly genesis: Genesis;
   readonly networkId: NetworkId;
+  /** Those of the genesis, unless `isAmended` (P40). */
   readonly params: Params;
+  readonly isAmended?: true;
   /** The validators in seat order, and the first height that they decide (P28). */
   readonly validators: readonly Validator[];
   readonly from: Height;
@@ -101,20 +103,21 @@ export function openChainConfig(genesis: Genesis): Result<ChainConfig, Rejection
 
 /** The configuration at height 1. @param genesis a checked one */
 export const configOf = (genesis: Genesis): ChainConfig => {
-  const chain = { genesis, networkId: networkIdOf(genesis), params: genesis.params };
+  const chain = { genesis, networkId: networkIdOf(genesis) };
   return withSet(chain, { from: 1, seats: genesis.validators });
 };
 
 /** The configuration of the same chain from the first height of another set on (P28). */
 export function withSet(
-  { genesis, networkId, params }: Pick<ChainConfig, "genesis" | "networkId" | "params">,
+  { genesis, networkId }: Pick<ChainConfig, "genesis" | "networkId">,
   set: ValidatorSet,
 ): ChainConfig {
   const n = set.seats.length;
   return {
     genesis,
     networkId,
-    params,
+    params: set.params ?? genesis.params,
+    ...(set.params && { isAmended: true }),
     validators: set.seats,
     from: set.from,
     setHash: genesis.version === FIXED_SET_VERSION ? null : setHashOf(networkId, set),

@@ -33,6 +33,8 @@ export interface Params {
    * Needs genesis version 3.
    */
   readonly submitters?: readonly PublicKey[] | undefined;
+  /** If present, nodes send blocks only to validators, submitters and these keys (P42). Ascending. Needs version 3. */
+  readonly readers?: readonly PublicKey[] | undefined;
   /** If present, gateways derive an Ethereum chain from one namespace. Needs genesis version 3. */
   readonly evm?: EvmParams | undefined;
   /** The most envelopes in one block (P20, P37). If absent or 0, the table has no sealed transactions. Needs version 3. */
@@ -80,6 +82,7 @@ export const DEDUP_WINDOW = 2 ** 22;
 export const EVM_DEDUP_WINDOW = 2 ** 15;
 /** Smallest and largest accepted `dedupWindow`, both inclusive. */
 export const DEDUP_WINDOW_RANGE = [1_024, 2 ** 26] as const;
+/** Of the submitters, and of the readers. */
 export const SUBMITTERS_MAX = 256;
 /** `sealedMax` of a new table whose creator does not choose it. */
 export const SEALED_MAX_DEFAULT = 256;
@@ -93,12 +96,13 @@ export const SEALED_SEATS_DEFAULT_MAX = 16;
 export const UNBOUNDED_LOG_SIZE = Number.MAX_SAFE_INTEGER;
 
 /** The same parameters for genesis version 3, with the defaults of that version and its lists in order. */
-export const unboundedParams = ({ submitters, evm, sealedMax, ...params }: Params): Params => ({
+export const unboundedParams = ({ submitters, readers, evm, sealedMax, ...params }: Params): Params => ({
   ...params,
   maxLogSize: UNBOUNDED_LOG_SIZE,
   awayMs: params.awayMs ?? AWAY_MS,
   dedupWindow: params.dedupWindow ?? (evm?.rules === undefined ? DEDUP_WINDOW : EVM_DEDUP_WINDOW),
   ...(submitters === undefined ? {} : { submitters: [...new Set(submitters)].toSorted() }),
+  ...(readers === undefined ? {} : { readers: [...new Set(readers)].toSorted() }),
   ...(evm === undefined ? {} : { evm: sortedEvm(evm) }),
   ...(sealedMax === undefined || sealedMax === 0 ? {} : { sealedMax }),
 });
@@ -128,7 +132,7 @@ export const PARAM_RANGES = {
   maxBlockTxs: [1, 4 * LIMITS.maxBlockTxs],
   maxLogSize: [1, 4 * LIMITS.maxLogSize],
 } as const satisfies Record<
-  Exclude<keyof Params, "delegation" | "awayMs" | "dedupWindow" | "submitters" | "evm" | "sealedMax">,
+  Exclude<keyof Params, "delegation" | "awayMs" | "dedupWindow" | "submitters" | "readers" | "evm" | "sealedMax">,
   readonly [number, number]
 >;
 
@@ -179,7 +183,9 @@ function sealingFault({ sealedMax = 0, maxTxBytes }: Params, seats: number): str
 }
 
 /** Checks the parameters of genesis version 3. */
-function unboundedFault({ dedupWindow, submitters, evm, sealedMax, maxLogSize, awayMs }: Params): string | undefined {
+function unboundedFault(params: Params): string | undefined {
+  const { dedupWindow, submitters, readers, evm, sealedMax, maxLogSize, awayMs } = params;
+  if (dedupWindow === undefined && readers) return "got readers without dedupWindow, want genesis version 3";
   if (dedupWindow === undefined && sealedMax) return "got sealedMax without dedupWindow, want genesis version 3";
   if (dedupWindow === undefined && evm !== undefined) return "got evm without dedupWindow, want genesis version 3";
   if (dedupWindow === undefined)
@@ -189,8 +195,11 @@ function unboundedFault({ dedupWindow, submitters, evm, sealedMax, maxLogSize, a
     return `got dedupWindow ${dedupWindow}, want an integer from ${min} to ${max}`;
   if (maxLogSize !== UNBOUNDED_LOG_SIZE) return `got maxLogSize ${maxLogSize}, want none in genesis version 3`;
   if (awayMs === undefined) return "got no awayMs in genesis version 3, want one";
-  if (submitters === undefined) return undefined;
-  if (submitters.length > SUBMITTERS_MAX) return `got ${submitters.length} submitters, want at most ${SUBMITTERS_MAX}`;
-  const isAscending = submitters.every((key, i) => key > (submitters[i - 1] ?? ""));
-  return isAscending ? undefined : "got submitters that are repeated or out of order, want ascending keys";
+  return listFault("submitters", submitters) ?? listFault("readers", readers);
+}
+
+function listFault(name: string, keys: readonly PublicKey[] = []): string | undefined {
+  if (keys.length > SUBMITTERS_MAX) return `got ${keys.length} ${name}, want at most ${SUBMITTERS_MAX}`;
+  const isAscending = keys.every((key, i) => key > (keys[i - 1] ?? ""));
+  return isAscending ? undefined : `got ${name} that are repeated or out of order, want ascending keys`;
 }

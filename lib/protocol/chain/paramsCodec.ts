@@ -40,7 +40,7 @@ export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: numbe
 
 export const paramsCodec = codec("parameters", paramsPart);
 
-type Named = Pick<Params, "dedupWindow" | "evm" | "sealedMax" | "submitters"> & {
+type Named = Pick<Params, "dedupWindow" | "evm" | "readers" | "sealedMax" | "submitters"> & {
   readonly evmRules?: EvmRules | undefined;
 };
 type Name = keyof Named;
@@ -51,6 +51,7 @@ const VALUES: { readonly [K in Name]: Part<Values[K]> } = {
   dedupWindow: u64,
   evm: evmPart,
   evmRules: evmRulesPart,
+  readers: listUpTo(SUBMITTERS_MAX, hexOf<PublicKey>(32)),
   sealedMax: refine(u32, (value) => (value === 0 ? "got the default of sealedMax, want it omitted" : undefined)),
   submitters: listUpTo(SUBMITTERS_MAX, hexOf<PublicKey>(32)),
 };

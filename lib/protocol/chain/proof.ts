@@ -3,6 +3,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { FinalityCertificate } from "./certificate";
 import type { Header } from "./header";
 import type { BlockId, Height, NetworkId, TxId } from "./ids";
+import type { Params } from "./params";
 import type { SignedGenesis } from "./signedGenesis";
 import type { Transaction } from "./transaction";
 import type { Validator } from "./validatorSet";
@@ -45,6 +46,8 @@ export interface SeatStep {
   readonly header: Header;
   readonly certificate: FinalityCertificate;
   readonly seats: readonly Validator[];
+  /** All parameters, from the first amendment on (P40). */
+  readonly params?: Params;
 }
 
 /** The exact place of a transaction in the order, provable offline to whoever knows the network id. */

@@ -3,8 +3,10 @@
  * it is the first one there and exactly a quorum of the present set approves it; else it is data like any other, so no
  * block is refused for it.
  */
+import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";
+import { type Amendment, amendedParams, amendmentPart } from "./amendment";
 import { codec, fixedBytes, flag, listUpTo, literal, struct, u8, u64, union } from "./codec";
 import type { ChainConfig } from "./genesis";
 import {
@@ -34,6 +36,14 @@ export type SeatChange =
   /** `seat` is given up, and the last seat takes its number. */
   | (Change & { readonly type: "remove" });
 
+/** P40. Validators derive it from their operators' requests, so no peer asks for it. */
+export interface AmendChange extends Omit<Change, "seat"> {
+  readonly type: "amend";
+  readonly amendment: Amendment;
+}
+
+export type TableChange = SeatChange | AmendChange;
+
 interface Change {
   /** The set that it changes: a decision about one set is never valid for another. */
   readonly before: SetHash;
@@ -51,7 +61,7 @@ export interface Approval {
 
 /** A change with everything that it needs to take effect: the payload of its transaction. */
 export interface ApprovedChange {
-  readonly change: SeatChange;
+  readonly change: TableChange;
   /** The newcomer's signature, or {@link NO_CONSENT}. */
   readonly consent: Bytes;
   /** Of exactly a quorum, by ascending seat. */
@@ -60,13 +70,23 @@ export interface ApprovedChange {
 
 const common = { before: setHashPart, until: u64, seat: u8 };
 
-export const seatChangePart = union<SeatChange>({
+const seatChanges = {
   replace: [
     1,
     struct<Extract<SeatChange, { type: "replace" }>>({ type: literal("replace"), ...common, newcomer: validatorPart }),
   ],
   add: [2, struct<Extract<SeatChange, { type: "add" }>>({ type: literal("add"), ...common, newcomer: validatorPart })],
   remove: [3, struct<Extract<SeatChange, { type: "remove" }>>({ type: literal("remove"), ...common })],
+} as const;
+
+export const seatChangePart = union<SeatChange>(seatChanges);
+
+const tableChangePart = union<TableChange>({
+  ...seatChanges,
+  amend: [
+    4,
+    struct<AmendChange>({ type: literal("amend"), before: setHashPart, until: u64, amendment: amendmentPart }),
+  ],
 });
 
 const CONSENT_BYTES = 64;
@@ -78,14 +98,14 @@ const approvalPart = struct<Approval>({ seat: u8, vouched: flag, signature: fixe
 const approvedChangeCodec = codec(
   "approved change",
   struct<ApprovedChange>({
-    change: seatChangePart,
+    change: tableChangePart,
     consent: fixedBytes(CONSENT_BYTES),
     approvals: listUpTo(SEATS_MAX, approvalPart),
   }),
 );
 
-export const changeIdOf = (networkId: NetworkId, change: SeatChange): ChangeId =>
-  idOf<ChangeId>("rt/change/v1", fromHex(networkId), pack(seatChangePart, change));
+export const changeIdOf = (networkId: NetworkId, change: TableChange): ChangeId =>
+  idOf<ChangeId>("rt/change/v1", fromHex(networkId), pack(tableChangePart, change));
 
 /** What the newcomer signs. */
 export const consentBytes = (id: ChangeId): Bytes => concatBytes(ascii("rt/consent/v1"), fromHex(id));
@@ -103,29 +123,41 @@ export type VouchScope = Seat | "handover" | "any";
 /** How many of the approving seats must vouch: as many as could fork the chain (P2). */
 export const vouchersNeeded = ({ n, q }: Pick<ChainConfig, "n" | "q">): number => 2 * q - n;
 
-/** The set after a change that is final at this height. */
-export function changedSet({ validators }: ChainConfig, change: SeatChange, height: Height): ValidatorSet {
+/** The set after a change that is final at this height. @param change has no {@link changeFault} */
+export function changedSet(table: ChainConfig, change: TableChange, height: Height): ValidatorSet {
+  const { validators, params, n, isAmended } = table;
   const from = height + 1;
+  if (change.type !== "amend") return { from, seats: changedSeats(table, change), ...(isAmended && { params }) };
+  const amended = amendedParams(params, n, change.amendment);
+  assert(amended.ok, "the amendment is valid");
+  return { from, seats: validators, params: amended.value };
+}
+
+function changedSeats({ validators }: ChainConfig, change: SeatChange): readonly Validator[] {
   switch (change.type) {
     case "replace":
-      return { from, seats: validators.map((seat, i) => (i === change.seat ? change.newcomer : seat)) };
+      return validators.map((seat, i) => (i === change.seat ? change.newcomer : seat));
     case "add":
-      return { from, seats: [...validators, change.newcomer] };
+      return [...validators, change.newcomer];
     case "remove": {
       const last = validators.at(-1) as Validator;
-      return { from, seats: validators.slice(0, -1).map((seat, i) => (i === change.seat ? last : seat)) };
+      return validators.slice(0, -1).map((seat, i) => (i === change.seat ? last : seat));
     }
   }
 }
 
 /** Why a change cannot take effect in a block of this height, whoever approves it; undefined if it can. */
-export function changeFault(table: ChainConfig, change: SeatChange, height: Height): string | undefined {
+export function changeFault(table: ChainConfig, change: TableChange, height: Height): string | undefined {
   const { n, setHash, params } = table;
   if (change.before !== setHash) return `got a change of set ${change.before}, want ${setHash}`;
   if (height > change.until) return `got a change until height ${change.until}, want at least ${height}`;
+  if (change.type === "amend") {
+    const amended = amendedParams(params, n, change.amendment);
+    return amended.ok ? undefined : amended.error;
+  }
   const isThere = change.type === "add" ? change.seat === n : change.seat < n;
   if (!isThere) return `got seat ${change.seat}, want ${change.type === "add" ? n : `one below ${n}`}`;
-  const { seats } = changedSet(table, change, height);
+  const seats = changedSeats(table, change);
   return seatsFault(seats) ?? seatCountFault(params, seats.length);
 }
 
@@ -170,7 +202,7 @@ export function pendingChange(
   if (changeFault(table, change, height) !== undefined || !isQuorum(table, approvals)) return null;
   const id = changeIdOf(table.networkId, change);
   const checks = approvals.map((approval) => approvalCheck(table, id, approval));
-  if (change.type !== "remove") checks.push(consentCheck(change.newcomer, id, consent));
+  if ("newcomer" in change) checks.push(consentCheck(change.newcomer, id, consent));
   else if (!equalBytes(consent, NO_CONSENT)) return null;
   return { set: changedSet(table, change, height), checks };
 }

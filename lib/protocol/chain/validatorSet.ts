@@ -8,6 +8,7 @@ import { isAcceptableKey } from "@/lib/protocol/crypto/ed25519";
 import { codec, listUpTo, struct, u64 } from "./codec";
 import { type Height, idOf, type NetworkId, type PublicKey, publicKeyPart, type SetHash } from "./ids";
 import { namePart, recordedNameFault } from "./names";
+import type { Params } from "./params";
 
 /** Each height takes about n² vote messages, which is too much for a browser tab with more seats. */
 export const SEATS_MAX = 64;
@@ -23,11 +24,16 @@ export interface ValidatorSet {
   readonly from: Height;
   /** In seat order. */
   readonly seats: readonly Validator[];
+  /** All parameters, from the first amendment on (P40). The set's hash and its codec leave them out. */
+  readonly params?: Params;
 }
 
 export const validatorPart = struct<Validator>({ signingKey: publicKeyPart, vrfKey: publicKeyPart, name: namePart });
 
-const validatorSetPart = struct<ValidatorSet>({ from: u64, seats: listUpTo(SEATS_MAX, validatorPart) });
+export const validatorSetPart = struct<Omit<ValidatorSet, "params">>({
+  from: u64,
+  seats: listUpTo(SEATS_MAX, validatorPart),
+});
 export const validatorSetCodec = codec("validator set", validatorSetPart);
 
 export const setHashOf = (networkId: NetworkId, set: ValidatorSet): SetHash =>

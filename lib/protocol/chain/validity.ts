@@ -13,6 +13,7 @@ import { type BlockId, genesisBlockId, type Height, type LogRoot, type Seed, typ
 import { namespacesFault } from "./namespaces";
 import { type Rejection, reject } from "./rejection";
 import { genesisSeed, nextSeed } from "./seed";
+import { isStamped, stemOf } from "./stamp";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "./transaction";
 
 /** What the next block depends on of the last final block. */
@@ -73,7 +74,10 @@ export function drawFault(header: Header, parent: Tip, table: ChainConfig, beta:
   if (header.proposer !== drawn)
     return reject("wrong-proposer", `got proposer ${header.proposer}, the draw says ${drawn}`);
   const seed = nextSeed(parent.seed, beta);
-  if (header.seedAfter !== seed) return reject("wrong-seed", `got seed ${header.seedAfter}, want ${seed}`);
+  // P40: the rest of a stamp depends on the block's first transaction.
+  const mayBeStamped = header.seatsAfter !== table.setHash && stemOf(header.seedAfter) === stemOf(seed);
+  if (header.seedAfter !== seed && !(mayBeStamped && isStamped(header.seedAfter)))
+    return reject("wrong-seed", `got seed ${header.seedAfter}, want ${seed}`);
   return undefined;
 }
 

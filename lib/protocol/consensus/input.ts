@@ -9,6 +9,7 @@ import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { CheckedCommitment, VerifiedMessage } from "@/lib/protocol/chain/messages";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
+import type { Revival } from "@/lib/protocol/chain/standing";
 import type { Status } from "@/lib/protocol/chain/status";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";
@@ -69,6 +70,8 @@ export type Input =
   | { readonly type: "rouse" }
   /** The store is damaged: a record fails its checksum, or the mark of its creation is missing (P17). */
   | { readonly type: "forgot" }
+  /** P43: this seat promises a revival, or opens it. The host has begun to store that. */
+  | { readonly type: "revival"; readonly revival: Revival; readonly seat: Seat }
   /** Two finality certificates of one height for different blocks (P24). */
   | { readonly type: "forked"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] };
 

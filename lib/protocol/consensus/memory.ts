@@ -6,6 +6,7 @@
  */
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { type SlotMessage, sameValue, slotOf } from "@/lib/protocol/chain/votes";
+import { revivalAt } from "./revival";
 import type { State } from "./state";
 import { broadcastStatus } from "./status";
 import { draftState, emit, note, type StepContext } from "./stepContext";
@@ -19,6 +20,8 @@ const FORGOTTEN_HEIGHTS = 3;
 export function failsDoubleSignCheck(context: StepContext, vote: SlotMessage): boolean {
   const { seat, voteFloor, current } = context.state;
   if (vote.seat !== seat || vote.height < voteFloor) return false;
+  // P43: a revival has skipped the rounds whose votes this seat may have forgotten.
+  if (vote.round < (revivalAt(context.state, vote.height)?.round ?? 0)) return false;
   const remembered = vote.height === current.height ? ownIn(context, vote) : undefined;
   if (remembered === undefined) enterAmnesia(context);
   else if (!sameValue(remembered, vote)) standDown(context);
@@ -50,9 +53,12 @@ export const canRecover = (n: number): boolean => n > 3;
 /**
  * P17: true if the seat has raised its floor and is still well below it. The floor covers only the set that reported the
  * heights, because a later set can decide without those validators. If the set changes now, the seat must recover again.
+ * The same holds for a revival whose block may have been final before (P43).
  */
-export const isAwaitingFloor = ({ seat, voteFloor, current }: State, table: StepContext["table"]): boolean =>
-  seat !== null && voteFloor > current.height + 1 && canRecover(table.n);
+export function isAwaitingFloor({ seat, voteFloor, current, revival }: State, table: StepContext["table"]): boolean {
+  const isRevived = !!revival?.wasLost && revival.finalRound !== null && current.height <= revival.height;
+  return seat !== null && (isRevived || (voteFloor > current.height + 1 && canRecover(table.n)));
+}
 
 /** P17: own votes may have been lost. A seat that cannot recover only observes. */
 export function enterAmnesia(context: StepContext): void {
@@ -61,6 +67,7 @@ export function enterAmnesia(context: StepContext): void {
   emit(context, { type: "forgot" });
   if (!canRecover(n)) {
     observe(context);
+    draftState(context).hasLostSeat = true;
     emit(context, { type: "standDown", reason: "memory-lost" });
     return;
   }
@@ -112,10 +119,10 @@ function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Hei
 }
 
 export function onFloorRaised(context: StepContext, voteFloor: Height): void {
-  draftState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
   const { mode } = context.state;
-  // If the set has changed during the write, the seat is collecting heights again.
+  // During the write, the set may have changed, so that the seat collects heights again, or a revival may have opened.
   if (mode.type !== "amnesiac" || !mode.raising) return;
+  draftState(context).voteFloor = Math.max(voteFloor, context.state.voteFloor);
   draftState(context).mode = { type: "active" };
   note(context, { type: "voting" });
 }

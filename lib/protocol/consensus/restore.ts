@@ -3,6 +3,7 @@ import { type Certificate, certificateKey, type FinalityCertificate } from "@/li
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Revival } from "@/lib/protocol/chain/standing";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import { wantBlock } from "./blocks";
@@ -30,6 +31,7 @@ export interface Durable {
   readonly restarted: boolean;
   /** P36: the seat listens first, without a time limit, so that it votes only after an honest validator has started. */
   readonly mustHearOthers?: boolean;
+  readonly revival?: Revival | undefined;
 }
 
 export function restore(durable: Durable, now: Instant, table: ChainConfig): StepResult {
@@ -53,6 +55,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     heardMs: now.monotonicMs,
     accused: new Set(durable.accused),
     accusedAt: new Map(),
+    ...(durable.revival !== undefined && durable.revival.height >= table.from && { revival: durable.revival }),
   };
   const context = beginStep(state, now, table);
   for (const message of own) recall(context, message);

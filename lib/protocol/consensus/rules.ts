@@ -10,9 +10,10 @@ import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { type NullifyReason, type SlotMessage, slotOf, type Unsigned } from "@/lib/protocol/chain/votes";
 import { awaitsAnswers, isValid } from "./blocks";
 import { deadlineMs } from "./clock";
+import { isSkipped, revivalAt } from "./revival";
 import { enterRound, schedule, startGrace } from "./rounds";
 import { spread } from "./spread";
-import { allNullified, finalityIn, highestAttested, type RoundState, type State } from "./state";
+import { finalityIn, highestAttested, type RoundState, type State } from "./state";
 import { sendStatus } from "./status";
 import {
   currentRound,
@@ -38,7 +39,7 @@ export function settle(context: StepContext): void {
  * compiler can then inline them, which it cannot with a list of functions.
  */
 function fireOne(context: StepContext): boolean {
-  if (decide(context) || enterByCertificate(context) || exitIdle(context)) return true;
+  if (decide(context) || enterByRevival(context) || enterByCertificate(context) || exitIdle(context)) return true;
   const seat = votingSeat(context.state);
   if (seat === null) return false;
   const at = currentRound(context);
@@ -51,9 +52,12 @@ function fireOne(context: StepContext): boolean {
   );
 }
 
-/** Our seat if it may vote at the current height, otherwise null (P16, P17). */
-export const votingSeat = ({ seat, mode, voteFloor, current }: State): Seat | null =>
-  mode.type === "active" && current.height >= voteFloor && current.decision === null ? seat : null;
+/** Our seat if it may vote at the current height, otherwise null (P16, P17, P43). */
+export function votingSeat(state: State): Seat | null {
+  const { seat, mode, voteFloor, current } = state;
+  if (current.round < (revivalAt(state, current.height)?.round ?? 0)) return null;
+  return mode.type === "active" && current.height >= voteFloor && current.decision === null ? seat : null;
+}
 
 /** P12: on a finality certificate of any round. The block is stored once its transactions are here. */
 function decide(context: StepContext): boolean {
@@ -73,6 +77,15 @@ function decide(context: StepContext): boolean {
   if (asked || !isValid(context, certificate.blockId)) return false;
   draftHeight(context).decision = { certificate, asked: true };
   emit(context, { type: "decide", blockId: certificate.blockId, certificate });
+  return true;
+}
+
+/** P43. */
+function enterByRevival(context: StepContext): boolean {
+  const { current } = context.state;
+  const revival = revivalAt(context.state, current.height);
+  if (!revival?.isOpen || current.round >= revival.round || current.decision !== null) return false;
+  enterRound(context, revival.round, "restart");
   return true;
 }
 
@@ -153,7 +166,14 @@ function attest(context: StepContext, seat: Seat, { proposal: received, mine, at
 function isJustified(context: StepContext, carriedFrom: Round | null, blockId: BlockId): boolean {
   const { current } = context.state;
   if (carriedFrom !== null && roundOf(context, carriedFrom).attested?.blockId !== blockId) return false;
-  return allNullified(current, carriedFrom === null ? 0 : carriedFrom + 1, current.round);
+  return allNullified(context.state, carriedFrom === null ? 0 : carriedFrom + 1, current.round);
+}
+
+/** True when every round of [from, until) has a nullification certificate, or a revival has skipped it. */
+function allNullified(state: State, from: Round, until: Round): boolean {
+  for (let round = from; round < until; round++)
+    if (!state.current.rounds.get(round)?.nullified && !isSkipped(state, round)) return false;
+  return true;
 }
 
 /** P15: whether the timestamp is acceptable. If it will be before the deadline, a timer checks it again then. */
@@ -213,8 +233,8 @@ function propose(context: StepContext, seat: Seat, { commitment, mine, attested,
   const { height, round, phase } = current;
   if (phase.clearing || phase.deadlinePassed || mine.proposed || commitment === null) return false;
   if (attested !== null || proposal !== null || proposerOf(context.table, commitment.beta) !== seat) return false;
-  const highest = highestAttested(current, round);
-  if (!allNullified(current, highest === null ? 0 : highest.round + 1, round)) return false;
+  const highest = highestAttested(current, (earlier) => earlier < round && !isSkipped(context.state, earlier));
+  if (!allNullified(context.state, highest === null ? 0 : highest.round + 1, round)) return false;
   if (highest === null) {
     if (poolWaiting === 0 && !phase.idleOver) return false;
     draftMine(context, round).proposed = true;

@@ -11,12 +11,14 @@ import { draftState, emit, note, type StepContext } from "./stepContext";
 
 export function changeSeats(context: StepContext, { seat, peers, mayHaveVoted }: Seating): void {
   const { state } = context;
+  const mustRecover = isAwaitingFloor(state, context.table);
   const renumbered = new Map<PeerId, PeerState>();
   for (const [id, peer] of state.peers) renumbered.set(id, { ...peer, seat: peers.get(id) ?? null });
   const next = draftState(context);
   next.seat = seat;
   next.peers = renumbered;
   next.accusedAt = new Map();
+  if (state.revival !== undefined) next.revival = undefined;
   if (seat === null) {
     if (state.seat !== null) emit(context, { type: "standDown", reason: "replaced" }); // P32
     if (state.mode.type !== "stopped") draftState(context).mode = { type: "active" };
@@ -32,5 +34,5 @@ export function changeSeats(context: StepContext, { seat, peers, mayHaveVoted }:
   if (state.mode.type === "listening") draftState(context).mode = { type: "listening", heard: new Set() };
   if (state.mode.type === "amnesiac")
     draftState(context).mode = { type: "amnesiac", heights: new Map(), raising: false };
-  else if (state.mode.type !== "stopped" && isAwaitingFloor(state, context.table)) enterAmnesia(context);
+  else if (state.mode.type !== "stopped" && mustRecover) enterAmnesia(context);
 }

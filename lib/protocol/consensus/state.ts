@@ -16,6 +16,7 @@ import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height, Round, Seat, Seed, TxId } from "@/lib/protocol/chain/ids";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
+import type { Revival } from "@/lib/protocol/chain/standing";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { Attestation, FinalityVote, NullifyVote, Proposal, SlotMessage, Vote } from "@/lib/protocol/chain/votes";
 
@@ -40,6 +41,10 @@ export interface State {
   readonly accused: ReadonlySet<string>;
   /** P18: for seats with more evidence than is kept, the last height that was counted. */
   readonly accusedAt: ReadonlyMap<Seat, Height>;
+  /** P43: the newest revival that this seat has promised under the present set. */
+  readonly revival?: Revival | undefined;
+  /** P17: `seat` is null only because this validator has lost memory at a table that is too small to recover. */
+  readonly hasLostSeat?: boolean | undefined;
 }
 
 /**
@@ -208,14 +213,14 @@ export function withSeat<T>(list: readonly T[], seat: Seat, value: T): readonly 
   return changed;
 }
 
-/** The highest round below `below` with an attestation certificate (P7), with its certificate. */
+/** The attestation certificate of the highest round that counts (P7). */
 export function highestAttested(
   { rounds }: HeightState,
-  below = Number.POSITIVE_INFINITY,
+  counts = (_round: Round) => true,
 ): AttestationCertificate | null {
   let best: AttestationCertificate | null = null;
   for (const [round, { attested }] of rounds)
-    if (attested !== null && round < below && (best === null || round > best.round)) best = attested;
+    if (attested !== null && counts(round) && (best === null || round > best.round)) best = attested;
   return best;
 }
 
@@ -223,12 +228,6 @@ export function highestAttested(
 export function finalityIn({ rounds }: HeightState): FinalityCertificate | null {
   for (const { finalized } of rounds.values()) if (finalized !== null) return finalized;
   return null;
-}
-
-/** True when every round of [from, until) has a nullification certificate. */
-export function allNullified({ rounds }: HeightState, from: Round, until: Round): boolean {
-  for (let round = from; round < until; round++) if (!rounds.get(round)?.nullified) return false;
-  return true;
 }
 
 /** The certificate of the same kind, height and round that this validator has, if any. */

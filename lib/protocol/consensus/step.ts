@@ -31,6 +31,7 @@ import { onBuilt, onProved, onStored } from "./hostReplies";
 import type { Input, Instant } from "./input";
 import { enterAmnesia, onFloorRaised } from "./memory";
 import { onMessage } from "./receive";
+import { onRevival } from "./revival";
 import { checkOwnVotes, enterHeight, postponeIdle } from "./rounds";
 import { settle } from "./rules";
 import { changeSeats } from "./seating";
@@ -112,6 +113,8 @@ function apply(context: StepContext, input: Input): void {
       return broadcastStatus(context);
     case "forgot":
       return enterAmnesia(context);
+    case "revival":
+      return onRevival(context, input.revival, input.seat);
     case "forked":
       return onForked(context, input.certificates);
   }

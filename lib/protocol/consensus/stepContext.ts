@@ -129,6 +129,8 @@ const copyOfState = (state: State): Draft<State> => ({
   heardMs: state.heardMs,
   accused: state.accused,
   accusedAt: state.accusedAt,
+  revival: state.revival,
+  hasLostSeat: state.hasLostSeat,
 });
 
 const copyOfHeight = (current: HeightState): Draft<HeightState> => ({

@@ -7,6 +7,8 @@ import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
+import { provesParams } from "@/lib/protocol/chain/stamp";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "./certificate";
 
@@ -25,13 +27,12 @@ export async function followSeats(
   return ok(config);
 }
 
-async function stepTo(
-  table: ChainConfig,
-  { header, certificate, seats }: SeatStep,
-  verifier: Verifier,
-): Promise<Result<ChainConfig, string>> {
+async function stepTo(table: ChainConfig, step: SeatStep, verifier: Verifier): Promise<Result<ChainConfig, string>> {
   if (table.setHash === null) return err("got a validator set change, but this table has a fixed validator set");
-  const next = withSet(table, { from: header.height + 1, seats });
+  const { header, certificate } = step;
+  const next = withSet(table, setOfStep(step));
+  if (!provesParams(header.seedAfter, step.params))
+    return err(`got parameters that block ${header.height} does not name, want those of the table's amendments`);
   if (header.seatsAfter !== next.setHash)
     return err(`got validator set ${next.setHash}, want ${header.seatsAfter} after height ${header.height}`);
   if (next.setHash === table.setHash)

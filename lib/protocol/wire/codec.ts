@@ -23,13 +23,14 @@ import { blockIdPart, txIdPart } from "@/lib/protocol/chain/ids";
 import { logPartOf } from "@/lib/protocol/chain/logPart";
 import { consensusMembers, txIdsPart } from "@/lib/protocol/chain/messages";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
-import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { seatMembers } from "@/lib/protocol/chain/seatChange";
+import { seatStepPart } from "@/lib/protocol/chain/seatStep";
 import { signedGenesisPart } from "@/lib/protocol/chain/signedGenesis";
+import { standingPart } from "@/lib/protocol/chain/standing";
 import { submitterProofPart } from "@/lib/protocol/chain/submitter";
 import { transactionPart } from "@/lib/protocol/chain/transaction";
-import { SEATS_MAX, validatorPart } from "@/lib/protocol/chain/validatorSet";
+import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import {
   ANCHOR_STEPS_MAX,
   EDGE_TILE_BYTES_MAX,
@@ -81,6 +82,7 @@ export function createWire(n: number): Wire {
     ...transactionMembers,
     ...blockMembers(parts),
     ...seatMembers,
+    standing: [67, standingPart],
     executor: [
       EXECUTOR_TAG,
       struct<ExecutorMessage>({ type: literal("executor"), bytes: bytesUpTo(EXECUTOR_BYTES_MAX) }),
@@ -168,10 +170,7 @@ const blockMembers = ({ finality }: CertificateParts) => {
       struct<Member<BlockMessage, "anchor">>({
         type: literal("anchor"),
         from: u64,
-        steps: listUpTo(
-          ANCHOR_STEPS_MAX,
-          struct<SeatStep>({ ...certified, seats: listUpTo(SEATS_MAX, validatorPart) }),
-        ),
+        steps: listUpTo(ANCHOR_STEPS_MAX, seatStepPart(finality)),
         start: nullable(
           struct<AnchorStart>({
             head: struct<CertifiedHeader>(certified),

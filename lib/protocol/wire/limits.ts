@@ -38,4 +38,4 @@ export const PUSHED_TX_BYTES_MAX = KIB;
  * The level that a peer must have announced before it gets a message that older releases cannot decode. A peer that has
  * announced no level has level 0.
  */
-export const WIRE_LEVEL = { headers: 1, own: 1 } as const;
+export const WIRE_LEVEL = { headers: 1, amendments: 2, own: 2 } as const;

@@ -12,6 +12,7 @@ import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { SeatMessage } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Standing } from "@/lib/protocol/chain/standing";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
@@ -22,6 +23,7 @@ export type WireMessage =
   | TransactionMessage
   | BlockMessage
   | SeatMessage
+  | Standing
   | ExecutorMessage;
 
 /** E17: bytes for the peer's executor, on a table with state certificates. Validators do not read them. */
@@ -151,6 +153,7 @@ export function priorityOf(message: WireMessage): Priority {
     case "hello":
     case "level":
     case "submitter":
+    case "standing":
       return "control";
     case "commitment":
     case "proposal":

@@ -19,10 +19,10 @@ import { FUTURE_ROUNDS_MAX, heldCertificate } from "@/lib/protocol/consensus/sta
 import { countedVote } from "@/lib/protocol/consensus/tally";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { isAskedBy } from "@/lib/validator/machine/membership/asks";
+import { ballotOf } from "@/lib/validator/machine/state/requestState";
 import { ASK_RATE } from "@/lib/validator/machine/state/seatingState";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import { AHEAD_PER_PEER_MAX, type Neighbour, type NodeState } from "@/lib/validator/machine/state/state";
-import { isListed } from "@/lib/validator/machine/state/submitters";
 import { isRequested } from "@/lib/validator/machine/sync/messages";
 
 /**
@@ -47,7 +47,7 @@ export const WAITS = ignore("future", "got a message of the next height");
 export const MADE_FOR_ANOTHER = ignore("stale", "got a commitment that follows another block than the final one");
 const UNWANTED_APPROVAL = ignore("unwanted", "got an approval of a change that is not known here");
 const TOO_MANY = ignore("rate-limited", "got more requests for a seat than one neighbour may pass on");
-const NOT_SUBMITTER = ignore("not-submitter", "got a proof for another session, or of a key that may not submit");
+const NOT_SUBMITTER = ignore("not-submitter", "got a proof for another session");
 const UNKNOWN_PEER = ignore("wrong-network", "got a message before a hello of this network");
 
 /** @param nowMs the time on the monotonic clock */
@@ -73,8 +73,8 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
     case "approval":
       return admitApproval(node, message);
     case "submitter":
-      if (peer.isSubmitter) return KNOWN;
-      return message.session === peer.session && isListed(node, message.key) ? "verify" : NOT_SUBMITTER;
+      if (peer.provenKey !== null) return KNOWN;
+      return message.session === peer.session ? "verify" : NOT_SUBMITTER;
     case "status":
       return "verify";
     // Blocks and ranges of blocks can be large, so the validator accepts only those that it has requested.
@@ -121,7 +121,7 @@ function admitAsk({ table, seating }: NodeState, peer: Neighbour, change: SeatCh
 }
 
 function admitApproval({ seating }: NodeState, { id, approval }: WireMessage & { type: "approval" }): Admission {
-  const ask = seating.asks.get(id);
+  const ask = seating.asks.get(id) ?? ballotOf(seating, id);
   if (ask === undefined) return UNWANTED_APPROVAL;
   const held = ask.approvals.get(approval.seat);
   return held !== undefined && (held.vouched || !approval.vouched) ? KNOWN : "verify";

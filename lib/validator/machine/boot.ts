@@ -12,6 +12,8 @@ import type { Instant } from "@/lib/protocol/consensus/input";
 import { restore } from "@/lib/protocol/consensus/restore";
 import { begin } from "@/lib/protocol/gossip/assembly";
 import { confirm, submitToPool } from "@/lib/protocol/mempool/pool";
+import { pumpRequests, restoreRequests } from "@/lib/validator/machine/membership/requests";
+import { lookAtAsks } from "@/lib/validator/machine/membership/seating";
 import { oweBelowAnchor, restoreAnswering } from "@/lib/validator/machine/mempool/answering";
 import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import { restoreExpired } from "@/lib/validator/machine/mempool/window";
@@ -95,6 +97,7 @@ export function bootNode(
       // The mempool is not loaded yet. The `pool` input below reports its real size.
       poolWaiting: 0,
       restarted,
+      revival: image.revival,
       mustHearOthers: isOfKeyFile && tip === null,
     },
     now,
@@ -134,6 +137,10 @@ export function bootNode(
   if (image.anchor !== undefined) oweBelowAnchor(context, image.anchor, node.core.tip.height);
   if (!image.intact) context.queue.push({ type: "forgot" });
   context.queue.push({ type: "pool", waiting: proposable(node) });
+  if (image.requests !== undefined) restoreRequests(node, image.requests);
+  drive(context);
+  if (image.requests !== undefined) lookAtAsks(context);
+  pumpRequests(context, true);
   drive(context);
   return { node, effects: context.out };
 }

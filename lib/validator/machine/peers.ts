@@ -9,6 +9,7 @@ import { forgetPeer } from "@/lib/protocol/sync/anchoring";
 import { dropPeer, noteClaim } from "@/lib/protocol/sync/sync";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { hear, minds } from "@/lib/validator/machine/membership/absence";
+import { tellStanding } from "@/lib/validator/machine/membership/requests";
 import { announceOwn, greet } from "@/lib/validator/machine/mempool/spreading";
 import { proveSubmitter } from "@/lib/validator/machine/mempool/submitters";
 import { type Context, feed, sendTo } from "@/lib/validator/machine/state/context";
@@ -36,7 +37,7 @@ function neighbourOf(
     seat: own === null ? null : seatOf(table, own),
     key: own,
     session,
-    isSubmitter: false,
+    provenKey: null,
     change: null,
     guestLane: freeGuestLane(peers.values()),
     isNear: false,
@@ -54,6 +55,7 @@ function neighbourOf(
 
 export function onPeerDown(context: Context, peer: PeerId): void {
   const { node } = context;
+  if (node.peers.get(peer)?.seat !== null) node.seating.requests.isStirred = true;
   node.peers.delete(peer);
   node.early.delete(peer);
   forgetHolder(node.txWants, peer);
@@ -92,7 +94,10 @@ export function heardStatus({ node, now }: Context, from: PeerId, { height }: St
   const peer = node.peers.get(from);
   if (peer === undefined) return;
   peer.height = height;
-  if (peer.seat !== null) hear(node, peer.seat, now.monotonicMs);
+  if (peer.seat === null) return;
+  hear(node, peer.seat, now.monotonicMs);
+  const { mayHaveVoted, reported } = node.seating;
+  if (mayHaveVoted && !reported.has(peer.seat)) reported.set(peer.seat, height);
 }
 
 /** P33: the peer claims that this height is final, and the node cannot verify that yet. */
@@ -111,8 +116,10 @@ export function onHello(context: Context, from: PeerId): void {
   // A peer also sends a `hello` when it restarts while the link stays open, and has then forgotten what this node supports.
   if (peer?.keepsOrder) introduce(context, from);
   proveSubmitter(context, from);
+  tellStanding(context, [from]);
   if (peer === undefined || peer.network === "ours") return;
   peer.network = "ours";
+  if (peer.seat !== null) context.node.seating.requests.isStirred = true;
   minds(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });

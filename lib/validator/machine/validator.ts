@@ -20,6 +20,16 @@ import {
 import { onGathered } from "@/lib/validator/machine/blocks/gather";
 import { stayAwake } from "@/lib/validator/machine/membership/absence";
 import {
+  dropFulfilled,
+  greetReaders,
+  onRequestsStored,
+  onStanding,
+  onWish,
+  pumpRequests,
+  repeatStanding,
+  retract,
+} from "@/lib/validator/machine/membership/requests";
+import {
   lookAtAsks,
   onLeave,
   onSeatingSigned,
@@ -69,6 +79,7 @@ import type {
 } from "@/lib/validator/machine/state/effect";
 import { latenessAfter } from "@/lib/validator/machine/state/gatherTime";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
+import { withheld } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import { onRangeLookedUp, onRangeVerified, pumpSync } from "@/lib/validator/machine/sync/catchUp";
@@ -95,8 +106,14 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
     tellHeight(context);
     drive(context);
   }
-  if (table.params.sealedMax) driveSealing(context, input, height);
-  if (node.table !== table) reportUnsendable(context);
+  if (node.table.params.sealedMax) driveSealing(context, input, height);
+  if (node.table !== table) {
+    reportUnsendable(context);
+    dropFulfilled(node);
+    greetReaders(context);
+  }
+  pumpRequests(context, node.core.tip.height > height || (input.type === "timer" && input.timer.type === "seating"));
+  drive(context);
   pumpAncestry(context);
   pumpJoin(context);
   pumpSync(context);
@@ -110,7 +127,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   scheduleRetry(context);
   scheduleRemind(context);
   if (node.isExpiredChanged && node.writing === null) scheduleFlush(context, FORWARD_DELAY_MS);
-  return context.out;
+  return withheld(node, context.out);
 }
 
 function apply(context: Context, input: NodeInput): void {
@@ -150,9 +167,15 @@ function apply(context: Context, input: NodeInput): void {
     case "answersVerified":
       return onAnswersVerified(context, input.delivery, input.valid);
     case "vouch":
-      return onVouch(context, input.key, input.seat);
+      onVouch(context, input.key, input.seat);
+      return greetReaders(context);
     case "leave":
-      return onLeave(context, input.successor);
+      onLeave(context, input.successor);
+      return greetReaders(context);
+    case "wish":
+      return onWish(context, input.wish);
+    case "retract":
+      return retract(context.node, input.id);
     case "seatingSigned":
       return onSeatingSigned(context, input.purpose, input.signature);
     case "changeVerified":
@@ -193,7 +216,10 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
     case "transactions":
       return onTransactions(context, from, message);
     case "submitter":
-      return onSubmitterProved(context, from);
+      onSubmitterProved(context, from, message.key);
+      return greetReaders(context);
+    case "standing":
+      return onStanding(context, from, message);
     case "wantBlock": {
       const block = node.assembly.blocks.get(message.blockId) ?? node.lastFinal;
       if (block?.blockId !== message.blockId || block.header === null) return;
@@ -241,6 +267,7 @@ function onTimer(context: Context, timer: NodeTimer, lateMs: number): void {
     case "seating":
       context.node.seating.timerScheduled = false;
       repeatAsks(context);
+      repeatStanding(context);
       return lookAtAsks(context);
     case "history":
       return onHistoryTimer(context.node, timer.atMs);
@@ -269,6 +296,8 @@ function onWritten(
       return onSubmitted(context, purpose);
     case "floor":
       return feed(context, { type: "floorRaised", voteFloor: purpose.voteFloor });
+    case "requests":
+      return onRequestsStored(context.node);
     case "nothing":
       return;
   }

@@ -2,9 +2,11 @@ import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Revival } from "@/lib/protocol/chain/standing";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { Candidate, FinalBlock, Kept } from "./blocks";
+import type { StoredRequests } from "./requests";
 import type { PoolEntry } from "./writes";
 
 export interface ChainImage {
@@ -34,5 +36,7 @@ export interface ChainImage {
   readonly isPoolDamaged?: true;
   /** The own transactions that expired, oldest first (P19). Absent if there are none. */
   readonly expired?: readonly TxId[];
+  readonly revival?: Revival;
+  readonly requests?: StoredRequests;
   readonly evidence: readonly Evidence[];
 }

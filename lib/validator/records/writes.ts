@@ -7,10 +7,12 @@ import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Revival } from "@/lib/protocol/chain/standing";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { Candidate, FinalBlock } from "./blocks";
+import type { StoredRequests } from "./requests";
 
 /** A node tile of the log, as lib/protocol/merkle/tiles defines it. */
 export interface TileWrite {
@@ -55,12 +57,16 @@ export interface WriteBatch {
     /** The set that decides after the last of them, if they change it (P28). */
     readonly set?: ValidatorSet;
   };
-  /** Raised, never lowered; slots below it are deleted in the same transaction. */
+  /** Raised, and lowered only by `revival`; slots below it are deleted in the same transaction. */
   readonly voteFloor?: Height;
   /**
    * Set while own votes may be missing, and cleared with the floor above them all: a restart must not forget it (P17).
    */
   readonly forgot?: boolean;
+  /** P43: replaces the stored revival. One that is open also sets the vote floor to its height, and clears `forgot`. */
+  readonly revival?: Revival;
+  /** P41: replaces the operator's requests. */
+  readonly requests?: StoredRequests;
   /** Own submissions: kept until final. */
   readonly pool?: readonly PoolEntry[];
   /** Own submissions that must not come back after a restart, although they are not final. Applied after `pool`. */

@@ -3,6 +3,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { stepOf } from "@/lib/protocol/chain/seatStep";
 import { openTiles } from "@/lib/protocol/merkle/tiles";
 import { ANCHOR_STEPS_MAX } from "@/lib/protocol/wire/limits";
 import type { Anchor } from "@/lib/protocol/wire/message";
@@ -40,10 +41,10 @@ export function* anchorFor(
   if (!block?.body || block.header.logSize < logSizeMin) return empty;
   const changes = sets.sets.slice(1).filter((set) => set.from > from && set.from <= stored.until);
   const steps: SeatStep[] = [];
-  for (const { from: next, seats } of changes.slice(0, ANCHOR_STEPS_MAX)) {
-    const change = yield* unlessDamaged(() => store.block(next - 1));
+  for (const set of changes.slice(0, ANCHOR_STEPS_MAX)) {
+    const change = yield* unlessDamaged(() => store.block(set.from - 1));
     if (!change?.certificate) return empty;
-    steps.push({ header: change.header, certificate: change.certificate, seats });
+    steps.push(stepOf(change.header, change.certificate, set));
   }
   if (steps.length > 0) return { ...empty, steps };
   const { header, body, certificate } = block;

@@ -123,7 +123,7 @@ function* searchBlock(
   search: Search,
   { header, blockId, txIds, body }: FinalBlock,
 ): Procedure<void> {
-  const { params } = answerer.sets.table;
+  const { params } = tableAt(answerer.sets, header.height);
   const envelopes = new Set<TxId>();
   for (const [at, txId] of txIds.entries()) {
     const tx = body?.[at];

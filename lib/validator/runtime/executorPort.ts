@@ -39,6 +39,8 @@ export function createExecutorPort(node: NodeState, clock: Clock, post: (report:
 
   return {
     update(isRunning) {
+      // P40: a chain with the first rules has no state certificates until it is amended.
+      if (node.execution === undefined) return;
       const before = urgent;
       urgent = [isRunning, node.table, node.kept, node.core.seat, node.core.peers.size, node.execution?.hasCaughtUp];
       if (urgent.some((value, i) => value !== before[i])) tell(isRunning);
@@ -46,7 +48,7 @@ export function createExecutorPort(node: NodeState, clock: Clock, post: (report:
     },
     receive(from, bytes) {
       const peer = node.peers.get(from);
-      if (peer?.network !== "ours") return;
+      if (peer?.network !== "ours" || node.execution === undefined) return;
       const nowMs = clock.now().monotonicMs;
       const left = buckets.get(peer) ?? { messages: fullBucket(), bytes: fullBucket() };
       buckets.set(peer, left);

@@ -2,11 +2,13 @@
  * P21: inclusion and consistency proofs from the stored log. They are read from its tiles, never recomputed from
  * bodies.
  */
+
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { err, type Result } from "@/lib/base/result";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail, InclusionBundle, SeatStep } from "@/lib/protocol/chain/proof";
+import { stepOf } from "@/lib/protocol/chain/seatStep";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { MerkleFault } from "@/lib/protocol/merkle/bounds";
@@ -73,10 +75,10 @@ export async function seatSteps(
   from: Height,
 ): Promise<readonly SeatStep[]> {
   const steps: SeatStep[] = [];
-  for (const { from: next, seats } of sets.slice(1)) {
-    if (next <= from) continue;
-    const { header, certificate } = present(await store.block(next - 1), "the final block before a set");
-    steps.push({ header, certificate: present(certificate, "the certificate of a change"), seats });
+  for (const set of sets.slice(1)) {
+    if (set.from <= from) continue;
+    const { header, certificate } = present(await store.block(set.from - 1), "the final block before a set");
+    steps.push(stepOf(header, present(certificate, "the certificate of a change"), set));
   }
   return steps;
 }

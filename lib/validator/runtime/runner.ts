@@ -14,8 +14,9 @@ import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
+import { wishFault } from "@/lib/validator/machine/membership/requests";
 import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
-import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import type { NodeEffect, Wish } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Recorder } from "@/lib/validator/recording/recorder";
 import type { Store } from "@/lib/validator/storage/store";
@@ -70,6 +71,10 @@ export interface Runner {
   vouch(key: PublicKey, seat: VouchScope): void;
   /** P31: the user gives up this validator's seat: to this newcomer, or for removal if `successor` is null. */
   handOver(successor: PublicKey | null): void;
+  /** P41, P43: the user asks for an amendment, a removal or a revival. Returns why the validator refuses, or undefined. */
+  wish(wish: Wish): string | undefined;
+  /** P41: the user withdraws the request with this ID. */
+  retract(id: string): void;
   /** @param prune from now on the node keeps only the deduplication window (P22) */
   storageFull(full: boolean, prune?: boolean): void;
   stop(): void;
@@ -113,6 +118,12 @@ export function createRunner(deps: RunnerDeps): Runner {
     exitIdle: () => dispatch(runtime, { type: "rouse" }),
     vouch: (key, seat) => dispatch(runtime, { type: "vouch", key, seat }),
     handOver: (successor) => dispatch(runtime, { type: "leave", successor }),
+    wish(wish) {
+      const fault = wishFault(runtime.deps.node, wish);
+      if (fault === undefined) dispatch(runtime, { type: "wish", wish });
+      return fault;
+    },
+    retract: (id) => dispatch(runtime, { type: "retract", id }),
     storageFull: (full, prune) => dispatch(runtime, { type: "storageFull", full, ...(prune && { prune }) }),
     stop: () => end(runtime),
     stored: runtime.writer.stored,

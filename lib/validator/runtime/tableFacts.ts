@@ -2,6 +2,7 @@
 import type { PeerId } from "@/lib/base/peer";
 import type { TableFacts } from "@/lib/port/execution";
 import type { Height } from "@/lib/protocol/chain/ids";
+import { mayRead } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
 export function tableFactsOf(node: NodeState): TableFacts {
@@ -15,9 +16,10 @@ export function tableFactsOf(node: NodeState): TableFacts {
   };
 }
 
-/** The peers of this network. If the host has named no session, the peer's ID stands for it. */
-export function peersBySession({ peers }: NodeState): ReadonlyMap<string, PeerId> {
-  return new Map([...peers].flatMap(([id, { network, session }]) => (network === "ours" ? [[session ?? id, id]] : [])));
+/** The peers of this network that may read (P42). If the host has named no session, the peer's ID stands for it. */
+export function peersBySession(node: NodeState): ReadonlyMap<string, PeerId> {
+  const readers = [...node.peers].filter(([, peer]) => peer.network === "ours" && mayRead(node, peer));
+  return new Map(readers.map(([id, { session }]) => [session ?? id, id]));
 }
 
 /** P22: a block that sync skipped counts as lost once every linked validator, or more than f of them, has pruned it. */

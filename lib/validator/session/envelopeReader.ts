@@ -3,6 +3,7 @@
  * opens only the envelopes that it is asked for, one at a time, so a block full of envelopes does not block the page. This
  * module holds the cryptography, so envelopes.ts loads it on demand.
  */
+
 import { remember } from "@/lib/base/recent";
 import type { EnvelopeReader, EnvelopeStatus } from "@/lib/port/envelopes";
 import { ANSWERS_NAMESPACE, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
@@ -10,6 +11,7 @@ import { type ChainConfig, configOf, withSet } from "@/lib/protocol/chain/genesi
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { timeOfAttempt } from "@/lib/protocol/chain/pinned";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Plain, seal, sealedPayloadMax } from "@/lib/protocol/envelope/envelope";
 import { createOpener } from "@/lib/protocol/envelope/opener";
@@ -163,9 +165,8 @@ function createSets(session: Source): () => Promise<readonly [ChainConfig, ...Ch
     const { record } = session.store.getState();
     if (record === null) throw new NodeError("not-started", "this call is not available before the table has begun");
     known ??= [configOf(record.genesis)];
-    for (const { header, seats } of steps)
-      if (known.every(({ from }) => from <= header.height))
-        known.push(withSet(known[0], { from: header.height + 1, seats }));
+    for (const step of steps)
+      if (known.every(({ from }) => from <= step.header.height)) known.push(withSet(known[0], setOfStep(step)));
     return known;
   };
 }

@@ -13,9 +13,11 @@ import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chai
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Revival } from "@/lib/protocol/chain/standing";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
 import type { Candidate, FinalBlock, Kept } from "@/lib/validator/records/blocks";
+import type { StoredRequests } from "@/lib/validator/records/requests";
 import type { PoolEntry, TileWrite, WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 import { isPrunable, keptFrom } from "./kept";
 import { StorageError } from "./store";
@@ -43,6 +45,9 @@ export interface Tables {
   fillSlot(message: SlotMessage): void;
   /** Also deletes the slots below the floor. */
   raiseFloor(voteFloor: Height): void;
+  lowerFloor(voteFloor: Height): void;
+  markRevival(revival: Revival): void;
+  markRequests(requests: StoredRequests): void;
   markForgot(forgot: boolean): void;
   promise(attempt: number, network: NetworkId | null): void;
   putGenesis(record: SignedGenesis): void;
@@ -78,6 +83,8 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
   const { voteFloor, forgot, promisedAttempt, promisedNetwork, signedGenesis, final } = batch;
   if (voteFloor !== undefined && voteFloor > tables.voteFloor) tables.raiseFloor(voteFloor);
   if (forgot !== undefined) tables.markForgot(forgot);
+  if (batch.revival !== undefined) revive(tables, batch.revival);
+  if (batch.requests !== undefined) tables.markRequests(batch.requests);
   if (promisedAttempt !== undefined && promisedAttempt > tables.promisedAttempt)
     tables.promise(promisedAttempt, promisedNetwork ?? null);
   if (signedGenesis !== undefined && tables.signedGenesis === null) tables.putGenesis(signedGenesis);
@@ -103,6 +110,14 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
   }
   if (batch.pruneBefore !== undefined && isPrunable(tables.tip?.header)) tables.pruneBefore(batch.pruneBefore);
   return { slots };
+}
+
+/** P43. A floor that a later block has raised stays, and with it the end of a seat (P32). */
+function revive(tables: Tables, revival: Revival): void {
+  tables.markRevival(revival);
+  if (!revival.isOpen || tipHeight(tables) >= revival.height) return;
+  tables.lowerFloor(revival.height);
+  tables.markForgot(false);
 }
 
 const NO_IDS: LogPart = { filled: [], ids: [] };

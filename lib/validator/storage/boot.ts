@@ -5,6 +5,7 @@
 import type { Codec } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Candidate } from "@/lib/validator/records/blocks";
+import { requestsRecord } from "@/lib/validator/records/requests";
 import type { Engine, Reader, TableName } from "./engine";
 import { unpackIds } from "./idsRecord";
 import { readKept } from "./keptMark";
@@ -30,6 +31,7 @@ import {
   open,
   openBody,
   poolRecord,
+  revivalRecord,
   slotRecord,
 } from "./records";
 import { type BootImage, type Identity, StorageError } from "./store";
@@ -72,7 +74,10 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     const records = { voteFloor, forgot, promise, promised, signedGenesis, sets, tip, kept: await readKept(reader) };
     const expired = open("marks", "expired", expiredRecord, await reader.get("marks", "expired"));
     const heights = await readAnchorMarks(reader, records.kept);
-    return { ...records, heights, expired, slots, certificates, candidates, evidence, submitted, decided };
+    const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));
+    const requests = open("marks", "requests", requestsRecord, await reader.get("marks", "requests"));
+    const marks = { heights, expired, revival, requests };
+    return { ...records, ...marks, slots, certificates, candidates, evidence, submitted, decided };
   });
   const { voteFloor, promise, promised, slots, certificates, candidates, evidence, decided } = image;
   return {
@@ -82,6 +87,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
       !image.forgot &&
       voteFloor !== "damaged" &&
       promise !== "damaged" &&
+      image.revival !== "damaged" &&
       [slots, certificates, candidates].every((part) => part.damaged === 0),
     signedGenesis: image.signedGenesis,
     promisedAttempt: usablePromise(promise),
@@ -98,6 +104,9 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     ...(image.submitted.damaged > 0 && { isPoolDamaged: true }),
     // A damaged list is dropped: its transactions have left the pool, so the list serves only to report them.
     ...(typeof image.expired === "object" && image.expired.length > 0 && { expired: image.expired }),
+    ...(typeof image.revival === "object" && { revival: image.revival }),
+    // Damaged requests are dropped. The list of requests then shows the operator that they are gone.
+    ...(typeof image.requests === "object" && { requests: image.requests }),
     evidence: evidence.values,
   };
 }

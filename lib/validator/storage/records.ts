@@ -4,7 +4,7 @@
  */
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { certificateCodec, certificateParts, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
-import { type Codec, codec, flag, listUpTo, nullable, struct, u64 } from "@/lib/protocol/chain/codec";
+import { type Codec, codec, flag, listUpTo, nullable, struct, u32, u64 } from "@/lib/protocol/chain/codec";
 import { evidencePart } from "@/lib/protocol/chain/evidence";
 import { type Header, headerPart } from "@/lib/protocol/chain/header";
 import {
@@ -17,9 +17,11 @@ import {
   txIdPart,
 } from "@/lib/protocol/chain/ids";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import { unboundedParamsPart } from "@/lib/protocol/chain/paramsCodec";
 import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
+import type { Revival } from "@/lib/protocol/chain/standing";
 import { type Transaction, transactionPart } from "@/lib/protocol/chain/transaction";
-import { SEATS_MAX, validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
+import { SEATS_MAX, type ValidatorSet, validatorSetPart } from "@/lib/protocol/chain/validatorSet";
 import { slotMessagePart } from "@/lib/protocol/chain/votes";
 import type { Kept, Span } from "@/lib/validator/records/blocks";
 import { EXPIRED_MAX } from "@/lib/validator/records/expired";
@@ -68,7 +70,21 @@ export const flagRecord: Codec<boolean> = codec("flag", flag);
 export const signedGenesisRecord = signedGenesisCodec;
 export const slotRecord = codec("slot", slotMessagePart);
 export const certificateRecord = certificateCodec(SEATS_MAX);
-export const setRecord = validatorSetCodec;
+/** The parameters of an amended table follow the set, so that release 1.1.0 refuses such a store. */
+export const setRecord = codec<ValidatorSet>("validator set", {
+  write(writer, set) {
+    validatorSetPart.write(writer, set);
+    if (set.params !== undefined) unboundedParamsPart.write(writer, set.params);
+  },
+  read(reader) {
+    const set = validatorSetPart.read(reader);
+    return reader.at < reader.bytes.length ? { ...set, params: unboundedParamsPart.read(reader) } : set;
+  },
+});
+export const revivalRecord = codec(
+  "revival",
+  struct<Revival>({ height: u64, round: u32, finalRound: nullable(u32), isOpen: flag, wasLost: flag }),
+);
 export const evidenceRecord = codec("evidence", evidencePart);
 const bodyRecord: Codec<readonly Transaction[]> = codec("body", listUpTo(BLOCK_TXS_MAX, transactionPart));
 export const candidateRecord = codec(

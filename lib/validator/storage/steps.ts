@@ -4,6 +4,7 @@
  */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { Change, Engine } from "./engine";
 import { numberKey, setKey } from "./keys";
@@ -25,7 +26,7 @@ export function putStep(step: SeatStep): Change[] {
   const from = step.header.height + 1;
   return [
     put("marks", stepKey(from - 1), blockRecord, stepBlock(step)),
-    put("marks", setKey(from), setRecord, { from, seats: step.seats }),
+    put("marks", setKey(from), setRecord, setOfStep(step)),
   ];
 }
 

@@ -3,6 +3,7 @@
  * The simulator uses them directly, because its time is virtual; memory.ts wraps them in promises. The data can be
  * structured-cloned. Values are never changed in place, so a copy of the maps is a snapshot.
  */
+
 import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
@@ -10,7 +11,9 @@ import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Revival } from "@/lib/protocol/chain/standing";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
@@ -22,6 +25,7 @@ import {
   type Span,
   type TxPlace,
 } from "@/lib/validator/records/blocks";
+import type { StoredRequests } from "@/lib/validator/records/requests";
 import type { WriteBatch, WriteResult } from "@/lib/validator/records/writes";
 import { applyBatch, type Tables, type TipMark } from "./apply";
 import { firstKeptColumn, isInWindow, keptFrom, missingFrom } from "./kept";
@@ -58,6 +62,8 @@ export interface MemoryTables {
   readonly sets: ValidatorSet[];
   readonly pool: Map<TxId, Transaction>;
   expired: readonly TxId[];
+  revival?: Revival;
+  requests?: StoredRequests;
   readonly evidence: Map<string, Evidence>;
 }
 
@@ -130,6 +136,8 @@ export const bootImageOf = (tables: MemoryTables): BootImage => ({
   sets: [...tables.sets],
   pool: [...tables.pool].map(([id, tx]) => ({ id, tx })),
   ...(tables.expired.length > 0 && { expired: tables.expired }),
+  ...(tables.revival && { revival: tables.revival }),
+  ...(tables.requests && { requests: tables.requests }),
   evidence: byKey(tables.evidence),
 });
 
@@ -250,6 +258,9 @@ function actOn(tables: MemoryTables): Tables {
     slot: (slot) => slots.get(slotKey(slot)) ?? (damaged.has(slotKey(slot)) ? "damaged" : undefined),
     accusedAt: (seat) => accusedAt(evidence, seat),
     fillSlot: (message) => slots.set(slotKey(slotOf(message)), message),
+    lowerFloor: (voteFloor) => Object.assign(tables, { voteFloor }),
+    markRevival: (revival) => Object.assign(tables, { revival }),
+    markRequests: (requests) => Object.assign(tables, { requests }),
     raiseFloor(voteFloor) {
       tables.voteFloor = voteFloor;
       for (const [key, { height }] of slots) if (height < voteFloor) slots.delete(key);
@@ -305,7 +316,7 @@ function actOn(tables: MemoryTables): Tables {
     accuse: (pair) => evidence.set(evidenceKey(pair.first.seat, pair.first.height), pair),
     keepStep(step) {
       blocks[step.header.height - 1] = stepBlock(step);
-      sets.push({ from: step.header.height + 1, seats: step.seats });
+      sets.push(setOfStep(step));
     },
   };
 }

@@ -7,6 +7,7 @@ import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
 import { ALL_KEPT, type Candidate, type FinalBlock, type Kept, type Span } from "@/lib/validator/records/blocks";
+import { requestsRecord } from "@/lib/validator/records/requests";
 import type { Tables, TipMark } from "./apply";
 import type { Change, TableName } from "./engine";
 import { idsRecord, packIds, pieces, recordOf } from "./idsRecord";
@@ -44,6 +45,7 @@ import {
   promisedNetworkRecord,
   put,
   putBody,
+  revivalRecord,
   setRecord,
   signedGenesisRecord,
   slotRecord,
@@ -128,6 +130,12 @@ function tablesOf(writes: OpenWriteSet): Tables {
       writes.slots.set(key, message);
       changes.push(put("slots", key, slotRecord, message));
     },
+    lowerFloor(height) {
+      writes.voteFloor = height;
+      changes.push(put("marks", "floor", heightRecord, height));
+    },
+    markRevival: (revival) => changes.push(put("marks", "revival", revivalRecord, revival)),
+    markRequests: (requests) => changes.push(put("marks", "requests", requestsRecord, requests)),
     raiseFloor(height) {
       // Slots below the floor are gone already.
       const from = writes.voteFloor === "damaged" ? 0 : writes.voteFloor;

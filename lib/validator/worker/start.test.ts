@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import { defaultEvm, type EvmParams } from "@/lib/protocol/chain/evmParams";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { needsAllBlocks } from "@/lib/validator/machine/state/joinState";
 import { retentionOf } from "./start";
 
 test.each([
@@ -10,12 +12,10 @@ test.each([
   ],
   ["recent", { entries: 0, ageMs: 0, maySkip: true }],
   ["fit", { entries: null, ageMs: 0, maySkip: true }],
-] as const)(
-  "P22: a node with keep %j retains %j, and everything on a table with an Ethereum chain of the first rules",
-  (keep, retention) => {
-    expect(retentionOf(keep, {})).toEqual(retention);
-    expect(retentionOf(keep, { evm: defaultEvm() })).toEqual(retention);
-    const { rules, ...evm } = defaultEvm();
-    expect(retentionOf(keep, { evm })).toEqual({ entries: null, ageMs: 0, maySkip: false });
-  },
-);
+] as const)("P22: a node with keep %j retains %j", (keep, retention) => expect(retentionOf(keep)).toEqual(retention));
+
+test("P22: only an Ethereum chain with the first rules needs every block", () => {
+  const { rules, ...first } = defaultEvm();
+  const needs = (evm?: EvmParams) => needsAllBlocks({ params: { ...PRESETS.fast, evm } });
+  expect([needs(), needs(defaultEvm()), needs(first)]).toEqual([false, false, true]);
+});

@@ -4,11 +4,9 @@ import { assert } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { Keep, ToExecutor } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
-import type { Genesis } from "@/lib/protocol/chain/genesis";
 import { type ChainConfig, isChanging } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
@@ -98,7 +96,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     submitter: deps.submitter,
     newcomer: newcomer as Validator | null,
   };
-  const retention = retentionOf(deps.keep, table.params);
+  const retention = retentionOf(deps.keep);
   const { node, effects } = bootNode({ ...about, checkpoint, inOrder, retention, restarted }, clock.now());
   assert(node.core.seat !== null || keys === null || isChanging(table), "who has a seat's keys has the seat");
   tracer.follow(node);
@@ -121,7 +119,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     link,
     watch: watchSeat(deps, node),
     ...(deps.isRecorded !== false && { recorder: createRecorder(tracer.seq) }),
-    ...(node.execution && { executor: createExecutorPort(node, clock, deps.toExecutor) }),
+    ...(table.params.evm && { executor: createExecutorPort(node, clock, deps.toExecutor) }),
     onStop: stopped,
     interference,
   });
@@ -164,9 +162,9 @@ function watchSeat({ tracer, onReplaced, onRecoverable }: StartDeps, node: NodeS
   };
 }
 
-/** P22: which history the node may drop. Without state certificates, a new Ethereum node needs every block. */
-export function retentionOf(keep: Keep | undefined, { evm }: Pick<Genesis["params"], "evm">): Retention {
-  if (keep === undefined || (evm !== undefined && !hasStateCertificates(evm))) return KEEP_EVERYTHING;
+/** P22: which history the node may drop. */
+export function retentionOf(keep: Keep | undefined): Retention {
+  if (keep === undefined) return KEEP_EVERYTHING;
   if (keep === "fit") return { ...KEEP_EVERYTHING, maySkip: true };
   return keep === "recent" ? KEEP_WINDOW : { ...keep, maySkip: true };
 }

@@ -96,6 +96,7 @@ export function byteSizeOf(message: WireMessage): number {
     case "approval":
       return 3 * SIGNED_BYTES;
     case "hello":
+    case "standing":
     case "submitter":
     case "invite":
     case "wantBlock":

@@ -36,6 +36,7 @@ const paramsSchema = z.strictObject({
   awayMs: z.number(),
   dedupWindow: z.number(),
   submitters: z.optional(z.array(keyField)),
+  readers: z.optional(z.array(keyField)),
   evm: z.optional(evmField),
   sealedMax: z.optional(z.number()),
 } as const satisfies Record<Exclude<keyof Params, "maxLogSize">, z.core.$ZodType>);

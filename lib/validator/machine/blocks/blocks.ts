@@ -14,6 +14,7 @@ import { windowStart } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
 import { nextSeed, vrfAlpha } from "@/lib/protocol/chain/seed";
+import { provesParams, stamped } from "@/lib/protocol/chain/stamp";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { bodyFault, bytesFault, drawFault, envelopesFault, headerFault, idsFault } from "@/lib/protocol/chain/validity";
@@ -52,8 +53,8 @@ export function buildBlock(context: Context, build: Build): void {
     return;
   }
   if (awaitsAnswers(context, build, taken)) return;
-  const { txIds, seatsAfter } = defersChange(node, height)
-    ? { txIds: withoutChanges(node, taken, height).map(({ id }) => id), seatsAfter: node.table.setHash }
+  const { txIds, set } = defersChange(node, height)
+    ? { txIds: withoutChanges(node, taken, height).map(({ id }) => id), set: null }
     : withChange(context, taken, height);
   const grown = growLog(node.log, txIds);
   const header: Header = {
@@ -63,7 +64,7 @@ export function buildBlock(context: Context, build: Build): void {
     timestampMs: Math.max(wallMs, tip.timestampMs + 1), // P15
     proposer: node.core.seat as number,
     commitmentProof: commitment.proof,
-    seedAfter: nextSeed(tip.seed, commitment.beta),
+    seedAfter: stamped(nextSeed(tip.seed, commitment.beta), set?.params),
     txCount: txIds.length,
     logSize: grown.log.range.size,
     logRoot: grown.root,
@@ -71,7 +72,7 @@ export function buildBlock(context: Context, build: Build): void {
       node.table,
       txIds,
       txIds.map((id) => present(pooledTx(node.pool, id), "a transaction of an own block")),
-      seatsAfter,
+      set === null ? node.table.setHash : setHashOf(node.table.networkId, set),
     ),
   };
   const blockId = blockIdOf(header);
@@ -105,9 +106,9 @@ function withChange(context: Context, taken: readonly Pooled[], height: Height) 
     // The block may already be full. If the validator set change was not among the selected transactions, drop the last
     // of them to make room for the change.
     const kept = others.length === taken.length && taken.length > 0 ? others.slice(0, -1) : others;
-    return { txIds: [id, ...kept], seatsAfter: setHashOf(node.table.networkId, change.set) };
+    return { txIds: [id, ...kept], set: change.set };
   }
-  return { txIds, seatsAfter: node.table.setHash };
+  return { txIds, set: null };
 }
 
 /** Downloads the missing parts of a block from the peers that are expected to hold the block, and then validates it. */
@@ -219,7 +220,7 @@ function proceed(context: Context, blockId: BlockId): void {
  */
 function nextSetFault(
   context: Context,
-  { height, seatsAfter }: Header,
+  { height, seatsAfter, seedAfter }: Header,
   [id]: readonly TxId[],
   [first]: readonly Transaction[],
 ): Rejection | null | "checking" {
@@ -227,7 +228,10 @@ function nextSetFault(
   const judged = id === undefined ? null : judgeChange(context, id, first, height);
   if (judged?.verdict === "checking") return "checking";
   const want = judged?.verdict === "valid" ? setHashOf(networkId, judged.change.set) : setHash;
-  return seatsAfter === want ? null : reject("wrong-set", `got set ${seatsAfter} for the next height, want ${want}`);
+  if (seatsAfter !== want) return reject("wrong-set", `got set ${seatsAfter} for the next height, want ${want}`);
+  return judged?.verdict !== "valid" || provesParams(seedAfter, judged.change.set.params)
+    ? null
+    : reject("wrong-seed", `got seed ${seedAfter}, want the stamp of the next height's parameters`);
 }
 
 /**

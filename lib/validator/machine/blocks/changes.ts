@@ -5,9 +5,10 @@
  */
 import { equalBytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
-import { CHANGES_NAMESPACE, changeIdOf, changeIn, isQuorum } from "@/lib/protocol/chain/seatChange";
+import { CHANGES_NAMESPACE, changeIdOf, changeIn, isQuorum, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { type Pooled, takeFromPool } from "@/lib/protocol/mempool/pool";
 import type { Context } from "@/lib/validator/machine/state/context";
+import { ballotOf } from "@/lib/validator/machine/state/requestState";
 import { judgeChange } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
@@ -30,22 +31,26 @@ export function awaitsVerdicts(context: Context, taken: readonly Pooled[], heigh
   const everything = () => takeFromPool(node.pool, EVERYTHING, height);
   const changes = changesAmong(taken.length > 0 ? taken : everything());
   // P38: a block takes few envelopes, so a change behind a flood of envelopes could expire before its turn.
-  const mayBeStuck = !!node.table.params.sealedMax && node.seating.asks.size > 0;
+  const mayBeStuck = !!node.table.params.sealedMax && hasOpenChanges(node);
   const approved = (mayBeStuck ? changesAmong(everything()) : changes).find((pooled) => isApprovedHere(node, pooled));
   return [...(approved === undefined ? [] : [approved]), ...changes.slice(0, CHANGES_PER_BLOCK_MAX)]
     .map(({ id, tx }) => judgeChange(context, id, tx, height)?.verdict)
     .includes("checking");
 }
 
+const hasOpenChanges = ({ seating }: NodeState): boolean => seating.asks.size + seating.requests.motions.size > 0;
+
 const changesAmong = (pooled: readonly Pooled[]): Pooled[] =>
   pooled.filter(({ tx }) => tx.namespace === CHANGES_NAMESPACE);
 
 /** True if this validator has already verified a quorum of the change's approvals (P31), which rules out a forgery. */
-function isApprovedHere({ table, seating }: NodeState, { tx }: Pooled): boolean {
-  const approved = seating.asks.size === 0 ? null : changeIn(tx);
+function isApprovedHere(node: NodeState, { tx }: Pooled): boolean {
+  const { table, seating } = node;
+  const approved = hasOpenChanges(node) ? changeIn(tx) : null;
   if (approved === null || !isQuorum(table, approved.approvals)) return false;
-  const ask = seating.asks.get(changeIdOf(table.networkId, approved.change));
-  if (ask === undefined || !equalBytes(ask.consent, approved.consent)) return false;
+  const id = changeIdOf(table.networkId, approved.change);
+  const ask = ballotOf(seating, id) ?? seating.asks.get(id);
+  if (ask === undefined || !equalBytes("consent" in ask ? ask.consent : NO_CONSENT, approved.consent)) return false;
   return approved.approvals.every(({ seat, vouched, signature }) => {
     const held = ask.approvals.get(seat);
     return held?.vouched === vouched && equalBytes(held.signature, signature);

@@ -35,7 +35,7 @@ export function noteVoter({ table, seating }: NodeState, seat: Seat): void {
 
 /**
  * P31: the online seats on which a new validator set can rely. A validator with a key file skips three heights after it
- * gets its seat or a new store (P36). If the new set needed its vote for those heights, the table would stop for good.
+ * gets a new store (P36). If the new set needed its vote for those heights, the table would stop for good.
  */
 export function votingSeats(node: NodeState): readonly Seat[] {
   const { table, core, seating } = node;

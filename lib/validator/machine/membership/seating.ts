@@ -9,7 +9,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { remember } from "@/lib/base/recent";
-import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { ChangeId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import {
@@ -21,14 +21,17 @@ import {
   type SeatMessage,
   type VouchScope,
 } from "@/lib/protocol/chain/seatChange";
+import { VOUCHES_MAX } from "@/lib/protocol/chain/standing";
 import { isOwn, ownIds } from "@/lib/protocol/mempool/pool";
-import { type Context, feed, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
+import { type Context, feed, neighbours, seatedPeers, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { SeatingPurpose } from "@/lib/validator/machine/state/effect";
 import { isStranded } from "@/lib/validator/machine/state/logRoom";
-import { ASK_HEIGHTS_MAX, ASKS_MAX, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
+import { ballotOf, noteRequests, requestsOf, scopeAfter } from "@/lib/validator/machine/state/requestState";
+import { ASK_HEIGHTS_MAX, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isAway, LOOK_MS, minds, silentSince, votingSeats, welcome } from "./absence";
 import { isAskedBy, keepAsk, keysOf } from "./asks";
+import { submitBallot } from "./motions";
 import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
 
 /**
@@ -85,7 +88,14 @@ const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
     : a.newcomer.signingKey === b.newcomer.signingKey;
 
 function takeApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
-  const ask = context.node.seating.asks.get(id);
+  const { seating } = context.node;
+  const [ask, ballot] = [seating.asks.get(id), ballotOf(seating, id)];
+  // P41: the validators that have a motion are linked to each other, so they pass on none of its approvals.
+  if (ballot !== undefined && approval.vouched && !ballot.approvals.has(approval.seat)) {
+    ballot.approvals.set(approval.seat, approval);
+    if (from === null) sendTo(context, seatedPeers(context), { type: "approval", id, approval });
+    submitBallot(context, ballot);
+  }
   const held = ask?.approvals.get(approval.seat);
   // Keep one approval per validator, normally the first. Exception: a manual approval (`vouched`) replaces an automatic
   // one.
@@ -122,9 +132,10 @@ export function lookAtAsks(context: Context): void {
     });
   }
   pursue(context);
+  renewRemoval(context);
   // If the table replaces absent validators (`awayMs` is set), keep the timer running even with no pending request.
   // The absence check treats a long gap between inputs as a paused process, and the timer prevents such gaps.
-  const isIdle = node.seating.asks.size === 0 && !node.table.params.awayMs;
+  const isIdle = node.seating.asks.size === 0 && !node.table.params.awayMs && requestsOf(node.seating).length === 0;
   if (node.seating.timerScheduled || isIdle) return;
   node.seating.timerScheduled = true;
   out.push({ type: "schedule", timer: { type: "seating" }, delayMs: LOOK_MS });
@@ -143,6 +154,20 @@ export function repeatAsks(context: Context): void {
     if (approval !== undefined) sendTo(context, to, { type: "approval", id, approval });
     inviteAgain(context, change);
   }
+  for (const { ballot } of seating.requests.motions.values()) {
+    const approval = core.seat === null ? undefined : ballot?.approvals.get(core.seat);
+    if (ballot && approval) sendTo(context, seatedPeers(context), { type: "approval", id: ballot.id, approval });
+  }
+}
+
+/** P41: the operator's request to leave outlasts restarts, other changes of the set, and the expiry of the change. */
+function renewRemoval(context: Context): void {
+  const { node } = context;
+  const { seating, table, core } = node;
+  if (seating.leaving?.successor !== null || core.seat === null || quorum(table.n - 1) >= table.q) return;
+  if (seating.own?.before === table.setHash && seating.own.until > core.tip.height) return;
+  const ask = giveUp(node, core.seat);
+  if (ask !== null) takeAsk(context, null, ask);
 }
 
 /**
@@ -202,7 +227,7 @@ function isPossible(node: NodeState, change: SeatChange): boolean {
 }
 
 /** Tells the UI that the seat requests have changed, and lists the validators that the UI should show as absent. */
-function tellStandIns(context: Context): void {
+export function tellStandIns(context: Context): void {
   const { node, now } = context;
   const away = node.table.validators.flatMap((_, seat) => {
     const sinceMs = silentSince(node, seat);
@@ -215,7 +240,8 @@ function tellStandIns(context: Context): void {
 /** Records that the user vouches for a newcomer. The vouch replaces an earlier one for the same newcomer. */
 export function onVouch(context: Context, key: PublicKey, scope: VouchScope): void {
   const { core, seating } = context.node;
-  remember(seating.words, key, scope, 2 * ASKS_MAX);
+  remember(seating.words, key, scope, VOUCHES_MAX);
+  noteRequests(seating, { type: "vouch", key, scope });
   // A validator that gives its own seat to a newcomer hands that seat over.
   if (scope === core.seat) return onLeave(context, key);
   if (typeof scope === "number") {
@@ -236,6 +262,7 @@ export function onLeave(context: Context, successor: PublicKey | null): void {
   const { seat } = node.core;
   if (seat === null) return;
   seating.leaving = { successor };
+  noteRequests(seating, { type: "leave", successor });
   for (const [key, scope] of seating.words) if (scope === seat && key !== successor) seating.words.delete(key);
   // Without its own request, this node does not submit a removal that the user asked for earlier.
   seating.own = null;
@@ -277,13 +304,12 @@ export function renewSeating(node: NodeState, before: ChainConfig, nowMs: number
   seating.asks.clear();
   seating.invitations.clear();
   for (const [key, scope] of seating.words) {
-    if (typeof scope !== "number") continue;
-    const owner = before.validators[scope];
-    // A vouch for an additional seat holds only while the number of seats is the same.
-    const seat = owner === undefined ? (scope === table.n ? scope : null) : seatOf(table, owner.signingKey);
+    const seat = scopeAfter(scope, before, table);
     if (seat === null) seating.words.delete(key);
     else seating.words.set(key, seat);
   }
+  if (seating.requests.expiries.size > 0) noteRequests(seating);
+  seating.requests.isStirred = true;
 }
 
 function invite(context: Context, key: PublicKey, seat: Seat): void {

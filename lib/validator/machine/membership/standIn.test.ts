@@ -11,7 +11,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { chainOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
 import { hear } from "./absence";
-import { consentedAsk, gather, onInvite, pursue, TURN_MS } from "./standIn";
+import { consentedAsk, onInvite, pursue, TURN_MS } from "./standIn";
 
 const OBSERVER = 9;
 
@@ -86,19 +86,17 @@ test("P29: a seat request is not sent if the validator set changed while it was 
 });
 
 test.each([
-  [3, [false, undefined]],
-  [4, [undefined]],
-])("P36: only at a small table, a newcomer clears its mark before it stores its change (%i seats)", (n, marks) => {
-  const node = newcomer(n);
+  ["two validators have reported", [2, 2], false],
+  ["a reported height is still undecided here", [2, 2, 3], false],
+  ["q validators have reported heights that are final here", [1, 2, 2], true],
+])("P36: a key file's newcomer clears its mark and asks only if it is proven new: %s", (_, heights, isProven) => {
+  const node = newcomer();
   node.seating.mayHaveVoted = true;
-  const [wanted] = asked(node).flatMap(({ purpose }) => (purpose.type === "consent" ? [purpose.change] : []));
-  const signature = new Uint8Array(64);
-  const ask = present(consentedAsk(node, present(wanted, "a change"), signature), "a request");
-  const approvals = new Map([0, 1, 2].map((seat) => [seat, { seat, vouched: true, signature }]));
-  const context: Context = { node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out: [], queue: [] };
-  gather(context, present(node.seating.own?.id, "the change's ID"), { ...ask, approvals });
-  expect(effectsOf(context.out, "write").map(({ batch }) => batch.forgot)).toEqual(marks);
-  expect(node.seating.mayHaveVoted).toBe(n === 4);
+  for (const [seat, height] of heights.entries()) node.seating.reported.set(seat, height);
+  const out: NodeEffect[] = [];
+  pursue({ node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out, queue: [] });
+  expect(out).toMatchObject(isProven ? [{ batch: { forgot: false } }, { type: "signSeating" }] : []);
+  expect(node.seating.mayHaveVoted).toBe(!isProven);
 });
 
 /** Creates the state of a newcomer at a table that has finalized two blocks. */

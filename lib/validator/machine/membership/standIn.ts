@@ -19,7 +19,6 @@ import {
   vouchersNeeded,
 } from "@/lib/protocol/chain/seatChange";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
-import { canRecover } from "@/lib/protocol/consensus/memory";
 import { pooledTx } from "@/lib/protocol/mempool/pool";
 import { submitChange } from "@/lib/validator/machine/mempool/admission";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
@@ -92,7 +91,7 @@ export function pursue(context: Context): void {
     if (ask !== undefined) gather(context, own.id, ask);
   }
   if (!isStandingIn(node) || isBehind(node) || core.tip.height === 0) return;
-  if (!isReadyForSeat(node.execution, now.monotonicMs)) return;
+  if (!provesUnseated(context) || !isReadyForSeat(node.execution, now.monotonicMs)) return;
   const seat = wantedSeat(node, now.monotonicMs);
   const isCurrent =
     own !== null &&
@@ -181,18 +180,22 @@ export function gather(context: Context, id: ChangeId, { change, consent, approv
   const tx = changeTransaction({ change, consent, approvals: bySeat }, Uint8Array.of(own.submissions & 0xff));
   own.submissions++;
   own.txId = txIdOf(node.table.networkId, tx);
-  if (node.seating.mayHaveVoted && change.type !== "remove") clearMarkIfSmall(context, change);
   submitChange(context, own.txId, tx);
 }
 
 /**
- * P36: a table that is too small for the recovery of P17 tolerates no faulty validator. There, fresh approvals prove
- * that the key has had no seat. The write precedes the change, so a newcomer that restarts keeps this proof.
+ * P36: whether this key cannot have voted with an earlier store. A change of the present set that was final before this run has
+ * an honest voter among any q validators, so it lies at or below the highest height that they report. A later change is new.
  */
-function clearMarkIfSmall({ node, out }: Context, { type }: SeatChange): void {
-  if (canRecover(node.table.n + (type === "add" ? 1 : 0))) return;
-  node.seating.mayHaveVoted = false;
+function provesUnseated({ node, out }: Context): boolean {
+  const { seating, table, core } = node;
+  if (!seating.mayHaveVoted) return true;
+  if (seating.reported.size < table.q || core.tip.height < Math.max(...seating.reported.values())) return false;
+  // A change that is being written may seat this key.
+  if (node.writing !== null) return false;
+  seating.mayHaveVoted = false;
   out.push({ type: "write", batch: { forgot: false }, vote: null, purpose: { type: "nothing" } });
+  return true;
 }
 
 const wordsFirst = (a: Approval, b: Approval): number => Number(b.vouched) - Number(a.vouched) || a.seat - b.seat;

@@ -186,7 +186,8 @@ describe("P7, P38: a pending change", () => {
 
   test("passes the envelopes ahead of it in its lane, if the proposer has seen its approvals", () => {
     const node = linked();
-    const { change, consent, approvals } = present(changeIn(CHANGE), "the change");
+    const { consent, approvals } = present(changeIn(CHANGE), "the change");
+    const change = ADDITION;
     const ask = { change, consent, approvals: new Map(approvals.map((approval) => [approval.seat, approval])) };
     node.node.seating.asks.set(changeIdOf(table.networkId, change), ask);
     deliver(node, 0, envelope(1), envelope(2), envelope(3), CHANGE);

@@ -5,6 +5,7 @@
  * Nothing is stored for this. After a restart the validator reads its recent blocks, which hold both the envelopes and
  * its answers that are final.
  */
+
 import { present } from "@/lib/base/assert";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
@@ -20,6 +21,7 @@ import {
 } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, towardsSeats, trace } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
+import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { FinalBlock, TxPlace } from "@/lib/validator/records/blocks";
@@ -54,7 +56,7 @@ function markUnseen(node: NodeState, from: Height, until: Height) {
   const seats = [];
   for (let height = Math.max(from, node.kept.height); height < until; height++) {
     const seat = seatAt(node, node.signingKey, height);
-    if (seat === null) continue;
+    if (seat === null || !tableAt(node, height).params.sealedMax) continue;
     node.answering.unseen.add(height);
     seats.push({ height, seat });
   }
@@ -94,8 +96,9 @@ function owe(node: NodeState, { blockId, header, txIds: all, body }: Block): voi
   if (body === null) return;
   const txIds: TxId[] = [];
   const envelopes: Transaction[] = [];
+  const { params } = tableAt(node, header.height);
   body.forEach((tx, at) => {
-    if (!isEnvelope(node.table.params, tx)) return;
+    if (!isEnvelope(params, tx)) return;
     txIds.push(present(all[at], "the ID of an envelope"));
     envelopes.push(tx);
   });

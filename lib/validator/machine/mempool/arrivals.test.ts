@@ -36,7 +36,7 @@ const submit = (node: TestNode, txs: readonly (typeof A)[]) =>
 const nextBlock = ({ node }: TestNode) => takeFromPool(node.pool, { txs: 9, bytes: 9_999 }, 0).map(({ id }) => id);
 
 test("a greeting and a level precede the hello, and are repeated for a peer that restarts on an open link", () => {
-  const level = { type: "level", level: 1 };
+  const level = { type: "level", level: 2 };
   const node = linked();
   const hello = { type: "hello", sealed: node.signedGenesis } as const;
   expect(sentTo(node.dispatch({ type: "peerUp", peer: peerOf(0), seat: 0 }), 0)).toEqual([GREETING, level, hello]);

@@ -13,6 +13,7 @@ import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/li
 import { forgetAnnounced, got, want } from "@/lib/protocol/gossip/fetcher";
 import { awaitedBy, heldAfter, isHeld, offer, release } from "@/lib/protocol/mempool/early";
 import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
@@ -50,7 +51,10 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   for (const [i, tx] of message.txs.entries()) {
     if (transactionFault(tx, node.table.params) !== undefined) {
       const rejection = reject("oversize", "got a transaction larger than the genesis allows");
-      out.push({ type: "blame", peer: from, rejection });
+      // P40: the sender may have applied an amendment that this node has not reached.
+      const mayBeAhead =
+        node.table.params.dedupWindow !== undefined && (node.peers.get(from)?.level ?? 0) >= WIRE_LEVEL.amendments;
+      if (!mayBeAhead) out.push({ type: "blame", peer: from, rejection });
       return;
     }
     const id = txIdOf(node.table.networkId, tx);

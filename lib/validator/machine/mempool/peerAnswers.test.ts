@@ -129,7 +129,7 @@ describe("P38: a peer's answer", () => {
     const node = owing();
     decide(node, child(FIRST, []));
     const set = { from: 3, seats: table.validators.with(3, validatorOf(4)) };
-    const next = withSet({ ...table, params: { ...params, submitters } }, set);
+    const next = { ...withSet(table, set), params: { ...params, submitters } };
     Object.assign(node.node, { table: next, sets: [{ from: 1, seats: table.validators }, set] });
     return { node, send: guestOf(node, validatorOf(3).signingKey) };
   }

@@ -77,10 +77,10 @@ test.each([
   expect(sentTo(all(node, node.hear(OBSERVER, announce)), OBSERVER)).toEqual([{ ...announce, type: "want" }]);
 });
 
-test("a proof counts only for a listed key, on the link of its session, with that key's signature", () => {
+test("a proof counts only on the link of its session, with its key's signature, and may precede the key's listing", () => {
   const { node } = linked();
   const admitted = (proof: SubmitterProof) => admit(node, peerOf(OBSERVER), proof, 0);
-  expect(admitted(proofOf(UNLISTED))).toMatchObject({ code: "not-submitter" });
+  expect(admitted(proofOf(UNLISTED))).toBe("verify");
   expect(admitted(proofOf(LISTED, hashOf("another session")))).toMatchObject({ code: "not-submitter" });
   expect(admitted(proofOf(LISTED))).toBe("verify");
   const verifies = (proof: SubmitterProof) => {

@@ -3,11 +3,12 @@
  * of transaction: a valid change of the validator set, because a newcomer has to submit the change that seats it (P31).
  */
 import type { PeerId } from "@/lib/base/peer";
-import type { TxId } from "@/lib/protocol/chain/ids";
+import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { CHANGES_NAMESPACE, changeIdOf, changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { ownIds, pooledTx } from "@/lib/protocol/mempool/pool";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { judgeChange } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -41,14 +42,16 @@ export function submitterRefusal(node: NodeState): Rejection | undefined {
 
 /** Sends this node's submitter proof. Call for every hello, because a peer that has restarted has forgotten the proof. */
 export function proveSubmitter(context: Context, to: PeerId): void {
-  const { submitter } = context.node;
-  if (submitter !== null && isListed(context.node, submitter.key)) sendTo(context, [to], submitter);
+  const { submitter, peers } = context.node;
+  // P40: this node may be behind the amendment that lists its key.
+  const mayBeListed = (peers.get(to)?.level ?? 0) >= WIRE_LEVEL.amendments;
+  if (submitter !== null && (mayBeListed || isListed(context.node, submitter.key))) sendTo(context, [to], submitter);
 }
 
 /** Handles a proof that admit.ts has matched to the link, and whose signature the runtime has verified. */
-export function onSubmitterProved({ node }: Context, from: PeerId): void {
+export function onSubmitterProved({ node }: Context, from: PeerId, key: PublicKey): void {
   const peer = node.peers.get(from);
-  if (peer !== undefined) peer.isSubmitter = true;
+  if (peer !== undefined) peer.provenKey ??= key;
 }
 
 /** Reports the accepted transactions that this node can no longer send. Call at the start and when the set changes. */

@@ -14,6 +14,7 @@ import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { CheckedCommitment, Verified } from "@/lib/protocol/chain/messages";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { Approval, SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
+import type { Motion } from "@/lib/protocol/chain/standing";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { SignatureCheck, SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";
@@ -109,6 +110,7 @@ export type WritePurpose =
   | { readonly type: "kept" }
   | Submitted
   | { readonly type: "floor"; readonly voteFloor: Height }
+  | { readonly type: "requests" }
   | { readonly type: "nothing" };
 
 export interface Submitted {
@@ -154,6 +156,11 @@ export interface Delivery {
   readonly ids: readonly TxId[];
   readonly purpose: Extract<LookUpPurpose, { type: "deliver" }>;
 }
+
+/** P41, P43: what an operator asks for, besides vouches and handovers. */
+export type Wish =
+  | Motion
+  | { readonly type: "revive"; readonly tipId: BlockId; readonly without: readonly PublicKey[] };
 
 export type NodeInput =
   | AnsweringInput
@@ -204,6 +211,9 @@ export type NodeInput =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly seat: VouchScope }
   /** The user gives up this validator's seat permanently: to this newcomer, or for removal if `successor` is null. */
   | { readonly type: "leave"; readonly successor: PublicKey | null }
+  | { readonly type: "wish"; readonly wish: Wish }
+  /** The user withdraws the request with this ID. */
+  | { readonly type: "retract"; readonly id: string }
   | { readonly type: "answersVerified"; readonly delivery: Delivery; readonly valid: boolean }
   | { readonly type: "changeVerified"; readonly id: TxId; readonly valid: boolean }
   /**

@@ -1,10 +1,12 @@
 /** P22: the state of joining by anchor (sync/join.ts) and of pruning (sync/prune.ts). Used in genesis version 3 only. */
+
 import type { PeerId } from "@/lib/base/peer";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { State } from "@/lib/protocol/consensus/state";
 import type { Assembled } from "@/lib/protocol/gossip/assembly";
 import { type Anchoring, createAnchoring } from "@/lib/protocol/sync/anchoring";
@@ -36,6 +38,10 @@ export interface Retention {
   /** True if the node may start at an anchor although its peers have the older blocks. */
   readonly maySkip: boolean;
 }
+
+/** Without state certificates, a new Ethereum node needs every block, so no node drops any. */
+export const needsAllBlocks = ({ params: { evm } }: Pick<ChainConfig, "params">): boolean =>
+  evm !== undefined && !hasStateCertificates(evm);
 
 export const KEEP_EVERYTHING: Retention = { entries: null, ageMs: 0, maySkip: false };
 /** A node always keeps a little more than the deduplication window. */

@@ -5,8 +5,10 @@
 
 import type { Bytes } from "@/lib/base/bytes";
 import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
+import { VERSION } from "@/lib/base/version";
 import type { ChangeId, Height, PublicKey, Seat, SetHash, TxId } from "@/lib/protocol/chain/ids";
 import type { Approval, SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
+import { createRequests, type Requests } from "./requestState";
 
 export interface SeatingState {
   /** Pending seat requests, oldest first: one per newcomer, at most {@link ASKS_MAX}. */
@@ -38,6 +40,9 @@ export interface SeatingState {
   timerScheduled: boolean;
   /** P36: set if this node's keys may have voted with another store, so that a seat it gets may not be new to them. */
   mayHaveVoted?: boolean;
+  /** P36: while `mayHaveVoted` is set, the height that each validator of the present set has first reported in this run. */
+  readonly reported: Map<Seat, Height>;
+  readonly requests: Requests;
 }
 
 export interface Ask {
@@ -79,6 +84,8 @@ export const LAG_MAX = 8;
 export const ASK_HEIGHTS_MAX = 256;
 
 export const createSeatingState = (nowMs: number): SeatingState => ({
+  reported: new Map(),
+  requests: createRequests(VERSION),
   asks: new Map(),
   knownSince: new Map(),
   words: new Map(),

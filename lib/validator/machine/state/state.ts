@@ -11,6 +11,7 @@ import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Standing } from "@/lib/protocol/chain/standing";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -149,7 +150,7 @@ export interface NodeState {
   readonly seating: SeatingState;
   readonly answering: Answering;
   /** Present on a table with state certificates. */
-  readonly execution?: Execution;
+  execution?: Execution;
 }
 
 export type Build = Extract<Effect, { type: "build" }>;
@@ -160,8 +161,11 @@ export interface Neighbour {
   readonly key: PublicKey | null;
   /** The session key that the link handshake has proved; null if the host has not named it. */
   readonly session: string | null;
-  /** True if the peer has proved a key from the parameter `submitters` on this link (P19). */
-  isSubmitter: boolean;
+  /** The key that the peer has proved on this link. It counts while the parameters list it (P19, P42). */
+  provenKey: PublicKey | null;
+  /** The peer's last standing, and the IDs of its motions (P41). */
+  standing?: Standing;
+  motionIds?: readonly string[];
   /** A validator set change from a peer that may not submit, while the change's signatures are being verified. */
   change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
   /** The mempool queue (lane) for this peer's transactions, used if the peer is not a validator. */

@@ -11,7 +11,7 @@ export const isListed = ({ table }: NodeState, key: PublicKey | null | undefined
 /** True if this node takes transactions and announcements from the peer. Observers apply the same rule as validators. */
 export const mayDeliver = (node: NodeState, peer: Neighbour | undefined): boolean =>
   node.table.params.submitters === undefined ||
-  (peer !== undefined && (peer.seat !== null || peer.isSubmitter || isListed(node, peer.key)));
+  (peer !== undefined && (peer.seat !== null || isListed(node, peer.provenKey) || isListed(node, peer.key)));
 
 /** True if the peers take transactions from this node. */
 export function maySubmit(node: NodeState): boolean {

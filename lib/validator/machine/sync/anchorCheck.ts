@@ -10,8 +10,9 @@ import { blockIdOf, headerVersionOf } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { namesSet, setOfStep } from "@/lib/protocol/chain/seatStep";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
-import { seatsFault, setHashOf, type ValidatorSet } from "@/lib/protocol/chain/validatorSet";
+import { seatsFault } from "@/lib/protocol/chain/validatorSet";
 import { bodyFault, idsFault } from "@/lib/protocol/chain/validity";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { openTiles, tileKey } from "@/lib/protocol/merkle/tiles";
@@ -27,12 +28,10 @@ export interface Checked {
   readonly opened: OpenedAnchor | null;
 }
 
-export const setOf = ({ header, seats }: SeatStep): ValidatorSet => ({ from: header.height + 1, seats });
-
 /** The configuration that decides `height`, according to the node's own sets and then to the peer's `steps`. */
 function tableWith(node: NodeState, steps: readonly SeatStep[], height: Height): ChainConfig {
   const step = steps.findLast(({ header }) => header.height < height);
-  return step === undefined ? tableAt(node, height) : withSet(node.table, setOf(step));
+  return step === undefined ? tableAt(node, height) : withSet(node.table, setOfStep(step));
 }
 
 /**
@@ -49,15 +48,15 @@ export function checkSteps(
   const checks: SignatureCheck[] = [];
   let table = tableWith(node, known, from);
   for (const step of steps) {
-    const { height, seatsAfter } = step.header;
+    const { height } = step.header;
     if (height < Math.max(from, table.from))
       return reject("wrong-set", `got a change at height ${height}, want one from ${Math.max(from, table.from)}`);
     const fault = certifiedFault(step, table);
     if (fault !== undefined) return fault;
-    if (seatsAfter !== setHashOf(table.networkId, setOf(step)) || seatsFault(step.seats) !== undefined)
-      return reject("wrong-set", `got validators that block ${height} does not name`);
+    if (!namesSet(table.networkId, step.header, setOfStep(step)) || seatsFault(step.seats) !== undefined)
+      return reject("wrong-set", `got validators or parameters that block ${height} does not name`);
     checks.push(...signatureChecks(votesIn(step.certificate), table));
-    table = withSet(table, setOf(step));
+    table = withSet(table, setOfStep(step));
   }
   return { checks, opened: null };
 }

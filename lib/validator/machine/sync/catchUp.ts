@@ -14,8 +14,9 @@ import { namespacesFault } from "@/lib/protocol/chain/namespaces";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
+import { namesSet } from "@/lib/protocol/chain/seatStep";
 import { encodedTxBytes, txIdsOf } from "@/lib/protocol/chain/transaction";
-import { setHashOf, type ValidatorSet } from "@/lib/protocol/chain/validatorSet";
+import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { headerFault, type Tip, tipOf } from "@/lib/protocol/chain/validity";
 import type { Assembled } from "@/lib/protocol/gossip/assembly";
 import { ancestryFault, isAncestryUnserved } from "@/lib/protocol/sync/ancestry";
@@ -136,7 +137,7 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
       return reject("wrong-set", `got block ${header.height} in a range that ends where the set changes`);
     if (header.seatsAfter !== table.setHash) {
       set = pendingChange(table, header.height, body[0])?.set ?? null;
-      if (set === null || setHashOf(table.networkId, set) !== header.seatsAfter)
+      if (set === null || !namesSet(table.networkId, header, set))
         return reject(
           "wrong-set",
           `got set ${header.seatsAfter} after block ${header.height}, which does not lead to it`,

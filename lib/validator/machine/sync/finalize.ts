@@ -8,16 +8,19 @@
 
 import { assert, present } from "@/lib/base/assert";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
-import { seatOf } from "@/lib/protocol/chain/genesis";
+import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
+import { isReserved } from "@/lib/protocol/chain/reserved";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Tip, tipOf } from "@/lib/protocol/chain/validity";
 import { isAwaitingFloor } from "@/lib/protocol/consensus/memory";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { forgetNeeded, got } from "@/lib/protocol/gossip/fetcher";
 import { resolve } from "@/lib/protocol/mempool/early";
-import { removeFromPool } from "@/lib/protocol/mempool/pool";
+import { isOwn, pooledTx, removeFromPool } from "@/lib/protocol/mempool/pool";
 import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import { ageGoal } from "@/lib/protocol/sync/sync";
 import { noteVoter } from "@/lib/validator/machine/membership/absence";
@@ -25,16 +28,17 @@ import { renewSeating } from "@/lib/validator/machine/membership/seating";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/admission";
 import { oweBelowAnchor, oweFinal, settleAnswers } from "@/lib/validator/machine/mempool/answering";
 import { releaseEarly } from "@/lib/validator/machine/mempool/arrivals";
-import { expiredAtAnchor, expirePending, forgetExpired } from "@/lib/validator/machine/mempool/window";
+import { expiredAtAnchor, expirePending, forgetExpired, restoreExpired } from "@/lib/validator/machine/mempool/window";
 import { adaptSize } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
 import type { WritePurpose } from "@/lib/validator/machine/state/effect";
+import { createExecution } from "@/lib/validator/machine/state/executionState";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { enterSet, setAfter } from "@/lib/validator/machine/state/sets";
 import { type NodeState, proposable, RECENT_IDS_MAX, type Writing } from "@/lib/validator/machine/state/state";
 import { noteUnstored, UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
-import { isConfirmed, setOf } from "./anchorCheck";
+import { isConfirmed } from "./anchorCheck";
 import { readMissing } from "./backfill";
 import { PROOF_BLOCKS_MAX } from "./proof";
 import { reviewLater } from "./review";
@@ -173,7 +177,7 @@ function settleFinal(
     trace(context, { type: "kept", height: tip.height });
     expirePending(context);
     // `enterSet` below adds the newest set.
-    node.sets.push(...steps.slice(0, -1).map(setOf));
+    node.sets.push(...steps.slice(0, -1).map(setOfStep));
   }
   releaseEarly(context);
   if (!synced) {
@@ -201,6 +205,7 @@ function settleFinal(
     feed(context, pool);
     renewSeating(node, before, context.now.monotonicMs);
     node.answering.retry = null;
+    if (node.table.isAmended) applyParams(context, before);
     trace(context, { type: "seated", from: set.from });
     const step = steps?.at(-1);
     // P34: links must not name a change that former validators may have forged.
@@ -211,6 +216,24 @@ function settleFinal(
   oweFinal(context, blocks);
   if (steps !== undefined) oweBelowAnchor(context, tip.height, tip.height);
   reconsider(context);
+}
+
+/** P40: starts what the amended parameters have turned on. */
+function applyParams(context: Context, before: ChainConfig): void {
+  const { node, now } = context;
+  const { params } = node.table;
+  if (hasStateCertificates(params.evm)) node.execution ??= createExecution(node.core, now.monotonicMs);
+  if (before.params.sealedMax || !params.sealedMax) return;
+  // P38: only validators may write the answers' namespace from now on.
+  const reserved = [...node.pool.laneOf.keys()].filter((id) =>
+    isReserved(params, present(pooledTx(node.pool, id), "a pending transaction")),
+  );
+  const own = reserved.filter((id) => isOwn(node.pool, id) && !node.pool.unwritten.has(id));
+  removeFromPool(
+    node.pool,
+    reserved.filter((id) => !node.pool.unwritten.has(id)),
+  );
+  restoreExpired(context, [], own);
 }
 
 /** Removes finalized transactions from the mempool, from pending submissions and from pending requests to peers. */

@@ -7,6 +7,7 @@
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import { ownSize } from "@/lib/protocol/mempool/pool";
 import { endTurn, hasPruned, nextTurn, noteProgress } from "@/lib/protocol/sync/anchoring";
 import { IN_ORDER } from "@/lib/protocol/sync/gaps";
@@ -15,9 +16,14 @@ import { ANCHOR_STEPS_MAX } from "@/lib/protocol/wire/limits";
 import type { Anchor } from "@/lib/protocol/wire/message";
 import { mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, seatedPeers, sendTo, trace } from "@/lib/validator/machine/state/context";
-import { type Attempt, isBelowCheckpoint, type OpenedAnchor } from "@/lib/validator/machine/state/joinState";
+import {
+  type Attempt,
+  isBelowCheckpoint,
+  needsAllBlocks,
+  type OpenedAnchor,
+} from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { checkAnchor, checkSteps, judgeAnchor, setOf } from "./anchorCheck";
+import { checkAnchor, checkSteps, judgeAnchor } from "./anchorCheck";
 import { writeFinal } from "./finalize";
 
 /** The `from` of the `verifyRange` effect for a response to `wantAnchor`. No range of blocks starts at height 0. */
@@ -84,7 +90,7 @@ export const awaitsAnchor = ({ node: { joining, core }, now }: Context): boolean
 function eagerFrom({ sync, core, table, pool, retention, kept, execution }: NodeState, atMs: number): number | null {
   const { logSize, timestampMs } = core.tip;
   const window = table.params.dedupWindow ?? 0;
-  if (!retention.maySkip || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
+  if (!retention.maySkip || needsAllBlocks(table) || sync.wholeUntil === IN_ORDER || ownSize(pool) > 0) return null;
   // E19: the next certificate may need this validator, which could not execute across the gap without one.
   if (execution !== undefined && core.seat !== null) return null;
   if (logSize === 0) return 1;
@@ -196,7 +202,7 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
   }
   const steps = attempt.steps.filter(({ header }) => header.height <= height);
   const last = steps.at(-1);
-  const set = last === undefined ? null : setOf(last);
+  const set = last === undefined ? null : setOfStep(last);
   const writing = { skipped: null, steps, blocks: [block], grown, synced: true, set };
   writeFinal(context, writing, certificate, new Map());
 }

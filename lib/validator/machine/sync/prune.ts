@@ -11,7 +11,7 @@ import { firstUnresolved } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
-import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
+import { KEEP_WINDOW, needsAllBlocks } from "@/lib/validator/machine/state/joinState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
 /**
@@ -30,7 +30,7 @@ export function pumpPruning({ node, out }: Context): void {
   const { retention, kept, joining, execution } = node;
   const { logSize, height, timestampMs } = node.core.tip;
   const window = node.table.params.dedupWindow;
-  if (retention.entries === null || window === undefined) return;
+  if (retention.entries === null || window === undefined || needsAllBlocks(node.table)) return;
   const isDue = logSize >= joining.pruneAtSize || height >= (joining.pruneAtHeight ?? Number.POSITIVE_INFINITY);
   if (isDue || (retention.ageMs > 0 && timestampMs >= joining.pruneAtMs)) {
     joining.pruneAtSize = logSize + Math.ceil(STEP * window);
@@ -86,7 +86,7 @@ export function onExecuted({ execution }: NodeState, { keepFrom, isReady }: Node
 
 /** Storage is short, so the node keeps only the window until it restarts. */
 export function keepOnlyWindow({ node }: Context): void {
-  if (node.joining.isShort) return;
+  if (node.joining.isShort || needsAllBlocks(node.table)) return;
   node.joining.isShort = true;
   node.retention = KEEP_WINDOW;
   node.joining.pruneAtSize = 0;

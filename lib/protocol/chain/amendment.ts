@@ -1,0 +1,143 @@
+/** P40: an amendment, and the parameters that it leads to. seatChange.ts says when it takes effect. */
+import { equalBytes } from "@/lib/base/bytes";
+import { err, ok, type Result } from "@/lib/base/result";
+import { flag, listUpTo, mapped, refine, struct, textUpTo, u8, u64 } from "./codec";
+import { defaultRules, type EvmParams } from "./evmParams";
+import { type PublicKey, publicKeyPart } from "./ids";
+import { pack } from "./packing";
+import { type Params, paramsFault } from "./params";
+import { unboundedParamsPart } from "./paramsCodec";
+
+/** Both lists ascend, so that equal amendments have equal bytes. {@link sortedAmendment} puts them in order. */
+export interface Amendment {
+  readonly values: readonly { readonly name: string; readonly value: number }[];
+  readonly keys: readonly { readonly list: KeyList; readonly key: PublicKey; readonly isListed: boolean }[];
+}
+
+export const KEY_LISTS = ["readers", "submitters"] as const;
+export type KeyList = (typeof KEY_LISTS)[number];
+
+const NUMBERS = [
+  "roundMs",
+  "clearingMs",
+  "idleMs",
+  "maxDriftMs",
+  "awayMs",
+  "maxTxBytes",
+  "maxBlockBytes",
+  "maxBlockTxs",
+  "sealedMax",
+] as const;
+const OF_RULES = ["evm.workPerSecond", "evm.idleSeconds", "evm.keyless"] as const;
+/** `evm.rules` precedes the names that need it. */
+export const AMENDABLE = [...NUMBERS, ...KEY_LISTS, "evm.gasLimit", "evm.faucet", "evm.rules", ...OF_RULES] as const;
+export type Amendable = (typeof AMENDABLE)[number];
+/** These take 0 or 1. */
+export const SWITCHES: readonly Amendable[] = [...KEY_LISTS, "evm.faucet", "evm.keyless"];
+
+export const AMENDED_KEYS_MAX = 32;
+
+/** The parameters after the amendment, or why a table with so many seats cannot take it. */
+export function amendedParams(before: Params, seats: number, { values, keys }: Amendment): Result<Params, string> {
+  if (before.dedupWindow === undefined) return err("got a table of genesis version 1 or 2, want version 3");
+  const unknown = values.find(({ name }) => !AMENDABLE.some((known) => known === name));
+  if (unknown !== undefined)
+    return err(`got ${JSON.stringify(unknown.name)}, want a parameter that can be amended: ${AMENDABLE.join(", ")}`);
+  let params = before;
+  for (const name of AMENDABLE) {
+    const value = values.find((given) => given.name === name)?.value;
+    const next = value === undefined ? ok(params) : withValue(params, name, value);
+    if (!next.ok) return next;
+    params = next.value;
+  }
+  for (const { list, key, isListed } of keys) {
+    const others = params[list]?.filter((listed) => listed !== key);
+    if (isListed) params = { ...params, [list]: [...(others ?? []), key].toSorted() };
+    else if (others !== undefined) params = { ...params, [list]: others };
+  }
+  const fault = paramsFault(params, seats) ?? loweringFault(before, params);
+  if (fault !== undefined) return err(fault);
+  return equalBytes(pack(unboundedParamsPart, before), pack(unboundedParamsPart, params)) ? err(NO_CHANGE) : ok(params);
+}
+
+export const NO_CHANGE = "got the present values, want an amendment that changes a parameter";
+
+function withValue(params: Params, name: Amendable, value: number): Result<Params, string> {
+  if (SWITCHES.includes(name) && value > 1) return err(`got ${name} ${value}, want 0 or 1`);
+  if (name === "readers" || name === "submitters") {
+    const { [name]: list = [], ...open } = params;
+    return ok(value === 0 ? open : { ...params, [name]: list });
+  }
+  if (name === "sealedMax" && value === 0) {
+    const { sealedMax: _, ...unsealed } = params;
+    return ok(unsealed);
+  }
+  if (!name.startsWith("evm.")) return ok({ ...params, [name]: value });
+  if (params.evm === undefined) return err(`got ${name}, but this table has no Ethereum chain`);
+  const evm = withEvmValue(params.evm, name, value);
+  return evm.ok ? ok({ ...params, evm: evm.value }) : evm;
+}
+
+function withEvmValue(evm: EvmParams, name: Amendable, value: number): Result<EvmParams, string> {
+  const field = { [name.slice("evm.".length)]: SWITCHES.includes(name) ? value === 1 : value };
+  if (name === "evm.rules")
+    return value === 2
+      ? ok({ ...evm, rules: evm.rules ?? { ...defaultRules(), keyless: evm.faucet } })
+      : err(`got evm.rules ${value}, want 2`);
+  if (!OF_RULES.some((ofRules) => ofRules === name)) return ok({ ...evm, ...field });
+  return evm.rules === undefined
+    ? err(`got ${name} for a chain with the first rules, want evm.rules=2 too`)
+    : ok({ ...evm, rules: { ...evm.rules, ...field } });
+}
+
+function loweringFault(before: Params, after: Params): string | undefined {
+  if (after.maxTxBytes < before.maxTxBytes)
+    return `got maxTxBytes ${after.maxTxBytes}, want at least ${before.maxTxBytes}, because accepted transactions must still fit`;
+  return before.sealedMax && !after.sealedMax
+    ? "got sealedMax 0, want at least 1, because sealing cannot be turned off again"
+    : undefined;
+}
+
+const placeOfValue = ({ name }: Amendment["values"][number]): string => name;
+const placeOfKey = ({ list, key }: Amendment["keys"][number]): string => `${list} ${key}`;
+const sortedBy = <T>(items: readonly T[], place: (item: T) => string): T[] =>
+  items.toSorted((a, b) => (place(a) < place(b) ? -1 : 1));
+
+export const sortedAmendment = ({ values, keys }: Amendment): Amendment => ({
+  values: sortedBy(values, placeOfValue),
+  keys: sortedBy(keys, placeOfKey),
+});
+
+/** Why the amendment cannot be encoded, or undefined. */
+export function amendmentFormFault({ values, keys }: Amendment): string | undefined {
+  if (keys.length > AMENDED_KEYS_MAX)
+    return `got ${keys.length} keys, want at most ${AMENDED_KEYS_MAX} in one amendment`;
+  const odd = values.find(({ value }) => !Number.isSafeInteger(value) || value < 0);
+  if (odd !== undefined) return `got ${odd.name} ${odd.value}, want an integer that is not negative`;
+  for (const places of [values.map(placeOfValue), keys.map(placeOfKey)]) {
+    const misplaced = places.find((place, at) => place <= (places[at - 1] ?? ""));
+    if (misplaced !== undefined) return `got ${misplaced} twice or out of order, want it once`;
+  }
+  return undefined;
+}
+
+const keyListPart = mapped(
+  u8,
+  (tag) => {
+    const list = KEY_LISTS[tag];
+    if (list === undefined) throw new RangeError(`got list ${tag}, want 0 or 1`);
+    return list;
+  },
+  (list: KeyList) => KEY_LISTS.indexOf(list),
+);
+
+export const amendmentPart = refine(
+  struct<Amendment>({
+    values: listUpTo(32, struct<Amendment["values"][number]>({ name: textUpTo(32), value: u64 })),
+    keys: listUpTo(
+      AMENDED_KEYS_MAX,
+      struct<Amendment["keys"][number]>({ list: keyListPart, key: publicKeyPart, isListed: flag }),
+    ),
+  }),
+  amendmentFormFault,
+);

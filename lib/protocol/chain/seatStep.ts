@@ -1,0 +1,51 @@
+/** P30, P40: the set that a step leads to, and the encoding of a step. */
+import type { FinalityCertificate } from "./certificate";
+import { listUpTo, type Part, struct } from "./codec";
+import { type Header, headerPart } from "./header";
+import type { NetworkId } from "./ids";
+import { unboundedParamsPart } from "./paramsCodec";
+import type { SeatStep } from "./proof";
+import { isStamped, provesParams } from "./stamp";
+import { SEATS_MAX, setHashOf, type ValidatorSet, validatorPart } from "./validatorSet";
+
+export const setOfStep = ({ header, seats, params }: Omit<SeatStep, "certificate">): ValidatorSet => ({
+  from: header.height + 1,
+  seats,
+  ...(params && { params }),
+});
+
+export const stepOf = (
+  header: Header,
+  certificate: FinalityCertificate,
+  { seats, params }: ValidatorSet,
+): SeatStep => ({
+  header,
+  certificate,
+  seats,
+  ...(params && { params }),
+});
+
+/** Whether the header of a block that changes the set names these seats and parameters. */
+export const namesSet = (networkId: NetworkId, header: Header, set: ValidatorSet): boolean =>
+  header.seatsAfter === setHashOf(networkId, set) && provesParams(header.seedAfter, set.params);
+
+/** The parameters follow exactly if the header is stamped, so a step of an unamended table has the bytes of release 1.1.0. */
+export function seatStepPart(certificate: Part<FinalityCertificate>): Part<SeatStep> {
+  const plain = struct<Omit<SeatStep, "params">>({
+    header: headerPart,
+    certificate,
+    seats: listUpTo(SEATS_MAX, validatorPart),
+  });
+  return {
+    write(writer, step) {
+      if (isStamped(step.header.seedAfter) !== (step.params !== undefined))
+        throw new RangeError("got a step whose header and parameters disagree on whether the table is amended");
+      plain.write(writer, step);
+      if (step.params !== undefined) unboundedParamsPart.write(writer, step.params);
+    },
+    read(reader) {
+      const step = plain.read(reader);
+      return isStamped(step.header.seedAfter) ? { ...step, params: unboundedParamsPart.read(reader) } : step;
+    },
+  };
+}

@@ -1,0 +1,120 @@
+/** P41: signs a motion once a quorum of operators has asked for it, and submits the approved change. */
+import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
+import type { Height, Seat } from "@/lib/protocol/chain/ids";
+import { quorum } from "@/lib/protocol/chain/quorum";
+import {
+  type Approval,
+  approvalBytes,
+  changeFault,
+  changeIdOf,
+  changeTransaction,
+  NO_CONSENT,
+  type TableChange,
+} from "@/lib/protocol/chain/seatChange";
+import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import { encodedTxBytes, txIdOf } from "@/lib/protocol/chain/transaction";
+import { pooledTx } from "@/lib/protocol/mempool/pool";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import { submitChange } from "@/lib/validator/machine/mempool/admission";
+import { isChangePooled } from "@/lib/validator/machine/mempool/submitters";
+import type { Context } from "@/lib/validator/machine/state/context";
+import type { Ballot, Moved } from "@/lib/validator/machine/state/requestState";
+import { ASK_HEIGHTS_MAX } from "@/lib/validator/machine/state/seatingState";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import { votingSeats } from "./absence";
+
+/** Call when a standing, a peer or the tip has changed. */
+export function pumpMotions(context: Context): void {
+  const { node, out } = context;
+  const { seat, mode } = node.core;
+  for (const [motionId, moved] of node.seating.requests.motions) {
+    const ballot = renewBallot(node, moved);
+    if (ballot === null || seat === null) continue;
+    const isDue = mode.type === "active" && moversOf(node, motionId).length >= node.table.q;
+    if (isDue && !ballot.isSigning && obstacleOf(node, moved.motion) === undefined) {
+      ballot.isSigning = true;
+      const unsigned = { seat, vouched: true };
+      const purpose = { type: "approval", id: ballot.id, ...unsigned } as const;
+      out.push({ type: "signSeating", bytes: approvalBytes(ballot.id, unsigned), purpose });
+    }
+    submitBallot(context, ballot);
+  }
+}
+
+/** The seats whose operators have this motion, as far as this node knows. */
+export function moversOf({ core, seating, peers }: NodeState, motionId: string): Seat[] {
+  const seats = new Set(core.seat !== null && seating.requests.motions.has(motionId) ? [core.seat] : []);
+  for (const { seat, motionIds } of peers.values()) if (seat !== null && motionIds?.includes(motionId)) seats.add(seat);
+  return [...seats].sort((a, b) => a - b);
+}
+
+/** All validators get the same value, except while their tips lie on both sides of a multiple. */
+const untilOf = (tip: Height): Height => (Math.floor(tip / UNTIL_STEP) + 2) * UNTIL_STEP;
+const UNTIL_STEP = ASK_HEIGHTS_MAX / 2;
+
+function changeOf(table: ChainConfig, motion: Motion, tip: Height): TableChange | null {
+  if (table.setHash === null) return null;
+  const about = { before: table.setHash, until: untilOf(tip) };
+  if (motion.type === "amend") return { ...motion, ...about };
+  const seat = seatOf(table, motion.key);
+  return seat === null ? null : { type: "remove", ...about, seat };
+}
+
+function renewBallot({ table, core: { tip } }: NodeState, moved: Moved): Ballot | null {
+  const held = moved.ballot?.change;
+  if (held?.before === table.setHash && held.until === untilOf(tip.height)) return moved.ballot;
+  const change = changeOf(table, moved.motion, tip.height);
+  const progress = { approvals: new Map(), isSigning: false, txId: null, submissions: 0 };
+  moved.ballot = change && { id: changeIdOf(table.networkId, change), change, ...progress };
+  return moved.ballot;
+}
+
+/** Why this validator refuses its operator's motion, or undefined. */
+export function motionFault(node: NodeState, motion: Motion): string | undefined {
+  const { table, core, peers } = node;
+  if (!isChanging(table)) return "got a table with a fixed validator set, want genesis version 2 or 3";
+  const change = changeOf(table, motion, core.tip.height);
+  if (change === null) return "got a key that has no seat, want a current validator";
+  const fault = changeFault(table, change, core.tip.height + 1);
+  if (fault !== undefined) return fault;
+  const approvals = Array<Approval>(table.q).fill({ seat: 0, vouched: true, signature: NO_CONSENT });
+  const bytes = encodedTxBytes(changeTransaction({ change, consent: NO_CONSENT, approvals }, Uint8Array.of(0)));
+  if (bytes > table.params.maxTxBytes)
+    return `got a change of ${bytes} bytes, want at most maxTxBytes ${table.params.maxTxBytes}; split it`;
+  const outdated = [...peers.values()].flatMap(({ seat, network, level }) =>
+    seat !== null && network === "ours" && level < WIRE_LEVEL.amendments ? [table.validators[seat]?.name] : [],
+  );
+  return motion.type === "amend" && outdated.length > 0
+    ? `got validators of a release that cannot apply an amendment (${outdated.join(", ")}), want them upgraded first`
+    : undefined;
+}
+
+/** Why this validator would not sign the motion now, however many operators have it. */
+export function obstacleOf(node: NodeState, motion: Motion): string | undefined {
+  const { table } = node;
+  const leaver = motion.type === "remove" ? seatOf(table, motion.key) : null;
+  const staying = votingSeats(node).filter((seat) => seat !== leaver).length;
+  const needed = quorum(table.n - (leaver === null ? 0 : 1));
+  return (
+    motionFault(node, motion) ??
+    (staying < needed ? `got ${staying} voting validators that stay, want a quorum of ${needed}` : undefined)
+  );
+}
+
+/** A change that was final without taking effect is submitted again, with another salt. */
+export function submitBallot(context: Context, ballot: Ballot): void {
+  const { node } = context;
+  const { table, pool } = node;
+  const vouched = [...ballot.approvals.values()].filter((approval) => approval.vouched);
+  if (vouched.length < table.q || ballot.change.before !== table.setHash) return;
+  if (ballot.txId !== null && pooledTx(pool, ballot.txId) !== undefined) return;
+  const approvals = vouched.sort((a, b) => a.seat - b.seat).slice(0, table.q);
+  const salt = Uint8Array.of(ballot.submissions & 0xff);
+  const tx = changeTransaction({ change: ballot.change, consent: NO_CONSENT, approvals }, salt);
+  if (isChangePooled(node, tx)) return;
+  ballot.submissions++;
+  ballot.txId = txIdOf(table.networkId, tx);
+  submitChange(context, ballot.txId, tx);
+}
+
+export const motionIdsOf = (motions: readonly Motion[]): string[] => motions.map(motionIdOf);

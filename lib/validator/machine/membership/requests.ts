@@ -1,0 +1,177 @@
+/** P41: takes, stores, expires and withdraws the operator's requests, and exchanges standings with the peers. */
+import type { PeerId } from "@/lib/base/peer";
+import { amendedParams, NO_CHANGE } from "@/lib/protocol/chain/amendment";
+import { seatOf } from "@/lib/protocol/chain/genesis";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { MOTIONS_MAX, type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import { type Context, feed, neighbours, sendTo } from "@/lib/validator/machine/state/context";
+import type { Wish } from "@/lib/validator/machine/state/effect";
+import {
+  lifetimeMsOf,
+  noteRequests,
+  requestIdOf,
+  requestsOf,
+  scopeAfter,
+  vouchedKeys,
+} from "@/lib/validator/machine/state/requestState";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import type { StoredRequests } from "@/lib/validator/records/requests";
+import { motionFault, motionIdsOf, pumpMotions } from "./motions";
+import { heldSeat, lostUntilOf, pumpRevival, requestRevival, revivalFault } from "./reviving";
+import { lookAtAsks, tellStandIns } from "./seating";
+
+/** Why this node refuses its operator's wish, or undefined. */
+export function wishFault(node: NodeState, wish: Wish): string | undefined {
+  if (heldSeat(node) === null) return "got a node without a seat, want a validator";
+  if (wish.type === "revive") return revivalFault(node, wish.tipId, wish.without);
+  const { motions } = node.seating.requests;
+  const fault = motionFault(node, wish);
+  if (fault !== undefined || motions.size < MOTIONS_MAX || motions.has(motionIdOf(wish))) return fault;
+  return `got more than ${MOTIONS_MAX} amendments and removals at a time, want one withdrawn first`;
+}
+
+export function onWish(context: Context, wish: Wish): void {
+  const { seating } = context.node;
+  if (wishFault(context.node, wish) !== undefined) return;
+  if (wish.type === "revive") requestRevival(context, wish.without);
+  else {
+    const id = motionIdOf(wish);
+    if (!seating.requests.motions.has(id)) seating.requests.motions.set(id, { motion: wish, ballot: null });
+    noteRequests(seating, { type: "motion", motion: wish });
+  }
+  lookAtAsks(context);
+}
+
+/** An approval that this validator has already signed stays valid, and so does the promise of a revival. */
+export function retract({ seating }: NodeState, id: string): void {
+  const request = requestsOf(seating).find((each) => requestIdOf(each) === id);
+  if (request === undefined) return;
+  if (request.type === "motion") seating.requests.motions.delete(id);
+  if (request.type === "revive") Object.assign(seating.requests, { revival: null, isPromising: false });
+  // A vouch for this validator's own seat is also a handover.
+  const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
+  if (key) seating.words.delete(key);
+  if (key !== undefined && seating.leaving?.successor === key) Object.assign(seating, { leaving: null, own: null });
+  noteRequests(seating);
+}
+
+/** Runs after every input. @param hasMoved true if the tip has changed, or the seating timer has fired */
+export function pumpRequests(context: Context, hasMoved: boolean): void {
+  const { node, now } = context;
+  const { requests } = node.seating;
+  if (hasMoved) for (const [id, atMs] of requests.expiries) if (atMs <= now.wallMs) retract(node, id);
+  pumpRevival(context);
+  const isFloorNews = lostUntilOf(node) !== (requests.told?.lostUntil ?? 0);
+  if (hasMoved || requests.isStirred) pumpMotions(context);
+  if (!requests.isStirred && !isFloorNews) return;
+  requests.isStirred = false;
+  if (requests.isChanged) store(context);
+  const standing = standingOf(node);
+  const isNews = JSON.stringify(standing) !== JSON.stringify(requests.told);
+  if (isNews && (requests.told !== null || !isBlank(standing))) tellStanding(context, neighbours(context));
+  if (requests.told !== null || !isBlank(standing)) requests.told = standing;
+  tellStandIns(context);
+}
+
+function store({ node, now, out }: Context): void {
+  const { requests } = node.seating;
+  const items = requestsOf(node.seating).map((request) => ({
+    request,
+    expiresAtMs: requests.expiries.get(requestIdOf(request)) ?? Math.floor(now.wallMs) + lifetimeMsOf(request),
+  }));
+  requests.expiries.clear();
+  for (const { request, expiresAtMs } of items) requests.expiries.set(requestIdOf(request), expiresAtMs);
+  requests.isChanged = false;
+  requests.writes++;
+  const batch = { requests: { setFrom: node.table.from, items } };
+  out.push({ type: "write", batch, vote: null, purpose: { type: "requests" } });
+}
+
+export function onRequestsStored({ seating: { requests } }: NodeState): void {
+  if (--requests.writes === 0) requests.isPromising = false;
+  requests.isStirred = true;
+}
+
+/** The store may be one change of the set ahead of the requests. */
+export function restoreRequests(node: NodeState, { setFrom, items }: StoredRequests): void {
+  const { seating, table, sets } = node;
+  const before = { validators: sets.find(({ from }) => from === setFrom)?.seats ?? [] };
+  for (const { request, expiresAtMs } of items) {
+    seating.requests.expiries.set(requestIdOf(request), expiresAtMs);
+    if (request.type === "leave") seating.leaving = { successor: request.successor };
+    else if (request.type === "revive")
+      seating.requests.revival = { report: request.report, promised: request.promised };
+    else if (request.type === "motion")
+      seating.requests.motions.set(requestIdOf(request), { motion: request.motion, ballot: null });
+    else {
+      const scope = scopeAfter(request.scope, before, table);
+      if (scope !== null) seating.words.set(request.key, scope);
+    }
+  }
+  dropFulfilled(node);
+  seating.requests.isStirred = true;
+}
+
+/** Call after a change of the set. */
+export function dropFulfilled(node: NodeState): void {
+  const { table, seating, signingKey, sets } = node;
+  const isSeated = (key: PublicKey | null): boolean => key !== null && seatOf(table, key) !== null;
+  const hasLeft = !isSeated(signingKey) && sets.some(({ seats }) => seats.some((it) => it.signingKey === signingKey));
+  function isDone(motion: Motion): boolean {
+    if (motion.type === "remove") return !isSeated(motion.key);
+    const amended = amendedParams(table.params, table.n, motion.amendment);
+    return !amended.ok && amended.error === NO_CHANGE;
+  }
+  for (const request of requestsOf(seating)) {
+    const isOver =
+      request.type === "motion" ? isDone(request.motion) : request.type === "vouch" && isSeated(request.key);
+    if (hasLeft || isOver) retract(node, requestIdOf(request));
+  }
+}
+
+function standingOf(node: NodeState): Standing {
+  const { requests } = node.seating;
+  return {
+    type: "standing",
+    release: requests.release,
+    lostUntil: lostUntilOf(node),
+    vouched: heldSeat(node) === null ? [] : vouchedKeys(node.seating),
+    motions: [...requests.motions.values()].map(({ motion }) => motion),
+    revival: requests.revival && requests.isPromising ? { ...requests.revival, promised: null } : requests.revival,
+  };
+}
+
+const isBlank = ({ lostUntil, vouched, motions, revival }: Standing): boolean =>
+  lostUntil === 0 && vouched.length + motions.length === 0 && revival === null;
+
+/** An older release treats a message that it does not know as a fault. */
+export function tellStanding(context: Context, peers: readonly PeerId[]): void {
+  const to = peers.filter((peer) => (context.node.peers.get(peer)?.level ?? 0) >= WIRE_LEVEL.amendments);
+  sendTo(context, to, standingOf(context.node));
+}
+
+/** A peer may have missed the standing, for example while it could not read (P42). */
+export function repeatStanding(context: Context): void {
+  if (context.node.seating.requests.told !== null) tellStanding(context, neighbours(context));
+}
+
+/** Keeps an observer's standing too, because this node may learn later that the sender has a seat. */
+export function onStanding(context: Context, from: PeerId, standing: Standing): void {
+  const { node } = context;
+  const peer = node.peers.get(from);
+  if (peer === undefined || JSON.stringify(standing) === JSON.stringify(peer.standing)) return;
+  const hasVouched = standing.vouched.some((key) => !peer.standing?.vouched.includes(key));
+  peer.standing = standing;
+  peer.motionIds = motionIdsOf(standing.motions);
+  if (peer.seat === null) return;
+  node.seating.requests.isStirred = true;
+  if (hasVouched) greetReaders(context);
+}
+
+/** P42: a peer that may read only from now on has not been told this node's height. */
+export function greetReaders(context: Context): void {
+  if (context.node.table.params.readers === undefined) return;
+  feed(context, { type: "tellHeight" });
+  tellStanding(context, neighbours(context));
+}

@@ -1,0 +1,62 @@
+/** P40, P42: which peers may read the chain, and what a node still sends to the others. */
+import type { PeerId } from "@/lib/base/peer";
+import type { Height } from "@/lib/protocol/chain/ids";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import type { WireMessage } from "@/lib/protocol/wire/message";
+import type { NodeEffect } from "./effect";
+import { vouchedKeys } from "./requestState";
+import type { Neighbour, NodeState } from "./state";
+
+export const isOutdated = ({ table }: NodeState, peer: Neighbour): boolean =>
+  table.isAmended === true && peer.level < WIRE_LEVEL.amendments;
+
+export function mayRead(node: NodeState, peer: Neighbour | undefined): boolean {
+  const { readers, submitters = [] } = node.table.params;
+  if (peer === undefined || isOutdated(node, peer)) return false;
+  if (readers === undefined || peer.seat !== null) return true;
+  const { key, provenKey } = peer;
+  if ([readers, submitters].some((list) => list.some((listed) => listed === key || listed === provenKey))) return true;
+  if (key === null) return false;
+  return (
+    vouchedKeys(node.seating).includes(key) ||
+    [...node.peers.values()].some(({ seat, standing }) => seat !== null && standing?.vouched.includes(key))
+  );
+}
+
+/** These reveal nothing, and a node that is behind needs them to reach validators that it does not know yet. */
+const FOR_ANY_PEER: readonly WireMessage["type"][] = [
+  "hello",
+  "level",
+  "submitter",
+  "want",
+  "wantBlock",
+  "wantRange",
+  "wantAnchor",
+  "wantHeaders",
+];
+
+/** The effects of one input, without what they would reveal to a peer that may not read. */
+export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
+  if (!node.table.isAmended && node.table.params.readers === undefined) return effects;
+  const isReader = (peer: PeerId): boolean => mayRead(node, node.peers.get(peer));
+  return effects.flatMap((effect): NodeEffect[] => {
+    if (effect.type === "send" && !FOR_ANY_PEER.includes(effect.message.type)) {
+      const to = effect.to.filter(isReader);
+      return to.length === 0 ? [] : [{ ...effect, to }];
+    }
+    if (effect.type !== "serveRange" && effect.type !== "serveCertificate") return [effect];
+    if (isReader(effect.to)) return [effect];
+    const until = seatedUntil(node, node.peers.get(effect.to));
+    if (effect.type === "serveCertificate") return effect.height < until ? [effect] : [];
+    return "count" in effect && effect.from < until
+      ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]
+      : [];
+  });
+}
+
+/** The first height that a former validator has not decided; 0 for any other peer. */
+function seatedUntil(node: NodeState, peer: Neighbour | undefined): Height {
+  if (peer === undefined || isOutdated(node, peer)) return 0;
+  const last = node.sets.findLastIndex(({ seats }) => seats.some(({ signingKey }) => signingKey === peer.key));
+  return last < 0 ? 0 : (node.sets[last + 1]?.from ?? 0);
+}

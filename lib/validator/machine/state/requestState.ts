@@ -1,0 +1,109 @@
+/** P41, P43: the operator's motions and revival, and what all requests share: their expiry and their record in the store. */
+import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
+import type { ChangeId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Approval, TableChange, VouchScope } from "@/lib/protocol/chain/seatChange";
+import { type Motion, motionIdOf, type RevivalStanding, type Standing } from "@/lib/protocol/chain/standing";
+import type { Request } from "@/lib/validator/records/requests";
+
+export interface Requests {
+  readonly release: string;
+  /** By the motion's ID. */
+  readonly motions: Map<string, Moved>;
+  revival: RevivalStanding | null;
+  /** True while the promise is being written. The peers must not learn of it yet. */
+  isPromising: boolean;
+  /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
+  readonly expiries: Map<string, number>;
+  /** True if the requests differ from those of the last write. */
+  isChanged: boolean;
+  /** The writes of requests that are not durable yet. */
+  writes: number;
+  /** What the peers were told last. */
+  told: Standing | null;
+  /** True if a request, a peer or a peer's standing has changed during this input. */
+  isStirred: boolean;
+}
+
+/** The part of the seating state that holds requests. */
+interface SeatingState {
+  readonly words: ReadonlyMap<PublicKey, VouchScope>;
+  readonly leaving: { readonly successor: PublicKey | null } | null;
+  readonly requests: Requests;
+}
+
+export interface Moved {
+  readonly motion: Motion;
+  /** Null while the motion is no valid change. */
+  ballot: Ballot | null;
+}
+
+/** The change that carries out a motion at present, and its approvals. */
+export interface Ballot {
+  readonly id: ChangeId;
+  readonly change: TableChange;
+  readonly approvals: Map<Seat, Approval>;
+  isSigning: boolean;
+  txId: TxId | null;
+  submissions: number;
+}
+
+export const createRequests = (release: string): Requests => ({
+  release,
+  motions: new Map(),
+  revival: null,
+  isPromising: false,
+  expiries: new Map(),
+  isChanged: false,
+  writes: 0,
+  told: null,
+  isStirred: false,
+});
+
+/** An operator withdraws a request by this ID. */
+export function requestIdOf(request: Request): string {
+  if (request.type === "vouch") return `vouch-${request.key}`;
+  if (request.type === "motion") return motionIdOf(request.motion);
+  return request.type === "leave" ? "hand-over" : "revive";
+}
+
+const DAY_MS = 86_400_000;
+
+/** A standby validator waits for a failure, which may take long. */
+export const lifetimeMsOf = (request: Request): number =>
+  (request.type === "vouch" && request.scope === "any" ? 365 : 7) * DAY_MS;
+
+export const requestsOf = ({ words, leaving, requests }: SeatingState): Request[] => [
+  ...[...words].map(([key, scope]): Request => ({ type: "vouch", key, scope })),
+  ...(leaving === null ? [] : [{ type: "leave" as const, ...leaving }]),
+  ...[...requests.motions.values()].map(({ motion }): Request => ({ type: "motion", motion })),
+  ...(requests.revival === null ? [] : [{ type: "revive" as const, ...requests.revival }]),
+];
+
+/** Call after any change of a request. @param renewed the operator has just made this request */
+export function noteRequests({ requests }: SeatingState, renewed?: Request): void {
+  if (renewed !== undefined) requests.expiries.delete(requestIdOf(renewed));
+  requests.isChanged = true;
+  requests.isStirred = true;
+}
+
+export const ballotOf = ({ requests }: SeatingState, id: ChangeId): Ballot | undefined =>
+  [...requests.motions.values()].find(({ ballot }) => ballot?.id === id)?.ballot ?? undefined;
+
+/**
+ * A vouch for one seat follows that seat's validator to its new number. Returns null if that validator has left, or if the vouch
+ * was for an additional seat and the number of seats has changed.
+ */
+export function scopeAfter(
+  scope: VouchScope,
+  before: Pick<ChainConfig, "validators">,
+  table: ChainConfig,
+): VouchScope | null {
+  if (typeof scope !== "number") return scope;
+  const owner = before.validators[scope];
+  return owner === undefined ? (scope === table.n ? scope : null) : seatOf(table, owner.signingKey);
+}
+
+/** The newcomers that this operator has vouched for, or has named as the successor. */
+export const vouchedKeys = ({ words, leaving }: SeatingState): PublicKey[] => [
+  ...new Set([...words.keys(), ...(leaving?.successor ? [leaving.successor] : [])]),
+];

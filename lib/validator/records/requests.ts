@@ -1,0 +1,50 @@
+/** P41: the operator's requests, as the store keeps them. */
+import { codec, listUpTo, literal, mapped, nullable, struct, u8, u64, union } from "@/lib/protocol/chain/codec";
+import { type Height, type PublicKey, publicKeyPart } from "@/lib/protocol/chain/ids";
+import type { VouchScope } from "@/lib/protocol/chain/seatChange";
+import { type Motion, motionPart, type RevivalStanding, revivalStandingPart } from "@/lib/protocol/chain/standing";
+
+export type Request =
+  | { readonly type: "vouch"; readonly key: PublicKey; readonly scope: VouchScope }
+  | { readonly type: "leave"; readonly successor: PublicKey | null }
+  | { readonly type: "motion"; readonly motion: Motion }
+  | ({ readonly type: "revive" } & RevivalStanding);
+
+export interface StoredRequests {
+  /** The `from` of the set to which the seat numbers refer. */
+  readonly setFrom: Height;
+  /** `expiresAtMs` is on the wall clock. */
+  readonly items: readonly { readonly request: Request; readonly expiresAtMs: number }[];
+}
+
+const [HANDOVER, ANY] = [254, 255];
+
+const scopePart = mapped<number, VouchScope>(
+  u8,
+  (tag) => (tag === HANDOVER ? "handover" : tag === ANY ? "any" : tag),
+  (scope) => (scope === "handover" ? HANDOVER : scope === "any" ? ANY : scope),
+);
+
+type Member<K> = Extract<Request, { type: K }>;
+
+const requestPart = union<Request>({
+  vouch: [1, struct<Member<"vouch">>({ type: literal("vouch"), key: publicKeyPart, scope: scopePart })],
+  leave: [2, struct<Member<"leave">>({ type: literal("leave"), successor: nullable(publicKeyPart) })],
+  motion: [3, struct<Member<"motion">>({ type: literal("motion"), motion: motionPart })],
+  revive: [
+    4,
+    mapped<RevivalStanding, Member<"revive">>(
+      revivalStandingPart,
+      (standing) => ({ type: "revive", ...standing }),
+      (request) => request,
+    ),
+  ],
+});
+
+export const requestsRecord = codec(
+  "requests",
+  struct<StoredRequests>({
+    setFrom: u64,
+    items: listUpTo(64, struct<StoredRequests["items"][number]>({ request: requestPart, expiresAtMs: u64 })),
+  }),
+);
