@@ -113,7 +113,7 @@ async function copyRange(deps: FollowerDeps, isWanted: () => boolean): Promise<b
   for (const block of blocks) {
     // The tip has moved back, or has jumped past a hole that is filled now.
     if (block.header.height !== archive.tip.height + 1) return archive.tip.height + 1 !== from;
-    const whole = await archivable(block, archive.sets.config, verifier);
+    const whole = await archivable(block, archive.config, verifier);
     if (!isWanted()) return false;
     await archive.stage(whole);
     onBlock(whole);

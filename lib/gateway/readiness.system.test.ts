@@ -93,7 +93,7 @@ describe("a table is not ready", () => {
   const withParams = (table: GatewayTable, params: object): GatewayTable => {
     const archive = present(table.archive, "an archive");
     const config = { ...archive.config, params: { ...archive.config.params, ...params } };
-    return { ...table, archive: { ...archive, config, sets: { ...archive.sets, config } } };
+    return { ...table, archive: { ...archive, config } };
   };
   const faulty = (fault: string) => ({
     ...tableWith(ALL),

@@ -40,7 +40,7 @@ const OF_OTHER_JOBS = {
   "disk-full": ({ table, view }) =>
     (view.storageFull || !table.observer.isDurable()) && "takes no transactions, because the gateway cannot store them",
   "log-full": ({ archive }) =>
-    ["full", "closed"].includes(logLevel(archive.sets.config, archive.tip.logSize)) &&
+    ["full", "closed"].includes(logLevel(archive.config, archive.tip.logSize)) &&
     "takes no transactions, because its log is full",
   // A gateway without a key is meant only to read such a table.
   "not-submitter": ({ table: { submitter }, archive }) =>
@@ -98,7 +98,7 @@ const LATE_ROUNDS = 32;
 /** A gateway cannot tell a table without a quorum from validators that are cut off from a table that goes on. */
 function whyNoBlocks({ table, archive, view }: Facts): string | false {
   const last = table.newest.lastBlock();
-  const [connected, { n, q }] = [connectedIn(view), archive.sets.config];
+  const [connected, { n, q }] = [connectedIn(view), archive.config];
   // A gateway may never reach a quorum, for example behind a NAT, and still get every block.
   if (connected < q && connected < (last?.connected ?? q))
     return `may have no quorum: the gateway is connected to ${connected} of ${n} validators, and has seen no block since`;

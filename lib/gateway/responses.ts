@@ -6,6 +6,7 @@ import { type Bytes, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Trouble } from "@/lib/network/postgres/health";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
+import { configOf } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
@@ -220,7 +221,8 @@ export async function table({ config, signedGenesis, first, tip, ...archive }: T
   const [last] = tip.height === 0 ? [] : await archive.heads(tip.height, 1);
   const encoded = toHex(signedGenesisCodec.encode(signedGenesis));
   return ok({
-    ...tableViewOf(config),
+    ...tableViewOf(configOf(config.genesis)),
+    params: config.params,
     signedGenesis: encoded,
     sealed: config.params.dedupWindow === undefined ? encoded : UPGRADE_NOTICE,
     first,

@@ -22,7 +22,7 @@ export async function stateOf(table: GatewayTable, archive: TableArchive, id: Tx
   const own = await observedState(table, archive, id);
   const isInDoubt = own.ok ? own.value.type === "unknown" : own.error.code !== "halted";
   if (!isInDoubt || !(await table.isPendingElsewhere(id))) return own;
-  const isLogClosed = logLevel(archive.sets.config, archive.tip.logSize) === "closed";
+  const isLogClosed = logLevel(archive.config, archive.tip.logSize) === "closed";
   return ok(isLogClosed ? { id, ...STRANDED } : { id, type: "pooled", own: false });
 }
 

@@ -1,28 +1,21 @@
 /**
  * An archive starts at an anchor if no peer has the table's older blocks. A database row marks that height, so that the
  * missing blocks are not mistaken for a loss. The row also keeps the earlier changes of the validator set, which receipts
- * and clients need (P30).
+ * and clients need (P30), with the parameters of an amended table (P40).
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { certificateParts } from "@/lib/protocol/chain/certificate";
-import { codec, listUpTo, struct } from "@/lib/protocol/chain/codec";
-import { headerPart } from "@/lib/protocol/chain/header";
+import { codec, listUpTo } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
-import { SEATS_MAX, validatorPart } from "@/lib/protocol/chain/validatorSet";
+import { seatStepPart } from "@/lib/protocol/chain/seatStep";
+import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { bytesOf, type Database, intact } from "./database";
 
 /** The most that the length of a list can encode. */
 const STEPS_MAX = 2 ** 32 - 1;
 
-export const seatStepsPart = listUpTo(
-  STEPS_MAX,
-  struct<SeatStep>({
-    header: headerPart,
-    certificate: certificateParts(SEATS_MAX).finality,
-    seats: listUpTo(SEATS_MAX, validatorPart),
-  }),
-);
+export const seatStepsPart = listUpTo(STEPS_MAX, seatStepPart(certificateParts(SEATS_MAX).finality));
 
 const stepsCodec = codec("changes of the validator set", seatStepsPart);
 

@@ -4,14 +4,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { receiptOf } from "@/lib/gateway/receipt";
+import { startOf } from "@/lib/gateway/testing/lateGateway";
 import { PATIENT } from "@/lib/network/testing/postgres";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { receiptFromJson, verifyReceipt } from "@/lib/protocol/lightClient/receipt";
-import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { growingChain, lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { openArchive } from "./archive";
 import { openSqlite } from "./database";
+import { configAt } from "./sets";
 import { openTable } from "./tableArchive";
 
 test("an archive knows every set of validators, after a restart too, and its receipts prove them", async () => {
@@ -43,6 +45,37 @@ test("an archive knows every set of validators, after a restart too, and its rec
   await second.close();
   rmSync(folder, { recursive: true });
 });
+
+test.each([1, 3, 4])(
+  "P40: an archive from block %i knows the parameters of every height, after a restart too",
+  async (first) => {
+    const chain = await lateChain(0, 0);
+    await chain.add([txOf("before")]);
+    await chain.amend({ maxTxBytes: 100_000 });
+    await chain.replace(2);
+    await chain.amend({ sealedMax: 8 });
+    await chain.add([txOf("after")]);
+
+    const folder = mkdtempSync(join(tmpdir(), "roundtable-sets-"));
+    const archive = await openArchive(folder, process.env.ROUNDTABLE_POSTGRES);
+    onTestFinished(() => archive.close().then(() => rmSync(folder, { recursive: true })));
+    const written = await archive.open(chain.signedGenesis);
+    if (first > 1) await written.startAt(startOf(chain, first));
+    for (const block of chain.blocks.slice(written.tip.height)) await written.append(block);
+
+    for (const { config, sets } of [written, await archive.open(chain.signedGenesis)]) {
+      expect(sets.steps).toEqual(chain.steps);
+      expect(config).toEqual(chain.current());
+      expect(configAt(sets, 2)).toEqual(chain.table);
+      const params = [3, 4, 5].map((height) => configAt(sets, height).params);
+      expect(params.map(({ maxTxBytes, sealedMax }) => [maxTxBytes, sealedMax])).toEqual([
+        [100_000, undefined],
+        [100_000, undefined],
+        [100_000, 8],
+      ]);
+    }
+  },
+);
 
 test("a start reads only the blocks that changed the set, whatever clients wrote into the namespace of changes", async () => {
   const chain = await growingChain();

@@ -1,30 +1,38 @@
-/** P28, P30: the validators that decide a table, followed through its archive. */
+/** P28, P30, P40: the validators that decide a table, and its parameters, followed through its archive. */
 import { present } from "@/lib/base/assert";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
+import { setOfStep, stepOf } from "@/lib/protocol/chain/seatStep";
 import { setAfter } from "@/lib/validator/machine/state/sets";
 import type { ArchivedBlock, Reads } from "./reads";
 
 export interface Sets {
-  /** With the validators that decide the next block. */
+  /** With the validators and parameters that decide the next block. */
   readonly config: ChainConfig;
   /** Every change so far, oldest first. */
   readonly steps: readonly SeatStep[];
 }
 
-/** The sets after verified changes. @param config that of the genesis */
+/** The sets after verified changes. @param config any of the table */
 export function setsFrom(config: ChainConfig, steps: readonly SeatStep[]): Sets {
   const last = steps.at(-1);
-  return { config: last ? withSet(config, { from: last.header.height + 1, seats: last.seats }) : config, steps };
+  return { config: withSet(config, last ? setOfStep(last) : { from: 1, seats: config.genesis.validators }), steps };
+}
+
+/** The configuration that decided the block at this height. For a later block, the present configuration. */
+export function configAt({ config, steps }: Sets, height: Height): ChainConfig {
+  if (height >= config.from) return config;
+  const before = steps.filter(({ header }) => header.height < height);
+  return setsFrom(config, before).config;
 }
 
 /** The sets after the next block. @param block with its transactions */
 export function setsAfter(sets: Sets, { header, body, certificate }: Omit<ArchivedBlock, "blockId" | "txIds">): Sets {
   const set = setAfter({ table: sets.config }, { header, body: present(body, "the transactions of a block") });
   if (set === null) return sets;
-  const step = { header, certificate: present(certificate, "the certificate of a change"), seats: set.seats };
+  const step = stepOf(header, present(certificate, "the certificate of a change"), set);
   return { config: withSet(sets.config, set), steps: [...sets.steps, step] };
 }
 

@@ -24,6 +24,7 @@ import { type ArchivableBlock, Contradiction, hasBlock, writeBlocks } from "./wr
 
 export interface TableArchive extends Reads, Certificates {
   readonly signedGenesis: SignedGenesis;
+  /** With the validators and parameters of the block after the tip. For another height, see `configAt` in sets.ts. */
   readonly config: ChainConfig;
   /** The first height that the archive has: 1, unless it started at an anchor. */
   readonly first: Height;
@@ -79,6 +80,7 @@ export class Gap extends Error {
 interface State {
   readonly storage: Storage;
   readonly signedGenesis: SignedGenesis;
+  /** That of the genesis. */
   readonly config: ChainConfig;
   readonly inTurn: SerialQueue;
   /** Includes the backlog. */
@@ -121,7 +123,9 @@ export async function openTable(storage: Storage, signedGenesis: SignedGenesis):
   return {
     ...readsOf(state),
     signedGenesis,
-    config,
+    get config() {
+      return state.chain.sets.config;
+    },
     get first() {
       return state.chain.first;
     },

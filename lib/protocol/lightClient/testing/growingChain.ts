@@ -1,14 +1,25 @@
 /** Test support: a chain of as many blocks as a test wants, signed by the real keys of a table of four. */
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
-import { withSet } from "@/lib/protocol/chain/genesis";
+import { type Amendable, type Amendment, sortedAmendment } from "@/lib/protocol/chain/amendment";
+import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { LogRoot, PublicKey } from "@/lib/protocol/chain/ids";
 import { DEDUP_WINDOW_RANGE, type Params } from "@/lib/protocol/chain/params";
 import type { BlockDetail, SeatStep } from "@/lib/protocol/chain/proof";
-import { approvalBytes, changeIdOf, changeTransaction, consentBytes } from "@/lib/protocol/chain/seatChange";
+import {
+  approvalBytes,
+  changedSet,
+  changeIdOf,
+  changeTransaction,
+  consentBytes,
+  NO_CONSENT,
+  type TableChange,
+} from "@/lib/protocol/chain/seatChange";
+import { stepOf } from "@/lib/protocol/chain/seatStep";
+import { stamped } from "@/lib/protocol/chain/stamp";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
-import type { Validator } from "@/lib/protocol/chain/validatorSet";
+import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { genesisTip, tipOf } from "@/lib/protocol/chain/validity";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
@@ -28,6 +39,10 @@ export interface GrowingChain extends RealTable {
   readonly steps: readonly SeatStep[];
   /** Adds a block after which somebody else has this seat. */
   replace(seat: number): Promise<MadeBlock>;
+  /** Adds a block after which the table has these values (P40). */
+  amend(values: Partial<Record<Amendable, number>>, keys?: Amendment["keys"]): Promise<MadeBlock>;
+  /** The configuration of the next block. */
+  current(): ChainConfig;
   /** The same table with the same blocks up to a height, where a quorum of its first validators may sign others. */
   fork(height: number): GrowingChain;
 }
@@ -50,19 +65,30 @@ function grow(first: RealTable, begun: readonly MadeBlock[], start = genesisTip(
   let four = first;
   let range = append(wideLog(start.logSize, []).range(start.logSize), leavesOf(blocks));
 
-  async function add(body: readonly Transaction[], seatsAfter = four.table.setHash): Promise<MadeBlock> {
+  async function add(body: readonly Transaction[], set?: ValidatorSet): Promise<MadeBlock> {
     const parent = blocks.at(-1)?.header ?? null;
     const txIds = body.map((tx) => txIdOf(four.table.networkId, tx));
     const rangeBefore = range.hashes;
     range = append(range, leavesOf([{ txIds }]));
     const tip = parent === null ? start : tipOf(parent, blockIdOf(parent));
     const logRoot = toHex(rootOf(range)) as LogRoot;
-    const header = { ...headerAfter(tip, four, { txIds, body, logRoot }), seatsAfter };
+    const plain = headerAfter(tip, four, { txIds, body, logRoot });
+    const table = set === undefined ? four.table : withSet(four.table, set);
+    const header = { ...plain, seatsAfter: table.setHash, seedAfter: stamped(plain.seedAfter, set?.params) };
     const certificate = await certify(four, header);
     const block = { header, blockId: blockIdOf(header), txIds, body, certificate, parent, rangeBefore };
     blocks.push(block);
+    if (set !== undefined) steps.push(stepOf(header, certificate, set));
+    four = { ...four, table };
     return block;
   }
+
+  const next = () => ({
+    before: present(four.table.setHash, "a set that can change"),
+    until: start.height + blocks.length + 1,
+  });
+  const apply = async (change: TableChange, newcomer?: SigningKey) =>
+    add([await approved(four, change, newcomer)], changedSet(four.table, change, change.until));
 
   return {
     ...first,
@@ -76,29 +102,21 @@ function grow(first: RealTable, begun: readonly MadeBlock[], start = genesisTip(
         vrfKey: toHex(draw.publicKey) as PublicKey,
         name: `newcomer ${blocks.length}`,
       };
-      const seats = four.table.validators.with(seat, newcomer);
-      const table = withSet(four.table, { from: start.height + blocks.length + 2, seats });
-      const change = await approved(four, { seat, newcomer, until: start.height + blocks.length + 1 }, key);
-      const block = await add([change], table.setHash);
-      if (block.certificate !== null) steps.push({ header: block.header, certificate: block.certificate, seats });
-      four = { ...four, table, keys: four.keys.with(seat, key), draws: four.draws.with(seat, draw) };
+      const block = await apply({ type: "replace", ...next(), seat, newcomer }, key);
+      four = { ...four, keys: four.keys.with(seat, key), draws: four.draws.with(seat, draw) };
       return block;
     },
+    amend(named, keys = []) {
+      const values = Object.entries(named).map(([name, value]) => ({ name, value }));
+      return apply({ type: "amend", ...next(), amendment: sortedAmendment({ values, keys }) });
+    },
+    current: () => four.table,
     fork: (height) => grow(first, blocks.slice(0, height - start.height), start),
   };
 }
 
-/** P29: the transaction by which three of the four give a seat to somebody else. */
-async function approved(
-  { table, keys }: RealTable,
-  about: { readonly seat: number; readonly newcomer: Validator; readonly until: number },
-  own: SigningKey,
-): Promise<Transaction> {
-  const change = {
-    type: "replace",
-    before: present(table.setHash ?? undefined, "a set that can change"),
-    ...about,
-  } as const;
+/** P29: the transaction by which three of the four make a change. */
+async function approved({ table, keys }: RealTable, change: TableChange, newcomer?: SigningKey): Promise<Transaction> {
   const id = changeIdOf(table.networkId, change);
   const approvals = [0, 1, 2].map(async (seat) => {
     const vote = { seat, vouched: true };
@@ -106,7 +124,7 @@ async function approved(
   });
   return changeTransaction({
     change,
-    consent: await own.sign(consentBytes(id)),
+    consent: (await newcomer?.sign(consentBytes(id))) ?? NO_CONSENT,
     approvals: await Promise.all(approvals),
   });
 }
