@@ -32,7 +32,7 @@ interface VouchProps {
 function Vouch({ newcomer: { signingKey, name, seat }, onDone }: VouchProps) {
   const { session } = useTab();
   const vouch = () => {
-    session.seats.vouch(signingKey, seat ?? "handover");
+    void session.seats.vouch(signingKey, seat ?? "handover");
     onDone();
   };
   return (

@@ -61,7 +61,7 @@ export function Leaving() {
               aria-label={label}
               onClick={() => {
                 open(null);
-                session.seats.handOver(successor);
+                void session.seats.handOver(successor);
                 beginHandOver(true);
               }}
             >

@@ -18,12 +18,11 @@ import type {
   StoredBlock,
 } from "@/lib/protocol/chain/proof";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
-import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
-import type { ObserverReason, TraceEvent, TxStatus } from "@/lib/trace/trace";
+import type { AgendaView, ObserverReason, RequestView, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { ExecutionProgress, TableFacts } from "./execution";
 import type { Port } from "./mesh";
@@ -75,10 +74,6 @@ export type ToNode =
   | { readonly type: "restart" }
   /** A fault that was injected into a practice validator of this page, for this validator's trace. */
   | { readonly type: "witness"; readonly fact: FaultFact }
-  /** P31: the user vouches for a newcomer. */
-  | { readonly type: "vouch"; readonly signingKey: PublicKey; readonly seat: VouchScope }
-  /** P31: the user gives up the seat: to this newcomer, or for removal if `successor` is null. */
-  | { readonly type: "handOver"; readonly successor: PublicKey | null }
   /** `send` and `report` of a `TableLink`. */
   | { readonly type: "toExecutors"; readonly peers: readonly string[]; readonly bytes: Bytes }
   | { readonly type: "executed"; readonly progress: ExecutionProgress }
@@ -221,6 +216,10 @@ export type Question =
   | { readonly type: "evidence" }
   /** The changes of the set of validators (P30): those from this height on. */
   | { readonly type: "seatSteps"; readonly from: Height }
+  /** P31, P41, P43: the user's request. The response comes when the request is durable. `dryRun` only checks it. */
+  | { readonly type: "request"; readonly request: RequestView; readonly dryRun?: boolean }
+  /** P41: withdraws the user's request with this ID. */
+  | { readonly type: "retract"; readonly id: string }
   /** Injects a fault for a limited time. */
   | { readonly type: "inject"; readonly fault: Fault; readonly forMs: number }
   /** Ends an injected fault; null ends all of them. */
@@ -264,6 +263,8 @@ export type NodeResponse =
   | { readonly type: "recording"; readonly lines: readonly string[]; readonly until: number }
   | { readonly type: "evidence"; readonly evidence: readonly Evidence[] }
   | { readonly type: "seatSteps"; readonly steps: readonly SeatStep[] }
+  | { readonly type: "request"; readonly agenda: AgendaView }
+  | { readonly type: "retract"; readonly agenda: AgendaView }
   | { readonly type: "inject"; readonly active: ActiveFault }
   /** How many faults ended. */
   | { readonly type: "heal"; readonly healed: number }

@@ -12,7 +12,7 @@ import { closeHeight, reduceRounds } from "./reduceRounds";
 import { countBlock, countClock, countFailedRound, countFault, countProposal, countVote } from "./reduceSeats";
 import { changeSeats } from "./reduceSet";
 import type { BlockSummary, TableView, TraceEvent } from "./trace";
-import { EMPTY_SEAT, type PeerView, RECENT_BLOCKS_MAX, TRACKED_TXS_MAX, type View } from "./view";
+import { EMPTY_AGENDA, EMPTY_SEAT, type PeerView, RECENT_BLOCKS_MAX, TRACKED_TXS_MAX, type View } from "./view";
 
 /** A link without any events. */
 export const EMPTY_PEER: PeerView = {
@@ -39,6 +39,7 @@ export const emptyView = (table: TableView | null, seat: Seat | null, tip: { hei
   seatedFrom: 1,
   standIns: [],
   away: [],
+  agenda: EMPTY_AGENDA,
   dispute: null,
   height: tip.height + 1,
   rounds: [],
@@ -96,6 +97,8 @@ function apply(view: View, event: TraceEvent): View {
       return changeSeats(view, event);
     case "standIns":
       return { ...view, standIns: event.standIns, away: event.away };
+    case "agenda":
+      return { ...view, agenda: event.agenda };
     case "behind":
     case "newest":
     case "unserved":

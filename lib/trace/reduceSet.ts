@@ -6,17 +6,17 @@ import { EMPTY_SEAT, PAST_SETS_MAX, type View } from "./view";
 
 export function changeSeats(
   view: View,
-  { from, seat, validators, peers }: Extract<TraceEvent, { type: "seated" }>,
+  { from, seat, validators, peers, params }: Extract<TraceEvent, { type: "seated" }>,
 ): View {
   const { table, seats, past, seatedFrom } = view;
   const n = validators.length;
   // An event from a file may name a set that no table can have.
-  if (table === null || n < 1 || paramsFault(table.params, n) !== undefined) return view;
+  if (table === null || n < 1 || paramsFault(params ?? table.params, n) !== undefined) return view;
   const before = new Map(table.validators.map(({ signingKey }, i) => [signingKey, seats[i]]));
   const seatOf = new Map(peers.map((it) => [it.peer, it.seat]));
   return {
     ...view,
-    table: { ...table, n, f: faultsMax(n), q: quorum(n), validators },
+    table: { ...table, params: params ?? table.params, n, f: faultsMax(n), q: quorum(n), validators },
     seat,
     seats: validators.map(({ signingKey }) => before.get(signingKey) ?? EMPTY_SEAT),
     past: [...past, { from: seatedFrom, validators: table.validators }].slice(-PAST_SETS_MAX),

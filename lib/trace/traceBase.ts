@@ -4,6 +4,7 @@
  */
 import { err, type Result } from "@/lib/base/result";
 import type { BlockId } from "@/lib/protocol/chain/ids";
+import { agenda } from "./agenda";
 import type { ActiveFault } from "./fault";
 import { BEFORE_ALL, EMPTY_PEER } from "./reduce";
 import { emptyRound } from "./reduceRounds";
@@ -122,6 +123,7 @@ const VIEW = record<View>({
   firstKept: maybe(whole),
   standIns,
   away,
+  agenda,
   dispute: orNull(record<NonNullable<View["dispute"]>>({ height: whole, blockIds: bothIds })),
   height: whole,
   rounds: list(record<RoundView>(ROUND)),

@@ -7,6 +7,8 @@ import type { PeerId } from "@/lib/base/peer";
 import { err, type Result } from "@/lib/base/result";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Seat } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
+import { agenda } from "./agenda";
 import type { FaultFact, HealedWhy } from "./fault";
 import type { LinkDownCode, LinkStats } from "./linkFacts";
 import {
@@ -17,6 +19,7 @@ import {
   isRecord,
   kind,
   list,
+  maybe,
   moment,
   number,
   oneOf,
@@ -38,6 +41,7 @@ import {
   bothIds,
   halt,
   mode,
+  params,
   pastSets,
   reason,
   round,
@@ -185,9 +189,13 @@ const VALIDATOR_EVENTS = {
     seat: orNull(seat),
     validators,
     peers: list(record<PeerSeat>({ peer: text, seat: orNull(seat) })),
+    /** The parameters from that height on. Present once the table has been amended (P40). */
+    params: maybe(params),
   },
   /** Who would take over a seat, and who is silent (P31). */
   standIns: { standIns, away },
+  /** The releases, the requests or the state of a revival have changed (P41, P43). */
+  agenda: { agenda },
   mode: { mode },
   storage: { full: flag },
   halted: halt,
@@ -254,7 +262,10 @@ export const EVENT_TYPES: readonly string[] = Object.keys(EVENTS);
 
 export type RoundFact = UnionOf<typeof ROUND_EVENTS>;
 /** An event without its number, time and cause. */
-export type TraceFact = UnionOf<typeof EVENTS>;
+export type TraceFact = Exclude<Declared, Seated> | (Omit<Seated, "params"> & { readonly params?: Params });
+/** `UnionOf` cannot express an optional field. */
+type Declared = UnionOf<typeof EVENTS>;
+type Seated = Extract<Declared, { type: "seated" }>;
 export type TraceEvent = TraceBase & TraceFact;
 
 const FACT = oneOf<TraceFact>(EVENTS);

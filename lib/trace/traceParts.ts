@@ -68,7 +68,7 @@ const evm = record<EvmParams>({
   ),
 });
 
-const params: Shape<Params> = record<Params>({
+export const params: Shape<Params> = record<Params>({
   roundMs: whole,
   clearingMs: whole,
   idleMs: whole,
@@ -157,6 +157,8 @@ export interface StandInView extends ValidatorView {
   /** True if this validator is handing its seat to this newcomer. */
   readonly isSuccessor?: boolean | undefined;
 }
+export const vouchScope: Shape<VouchScope> = (value, path) =>
+  value === "handover" || value === "any" ? null : whole(value, path);
 export const standIns = list(
   record<StandInView>({
     name: text,
@@ -164,9 +166,7 @@ export const standIns = list(
     seat,
     approvals: list(record<StandInView["approvals"][number]>({ seat, vouched: flag })),
     isVouched: flag,
-    vouchedFor: maybe<VouchScope>((value, path) =>
-      value === "handover" || value === "any" ? null : whole(value, path),
-    ),
+    vouchedFor: maybe(vouchScope),
     isSuccessor: maybe(flag),
   }),
 );

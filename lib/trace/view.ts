@@ -2,7 +2,7 @@
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { NullifyReason } from "@/lib/protocol/chain/votes";
 import type { ActiveFault } from "./fault";
-import type { AwayView, BlockSummary, Mode, PastSetView, StandInView, TableView, TxStatus } from "./trace";
+import type { AgendaView, AwayView, BlockSummary, Mode, PastSetView, StandInView, TableView, TxStatus } from "./trace";
 
 export interface View {
   /** Number of the last event. */
@@ -25,6 +25,7 @@ export interface View {
   /** Who would take over a seat (P31). */
   readonly standIns: readonly StandInView[];
   readonly away: readonly AwayView[];
+  readonly agenda: AgendaView;
   /** Two versions of a past block, the second one by former owners of seats: ours stays (P34). */
   readonly dispute: { readonly height: Height; readonly blockIds: readonly [BlockId, BlockId] } | null;
   readonly height: Height;
@@ -167,6 +168,18 @@ export const EMPTY_SEAT: SeatView = {
   votedAt: null,
   clockOffMs: null,
   delaysMs: [],
+};
+
+export const EMPTY_AGENDA: AgendaView = {
+  seat: null,
+  releases: [],
+  olderObservers: 0,
+  requests: [],
+  vouched: [],
+  motions: [],
+  stuck: null,
+  revivers: [],
+  plan: null,
 };
 
 export interface PeerView {

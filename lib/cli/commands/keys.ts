@@ -7,7 +7,7 @@ import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
 import { isConfigured, openKeyFile, PASSPHRASE_VARIABLES, readNewPassphrase } from "@/lib/cli/keys/passphrase";
 import { typed } from "@/lib/cli/tools";
-import { identityLine, type PublicIdentity } from "@/lib/validator/headless/keys/identityLine";
+import { identityLine, type PublicIdentity } from "@/lib/protocol/chain/identityLine";
 import { createKeyFile, encryptKeyFile, isEncrypted, readPublicIdentity } from "@/lib/validator/headless/keys/keyFile";
 
 const USAGE = helpText("keys", "new|show|encrypt FILE [options]", [

@@ -11,7 +11,7 @@ import { heldUpLines } from "@/lib/cli/control/heldUp";
 import type { SeatsRequest, SeatsResponse, SeatsState } from "@/lib/cli/control/seats";
 import { askControl } from "@/lib/cli/control/socket";
 import { helpText } from "@/lib/cli/help";
-import { readSigningKey } from "@/lib/cli/keys/genesisOptions";
+import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 import { codeOf } from "@/lib/validator/headless/processes";
 import { scopeWords } from "@/lib/validator/session/seatChoices";
 

@@ -22,7 +22,7 @@ test("a handover that the operator has confirmed is refused if its successor has
   const table = { ...tableOf(), params: { ...tableOf().params, awayMs: 0 } };
   let vitals = vitalsAfter([], { table, standIns: [newcomer("Eve", 7)] });
   const successors: unknown[] = [];
-  const seats = { ...NO_SEAT_COMMANDS, handOver: (key: unknown) => successors.push(key) };
+  const seats = { ...NO_SEAT_COMMANDS, handOver: async (key: unknown) => void successors.push(key) };
   const session = { store: { getState: () => vitals }, seats } as unknown as Session;
   const validator = {
     session,

@@ -58,7 +58,7 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
     const request = parsed.value;
     const before = stateOf(validator);
     if (request.action === "vouch" || request.action === "hand-over")
-      return { ...before, effect: commit(request, validator) };
+      return { ...before, effect: await commit(request, validator) };
     if (request.action === "stand-in") await standIn(validator, before);
     // After `stand-in`, the process is still joining again, and has no list yet.
     return validator.api.seats.list() === null ? { ...before, self: selfOf(validator) } : stateOf(validator);
@@ -69,7 +69,10 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
 }
 
 /** Returns the effect. */
-function commit(request: Extract<SeatsRequest, { action: "vouch" | "hand-over" }>, { session }: Controlled): string {
+async function commit(
+  request: Extract<SeatsRequest, { action: "vouch" | "hand-over" }>,
+  { session }: Controlled,
+): Promise<string> {
   const { view } = session.store.getState();
   const { effect, perform } =
     request.action === "vouch"
@@ -77,7 +80,7 @@ function commit(request: Extract<SeatsRequest, { action: "vouch" | "hand-over" }
       : planHandOver(view, request.successor);
   if ((request.expect ?? effect) !== effect)
     throw new NodeError("changed", `nothing was done, because the command would now have another effect: ${effect}`);
-  if (!request.dryRun) perform(session.seats);
+  if (!request.dryRun) await perform(session.seats);
   return effect;
 }
 

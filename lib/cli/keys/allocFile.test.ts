@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { allocIn, piecesOf } from "@/lib/protocol/chain/evmAlloc";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { createGenesisFile, readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
-import { identityLine } from "@/lib/validator/headless/keys/identityLine";
 import { readWanted } from "./genesisOptions";
 import { genesisSummary } from "./genesisSummary";
 

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { createGenesisFile, readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
-import { identityLine } from "@/lib/validator/headless/keys/identityLine";
 import { evmRows } from "./evmOptions";
 import { readWanted } from "./genesisOptions";
 

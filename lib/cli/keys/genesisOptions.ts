@@ -1,6 +1,6 @@
 /** The options of `roundtable genesis`, and the genesis that they describe. */
 import { parseArgs } from "node:util";
-import { hashIn, numberIn } from "@/lib/base/pasted";
+import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
@@ -8,12 +8,11 @@ import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
 import { supplyOf } from "@/lib/protocol/chain/evmAlloc";
 import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { parseIdentity, readSigningKey } from "@/lib/protocol/chain/identityLine";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import { EVM_DEDUP_WINDOW, type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { type GenesisFile, readParams } from "@/lib/validator/headless/keys/genesisFile";
-import { parseIdentity } from "@/lib/validator/headless/keys/identityLine";
 import { type Allocated, readAllocFile } from "./allocFile";
 import { EVM_PARAMETERS, readFunding, withEvmFields } from "./evmOptions";
 
@@ -85,14 +84,6 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const fault = genesisFault(genesis);
   if (fault !== undefined) return err(fault);
   return ok({ path, pinned: { genesis, api: values.api ?? false, alloc: allocated.value?.alloc }, json });
-}
-
-/** Accepts a public identity, or the signing key alone as `seats list` prints it. */
-export function readSigningKey(text: string): Result<PublicKey, string> {
-  const key = hashIn(text);
-  if (key !== null) return ok(key as PublicKey);
-  const identity = parseIdentity(text);
-  return identity.ok ? ok(identity.value.signingKey) : identity;
 }
 
 function readValidator(text: string): Result<Validator, string> {

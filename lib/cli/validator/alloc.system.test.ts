@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { programArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
-import { identityLine } from "@/lib/validator/headless/keys/identityLine";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";

@@ -6,11 +6,11 @@ import { openKeyFile } from "@/lib/cli/keys/passphrase";
 import { readTable, type TableWanted } from "@/lib/cli/tableOptions";
 import type { Alloc } from "@/lib/protocol/chain/evmAlloc";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 import { isBound } from "@/lib/validator/headless/keys/binding";
 import { readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
-import { identityLine } from "@/lib/validator/headless/keys/identityLine";
 import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 
 export const KNOWN_OPTIONS = {

@@ -155,6 +155,8 @@ function otherWords(event: Other, name: (seat: number | null) => string): string
       return event.standIns.length === 0
         ? "No candidate is waiting for a seat"
         : `Waiting for a seat: ${event.standIns.map((each) => each.name).join(", ")}`;
+    case "agenda":
+      return "The releases or requests of the validators have changed";
     case "mode":
       return `Mode: ${event.mode.type}`;
     case "storage":

@@ -4,11 +4,17 @@ import type { PeerId } from "@/lib/base/peer";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId, STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
+import { EMPTY_AGENDA } from "@/lib/trace/view";
 import { block, counted, drawn, entered, heard, peerUp, proposed, tableOf, txId } from "./samples";
 
 type Of<T extends TraceFact["type"]> = Extract<TraceFact, { readonly type: T }>;
 
 const id = hexId(0x9f) as BlockId;
+const key = hexId(7) as PublicKey;
+const amendment = {
+  values: [{ name: "maxBlockTxs", value: 77 }],
+  keys: [{ list: "readers", key, isListed: true } as const],
+};
 const slot = { height: 1, round: 0 };
 const link = { peer: "p" as PeerId, rttMs: 3.75, bytesIn: 1, bytesOut: 2, queuedBytes: 0, dropped: 0, suspect: false };
 const quorum = { ...slot, signers: [0, 1, 2], signatures: [new Uint8Array(64) as Bytes] };
@@ -33,6 +39,14 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
   seated: [
     { type: "seated", from: 9, seat: 1, validators: tableOf().validators, peers: [{ peer: "p", seat: null }] },
     { type: "seated", from: 12, seat: null, validators: tableOf(3).validators, peers: [{ peer: "p", seat: 2 }] },
+    {
+      type: "seated",
+      from: 14,
+      seat: 1,
+      validators: tableOf().validators,
+      peers: [],
+      params: { ...tableOf().params, maxBlockTxs: 77 },
+    },
   ],
   standIns: [
     {
@@ -49,6 +63,28 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
       away: [{ seat: 1, sinceMs: STARTED_MS }],
     },
     { type: "standIns", standIns: [], away: [] },
+  ],
+  agenda: [
+    { type: "agenda", agenda: EMPTY_AGENDA },
+    {
+      type: "agenda",
+      agenda: {
+        seat: 0,
+        releases: ["1.2.0", "older", "1.2.1", "1.2.0"],
+        olderObservers: 1,
+        requests: [
+          { type: "vouch", key, scope: 1 } as const,
+          { type: "leave", successor: null } as const,
+          { type: "motion", motion: { type: "remove", key } } as const,
+          { type: "revive", tipId: id, without: [key] } as const,
+        ].map((request) => ({ id: request.type, request, expiresAtMs: STARTED_MS })),
+        vouched: [key],
+        motions: [{ id, motion: { type: "amend", amendment }, seats: [0, 3], obstacle: "got 2" }],
+        stuck: { lost: [1], absent: [2], isCertain: false },
+        revivers: [{ seat: 0, without: [key] }],
+        plan: { height: 1, carriedId: id, survivors: 2 },
+      },
+    },
   ],
   disputed: [{ type: "disputed", height: 1, blockIds: [id, hexId(2) as BlockId] }],
   mode: [

@@ -11,9 +11,11 @@ import { tipOf } from "@/lib/protocol/chain/validity";
 import type { Slot } from "@/lib/protocol/chain/votes";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type {
+  AgendaView,
   BlockSummary,
   MessageFact,
   PastSetView,
+  RequestView,
   StandInView,
   TableView,
   TraceFact,
@@ -21,10 +23,14 @@ import type {
 } from "@/lib/trace/trace";
 import { SUMMARY_TX_IDS_MAX } from "@/lib/trace/trace";
 import { PAST_SETS_MAX } from "@/lib/trace/view";
+import { agendaOf } from "@/lib/validator/machine/membership/agenda";
+import { heldSeat } from "@/lib/validator/machine/membership/reviving";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
+import { vouchedKeys } from "@/lib/validator/machine/state/requestState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { ChainImage } from "@/lib/validator/records/image";
+import type { Request } from "@/lib/validator/records/requests";
 import { readable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
 
@@ -51,6 +57,7 @@ export function factOf(node: NodeState, note: Exclude<NodeNote, { type: "pooled"
         seat: node.core.seat,
         validators: node.table.validators.map(validatorViewOf),
         peers: [...node.peers].map(([peer, { seat }]) => ({ peer, seat })),
+        ...(node.table.isAmended && { params: node.table.params }),
       };
     case "standIns":
       return {
@@ -80,6 +87,24 @@ const standInsOf = ({ seating }: NodeState): readonly StandInView[] =>
     };
     return [{ name, signingKey, seat: change.seat, approvals: given, ...own }];
   });
+
+export function agendaViewOf(node: NodeState): AgendaView {
+  const { isStored: _, requests, ...agenda } = agendaOf(node);
+  const others = [...node.peers.values()].flatMap(({ seat, standing }) =>
+    seat === null ? [] : (standing?.vouched ?? []),
+  );
+  return {
+    ...agenda,
+    seat: heldSeat(node),
+    requests: requests.map(({ request, ...rest }) => ({ ...rest, request: requestViewOf(request) })),
+    vouched: [...new Set([...vouchedKeys(node.seating), ...others])],
+  };
+}
+
+const requestViewOf = (request: Request): RequestView =>
+  request.type === "revive"
+    ? { type: "revive", tipId: request.report.tipId, without: request.report.without }
+    : request;
 
 const summaryOf = (
   { tip, header, certificate, txIds }: Omit<Extract<NodeNote, { type: "final" }>, "type" | "synced" | "skipped">,

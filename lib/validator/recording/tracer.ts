@@ -15,7 +15,7 @@ import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSENDABLE } from "@/lib/validator/machine/state/submitters";
-import { factOf, idsOf, messageFact, pastSetsOf } from "./describe";
+import { agendaViewOf, factOf, idsOf, messageFact, pastSetsOf } from "./describe";
 import type { Watch } from "./watch";
 
 /** Events kept for export and for pages that ask for them again: about 10 MB. */
@@ -34,6 +34,8 @@ export interface Tracer extends Watch {
   follow(node: NodeState): void;
   /** Records the mempool changes batched since the last call: the new transactions and the mempool's size. */
   settle(): void;
+  /** Records the agenda if it has changed. Call regularly, because it also depends on state that no note reports. */
+  review(): void;
   /** Without `message`, only messages with a checked signature are recorded. Without `tx`, no new submission is tracked. */
   details: ReadonlySet<TraceEvent["type"]>;
   /** Called for each recorded event. */
@@ -57,6 +59,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
   let cause: number | null = null;
   const gathered = createGathered();
   const modeAfter = createFloorWatch();
+  const agendaNews = createAgendaWatch();
 
   function record(fact: TraceFact): void {
     const event: TraceEvent = { ...fact, seq: ++seq, at: wallMs(), causeSeq: fact.type === "message" ? null : cause };
@@ -88,6 +91,9 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
     settle() {
       if (node !== null) for (const fact of gathered.take(node)) record(fact);
     },
+    review() {
+      for (const fact of agendaNews(node)) record(fact);
+    },
     follow(next) {
       node = next;
       // Transactions submitted before a restart may still be pending.
@@ -97,6 +103,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       if (node === null) return;
       if (gathered.add(note)) tracer.onGathered?.();
       if (note.type !== "pooled" && note.type !== "voting") record(factOf(node, note, wallMs()));
+      if (note.type === "standIns" || note.type === "seated") tracer.review();
       const mode = modeAfter(node, note);
       if (mode !== null) record({ type: "mode", mode });
       // An anchor can skip several validator sets, and `seated` names only the newest.
@@ -137,6 +144,19 @@ function createFloorWatch(): (node: NodeState, note: NodeNote) => Mode | null {
     isBelow = isActive && core.current.height < core.voteFloor;
     if (!isBelow) return isActive ? { type: "validating" } : null;
     return type === "voting" ? { type: "amnesiac", heard: table.q, needed: table.q, votesFrom: core.voteFloor } : null;
+  };
+}
+
+/** The returned function gives the agenda if it differs from the last one of the same state object. */
+function createAgendaWatch(): (node: NodeState | null) => TraceFact[] {
+  const told = new WeakMap<NodeState, string>();
+  return (node) => {
+    if (node === null) return [];
+    const agenda = agendaViewOf(node);
+    const text = JSON.stringify(agenda);
+    if (text === told.get(node)) return [];
+    told.set(node, text);
+    return [{ type: "agenda", agenda }];
   };
 }
 

@@ -14,6 +14,7 @@ import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
+import { agendaOf } from "@/lib/validator/machine/membership/agenda";
 import { wishFault } from "@/lib/validator/machine/membership/requests";
 import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { NodeEffect, Wish } from "@/lib/validator/machine/state/effect";
@@ -75,6 +76,8 @@ export interface Runner {
   wish(wish: Wish): string | undefined;
   /** P41: the user withdraws the request with this ID. */
   retract(id: string): void;
+  /** Resolves when the requests made so far are durable, which a pause delays; to false if the validator stops first. */
+  requestsStored(): Promise<boolean>;
   /** @param prune from now on the node keeps only the deduplication window (P22) */
   storageFull(full: boolean, prune?: boolean): void;
   stop(): void;
@@ -124,10 +127,21 @@ export function createRunner(deps: RunnerDeps): Runner {
       return fault;
     },
     retract: (id) => dispatch(runtime, { type: "retract", id }),
+    requestsStored: () => requestsStored(runtime),
     storageFull: (full, prune) => dispatch(runtime, { type: "storageFull", full, ...(prune && { prune }) }),
     stop: () => end(runtime),
     stored: runtime.writer.stored,
   };
+}
+
+/** Requests are rare, so polling is enough. */
+const STORED_POLL_MS = 20;
+
+async function requestsStored(runtime: ValidatorRuntime): Promise<boolean> {
+  const { node, clock } = runtime.deps;
+  while (runtime.alive && (runtime.pause !== null || !agendaOf(node).isStored))
+    await new Promise<void>((resolve) => clock.schedule(STORED_POLL_MS, resolve));
+  return runtime.alive;
 }
 
 const PAUSED = reject("paused", "got a transaction for a validator that is paused, want it running");

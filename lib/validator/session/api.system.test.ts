@@ -102,14 +102,14 @@ test.each(["exitIdle", "rouse"] as const)("%s leaves idle mode", (name) => {
 test("a word is given to somebody who waits, by somebody who has a seat", () => {
   const eve = { name: "Eve", signingKey: hexId(7) as PublicKey, seat: 1, approvals: [], isVouched: false };
   const words: unknown[] = [];
-  const seats = { ...NO_SEAT_COMMANDS, vouch: (...given: unknown[]) => void words.push(given) };
+  const seats = { ...NO_SEAT_COMMANDS, vouch: async (...given: unknown[]) => void words.push(given) };
   const at = (seat: number | null) =>
     createApi({
       ...joined({ type: "proof", proof: null }, viewOf([{ type: "standIns", standIns: [eve], away: [] }], { seat })),
       seats,
     }).seats;
   expect(at(0).list()).toMatchObject({ from: 1, standIns: [eve], vouchersNeeded: 2 });
-  at(0).vouch(`0x${eve.signingKey}`, 1);
+  void at(0).vouch(`0x${eve.signingKey}`, 1);
   expect(words).toEqual([[eve.signingKey, 1]]);
   expect(() => at(0).vouch(hexId(8))).toThrow(/got key 08.*, want the key of a candidate/);
   expect(() => at(0).vouch(eve.signingKey, 5)).toThrow("got seat 5, want at most 4");

@@ -184,7 +184,7 @@ export interface RoundtableApi {
   ethereum(): Promise<EthereumProvider>;
   /** Injects faults into the validators that run in this page, for tests and demonstrations. */
   readonly faults: Faults;
-  /** Lists and changes the validator set. */
+  /** Lists and changes the validator set, and amends or revives the table. */
   readonly seats: Seats;
   /**
    * Returns the events that the validator has recorded in memory.

@@ -10,7 +10,7 @@ import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 
 /** Has a `code` as a NodeError does, so that scripts can tell refusals apart in one way. */
-class WrongArgument extends TypeError {
+export class WrongArgument extends TypeError {
   readonly code = "malformed";
 }
 
@@ -87,6 +87,7 @@ function described(got: unknown): string {
 /** Every event type; the compiler reports a missing one. */
 const EVENT_TYPES: Readonly<Record<TraceEvent["type"], true>> = {
   accused: true,
+  agenda: true,
   began: true,
   behind: true,
   blamed: true,

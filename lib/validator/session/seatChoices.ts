@@ -70,5 +70,5 @@ export function handOverEffect(table: TableView, seat: Seat, successor: Validato
   return `${givesUp}. The seat is removed, and ${sizeWords(n - 1)}.${moves}`;
 }
 
-const sizeWords = (n: number): string =>
+export const sizeWords = (n: number): string =>
   `the table has ${countOf(n, "seat")}, needs ${quorum(n)} for a quorum, and tolerates ${countOf(faultsMax(n), "faulty validator")}`;

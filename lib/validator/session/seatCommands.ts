@@ -1,24 +1,49 @@
-/** What a person at a table that has begun does about its seats (P31). */
+/**
+ * What a person at a table that has begun does about its seats and parameters (P31, P41). A request resolves when it is
+ * durable, and rejects with a NodeError that gives the cause.
+ */
 
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
-import type { NodeClient } from "./node";
+import type { AgendaView, RequestView } from "@/lib/trace/trace";
+import { type NodeClient, NodeError } from "./node";
 
 export interface SeatCommands {
   /** Waits for a seat, with new keys if this tab has none that wait already. */
   standIn(): Promise<void>;
   /** Vouches for a newcomer. */
-  vouch(signingKey: PublicKey, seat: VouchScope): void;
+  vouch(signingKey: PublicKey, seat: VouchScope): Promise<void>;
   /** Gives up this validator's seat permanently: to this newcomer, or for removal if `successor` is null. */
-  handOver(successor: PublicKey | null): void;
+  handOver(successor: PublicKey | null): Promise<void>;
+  /** Makes any request, and returns the agenda after it. @param dryRun only check that the validator would take it */
+  request(request: RequestView, dryRun?: boolean): Promise<AgendaView>;
+  withdraw(id: string): Promise<AgendaView>;
 }
 
 /** @param standIn joins the table anew as somebody who waits */
-export const createSeatCommands = (node: () => NodeClient | undefined, standIn: () => Promise<void>): SeatCommands => ({
-  standIn,
-  vouch: (signingKey, seat) => node()?.post({ type: "vouch", signingKey, seat }),
-  handOver: (successor) => node()?.post({ type: "handOver", successor }),
-});
+export function createSeatCommands(node: () => NodeClient | undefined, standIn: () => Promise<void>): SeatCommands {
+  function running(): NodeClient {
+    const client = node();
+    if (client === undefined) throw new NodeError("no-seat", "got a tab without a running validator");
+    return client;
+  }
+  const request: SeatCommands["request"] = async (request, dryRun = false) =>
+    (await running().ask({ type: "request", request, dryRun })).agenda;
+  return {
+    standIn,
+    vouch: (key, scope) => ignorable(request({ type: "vouch", key, scope })),
+    handOver: (successor) => ignorable(request({ type: "leave", successor })),
+    request,
+    withdraw: async (id) => (await running().ask({ type: "retract", id })).agenda,
+  };
+}
+
+/** Programs written for release 1.1.0 do not await these calls, and must not get an unhandled rejection. */
+function ignorable(asked: Promise<unknown>): Promise<void> {
+  const done = asked.then(() => undefined);
+  done.catch(() => undefined);
+  return done;
+}
 
 /** Where nobody sits, as in a replay. */
 export const NO_SEAT_COMMANDS: SeatCommands = createSeatCommands(

@@ -7,8 +7,9 @@ import { viewOf } from "@/lib/trace/testing/samples";
 import { TEST_TABLE } from "@/lib/trace/testing/testFacts";
 import type { StandInView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import { removalEffect } from "./requestWords";
 import { NO_SEAT_COMMANDS } from "./seatCommands";
-import { planHandOver, planVouch, type SeatPlan } from "./seatsApi";
+import { planHandOver, planVouch, type SeatPlan, tableOf, validatorKey } from "./seatsApi";
 
 const member = (name: string, key: number) => ({ name, signingKey: hexId(key) as PublicKey });
 const MEMBERS = ["Ada", "Ben", "Cleo", "Dan", "Erin"].map(member);
@@ -35,10 +36,10 @@ function viewWith(standIns: readonly StandInView[], n = 4): View {
 
 function commandsOf({ perform }: SeatPlan): unknown[] {
   const sent: unknown[] = [];
-  perform({
+  void perform({
     ...NO_SEAT_COMMANDS,
-    vouch: (key, scope) => sent.push("vouch", key, scope),
-    handOver: (successor) => sent.push("handOver", successor),
+    vouch: async (key, scope) => void sent.push("vouch", key, scope),
+    handOver: async (successor) => void sent.push("handOver", successor),
   });
   return sent;
 }
@@ -85,4 +86,24 @@ test("a vouch covers only a handover unless it names more, and names the validat
   expect(planVouch(view, EVE.signingKey, 3).effect).toMatch(
     /With the approval of 3 of 4 validators, Dan .* loses that seat/,
   );
+});
+
+test("P42: on a table with readers, an operator can vouch for a newcomer that is not listed yet", () => {
+  const open = viewWith([]);
+  const view = { ...open, table: { ...tableOf(open), params: { ...tableOf(open).params, readers: [] } } };
+  expect(commandsOf(planVouch(view, EVE.signingKey, 3))).toEqual(["vouch", EVE.signingKey, 3]);
+  for (const [at, key] of [
+    [open, EVE.signingKey],
+    [view, hexId(0)],
+  ] as const)
+    expect(() => planVouch(at, key, 3)).toThrow(expect.objectContaining({ code: "unknown-key" }));
+});
+
+test("P41: a removal names a validator by key or seat, and says whether f falls", () => {
+  const [five, four] = [tableOf(viewWith([], 5)), tableOf(viewWith([]))];
+  expect([2, "2", `0x${hexId(2)}`].map((given) => validatorKey(five, given))).toEqual(Array(3).fill(hexId(2)));
+  expect(() => validatorKey(five, 5)).toThrow("got seat 5, want a current validator");
+  expect(() => validatorKey(five, "Cleo")).toThrow("want a signing key, a public identity or a seat");
+  expect(removalEffect(five, 2)).toMatch(/^When 4 of 5 operators .* Cleo .* f stays 1. Erin moves to seat 2/);
+  expect(removalEffect(four, 3)).toMatch(/Warning: f falls from 1 to 0.$/);
 });

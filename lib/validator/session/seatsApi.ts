@@ -1,14 +1,18 @@
 /**
- * `window.roundtable.seats`: who has which seat, and how seats change hands (P31). The page's own buttons call the same
- * functions.
+ * `window.roundtable.seats`: who has which seat, how seats change hands (P31), and the operator's other requests (P41).
+ * The page's own buttons call the same functions.
  */
 
+import { numberIn } from "@/lib/base/pasted";
 import { ok } from "@/lib/base/result";
+import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { type VouchScope, vouchersNeeded } from "@/lib/protocol/chain/seatChange";
-import type { AwayView, StandInView, TableView } from "@/lib/trace/trace";
+import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import type { AwayView, StandInView, TableView, ValidatorView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { parseKey, parseSeat } from "./arguments";
+import { type AmendmentInput, changesOf, readAmendment } from "./amendments";
+import { parseKey, parseSeat, WrongArgument } from "./arguments";
 import { NodeError } from "./node";
 import { canShrink, handOverEffect, soleSuccessor, vouchEffect } from "./seatChoices";
 import type { SeatCommands } from "./seatCommands";
@@ -37,27 +41,69 @@ export interface Seats {
    * @example
    * const [eve] = roundtable.seats.list().standIns;
    * roundtable.seats.vouch(eve.signingKey, 1);
-   * @param signingKey The signing key of a newcomer, from `seats.list().standIns`.
+   * @param signingKey The signing key of a newcomer, from `seats.list().standIns`. On a table with `readers`, a newcomer
+   * appears in that list only after a vouch, so any key is accepted.
    * @param seat Optional. A number approves giving that seat, and no other, to the newcomer. To add a seat, pass the
    * current number of seats. `"handover"`, the default, covers only a seat that its validator hands to the newcomer.
    * `"any"` also covers the seat of any absent validator.
+   * @returns A promise that resolves when the vouch is stored. The errors below are thrown at once.
    * @throws `no-seat` if this tab has no seat.
    * @throws `unknown-key` if no newcomer has this key.
    * @throws `out-of-range` if `seat` is greater than the number of seats.
    */
-  vouch(signingKey: string, seat?: VouchScope): void;
+  vouch(signingKey: string, seat?: VouchScope): Promise<void>;
   /**
    * Gives up this tab's seat permanently, to one newcomer or for removal.
    *
    * @param successor Optional. The signing key of the newcomer that gets the seat, for which this validator thereby
    * vouches, or `"remove"` to remove the seat. Default: the only waiting newcomer, or `"remove"` if none is waiting.
+   * @returns A promise that resolves when the handover is stored. The errors below are thrown at once.
    * @throws `fixed-seats` if the table's validator set cannot change.
    * @throws `no-seat` if this tab has no seat.
    * @throws `unknown-key` if no newcomer has this key.
    * @throws `no-successor` if the call must name a successor, because several newcomers are waiting or the table needs
    * the seat.
    */
-  handOver(successor?: string): void;
+  handOver(successor?: string): Promise<void>;
+  /**
+   * Asks for an amendment, which takes effect when a quorum of operators has asked for the same one. `view().agenda.motions`
+   * shows who has, and `view().table.params` has the values in effect.
+   *
+   * @param changes An `AmendmentInput`. The names and limits are those of `roundtable amend`.
+   * @returns The request's `id`, when the request is stored.
+   * @throws `refused` if the amendment is invalid or changes nothing, or if a connected validator cannot apply it.
+   * @throws `no-seat` if this tab has no seat.
+   */
+  amend(changes: AmendmentInput): Promise<{ readonly id: string }>;
+  /**
+   * Asks for the removal of a validator, which needs a quorum of operators, but not that validator's consent.
+   *
+   * @param validator The validator's signing key, public identity or seat.
+   * @returns The request's `id`, when the request is stored.
+   * @throws `unknown-key` if the table has no such validator.
+   * @throws `refused` if the table cannot lose a seat.
+   * @throws `no-seat` if this tab has no seat.
+   */
+  remove(validator: string | number): Promise<{ readonly id: string }>;
+  /**
+   * Withdraws one of this validator's requests. An approval that the validator has already signed stays valid.
+   *
+   * @param id An `id` from `view().agenda.requests`.
+   * @returns A promise that resolves when the withdrawal is stored.
+   * @throws `unknown-request` if this validator has no such request.
+   */
+  withdraw(id: string): Promise<void>;
+  /**
+   * Asks for the revival of a table that lost stores keep from a quorum, as `view().agenda.stuck` shows. The table continues
+   * after `view().tip` when all operators have asked for the same revival.
+   *
+   * @param without Optional. Up to n − q validators that take no part, each as a signing key, public identity or seat.
+   * @returns A promise that resolves when the request is stored.
+   * @throws `refused` if the table is not stuck, or if `without` names too many validators.
+   * @throws `unknown-key` if the table has no such validator.
+   * @throws `no-seat` if this tab has no seat.
+   */
+  revive(without?: readonly (string | number)[]): Promise<void>;
 }
 
 /** The result of `seats.list()`. */
@@ -79,6 +125,10 @@ export const canChange = (table: TableView | null): boolean => table?.params.awa
 
 export function createSeats({ store, seats }: Session): Seats {
   const view = () => store.getState().view;
+  async function move(motion: Motion): Promise<{ readonly id: string }> {
+    await seats.request({ type: "motion", motion });
+    return { id: motionIdOf(motion) };
+  }
   return {
     list() {
       const { table, seatedFrom, standIns, away } = view();
@@ -94,14 +144,38 @@ export function createSeats({ store, seats }: Session): Seats {
     },
     vouch: (signingKey, seat) => planVouch(view(), signingKey, seat).perform(seats),
     handOver: (successor) => planHandOver(view(), successor).perform(seats),
+    async amend(changes) {
+      const amendment = readAmendment(changes);
+      if (!amendment.ok) throw new WrongArgument(amendment.error);
+      const checked = changesOf(tableOf(view()), amendment.value);
+      if (!checked.ok) throw new NodeError("refused", checked.error);
+      return move({ type: "amend", amendment: amendment.value });
+    },
+    remove: async (validator) => move({ type: "remove", key: validatorKey(tableOf(view()), validator) }),
+    withdraw: async (id) => void (await seats.withdraw(String(id))),
+    async revive(without = []) {
+      const keys = [without].flat().map((validator) => validatorKey(tableOf(view()), validator));
+      await seats.request({ type: "revive", tipId: view().tip.id, without: keys });
+    },
   };
+}
+
+/** The key of the validator with this signing key, public identity or seat. @throws `unknown-key` */
+export function validatorKey({ validators }: TableView, given: unknown): PublicKey {
+  const key = readSigningKey(String(given));
+  const seat = key.ok ? validators.findIndex(({ signingKey }) => signingKey === key.value) : numberIn(String(given));
+  if (seat === null)
+    throw new WrongArgument(`got ${String(given).slice(0, 80)}, want a signing key, a public identity or a seat`);
+  const found = validators[seat];
+  if (found !== undefined) return found.signingKey;
+  throw new NodeError("unknown-key", `got ${key.ok ? `key ${key.value}` : `seat ${seat}`}, want a current validator`);
 }
 
 /** A vouch or a handover that has been checked, and has had no effect yet. */
 export interface SeatPlan {
   /** All that `perform` commits the validator to, in sentences. */
   readonly effect: string;
-  perform(seats: SeatCommands): void;
+  perform(seats: SeatCommands): Promise<void>;
 }
 
 /** @throws as {@link Seats.vouch} does */
@@ -135,9 +209,13 @@ export function planHandOver(view: View, named?: unknown): SeatPlan {
   return { effect: handOverEffect(table, seat, successor), perform };
 }
 
-function mustChange({ table }: View): void {
+export function tableOf({ table }: View): TableView {
   if (table === null) throw new NodeError("not-started", "got a request before the table has started");
-  if (!canChange(table))
+  return table;
+}
+
+function mustChange(view: View): void {
+  if (!canChange(tableOf(view)))
     throw new NodeError("fixed-seats", "got a table with a fixed validator set, want one that allows changes");
 }
 
@@ -147,8 +225,11 @@ function seated({ table, seat }: View): { readonly table: TableView; readonly se
   return { table, seat };
 }
 
-function newcomerWith({ standIns }: View, key: PublicKey): StandInView {
+function newcomerWith({ standIns, table }: View, key: PublicKey): ValidatorView {
   const newcomer = standIns.find(({ signingKey }) => signingKey === key);
   if (newcomer !== undefined) return newcomer;
+  // P42: a newcomer can ask for a seat only after it has read the chain, for which it needs a vouch.
+  if (table?.params.readers !== undefined && !table.validators.some(({ signingKey }) => signingKey === key))
+    return { name: "a newcomer", signingKey: key };
   throw new NodeError("unknown-key", `got key ${key}, want the key of a candidate that is waiting for a seat`);
 }

@@ -129,6 +129,7 @@ export async function createHost(
 
 function keepAlive(host: Host): void {
   host.links.pulse();
+  host.tracer.review();
   host.stopPulse = host.platform.clock.schedule(PULSE_MS, () => keepAlive(host));
 }
 
@@ -156,10 +157,6 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
       return batches.watch(message.types);
     case "restart":
       return restart(supervisor);
-    case "vouch":
-      return supervisor.running?.runner.vouch(message.signingKey, message.seat);
-    case "handOver":
-      return supervisor.running?.runner.handOver(message.successor);
     case "toExecutors":
       return supervisor.running?.runner.executor.send(message.peers, message.bytes);
     case "executed":

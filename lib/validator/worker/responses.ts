@@ -24,6 +24,7 @@ import type { Runner } from "@/lib/validator/runtime/runner";
 import { isUnreadable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
 import { dutiesOf } from "./duties";
+import { takeRequest } from "./requests";
 
 export interface Responder {
   readonly runner: Runner;
@@ -144,6 +145,9 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
       return { type: "evidence", evidence: (await store.boot()).evidence };
     case "seatSteps":
       return { type: "seatSteps", steps: await seatSteps(store, runner.node.sets, question.from) };
+    case "request":
+    case "retract":
+      return takeRequest(runner, question);
     case "inject": {
       runner.exitIdle(); // So that the fault has an effect at once.
       const injected = injector.inject(question.fault, question.forMs);

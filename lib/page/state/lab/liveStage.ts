@@ -58,13 +58,13 @@ export function createLiveStage(
         case "vouch": {
           const { store, seats } = own.sessionOf(act.seat);
           const [newcomer] = store.getState().view.standIns;
-          if (newcomer !== undefined) seats.vouch(newcomer.signingKey, act.given ?? "handover");
+          if (newcomer !== undefined) await seats.vouch(newcomer.signingKey, act.given ?? "handover");
           return null;
         }
         case "handOver": {
           const { store, seats } = own.sessionOf(act.seat);
           const [newcomer] = store.getState().view.standIns;
-          if (newcomer !== undefined) seats.handOver(newcomer.signingKey);
+          if (newcomer !== undefined) await seats.handOver(newcomer.signingKey);
           return null;
         }
         case "submit":

@@ -61,9 +61,9 @@ export function createSandboxSession(sandbox: Sandbox): Session {
     rouse: () => void sandbox.perform({ type: "rouse" }),
     seats: {
       ...NO_SEAT_COMMANDS,
-      vouch: (_, scope) =>
+      vouch: async (_, scope) =>
         void sandbox.perform({ type: "vouch", seat: seat(), given: typeof scope === "number" ? scope : null }),
-      handOver: () => void sandbox.perform({ type: "handOver", seat: seat() }),
+      handOver: async () => void sandbox.perform({ type: "handOver", seat: seat() }),
     },
     begin: () => Promise.resolve(),
     rename: () => Promise.resolve(),

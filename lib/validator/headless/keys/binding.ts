@@ -8,6 +8,7 @@ import { join } from "node:path";
 import * as z from "zod/mini";
 import { err, ok, type Result } from "@/lib/base/result";
 import { networkField, parse, roomField } from "@/lib/network/signaling/fields";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { SeatFolder } from "@/lib/validator/headless/folder";
 import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
@@ -16,7 +17,6 @@ import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { BINDING_FORMAT, createDocument, readDocument } from "./document";
-import { identityLine } from "./identityLine";
 import type { KeyPair } from "./keyFile";
 
 export interface FolderUse {

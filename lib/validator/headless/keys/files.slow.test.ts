@@ -16,6 +16,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { err, ok, type Result } from "@/lib/base/result";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { identityLine, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { openFolder } from "@/lib/validator/headless/folder";
 import { exposureOf } from "@/lib/validator/headless/privateFiles";
@@ -23,7 +24,6 @@ import { openIdentity, publicKeysOf } from "@/lib/validator/worker/identity";
 import { type FolderUse, withKeyFile } from "./binding";
 import { replaceDocument } from "./document";
 import { createGenesisFile, readGenesisFile } from "./genesisFile";
-import { identityLine, parseIdentity } from "./identityLine";
 import { createKeyFile, encryptKeyFile, generateKeyPair, readKeyFile, readPublicIdentity } from "./keyFile";
 
 const home = mkdtempSync(join(tmpdir(), "roundtable-keys-"));

@@ -8,12 +8,12 @@ import { evmField } from "@/lib/network/signaling/evmField";
 import { keyField, nameField, networkField, parse, roomField } from "@/lib/network/signaling/fields";
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
 import { type Genesis, genesisFault, networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
+import { identityLine, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import { type Params, unboundedParams } from "@/lib/protocol/chain/params";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { allocJson, readAlloc } from "./allocJson";
 import { createDocument, GENESIS_FORMAT, readDocument } from "./document";
-import { identityLine, parseIdentity } from "./identityLine";
 
 export interface GenesisFile extends PinnedGenesis {
   /** Present if the genesis lists the pieces of these accounts (E15). */

@@ -8,12 +8,12 @@ import * as z from "zod/mini";
 import { type Bytes, concatBytes, fromHex, isHex, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { parse } from "@/lib/network/signaling/fields";
+import { identityLine, type PublicIdentity, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { publicKeyOf } from "@/lib/protocol/crypto/signer";
 import { exposureOf, FILE_MODE } from "@/lib/validator/headless/privateFiles";
 import { createDocument, KEY_FORMAT, readDocument, replaceDocument } from "./document";
-import { identityLine, type PublicIdentity, parseIdentity } from "./identityLine";
 
 /** The content of a key file. A submitter uses only `signingKey` and `secretKey`. */
 export interface KeyPair extends PublicIdentity {

@@ -3,9 +3,10 @@
  * checksum in hexadecimal. The checksum catches a typing or copying mistake before the keys become part of a genesis.
  */
 import { fromHex, toHex } from "@/lib/base/bytes";
+import { hashIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
+import type { PublicKey } from "./ids";
 
 export interface PublicIdentity {
   readonly signingKey: PublicKey;
@@ -34,4 +35,12 @@ export function parseIdentity(text: string): Result<PublicIdentity, string> {
   };
   if (/^[0-9a-f]+$/.test(digits) && identityLine(identity) === line) return ok(identity);
   return err("got an identity with a wrong checksum: it was mistyped or damaged");
+}
+
+/** Accepts a public identity, or the signing key alone as `seats list` prints it. */
+export function readSigningKey(text: string): Result<PublicKey, string> {
+  const key = hashIn(text);
+  if (key !== null) return ok(key as PublicKey);
+  const identity = parseIdentity(text);
+  return identity.ok ? ok(identity.value.signingKey) : identity;
 }

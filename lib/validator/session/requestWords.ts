@@ -1,0 +1,97 @@
+/** P41, P43: requests, a stuck table and its revival in sentences. The page and the commands share them. */
+import { countOf } from "@/lib/base/words";
+import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import { faultsMax } from "@/lib/protocol/chain/quorum";
+import type { Motion } from "@/lib/protocol/chain/standing";
+import type { RequestView, StuckView, TableView } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
+import { changesOf, changeWords } from "./amendments";
+import { scopeWords, sizeWords, withKey } from "./seatChoices";
+
+export const namesOf = ({ validators }: Pick<TableView, "validators">, seats: readonly Seat[]): string =>
+  seats.map((seat) => validators[seat]?.name ?? `seat ${seat}`).join(", ");
+
+/** True if the table tolerates fewer faulty validators after it has lost a seat. */
+export const lowersTolerance = ({ n }: Pick<TableView, "n">): boolean => n > 1 && faultsMax(n - 1) < faultsMax(n);
+
+/** All that the removal of this seat does, in sentences. */
+export function removalEffect(table: TableView, seat: Seat): string {
+  const { n, q, f, validators } = table;
+  const [owner, last] = [validators[seat], validators[n - 1]];
+  const moves = last === undefined || last === owner ? "" : ` ${last.name} moves to seat ${seat}.`;
+  const tolerance = lowersTolerance(table) ? `Warning: f falls from ${f} to ${f - 1}.` : `f stays ${f}.`;
+  return `When ${q} of ${countOf(n, "operator")} have asked for it, ${owner ? withKey(owner) : "the validator"} loses seat ${seat} permanently. Then ${sizeWords(n - 1)}. ${tolerance}${moves}`;
+}
+
+/** One line for each change. */
+export function motionLines(table: TableView, motion: Motion): readonly string[] {
+  if (motion.type === "remove") return [`remove ${keyWords(table, motion.key)}`];
+  const changes = changesOf(table, motion.amendment);
+  if (!changes.ok) return [`an invalid amendment: ${changes.error}`];
+  return changes.value.length === 0 ? ["an amendment that changes nothing"] : changes.value.map(changeWords);
+}
+
+export function requestWords(table: TableView, request: RequestView): string {
+  switch (request.type) {
+    case "vouch":
+      return `vouch for ${keyWords(table, request.key)}: ${scopeWords(table.validators, request.scope)}`;
+    case "leave":
+      return request.successor === null ? "give up this seat" : `hand over to ${keyWords(table, request.successor)}`;
+    case "motion":
+      return motionLines(table, request.motion).join(", ");
+    case "revive":
+      return `revive the table${withoutWords(table, request.without)}`;
+  }
+}
+
+function keyWords({ validators }: TableView, key: PublicKey): string {
+  const validator = validators.find(({ signingKey }) => signingKey === key);
+  return validator === undefined ? `key ${key.slice(0, 8)}` : withKey(validator);
+}
+
+export const withoutWords = (table: TableView, without: readonly PublicKey[]): string =>
+  without.length === 0 ? "" : ` without ${without.map((key) => keyWords(table, key)).join(", ")}`;
+
+/** Why the table is stuck, without a full stop. */
+export function stuckWords(table: Pick<TableView, "validators">, { lost, absent, isCertain }: StuckView): string {
+  const loss = `${namesOf(table, lost)} ${lost.length === 1 ? "has lost its store" : "have lost their stores"}`;
+  if (absent.length === 0) return loss;
+  const away = `${namesOf(table, absent)} ${absent.length === 1 ? "is" : "are"} not connected`;
+  return `${loss}, and ${away}${isCertain ? "" : ". The table continues by itself if every absent validator returns with its store"}`;
+}
+
+/** What an operator must know before a revival. */
+export interface RevivalOutlook {
+  /** The participants that have their stores, as far as this node knows. It cannot know about an absent participant. */
+  readonly survivors: readonly Seat[];
+  /** With this many survivors, no final block is lost: n − q + 1. */
+  readonly survivorsNeeded: number;
+  /** The participants that have not asked for the same revival yet. */
+  readonly waitingFor: readonly Seat[];
+  /** All that the revival does, in sentences. */
+  readonly effect: string;
+  /** Null if enough stores survive. */
+  readonly warning: string | null;
+}
+
+export function revivalOutlook(
+  table: TableView,
+  { tip, agenda }: Pick<View, "tip" | "agenda">,
+  without: readonly PublicKey[],
+): RevivalOutlook {
+  const { lost = [], absent = [] } = agenda.stuck ?? {};
+  const participants = table.validators.flatMap(({ signingKey }, seat) => (without.includes(signingKey) ? [] : [seat]));
+  const survivors = participants.filter((seat) => !lost.includes(seat) && !absent.includes(seat));
+  const survivorsNeeded = table.n - table.q + 1;
+  const same = agenda.revivers.filter((it) => it.without.join() === without.toSorted().join());
+  return {
+    survivors,
+    survivorsNeeded,
+    waitingFor: participants.filter((seat) => !same.some((it) => it.seat === seat)),
+    effect: `The table continues${withoutWords(table, without)} from block ${tip.height} (${tip.id}). If a surviving store has a finality vote for the next block, that block is kept too. Lost stores: ${namesOf(table, lost) || "none"}. Surviving stores: ${namesOf(table, survivors) || "none"}.`,
+    warning:
+      survivors.length >= survivorsNeeded
+        ? null
+        : `Warning: only ${survivors.length} of the ${survivorsNeeded} stores that guarantee every final block ${survivors.length === 1 ? "is" : "are"} connected. Final blocks after block ${tip.height} may be lost. First connect every gateway and observer that has newer blocks.`,
+  };
+}
