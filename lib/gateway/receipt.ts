@@ -7,12 +7,12 @@ import { err, ok, type Result } from "@/lib/base/result";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { type Json, toJson } from "@/lib/protocol/lightClient/json";
-import { receiptFormatOf } from "@/lib/protocol/lightClient/receipt";
+import { receiptFormatOf, receiptStepsJson } from "@/lib/protocol/lightClient/receipt";
 import { planInclusion } from "@/lib/protocol/merkle/proof";
 import { prove } from "@/lib/validator/runtime/proofs";
 import type { TableArchive } from "./archive/archive";
 import { type ApiRefusal, refuse } from "./problems";
-import { provenHeads, stepsJson } from "./responses";
+import { provenHeads } from "./responses";
 import type { ReceiptJson } from "./schemas";
 
 export async function receiptOf(archive: TableArchive, id: TxId): Promise<Result<Json<ReceiptJson>, ApiRefusal>> {
@@ -26,6 +26,7 @@ export async function receiptOf(archive: TableArchive, id: TxId): Promise<Result
   const tx = block?.body?.[position];
   const path = await prove(archive, planInclusion(place.index, header.logSize));
   if (tx === undefined || !path.ok) throw new Error(`the archive is damaged at height ${place.height}`);
+  const steps = archive.sets.steps.filter((step) => step.header.height <= certificate.height);
   return ok({
     format: receiptFormatOf(archive.signedGenesis),
     networkId: archive.config.networkId,
@@ -34,7 +35,7 @@ export async function receiptOf(archive: TableArchive, id: TxId): Promise<Result
     index: place.index,
     position,
     sealed: toHex(signedGenesisCodec.encode(archive.signedGenesis)),
-    steps: stepsJson(archive.sets.steps.filter((step) => step.header.height <= certificate.height)),
+    steps: receiptStepsJson({ sealed: archive.signedGenesis, steps, height: place.height, tx }),
     tx: toJson(tx),
     path: path.value.map(toHex),
     headers: [header, ...descent].toReversed().map(toJson),

@@ -9,11 +9,10 @@ import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { configOf } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import { genesisBlockId, type Height, type TxId } from "@/lib/protocol/chain/ids";
-import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { validatorSetCodec } from "@/lib/protocol/chain/validatorSet";
 import { toJson } from "@/lib/protocol/lightClient/json";
+import { stepsJson } from "@/lib/protocol/lightClient/receipt";
 import { planConsistency, planInclusion } from "@/lib/protocol/merkle/proof";
 import { coverage } from "@/lib/protocol/merkle/range";
 import { tableViewOf } from "@/lib/validator/recording/describe";
@@ -201,14 +200,6 @@ export const seats = async ({ sets, tip }: TableArchive, from: Height) =>
     steps: stepsJson(sets.steps.filter(({ header }) => header.height >= from)),
     next: Math.max(from, tip.height + 1),
   });
-
-/** The set as its canonical encoding, by which headers name it. */
-export const stepsJson = (steps: readonly SeatStep[]) =>
-  steps.map(({ header, certificate, seats: after }) => ({
-    header: toJson(header),
-    certificate: toJson(certificate),
-    seats: toHex(validatorSetCodec.encode({ from: header.height + 1, seats: after })),
-  }));
 
 /**
  * The SDK of release 1.0.0 would report a genesis of version 3 as damaged bytes. Its requests look like those of any other

@@ -137,41 +137,44 @@ export const tableSchema = z
     networkId: hash.describe("The hash of the genesis, which identifies the table."),
     roomCode: z.string().describe("The 8-character code in the table's link."),
     name: z.string().describe("The display name of the table."),
-    params: z.object({
-      roundMs: count,
-      clearingMs: count,
-      idleMs: count,
-      maxDriftMs: count,
-      maxTxBytes: count,
-      maxBlockBytes: count,
-      maxBlockTxs: count,
-      maxLogSize: count,
-      delegation: z.enum(["fair", "whitepaper"]),
-      awayMs: count.optional(),
-      dedupWindow: count.optional(),
-      submitters: z.array(hash).optional(),
-      sealedMax: count.optional(),
-      evm: z
-        .object({
-          namespace: count,
-          fork: z.enum(["osaka"]),
-          gasLimit: count,
-          blockSeconds: count,
-          faucet: z.boolean(),
-          accounts: z.array(z.object({ address: z.string(), balance: z.string() })),
-          rules: z
-            .object({
-              chainId: count,
-              workPerSecond: count,
-              idleSeconds: count,
-              keyless: z.boolean(),
-              development: z.boolean(),
-              alloc: z.array(hash).optional(),
-            })
-            .optional(),
-        })
-        .optional(),
-    }),
+    params: z
+      .object({
+        roundMs: count,
+        clearingMs: count,
+        idleMs: count,
+        maxDriftMs: count,
+        maxTxBytes: count,
+        maxBlockBytes: count,
+        maxBlockTxs: count,
+        maxLogSize: count,
+        delegation: z.enum(["fair", "whitepaper"]),
+        awayMs: count.optional(),
+        dedupWindow: count.optional(),
+        submitters: z.array(hash).optional(),
+        readers: z.array(hash).optional(),
+        sealedMax: count.optional(),
+        evm: z
+          .object({
+            namespace: count,
+            fork: z.enum(["osaka"]),
+            gasLimit: count,
+            blockSeconds: count,
+            faucet: z.boolean(),
+            accounts: z.array(z.object({ address: z.string(), balance: z.string() })),
+            rules: z
+              .object({
+                chainId: count,
+                workPerSecond: count,
+                idleSeconds: count,
+                keyless: z.boolean(),
+                development: z.boolean(),
+                alloc: z.array(hash).optional(),
+              })
+              .optional(),
+          })
+          .optional(),
+      })
+      .describe("The present parameters, including amendments. `seats` has their proof."),
     genesisTimeMs: count.describe("The time of the genesis, in milliseconds since the Unix epoch."),
     n: count.describe("The number of validators in the genesis."),
     f: count.describe("The number of faulty validators that the table tolerates."),
@@ -203,7 +206,20 @@ export const receiptSchema = z
     position: count.describe("The position of the transaction in its block, starting at 0."),
     sealed: anyHex.describe("The signed genesis, which names the initial validators."),
     steps: z
-      .array(z.object({ header: headerSchema, certificate: certificateSchema, seats: anyHex }).openapi("SeatChange"))
+      .array(
+        z
+          .object({
+            header: headerSchema,
+            certificate: certificateSchema,
+            seats: anyHex,
+            params: anyHex
+              .optional()
+              .describe(
+                "On an amended table: all parameters after this block, in their binary encoding. A receipt has them only where they decide whether its transaction is sealed.",
+              ),
+          })
+          .openapi("SeatChange"),
+      )
       .describe("The changes of the validator set, each certified by the previous set."),
     tx: transactionSchema,
     path: z.array(hash).describe("The Merkle inclusion proof from the transaction to the `logRoot` of its block."),

@@ -96,7 +96,8 @@ export interface WatchOptions {
  */
 export interface Client {
   /**
-   * Fetches the table's genesis and verifies that all initial validators signed it.
+   * Fetches the table's genesis and verifies that all initial validators signed it. It also fetches and verifies the
+   * table's amendments, at most every 2 seconds. A gateway can withhold one only together with all later blocks.
    *
    * @example
    * const { name, validators } = await client.getTable();

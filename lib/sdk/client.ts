@@ -3,6 +3,7 @@ import type { Client, ClientOptions, Payload } from "./api";
 import { durationOf, heightOf, idOf, namespaceOf, rangeOf, watchOf } from "./arguments";
 import { readBlock, readBlocks, readHeaders, readNamespace } from "./blocks";
 import { connect, TIMEOUT_MS } from "./connection";
+import { KEPT_MS } from "./currentSet";
 import { createOutbox } from "./outbox";
 import { malformed } from "./refusals";
 import { once, whileStale } from "./retry";
@@ -20,7 +21,7 @@ export function createClient(options: ClientOptions): Client {
   const { transport, verifier, timeoutMs, headAgeMaxMs, onRetry, verifyTable } = connect(options);
   const open = once(async () => {
     const opened = await verifyTable();
-    const outbox = createOutbox({ transport, table: opened.table, timeoutMs, onRetry });
+    const outbox = createOutbox({ ...opened, timeoutMs, onRetry });
     return { ...opened, outbox, sender: createSender({ ...opened, outbox, timeoutMs, headAgeMaxMs, onRetry }) };
   });
   async function reading<T>(task: (table: Awaited<ReturnType<typeof open>>) => Promise<T>): Promise<T> {
@@ -30,8 +31,17 @@ export function createClient(options: ClientOptions): Client {
   const waitMs = ({ wait = true }: { readonly wait?: boolean }) => (wait ? timeoutMs : null);
   const advance = () => reading(({ heads }) => heads.advance());
   const transactions = createTransactions({ transport, verifier, timeoutMs, reading });
+  let amendedAtMs = 0;
   return {
-    getTable: async () => tableView(await open()),
+    async getTable() {
+      const opened = await open();
+      // Programs of earlier releases may call this for every block. The clock may have been set back.
+      if (Math.abs(Date.now() - amendedAtMs) > KEPT_MS) {
+        await opened.lineage.amended();
+        amendedAtMs = Date.now();
+      }
+      return tableView(opened);
+    },
     getHead: async () => (await advance()).head,
     getReadiness: transport.readiness,
     async getHeaders(given) {

@@ -16,7 +16,7 @@ export interface CurrentSetDeps extends OpenTable {
 }
 
 /** For this long, the set is used without a new request for the head. */
-const KEPT_MS = 2_000;
+export const KEPT_MS = 2_000;
 
 /** An idle table makes one block a minute. The rest allows for a wrong clock and for a few failed rounds. */
 export const defaultAgeMs = ({ roundMs }: ChainConfig["params"]): number => 120_000 + 4 * roundMs;
@@ -52,9 +52,10 @@ async function readSet({ heads, lineage, table, headAgeMaxMs }: CurrentSetDeps):
     return null;
   });
   const ageMs = Date.now() - (growth?.head.header.timestampMs ?? table.genesis.genesisTimeMs);
-  const ageMaxMs = headAgeMaxMs ?? defaultAgeMs(table.params);
+  const set = growth === null ? table : await lineage.setAfter(growth.newer);
+  const ageMaxMs = headAgeMaxMs ?? defaultAgeMs(set.params);
   // A clock that is far behind would make every old head look recent. A proposer's clock may be ahead by `maxDriftMs` (P15).
-  if (-ageMs > ageMaxMs + table.params.maxDriftMs)
+  if (-ageMs > ageMaxMs + set.params.maxDriftMs)
     throw stale(
       `the gateway's newest block is dated ${Math.round(-ageMs / 1_000)} s in the future, so its age is unknown; ` +
         "check that this computer's clock is right",
@@ -64,5 +65,5 @@ async function readSet({ heads, lineage, table, headAgeMaxMs }: CurrentSetDeps):
       `the gateway's newest block is ${Math.round(ageMs / 1_000)} s old, so the validator set may have changed since; ` +
         "check that the table is running and that this computer's clock is right",
     );
-  return growth === null ? table : lineage.setAfter(growth.newer);
+  return set;
 }

@@ -7,6 +7,7 @@ import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId } from "@/lib/protocol/chain/ids";
+import { seatedFrom } from "@/lib/protocol/lightClient/sets";
 import { type BlockIds, headersAt, walkDown } from "./ancestors";
 import { RoundtableError } from "./error";
 import type { Prover } from "./prover";
@@ -15,7 +16,7 @@ import type { Checkpoint } from "./values";
 
 export type TrustedBlock = Pick<Checkpoint, "height" | "blockId" | "seats">;
 
-export interface Lineage extends Pick<Prover, "setAfter"> {
+export interface Lineage extends Pick<Prover, "setAfter" | "sets" | "amended"> {
   /**
    * The ids of consecutive headers of the table's chain; the certificate is of the last.
    * @throws RoundtableError `not-proven`, `stale`; `diverged` if they are certified, but of another chain
@@ -40,7 +41,10 @@ export function createLineage(transport: Transport, prover: Prover): Lineage {
   const queue = createSerialQueue();
 
   async function trust(block: TrustedBlock): Promise<void> {
-    const { from } = await prover.setAfter(block);
+    const set = await prover.setAfter(block);
+    // P40: former validators could sign another block that leads to the same set, with other parameters.
+    expectId({ ...block, blockId: prover.sets().changedBy.get(block.height) ?? block.blockId }, block.blockId);
+    const from = seatedFrom(prover.sets(), set);
     if (from > floor) marks.set(block.height, block.blockId);
     floor = Math.max(floor, from);
     if (newest === null || block.height > newest.height) newest = block;
@@ -76,6 +80,8 @@ export function createLineage(transport: Transport, prover: Prover): Lineage {
     },
     trust,
     setAfter: prover.setAfter,
+    sets: prover.sets,
+    amended: prover.amended,
     async pin(block) {
       await trust(block);
       marks.set(block.height, block.blockId);

@@ -1,6 +1,7 @@
 /** The gateway gets transactions in the order of the calls, whatever has to be sent again. */
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
+import { firstSet } from "@/lib/protocol/lightClient/sets";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createClient } from "./client";
@@ -104,11 +105,8 @@ test("a transaction that alone is too large for the proxy is refused, and the ot
 function outboxOf(sealedMax: number) {
   const options = { timeoutMs: 30_000, onRetry: undefined };
   const transport = createTransport({ ...options, server: serverOf("http://127.0.0.1:1"), table: "7QK4MZ2X" });
-  return createOutbox({
-    ...options,
-    transport,
-    table: { ...chain.table, params: { ...chain.table.params, sealedMax } },
-  });
+  const table = { ...chain.table, params: { ...chain.table.params, sealedMax } };
+  return createOutbox({ ...options, transport, table, lineage: { sets: () => firstSet(table) } });
 }
 
 test("a request holds no more envelopes than a gateway accepts of one namespace", async () => {

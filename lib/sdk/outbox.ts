@@ -5,9 +5,11 @@
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { lastSet } from "@/lib/protocol/lightClient/sets";
 import type { RoundtableFault } from "./api";
 import { BATCH_CHARS_MAX, BATCH_TXS_MAX, charsOf, fitting, postBatch } from "./batch";
 import { RoundtableError } from "./error";
+import type { Lineage } from "./lineage";
 import type { BatchResult } from "./responses";
 import { hasCode, pause, waitAfter, withWait } from "./retry";
 import type { Transport } from "./transport";
@@ -27,6 +29,7 @@ export interface Outbox {
 export interface OutboxDeps {
   readonly transport: Transport;
   readonly table: ChainConfig;
+  readonly lineage: Pick<Lineage, "sets">;
   /** How long a call goes on while the gateway takes nothing. */
   readonly timeoutMs: number;
   readonly onRetry: ((error: Error) => void) | undefined;
@@ -119,7 +122,8 @@ async function drain(state: State): Promise<void> {
  * A gateway holds at most `sealedMax` envelopes of a namespace. It would refuse further ones, and still charge them to the
  * client's rate limit.
  */
-function nextBatch({ queue, refused, table: { params } }: State): Transaction[] {
+function nextBatch({ queue, refused, lineage }: State): Transaction[] {
+  const { params } = lastSet(lineage.sets());
   const txs = queue.slice(0, refused || BATCH_TXS_MAX).map(({ tx }) => tx);
   let room = params.sealedMax ?? 0;
   const over = txs.findIndex((tx) => isEnvelope(params, tx) && room-- === 0);

@@ -10,7 +10,14 @@ import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "@/lib/protocol/lightClient/certificate";
-import { afterStep, checkDescent, decidingSet, firstSet, lastSet } from "@/lib/protocol/lightClient/sets";
+import {
+  afterStep,
+  checkDescent,
+  decidingSet,
+  firstSet,
+  type KnownSets,
+  lastSet,
+} from "@/lib/protocol/lightClient/sets";
 import { notProven, stale } from "./refusals";
 import { read, seatsForm } from "./responses";
 import type { Transport } from "./transport";
@@ -27,6 +34,13 @@ export interface Prover {
    * @throws RoundtableError `not-proven` if the gateway's changes do not lead to that set; `stale`
    */
   setAfter(block: Pick<Checkpoint, "height" | "seats">): Promise<ChainConfig>;
+  /** The sets and their parameters (P40) as far as they have been followed, which is at least up to every certified block. */
+  sets(): KnownSets;
+  /**
+   * Follows the amendments that the gateway has, and resolves to the newest configuration. A gateway can withhold an
+   * amendment only together with all blocks from that height on.
+   */
+  amended(): Promise<ChainConfig>;
 }
 
 export interface ProverDeps {
@@ -77,6 +91,11 @@ export function createProver({ transport, verifier, table }: ProverDeps): Prover
       const linked = checkDescent(headers.toReversed(), sets);
       if (!linked.ok) throw notProven(linked.found);
       return [...headers.slice(1).map(({ parentId }) => parentId), lastId];
+    },
+    sets: () => sets,
+    async amended() {
+      if (table.params.dedupWindow !== undefined) await queue(follow);
+      return lastSet(sets);
     },
     setAfter: ({ height, seats }) =>
       findSet(height, seats, () => {

@@ -1,11 +1,14 @@
 /** Turns what callers submit into transactions, and refuses those that the table cannot take. outbox.ts sends the rest. */
 import { HALF_CHARACTER, hasHalfCharacter } from "@/lib/base/text";
-import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import { PARAM_RANGES } from "@/lib/protocol/chain/params";
+import type { Rejection } from "@/lib/protocol/chain/rejection";
 import { submissionFault } from "@/lib/protocol/chain/reserved";
 import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
+import { lastSet } from "@/lib/protocol/lightClient/sets";
 import type { Payload, Submission } from "./api";
 import { namespaceOf } from "./arguments";
 import { RoundtableError } from "./error";
+import type { Lineage } from "./lineage";
 import type { Outbox, Outcome } from "./outbox";
 import { malformed } from "./refusals";
 import type { Submitted } from "./values";
@@ -30,25 +33,29 @@ export const submissionOf = (given: Payload | Submission): Submission =>
 
 export interface SubmitDeps {
   readonly outbox: Outbox;
-  readonly table: ChainConfig;
+  readonly lineage: Pick<Lineage, "sets">;
 }
 
-export async function submitOne({ outbox, table }: SubmitDeps, tx: Transaction): Promise<Submitted> {
-  const fault = submissionFault(tx, table.params);
+/** P40: an amendment that this client has not seen may have raised `maxTxBytes`. The gateway decides if that is possible. */
+function faultOf(tx: Transaction, { lineage }: SubmitDeps): Rejection | undefined {
+  const { params } = lastSet(lineage.sets());
+  const widest = params.dedupWindow === undefined ? params : { ...params, maxTxBytes: PARAM_RANGES.maxTxBytes[1] };
+  return submissionFault(tx, widest) && submissionFault(tx, params);
+}
+
+export async function submitOne(deps: SubmitDeps, tx: Transaction): Promise<Submitted> {
+  const fault = faultOf(tx, deps);
   if (fault !== undefined) throw new RoundtableError(fault.code, fault.detail);
-  const [outcome] = (await outbox.send([tx], true)) as readonly [Outcome];
+  const [outcome] = (await deps.outbox.send([tx], true)) as readonly [Outcome];
   if ("id" in outcome) return outcome;
   throw new RoundtableError(outcome.code, outcome.detail, outcome.retryable);
 }
 
 /** Resolves to the outcomes in the order of the list. */
-export async function submitMany(
-  { outbox, table }: SubmitDeps,
-  txs: readonly Transaction[],
-): Promise<readonly Outcome[]> {
-  const faults = txs.map((tx) => submissionFault(tx, table.params));
+export async function submitMany(deps: SubmitDeps, txs: readonly Transaction[]): Promise<readonly Outcome[]> {
+  const faults = txs.map((tx) => faultOf(tx, deps));
   const fit = txs.filter((_, i) => faults[i] === undefined);
-  const outcomes = await outbox.send(fit, false);
+  const outcomes = await deps.outbox.send(fit, false);
   let at = 0;
   return faults.map((fault) => (fault ? { code: fault.code, detail: fault.detail } : (outcomes[at++] as Outcome)));
 }

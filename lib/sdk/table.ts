@@ -4,6 +4,7 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
+import { lastSet } from "@/lib/protocol/lightClient/sets";
 import type { CheckpointStore } from "./api";
 import { checkpointOf, type WantedTable } from "./arguments";
 import type { BlocksDeps } from "./blocks";
@@ -92,8 +93,10 @@ async function linkedBlock(
   throw new RoundtableError("diverged", detail);
 }
 
-export function tableView({ table, first }: OpenTable): Table {
-  const { networkId, genesis, params } = table;
+export function tableView({ lineage, first }: OpenTable): Table {
+  const sets = lineage.sets();
+  const { networkId, genesis, params } = lastSet(sets);
+  const sealedFrom = sets.tables.find((set) => set.params.sealedMax)?.from ?? 1;
   const { roomCode, name, genesisTimeMs, validators } = genesis;
   const { maxTxBytes, sealedMax, evm } = params;
   return {
@@ -105,6 +108,7 @@ export function tableView({ table, first }: OpenTable): Table {
     maxTxBytes,
     first,
     ...(sealedMax ? { sealedMax } : {}),
+    ...(sealedFrom > 1 && { sealedFrom }),
     ...(evm && { evm: { namespace: evm.namespace, rules: evm.rules ? 2 : 1, chainId: chainIdOf(networkId, evm) } }),
   };
 }

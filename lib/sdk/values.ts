@@ -37,7 +37,7 @@ export interface HeadProof {
   };
 }
 
-/** A table's genesis: the settings that all initial validators signed. */
+/** A table's genesis, with the present values of the parameters that an amendment can change. */
 export interface Table {
   /** The hash of the genesis, which identifies the table. */
   readonly networkId: string;
@@ -55,6 +55,8 @@ export interface Table {
   readonly maxTxBytes: number;
   /** The maximum number of sealed transactions in a block. Absent if the table takes no sealed transactions. */
   readonly sealedMax?: number;
+  /** Present if an amendment has turned sealing on: the first height that can have sealed transactions. */
+  readonly sealedFrom?: number;
   /** Present if the table has an Ethereum chain, with the namespace of that chain's transactions and its chain ID. */
   readonly evm?: { readonly namespace: number; readonly rules: 1 | 2; readonly chainId: number };
   /**

@@ -7,6 +7,7 @@ import { createPatience } from "@/lib/cli/client/patience";
 import { createProgress } from "@/lib/cli/client/progress";
 import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { Client } from "@/lib/sdk/api";
 import { RoundtableError } from "@/lib/sdk/error";
 import type { Block } from "@/lib/sdk/values";
@@ -45,6 +46,8 @@ const progress = createProgress(process, () => performance.now());
 const patience = createPatience(progress.say);
 /** The first height that is not printed yet. */
 let next = 1;
+/** The first height with sealed transactions, once that is known. */
+let sealedFrom: number | undefined;
 let isEnded = false;
 
 process.exitCode = await runWith("follow", OPTIONS, follow, KEY_VARIABLE);
@@ -165,9 +168,19 @@ async function printAlways(client: Client, wanted: Wanted): Promise<never> {
 
 /** Waits for the output to be written, so that a slow reader causes backpressure instead of growing memory use. */
 async function printBlock(client: Client, block: Block, { json, namespace }: Wanted): Promise<void> {
-  const lines = blockLines(block, json, namespace === ALL && (await client.getTable()).sealedMax !== undefined);
+  const lines = blockLines(block, json, namespace === ALL && (await hasAnswers(client, block)));
   const isPrinted = !isEnded && (lines.length === 0 || (await print(`${lines.join("\n")}\n`)));
   // The command is ending for another reason, and must neither go on nor report success.
   if (!isPrinted) await new Promise(() => {});
   next = block.header.height + 1;
+}
+
+/** Below the height at which an amendment has turned sealing on, the namespace of answers is an ordinary one. */
+async function hasAnswers(client: Client, { header, body }: Block): Promise<boolean> {
+  if (!body.some(({ namespace }) => namespace === ANSWERS_NAMESPACE)) return false;
+  if (sealedFrom === undefined) {
+    const table = await client.getTable();
+    if (table.sealedMax !== undefined) sealedFrom = table.sealedFrom ?? 1;
+  }
+  return sealedFrom !== undefined && header.height >= sealedFrom;
 }

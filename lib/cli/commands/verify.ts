@@ -17,10 +17,15 @@ import { helpText } from "@/lib/cli/help";
 import { readNetwork } from "@/lib/cli/tableOptions";
 import { decodePayload } from "@/lib/page/selectors/payload";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
-import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
-import { openedPayloadOf, type ProofFile, proofFromText, verifyProof } from "@/lib/protocol/lightClient/proofFile";
+import {
+  openedPayloadOf,
+  type ProofFile,
+  proofFromText,
+  provesEnvelope,
+  verifyProof,
+} from "@/lib/protocol/lightClient/proofFile";
 import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { codeOf } from "@/lib/validator/headless/processes";
 
@@ -112,7 +117,7 @@ function savedRefusal(text: string): string | undefined {
 function payloadLineOf(proof: ProofFile): string {
   const opened = openedPayloadOf(proof);
   if (opened !== null) return `Opened payload: ${decodePayload(opened, PAYLOAD_CHARS_MAX).text}`;
-  if (isEnvelope(proof.sealed.genesis.params, proof.tx))
+  if (provesEnvelope(proof))
     return "The transaction is sealed. This file proves its place, but neither its payload nor that it was opened.";
   return `Payload: ${decodePayload(proof.tx.payload, PAYLOAD_CHARS_MAX).text}`;
 }

@@ -53,7 +53,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
   add({
     id: "getTable",
     path: "",
-    what: "Returns the table's genesis, parameters and newest final block.",
+    what: "Returns the table's genesis, present parameters and newest final block.",
     takes: {},
     response: tableSchema,
     read: table,
@@ -131,7 +131,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
   add({
     id: "listSeatChanges",
     path: "/seats",
-    what: "Lists the changes of the validator set, each certified by the previous set.",
+    what: "Lists the changes of the validator set and the amendments, each certified by the previous set.",
     takes: { from: span.from },
     response: seatsSchema,
     read: (archive, { from }) => seats(archive, from),

@@ -11,11 +11,13 @@ import { configOf, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import type { Receipt } from "@/lib/protocol/chain/proof";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { bytesUpTo, type Form, fields, list, Misformed } from "./forms";
 import { receiptFromJson, receiptFromText, receiptToText, verifyReceipt, WIDE_RECEIPT_FORMAT } from "./receipt";
 import { parseSaved } from "./savedJson";
+import { sealingOf } from "./sealing";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 const OPENED_RECEIPT_FORMAT = "roundtable-receipt/4";
@@ -47,15 +49,12 @@ export async function verifyAnyReceipt(
   );
 }
 
-async function checkAnswers(
-  { networkId, sealed: signedGenesis, opening }: OpenedReceipt,
-  verifier: Verifier,
-): Promise<Finding> {
+async function checkAnswers(receipt: OpenedReceipt, verifier: Verifier): Promise<Finding> {
+  const { networkId, opening } = receipt;
   for (const [at, answer] of opening.answers.entries()) {
     if (answer.networkId !== networkId)
       return fails(`got answer ${at} of network ${answer.networkId}, want ${networkId}`);
-    if (!isAnswer(signedGenesis.genesis.params, answer.tx))
-      return fails(`got transaction ${answer.txId}, want an answer`);
+    if (!isAnswer(sealingOf(receipt), answer.tx)) return fails(`got transaction ${answer.txId}, want an answer`);
     let found = "";
     const tell = (step: CheckStep): void => {
       found = `in answer ${at}, ${step.name}: ${step.found}`;
@@ -69,9 +68,10 @@ async function checkAnswers(
 export async function checkOpening(receipt: OpenedReceipt): Promise<Finding> {
   const { sealed: signedGenesis, steps, headers, height, txId, tx, opening } = receipt;
   const first = configOf(signedGenesis.genesis);
-  if (!isEnvelope(first.params, tx)) return fails("got a transaction that is not sealed, want an envelope");
+  const sealing = sealingOf(receipt);
+  if (!isEnvelope(sealing, tx)) return fails("got a transaction that is not sealed, want an envelope");
   const step = steps.findLast(({ header }) => header.height < height);
-  const table = step === undefined ? first : withSet(first, { from: step.header.height + 1, seats: step.seats });
+  const table = step === undefined ? first : withSet(first, setOfStep(step));
   const header = headers.at(-1) as Header;
   if (table.setHash !== header.seatsAfter)
     return fails(`got validator set ${table.setHash}, want ${header.seatsAfter}`);
@@ -79,7 +79,7 @@ export async function checkOpening(receipt: OpenedReceipt): Promise<Finding> {
     import("@/lib/protocol/envelope/opener"),
     import("@/lib/protocol/envelope/primitives"),
   ]);
-  const opener = createOpener(await loadPrimitives(), first.params);
+  const opener = createOpener(await loadPrimitives(), sealing);
   opener.addBlock({ header, blockId: blockIdOf(header), txIds: [txId], body: [tx] }, table);
   const answers = opening.answers.toSorted((a, b) => a.index - b.index);
   for (let wanted = opener.wanted(); wanted !== null; wanted = opener.wanted()) {

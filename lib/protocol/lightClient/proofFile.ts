@@ -1,12 +1,14 @@
 /** The files that prove a transaction: receipts, and proofs of the older format, which show less. */
 import type { Bytes } from "@/lib/base/bytes";
 import { err, type Result } from "@/lib/base/result";
+import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { BUNDLE_FORMAT, bundleFromText, verifyBundle, WIDE_BUNDLE_FORMAT } from "./bundle";
 import { anyReceiptFromText, isOpened, type OpenedReceipt, verifyAnyReceipt } from "./openedReceipt";
 import { RECEIPT_BYTES_MAX, RECEIPT_FORMAT, receiptFromJson } from "./receipt";
 import { parseSaved } from "./savedJson";
+import { sealingOf } from "./sealing";
 import type { CheckStep } from "./steps";
 
 export type ProofFile = Receipt | OpenedReceipt | InclusionBundle;
@@ -61,6 +63,10 @@ export const verifyProof = (
 
 /** The opened payload that the file states, or null. It is proven only if {@link verifyProof} accepts the file. */
 export const openedPayloadOf = (proof: ProofFile): Bytes | null => (isOpened(proof) ? proof.opening.payload : null);
+
+/** Whether the file's transaction is an envelope (P37). A proof of the older format says nothing of amendments. */
+export const provesEnvelope = (proof: ProofFile): boolean =>
+  isEnvelope(isReceipt(proof) ? sealingOf(proof) : proof.sealed.genesis.params, proof.tx);
 
 /** The entry of the log that the file proves, against the header whose root its path leads to. */
 export function entryOf(proof: ProofFile): InclusionBundle {

@@ -5,9 +5,12 @@
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
+import { codec } from "@/lib/protocol/chain/codec";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
+import { unboundedParamsPart } from "@/lib/protocol/chain/paramsCodec";
 import type { Receipt, SeatStep } from "@/lib/protocol/chain/proof";
 import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
@@ -17,9 +20,10 @@ import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { verifyInclusion } from "@/lib/protocol/merkle/verify";
 import { checkForm, checkSignatures, openRecord } from "./certificate";
 import { certificateForm, headerForm, height, pathForm, transactionForm } from "./chainForms";
-import { bytesUpTo, type Form, fields, id, integer, list, Misformed, refuseForm, word } from "./forms";
+import { bytesUpTo, type Form, fields, id, integer, list, Misformed, orNull, refuseForm, word } from "./forms";
 import { toJson } from "./json";
 import { parseSaved } from "./savedJson";
+import { type Placed, sealingStep } from "./sealing";
 import { afterStep, checkDescent, decidingSet, firstSet, lastSet } from "./sets";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
@@ -60,13 +64,18 @@ export async function verifyReceipt(
         "validators",
         async () => {
           for (const step of steps) {
-            const next = await afterStep(sets, step, verifier);
+            const next = await afterStep(sets, step, verifier, "optional");
             if (!next.ok) return fails(next.error);
             sets = next.value;
           }
           if (decidingSet(sets, certified) === undefined)
             return fails(
               `got no change to validator set ${certified.seatsAfter}, want all changes up to height ${certified.height}`,
+            );
+          const needed = sealingStep(receipt);
+          if (needed !== undefined && needed.params === undefined)
+            return fails(
+              `got no parameters for block ${receipt.height}, want them to tell whether the transaction is sealed`,
             );
           return holds(steps.length === 0 ? "the genesis validator set" : `after ${countOf(steps.length, "change")}`);
         },
@@ -105,21 +114,16 @@ function checkPlace({ height, index, position }: Receipt, own: Header): Finding 
   return holds(`transaction ${position} of ${own.txCount} in block ${height}`);
 }
 
+/** Earlier releases refuse a receipt with an unknown field, so a step has its parameters only if the receipt needs them. */
+export function receiptStepsJson(receipt: Placed) {
+  const needed = sealingStep(receipt);
+  const without = ({ params: _, ...step }: SeatStep): SeatStep => step;
+  return stepsJson(receipt.steps.map((step) => (step === needed ? step : without(step))));
+}
+
 /** One line of JSON. */
 export const receiptToText = (receipt: Receipt): string => {
-  const {
-    networkId,
-    txId,
-    height,
-    index,
-    position,
-    sealed: signedGenesis,
-    steps,
-    tx,
-    path,
-    headers,
-    certificate,
-  } = receipt;
+  const { networkId, txId, height, index, position, sealed: signedGenesis, tx, path, headers, certificate } = receipt;
   return JSON.stringify({
     format: receiptFormatOf(signedGenesis),
     networkId,
@@ -128,7 +132,7 @@ export const receiptToText = (receipt: Receipt): string => {
     index,
     position,
     sealed: toHex(signedGenesisCodec.encode(signedGenesis)),
-    steps: stepsJson(steps),
+    steps: receiptStepsJson(receipt),
     tx: toJson(tx),
     path: toJson(path),
     headers: toJson(headers),
@@ -136,11 +140,13 @@ export const receiptToText = (receipt: Receipt): string => {
   });
 };
 
-export const stepsJson = (steps: readonly SeatStep[]): readonly object[] =>
-  steps.map(({ header, certificate, seats }) => ({
+/** The set and the parameters are in their canonical encodings, by which headers name them. */
+export const stepsJson = (steps: readonly SeatStep[]) =>
+  steps.map(({ header, certificate, seats, params }) => ({
     header: toJson(header),
     certificate: toJson(certificate),
     seats: toHex(validatorSetCodec.encode({ from: header.height + 1, seats })),
+    ...(params && { params: toHex(amendedParamsCodec.encode(params)) }),
   }));
 
 /** Reads a receipt in any spelling of JSON. Unknown and repeated fields are refused by name. */
@@ -173,19 +179,29 @@ const setForm: Form<ValidatorSet> = (value, at, unknownFields) => {
   return decoded.ok ? decoded.value : refuseForm(at, value, `a validator set: ${decoded.error.detail}`);
 };
 
+const amendedParamsCodec = codec("parameters", unboundedParamsPart);
+
+const paramsForm: Form<Params> = (value, at, unknownFields) => {
+  const decoded = amendedParamsCodec.decode(bytesUpTo(SIGNED_GENESIS_BYTES_MAX)(value, at, unknownFields));
+  return decoded.ok ? decoded.value : refuseForm(at, value, `parameters: ${decoded.error.detail}`);
+};
+
 /** More than fit into a receipt. */
 const STEPS_MAX = 1_000;
 
-const givenStep = fields<Omit<SeatStep, "seats"> & { readonly seats: ValidatorSet }>({
+const givenStep = fields<
+  Pick<SeatStep, "header" | "certificate"> & { readonly seats: ValidatorSet; readonly params: Params | null }
+>({
   header: headerForm,
   certificate: certificateForm,
   seats: setForm,
+  params: orNull(paramsForm),
 });
 const stepForm: Form<SeatStep> = (value, at, unknownFields) => {
-  const { header, certificate, seats } = givenStep(value, at, unknownFields);
+  const { header, certificate, seats, params } = givenStep(value, at, unknownFields);
   if (seats.from !== header.height + 1)
     refuseForm(`${at}.seats`, `a set from height ${seats.from}`, `a set from height ${header.height + 1}`);
-  return { header, certificate, seats: seats.seats };
+  return { header, certificate, seats: seats.seats, ...(params && { params }) };
 };
 export const stepsForm = list(STEPS_MAX, stepForm);
 

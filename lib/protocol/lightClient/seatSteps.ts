@@ -12,14 +12,20 @@ import { provesParams } from "@/lib/protocol/chain/stamp";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { checkForm, checkSignatures } from "./certificate";
 
+/** P40: a receipt omits the parameters of its steps. The configuration after such a step has only the right validators. */
+export type StepParams = "required" | "optional";
+
 /** The configuration after these steps, each verified by the set before it; or what is wrong with the first that fails. */
 export async function followSeats(
   table: ChainConfig,
   steps: readonly SeatStep[],
   verifier: Verifier,
+  params: StepParams = "required",
 ): Promise<Result<ChainConfig, string>> {
   let config = table;
   for (const step of steps) {
+    if ((params === "required" || step.params !== undefined) && !provesParams(step.header.seedAfter, step.params))
+      return err(`got parameters that block ${step.header.height} does not name, want those of the table's amendments`);
     const next = await stepTo(config, step, verifier);
     if (!next.ok) return next;
     config = next.value;
@@ -31,8 +37,6 @@ async function stepTo(table: ChainConfig, step: SeatStep, verifier: Verifier): P
   if (table.setHash === null) return err("got a validator set change, but this table has a fixed validator set");
   const { header, certificate } = step;
   const next = withSet(table, setOfStep(step));
-  if (!provesParams(header.seedAfter, step.params))
-    return err(`got parameters that block ${header.height} does not name, want those of the table's amendments`);
   if (header.seatsAfter !== next.setHash)
     return err(`got validator set ${next.setHash}, want ${header.seatsAfter} after height ${header.height}`);
   if (next.setHash === table.setHash)

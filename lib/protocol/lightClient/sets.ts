@@ -9,7 +9,7 @@ import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { BlockId, Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
-import { followSeats } from "./seatSteps";
+import { followSeats, type StepParams } from "./seatSteps";
 import { type Finding, fails, holds } from "./steps";
 
 /** The sets of a chain as far as they are known, oldest first, and the blocks that changed them. */
@@ -22,13 +22,25 @@ export const firstSet = (table: ChainConfig): KnownSets => ({ tables: [table], c
 
 export const lastSet = ({ tables }: KnownSets): ChainConfig => tables.at(-1) as ChainConfig;
 
+/** The configuration of a height. It is right if a block of that height or a later one has been verified with these sets. */
+export const setAt = ({ tables }: KnownSets, height: Height): ChainConfig =>
+  tables.findLast(({ from }) => from <= height) ?? tables[0];
+
+/** The first height since which these validators have decided without a break. An amendment keeps them (P40). */
+export function seatedFrom({ tables }: KnownSets, { from, validators }: ChainConfig): Height {
+  const keysOf = (seats: ChainConfig["validators"]): string => seats.map(({ signingKey }) => signingKey).join();
+  const former = tables.findLastIndex((table) => table.from < from && keysOf(table.validators) !== keysOf(validators));
+  return tables[former + 1]?.from ?? from;
+}
+
 /** With one more set, if the last one has signed the change. */
 export async function afterStep(
   known: KnownSets,
   step: SeatStep,
   verifier: Verifier,
+  params?: StepParams,
 ): Promise<Result<KnownSets, string>> {
-  const next = await followSeats(lastSet(known), [step], verifier);
+  const next = await followSeats(lastSet(known), [step], verifier, params);
   if (!next.ok) return next;
   const changedBy = new Map([...known.changedBy, [step.header.height, blockIdOf(step.header)]]);
   return ok({ tables: [...known.tables, next.value], changedBy });
@@ -43,18 +55,23 @@ export function decidingSet({ tables, changedBy }: KnownSets, header: Header): C
 
 /**
  * Each header must be the parent of the one before it, and where they pass a change of the set, it must be the known one:
- * earlier blocks are not the later set's to decide.
+ * earlier blocks are not the later set's to decide. Each must name a known set, because the same validators may have signed
+ * two steps in a row, and omitting the first would hide the parameters between them (P40).
  */
-export function checkDescent(headers: readonly Header[], { changedBy }: KnownSets): Finding {
+export function checkDescent(headers: readonly Header[], known: KnownSets): Finding {
   for (const [i, header] of headers.entries()) {
     const child = headers[i - 1];
     if (child === undefined) continue;
     if (header.height !== child.height - 1) return fails(`got height ${header.height}, want ${child.height - 1}`);
     const blockId = blockIdOf(header);
     if (blockId !== child.parentId) return fails(`got block ${blockId}, want parent ${child.parentId}`);
-    const changed = changedBy.get(header.height);
+    const changed = known.changedBy.get(header.height);
     if (changed !== undefined && changed !== blockId)
       return fails(`got block ${blockId} of height ${header.height}, want ${changed}, which changed the validators`);
+    if (decidingSet(known, header) === undefined)
+      return fails(
+        `got no change to validator set ${header.seatsAfter}, want all changes up to height ${header.height}`,
+      );
   }
   const [first, last] = [headers[0] as Header, headers.at(-1) as Header];
   return holds(

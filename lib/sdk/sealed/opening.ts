@@ -1,6 +1,7 @@
 /** Opens the envelopes of verified blocks with the validators' answers, which it reads with completeness proofs (P39). */
 import { ANSWERS_NAMESPACE, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { OpenerBlock, Opening } from "@/lib/protocol/envelope/opener";
+import { setAt } from "@/lib/protocol/lightClient/sets";
 import { type BlocksDeps, readNamespace } from "@/lib/sdk/blocks";
 import { RoundtableError } from "@/lib/sdk/error";
 import { pause } from "@/lib/sdk/retry";
@@ -13,9 +14,15 @@ export type AnswersAt = (height: number) => Promise<Block>;
 /** A block as the protocol types it. The SDK's public types have plain strings for IDs. */
 const typed = (block: Block): OpenerBlock => block as OpenerBlock;
 
+/** P40: by the parameters of the block's own height. @param block a verified one */
+export function hasEnvelope({ lineage }: BlocksDeps, block: Block): boolean {
+  const { params } = setAt(lineage.sets(), block.header.height);
+  return typed(block).body.some((tx) => isEnvelope(params, tx));
+}
+
 /** Resolves to an opening for each transaction of the block, or null for one that is no envelope. */
 export async function openingsOf(
-  { table, lineage }: BlocksDeps,
+  { lineage }: BlocksDeps,
   block: Block,
   answersAt: AnswersAt,
 ): Promise<readonly (Opening | null)[]> {
@@ -25,7 +32,7 @@ export async function openingsOf(
     loadEnvelopes(),
     lineage.setAfter({ height, seats: seatsAfter }),
   ]);
-  const opener = createOpener(primitives, table.params);
+  const opener = createOpener(primitives, set.params);
   opener.addBlock(typed(block), set);
   let last = block;
   for (let wanted = opener.wanted(); wanted !== null; wanted = opener.wanted()) {
@@ -40,7 +47,7 @@ export async function openingsOf(
 
 /** The block with opened payloads in `body` and void envelopes in `voided`. A block without envelopes is unchanged. */
 export async function openBlock(deps: BlocksDeps, block: Block, answersAt: AnswersAt): Promise<Block> {
-  if (!typed(block).body.some((tx) => isEnvelope(deps.table.params, tx))) return block;
+  if (!hasEnvelope(deps, block)) return block;
   const openings = await openingsOf(deps, block, answersAt);
   const [txIds, body, voided]: [string[], Transaction[], VoidEntry[]] = [[], [], []];
   for (const [at, tx] of block.body.entries()) {

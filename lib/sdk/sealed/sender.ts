@@ -8,6 +8,7 @@ import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import { lastSet } from "@/lib/protocol/lightClient/sets";
 import { readNamespace } from "@/lib/sdk/blocks";
 import { type CurrentSetDeps, createCurrentSet } from "@/lib/sdk/currentSet";
 import { RoundtableError } from "@/lib/sdk/error";
@@ -30,7 +31,7 @@ export interface Sender {
   noteFinal(id: string, header: Header): void;
 }
 
-export type SenderDeps = CurrentSetDeps & SubmitDeps;
+export type SenderDeps = CurrentSetDeps & Pick<SubmitDeps, "outbox">;
 
 interface Sealed {
   readonly id: string;
@@ -105,15 +106,13 @@ export function createSender(deps: SenderDeps): Sender {
 async function submit(state: State, plain: Transaction, former: Sealed | null): Promise<Submitted> {
   const { deps, sending, pending, unsure } = state;
   const { table } = deps;
-  if (!table.params.sealedMax)
-    throw new RoundtableError("sealing-off", "the table has no sealedMax, so it takes no sealed transactions");
   if (plain.namespace >= ANSWERS_NAMESPACE)
     throw malformed(`got the reserved namespace ${plain.namespace}, want at most ${ANSWERS_NAMESPACE - 1} for sealing`);
   const [{ primitives, seal, sealedPayloadMax }, set] = await Promise.all([
     loadEnvelopes(),
     former === null ? setForNewPayloads(state) : state.currentSet(former.setHash),
   ]);
-  const bytesMax = sealedPayloadMax(table.params, set.n, plain.salt.length);
+  const bytesMax = sealedPayloadMax(lastSet(deps.lineage.sets()).params, set.n, plain.salt.length);
   if (plain.payload.length > bytesMax)
     throw new RoundtableError(
       "oversize",
@@ -158,6 +157,10 @@ async function submit(state: State, plain: Transaction, former: Sealed | null): 
  */
 function setForNewPayloads(state: State): Promise<ChainConfig> {
   async function run(): Promise<ChainConfig> {
+    const { lineage } = state.deps;
+    // P40: an amendment can turn sealing on, but never off.
+    if (!lastSet(lineage.sets()).params.sealedMax && !(await lineage.amended()).params.sealedMax)
+      throw new RoundtableError("sealing-off", "the table has no sealedMax, so it takes no sealed transactions");
     for (; ; await pause(POLL_MS)) {
       const set = await state.currentSet();
       if ([...state.sending, ...followed(state)].every(({ setHash }) => setHash === set.setHash)) return set;

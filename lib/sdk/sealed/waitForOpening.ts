@@ -1,5 +1,4 @@
 /** Waits until an envelope is opened or void, and builds the receipt that proves the opened payload. */
-import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
 import { checkOpening, openedReceiptToText } from "@/lib/protocol/lightClient/openedReceipt";
@@ -10,7 +9,7 @@ import { RoundtableError } from "@/lib/sdk/error";
 import { malformed, notProven } from "@/lib/sdk/refusals";
 import { hasCode } from "@/lib/sdk/retry";
 import type { Opening, Receipt } from "@/lib/sdk/values";
-import { openingsOf, pagedAnswers } from "./opening";
+import { hasEnvelope, openingsOf, pagedAnswers } from "./opening";
 import type { Sender } from "./sender";
 
 export interface WaitDeps extends Pick<Client, "waitForReceipt"> {
@@ -29,7 +28,7 @@ export async function waitForOpening(deps: WaitDeps, id: string, untilMs: number
   const header = proof.headers.at(-1) as Header;
   const block = { header, blockId: blockIdOf(header), txIds: [id], body: [proof.tx] };
   const [opening] = await deps.reading(async (table) => {
-    if (!isEnvelope(table.table.params, proof.tx)) return [];
+    if (!hasEnvelope(table, block)) return [];
     const answersAt = pagedAnswers(table, () => untilMs);
     return openingsOf(table, block, answersAt);
   });

@@ -33,6 +33,7 @@ export function createTestGateway(chain: GrowingChain): TestGateway {
         init?.method === "POST"
           ? accept(gateway, JSON.parse(String(init.body)))
           : answerTo(gateway, path, url.searchParams);
+      if (path === "transactions" && "code" in response) return Response.json(response, { status: 400 });
       const changed = await gateway.change(path, response);
       return changed instanceof Response ? changed : Response.json(changed);
     },
@@ -43,7 +44,7 @@ export function createTestGateway(chain: GrowingChain): TestGateway {
 function accept(gateway: TestGateway, request: TestResponse): TestResponse {
   if (request.transactions !== undefined)
     return { results: request.transactions.map((each: TestResponse) => accept(gateway, each)) };
-  const { networkId, params } = gateway.chain.table;
+  const { networkId, params } = gateway.chain.current();
   const tx = transactionForm({ version: 1, ...request }, "", "refused");
   const fault = transactionFault(tx, params);
   if (fault !== undefined) return { code: fault.code, detail: fault.detail, retryable: false };

@@ -3,6 +3,7 @@ import { present } from "@/lib/base/assert";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { answerBytes, answerTo, answerTransaction } from "@/lib/protocol/envelope/answer";
 import { seal } from "@/lib/protocol/envelope/envelope";
@@ -15,7 +16,7 @@ export const sealingChain = (genesisTimeMs = Date.now()): Promise<GrowingChain> 
 
 function setAt({ table, steps }: GrowingChain, height: number): ChainConfig {
   const step = steps.findLast(({ header }) => header.height < height);
-  return step === undefined ? table : withSet(table, { from: step.header.height + 1, seats: step.seats });
+  return step === undefined ? table : withSet(table, setOfStep(step));
 }
 
 /** An envelope for the set that decides the next block. */

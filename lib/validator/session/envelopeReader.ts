@@ -92,8 +92,9 @@ export function createEnvelopeReader(session: Source, primitives: Primitives): E
       // Before the sets are read, so that they are at least as new as the block whose age is checked.
       const state = session.store.getState();
       const tables = await sets();
-      checkHeadAge(state, tables[0]);
-      return inTurn(() => sealWith(primitives, tables.at(-1) ?? tables[0], plain));
+      const table = tables.at(-1) ?? tables[0];
+      checkHeadAge(state, table);
+      return inTurn(() => sealWith(primitives, table, plain));
     },
     async look(txId, given) {
       const cached = placed.get(txId);

@@ -6,7 +6,6 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import type { Tab } from "@/lib/page/state/tab";
-import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { BlockDetail, InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
@@ -21,6 +20,7 @@ import {
   openedPayloadOf,
   type ProofFile,
   proofFromText,
+  provesEnvelope,
   verifyProof,
 } from "@/lib/protocol/lightClient/proofFile";
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
@@ -32,7 +32,7 @@ import { receiptOf } from "@/lib/validator/session/receipts";
 
 /** Re-exported for components, which only pass these values to a check. */
 export type { BlockDetail, InclusionBundle, ProofFile, Receipt };
-export { entryOf, openedPayloadOf, tamperedGrowth, textOfFile };
+export { entryOf, openedPayloadOf, provesEnvelope, tamperedGrowth, textOfFile };
 
 type Tell = (step: CheckStep) => void;
 
@@ -114,10 +114,6 @@ async function compareWithOwn(session: Tab["session"], header: InclusionBundle["
 export const readProof = proofFromText;
 export const writeReceipt = (receipt: Receipt): string =>
   isOpened(receipt) ? openedReceiptToText(receipt) : receiptToText(receipt);
-
-/** True if the proven transaction is an envelope (P37). */
-export const provesEnvelope = ({ sealed: signedGenesis, tx }: ProofFile): boolean =>
-  isEnvelope(signedGenesis.genesis.params, tx);
 
 /** Requests the receipt of a final transaction from this tab's validator. */
 export async function askReceipt({ session }: Tab, txId: string): Promise<Result<Receipt, string>> {
