@@ -54,11 +54,22 @@ export type NodeToMesh =
   | { readonly type: "fault"; readonly peer: PeerId; readonly code: string; readonly detail: string }
   /** The data channel that the worker was given has failed: the link is closed. */
   | { readonly type: "broken"; readonly peer: PeerId; readonly reason: LinkDownReason }
+  /** P42: sent when they change. Null if anybody may read. */
+  | { readonly type: "readers"; readonly readers: Readers | null }
   /**
    * Sent every PULSE_MS while the worker is alive; drives the heartbeats, timeouts and retries of the mesh.
    * `traffic`: of the data channels that the worker was given, where there was any.
    */
   | { readonly type: "pulse"; readonly traffic?: PeersTraffic };
+
+/** The keys with which a node links on a table with `readers`. */
+export interface Readers {
+  /** Validators, readers and submitters. */
+  readonly listed: readonly PublicKey[];
+  readonly vouched: readonly PublicKey[];
+  /** Former validators that have not shown yet that they know of their removal. */
+  readonly former: readonly PublicKey[];
+}
 
 /** Whether anything has gone over a data channel since the last pulse. */
 export interface Traffic {
@@ -87,6 +98,7 @@ export interface MeshPort {
   consumed(peer: PeerId, priority: Priority, bytes: number): void;
   fault(peer: PeerId, code: string, detail: string): void;
   broken(peer: PeerId, reason: LinkDownReason): void;
+  restrict(readers: Readers | null): void;
   pulse(traffic?: PeersTraffic): void;
 }
 
@@ -152,6 +164,7 @@ export function openMeshPort(
     consumed: (peer, priority, bytes) => post(out, { type: "consumed", peer, priority, bytes }),
     fault: (peer, code, detail) => post(out, { type: "fault", peer, code, detail }),
     broken: (peer, reason) => post(out, { type: "broken", peer, reason }),
+    restrict: (readers) => post(out, { type: "readers", readers }),
     pulse: (traffic) => post(out, traffic === undefined ? { type: "pulse" } : { type: "pulse", traffic }),
   };
 }

@@ -11,6 +11,7 @@ import {
   type Connection,
   connectionsTo,
   isSeat,
+  isStranger,
   keyOf,
   type PeerSet,
   type Purpose,
@@ -19,12 +20,13 @@ import {
   standingOf,
 } from "./peerSet";
 import { type MeshDialMessage, NO_CONNECTION } from "./ports";
+import { knock, onNotice } from "./readers";
 import { isFirst } from "./replay";
 import type { Member } from "./roster";
 import { isEncryptedBody, saysEncrypted } from "./sdp";
 import { isOwnSeat, offers, serves } from "./topology";
 
-/** The result of a dial message. Only "taken" and "unknown-peer" change state. */
+/** The result of a dial message. Only "taken", "unknown-peer" and "not-reader" change state. */
 export type Verdict =
   | "taken"
   /** No presence of its sender is known yet; the dial message is kept for UNKNOWN_PEER_MS. */
@@ -38,6 +40,8 @@ export type Verdict =
   | "banned"
   /** No room for another observer, or no budget for another connection. */
   | "no-room"
+  /** The table has readers, and the sender is not known to be one. It will be told so (readers.ts). */
+  | "not-reader"
   /** There is a recent connection already. */
   | "already-connected";
 
@@ -113,7 +117,8 @@ function keepUnknownPeer({ unknownPeers, deps }: PeerSet, dialMessage: MeshDialM
   return "unknown-peer";
 }
 
-function onOffer(set: PeerSet, member: Member, { connectionId, seq, body }: MeshDialMessage): Verdict {
+function onOffer(set: PeerSet, member: Member, offer: MeshDialMessage): Verdict {
+  const { connectionId, seq, body } = offer;
   if (offers(set.deps.self.session, member.session)) return "wrong-side";
   const known = set.connections.get(connectionId);
   if (known !== undefined) {
@@ -122,7 +127,7 @@ function onOffer(set: PeerSet, member: Member, { connectionId, seq, body }: Mesh
     return "replayed";
   }
   const purpose = purposeOf(set, member);
-  if (purpose === undefined) return "no-room";
+  if (purpose === undefined) return refuse(set, member, () => onOffer(set, member, offer));
   const earlier = connectionsTo(set, member.session);
   const connection = connect(set, member, purpose, {
     id: connectionId,
@@ -141,6 +146,10 @@ function onOffer(set: PeerSet, member: Member, { connectionId, seq, body }: Mesh
 }
 
 function onReply(set: PeerSet, member: Member, { kind, connectionId, body }: MeshDialMessage): Verdict {
+  if (kind === "answer" && connectionId === NO_CONNECTION) {
+    onNotice(set, member, body);
+    return "taken";
+  }
   const connection = set.connections.get(connectionId);
   if (connection === undefined && kind === "candidate") return keepEarly(set, member.session, connectionId, body);
   if (connection?.member.session !== member.session) return "no-such-connection";
@@ -179,12 +188,18 @@ function onPoke(set: PeerSet, member: Member, { connectionId, body }: MeshDialMe
 function onDialRequest(set: PeerSet, member: Member): Verdict {
   if (!offers(set.deps.self.session, member.session)) return "wrong-side";
   const purpose = purposeOf(set, member);
-  if (purpose === undefined) return "no-room";
+  if (purpose === undefined) return refuse(set, member, () => onDialRequest(set, member));
   const earlier = connectionsTo(set, member.session);
   // The other side has no connection: our offer may be lost, or still on its way.
   for (const { peerLink } of earlier) peerLink.repeat();
   if (earlier.some((connection) => isNew(set, connection))) return "already-connected";
   return connect(set, member, purpose) === undefined ? "no-room" : "taken";
+}
+
+function refuse(set: PeerSet, member: Member, retry: () => void): Verdict {
+  if (!isStranger(set, member)) return "no-room";
+  knock(set, member, retry);
+  return "not-reader";
 }
 
 /** Whether a dial request may have been sent before this connection was up. */
@@ -198,5 +213,6 @@ function purposeOf(set: PeerSet, member: Member): Purpose | undefined {
   if (set.asked.has(member.session) || (isSeat(set) && member.seatKey !== null)) return "wanted";
   const current = connectionsTo(set, member.session)[0];
   if (current !== undefined) return current.purpose;
+  if (isStranger(set, member)) return undefined;
   return serves(self, member, servedCount(set, standingOf(set, member)), reachesSeat(set)) ? "served" : undefined;
 }

@@ -86,6 +86,7 @@ export function connect(
     peerLink,
     madeAtMs: world.nowMs(),
     liveSinceMs: null,
+    neededAtMs: world.nowMs(),
     retryMs: RETRY_FIRST_MS,
     isToldNear: false,
   };

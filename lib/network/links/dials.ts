@@ -82,6 +82,12 @@ export function failed(dials: Dials, key: string, isFault: boolean, chance: numb
   each.notBeforeMs = Math.max(each.notBeforeMs, nowMs + pauseMs * (0.5 + chance / 2));
 }
 
+/** The neighbour has refused a dial. That is no failure, so the next dial takes the same transport. */
+export function postpone(dials: Dials, key: string, untilMs: number): void {
+  const each = neighbour(dials, key);
+  each.notBeforeMs = Math.max(each.notBeforeMs, untilMs);
+}
+
 /** A link was stable: the failure count restarts. The fault count does not. */
 export function held(dials: Dials, key: string): void {
   neighbour(dials, key).failures = 0;

@@ -21,7 +21,7 @@ export interface MeshDeps extends Omit<PeersDeps, "emit" | "onMeshMessage"> {
 export interface Mesh
   extends Pick<
     Peers,
-    "onPresence" | "onLeft" | "onDialMessage" | "setSeats" | "favour" | "neighbours" | "callContacts"
+    "onPresence" | "onLeft" | "onDialMessage" | "setSeats" | "favour" | "mayRead" | "neighbours" | "callContacts"
   > {
   on(handler: (event: MeshEvent) => void): () => void;
   obey(command: NodeToMesh): void;
@@ -36,7 +36,7 @@ export interface Mesh
 
 export function createMesh(deps: MeshDeps): Mesh {
   const { add, tell: emit } = createListeners<MeshEvent>(sayMistake);
-  const relay = createSignalRelay(deps.self.session);
+  const relay = createSignalRelay(deps.self.session, (session) => peers.mayRead(session));
   const peers: Peers = createPeers({
     ...deps,
     emit,
@@ -52,6 +52,7 @@ export function createMesh(deps: MeshDeps): Mesh {
     onDialMessage: peers.onDialMessage,
     setSeats: peers.setSeats,
     favour: peers.favour,
+    mayRead: peers.mayRead,
     neighbours: peers.neighbours,
     callContacts: peers.callContacts,
     on: add,
@@ -91,6 +92,8 @@ function obey(peers: Peers, command: NodeToMesh): void {
       return peers.fault(command.peer, `${command.code}: ${command.detail}`);
     case "broken":
       return peers.broken(command.peer, command.reason);
+    case "readers":
+      return peers.restrict(command.readers);
     case "pulse":
       return peers.tick(command.traffic);
     default:

@@ -1,4 +1,7 @@
-/** Signed messages of one kind between the pages at a table, each delivered once and in order, or not at all. */
+/**
+ * Signed messages of one kind between the pages at a table, each delivered once and in order, or not at all.
+ * On a table with readers, strangers neither get nor send any (P42).
+ */
 import type { Bytes } from "@/lib/base/bytes";
 import { createListeners } from "@/lib/base/listeners";
 import { remember } from "@/lib/base/recent";
@@ -20,7 +23,7 @@ export interface PageMessagesDeps {
   readonly room: RoomCode;
   readonly sessionKey: Pick<SigningKey, "sign">;
   readonly verifier: Pick<Verifier, "verify">;
-  readonly mesh: Pick<Mesh, "post" | "on">;
+  readonly mesh: Pick<Mesh, "post" | "on" | "mayRead">;
 }
 
 export interface Received {
@@ -43,6 +46,7 @@ export function createPageMessages(kind: PageMessageKind, deps: PageMessagesDeps
   let seq = 0;
 
   async function send(to: SessionId, query: string | null): Promise<void> {
+    if (!mesh.mayRead(to)) return;
     const message = await signPageMessage(kind, { room, from: session, to, seq: seq++, query }, sessionKey);
     mesh.post(to, new TextEncoder().encode(JSON.stringify({ [kind]: message })) as Bytes);
   }
@@ -50,6 +54,7 @@ export function createPageMessages(kind: PageMessageKind, deps: PageMessagesDeps
   async function receive(bytes: Bytes): Promise<void> {
     const message = messageIn(kind, bytes);
     if (message === null || message.room !== room || message.to !== session || isKnown(message)) return;
+    if (!mesh.mayRead(message.from)) return;
     // A copy by another neighbour may have been verified meanwhile.
     if (!(await verifyPageMessage(kind, message, verifier)) || isKnown(message)) return;
     const { from, query } = message;

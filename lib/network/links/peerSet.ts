@@ -7,7 +7,9 @@ import type { PeerId } from "@/lib/base/peer";
 import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import type { Presence } from "@/lib/network/signaling/presence";
+import type { Readers } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { ChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import type { OpenData } from "./dataPath";
 import { createDials, type Dials } from "./dials";
@@ -31,6 +33,8 @@ import type { Self, Standing } from "./topology";
 
 export interface PeersDeps {
   readonly self: Self;
+  /** Of an observer with a key file. */
+  readonly proof?: SubmitterProof | undefined;
   /** Makes WebRTC links; null if the operator has turned WebRTC off. */
   readonly links: LinkFactory | null;
   readonly openData: OpenData;
@@ -85,6 +89,10 @@ export interface PeerSet {
   seats: ReadonlySet<PublicKey> | null;
   /** The keys of newcomers that a validator has vouched for (P31). */
   vouched: ReadonlySet<PublicKey>;
+  /** Null on a table that anybody may read. */
+  readers: Readers | null;
+  /** The dials of strangers that have not been refused yet, oldest first. */
+  readonly knocks: Map<Member, { readonly sinceMs: number; readonly retry: () => void }>;
   reportedAtMs: number;
   isClosed: boolean;
 }
@@ -99,6 +107,8 @@ export interface Connection {
   readonly peerLink: PeerLink;
   readonly madeAtMs: number;
   liveSinceMs: number | null;
+  /** The last pulse at which the table's readers allowed the connection. */
+  neededAtMs: number;
   /** Of a link through a neighbour: how long it stands until WebRTC is tried again. */
   retryMs: number;
   /** The worker knows that it is near. */
@@ -163,6 +173,8 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   unknownPeers: new Map(),
   seats: null,
   vouched: new Set(),
+  readers: null,
+  knocks: new Map(),
   reportedAtMs: deps.world.nowMs(),
   isClosed: false,
 });
@@ -198,11 +210,23 @@ export function seatCount({ seats, roster }: PeerSet): number {
 export const reachesSeat = (set: PeerSet): boolean =>
   isSeat(set) || liveConnections(set).some(({ member }) => member.seatKey !== null);
 
-export function standingOf({ vouched }: PeerSet, { seatKey, claimedKey }: Member): Standing {
+export function standingOf({ vouched, readers }: PeerSet, { seatKey, claimedKey, provenKey }: Member): Standing {
   if (seatKey !== null) return "seat";
+  if (readers !== null) {
+    // P42: only listed keys have the observers' places and dials.
+    if (claimedKey !== null && readers.vouched.includes(claimedKey)) return "vouched";
+    return readers.listed.some((key) => key === claimedKey || key === provenKey) ? "observer" : "newcomer";
+  }
   if (claimedKey === null) return "observer";
   return vouched.has(claimedKey) ? "vouched" : "newcomer";
 }
+
+export const mayRead = (set: PeerSet, member: Member | undefined): boolean =>
+  set.readers === null || (member !== undefined && standingOf(set, member) !== "newcomer");
+
+/** True for a peer that may not read, unless it is a former validator that has yet to learn of its removal. */
+export const isStranger = (set: PeerSet, member: Member): boolean =>
+  !mayRead(set, member) && !set.readers?.former.some((key) => key === member.claimedKey);
 
 /** The connections served to peers of this standing. A newcomer that gets a seat frees its place. */
 export const servedCount = (set: PeerSet, standing: Standing): number =>

@@ -6,7 +6,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import type { LinkDownReason, PeersTraffic } from "@/lib/port/mesh";
+import type { LinkDownReason, PeersTraffic, Readers } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { LinkStats } from "@/lib/trace/linkFacts";
 import { admitUnknownPeer, announceOn, forgetEarly, onDialMessage, poke, tellAddresses, type Verdict } from "./calls";
@@ -30,11 +30,13 @@ import {
   isSeat,
   keyOf,
   liveConnections,
+  mayRead,
   type PeerSet,
   type PeersDeps,
   peerOf,
 } from "./peerSet";
 import { type MeshDialMessage, type MeshPresence, NO_CONNECTION } from "./ports";
+import { dialable, restrict, turnStrangersAway, withProof } from "./readers";
 import { admit, current, dismiss, type Member } from "./roster";
 import { offers, wanted } from "./topology";
 import { loseWay } from "./ways";
@@ -53,6 +55,10 @@ export interface Peers {
   setSeats(seatKeys: readonly PublicKey[]): void;
   /** The newcomers that a validator has vouched for. They get links even if other newcomers have taken all places. */
   favour(keys: readonly PublicKey[]): void;
+  /** P42: from now on, only these peers and the seats get links. Null lets every peer in again. */
+  restrict(readers: Readers | null): void;
+  /** False if the table has readers, and this session is not known to be one. */
+  mayRead(session: SessionId): boolean;
   /** Peers whose link is gone are skipped. */
   send(to: readonly PeerId[], lane: Lane, bytes: Uint8Array): void;
   consumed(peer: PeerId, lane: Lane, bytes: number): void;
@@ -115,6 +121,8 @@ export function createPeers(deps: PeersDeps): Peers {
     favour(keys) {
       set.vouched = new Set(keys);
     },
+    restrict: (readers) => restrict(set, readers),
+    mayRead: (session) => mayRead(set, set.roster.members.get(session)),
     send(to, lane, bytes) {
       for (const peer of to) {
         const peerLink = set.connections.get(peer)?.peerLink;
@@ -172,7 +180,7 @@ function openPeerSet(deps: PeersDeps): PeerSet {
     if (linked !== undefined && offers(deps.self.session, linked.member.session)) announceOn(set, linked);
     if (event.type === "linkUp" || event.type === "introduced") settle(set);
   };
-  const set: PeerSet = createPeerSet({ ...deps, emit }, wires ?? null);
+  const set: PeerSet = createPeerSet({ ...deps, emit, path: withProof(deps.path, deps.proof) }, wires ?? null);
   return set;
 }
 
@@ -222,6 +230,7 @@ function tick(set: PeerSet, traffic?: PeersTraffic): void {
   for (const link of [...set.encrypted.values()]) link.tick();
   tellNear(set);
   forgetEarly(set);
+  turnStrangersAway(set);
   settle(set);
   retryDirectly(set);
   expireIntroductions(set);
@@ -252,7 +261,7 @@ function settle(set: PeerSet): void {
   const connections = [...set.connections.values()];
   const own = sessionsOf(connections.filter(({ purpose }) => purpose === "wanted"));
   const connected = sessionsOf(connections.filter(({ peerLink }) => peerLink.health === "well"));
-  const targets = wanted(deps.self, current(set.roster), {
+  const targets = wanted(deps.proof ? { ...deps.self, linksWithAll: true } : deps.self, dialable(set), {
     isLinked: (session) => asked.has(session) || own.has(session),
     isUp: (session) => connected.has(session),
     mayTry: (member) => isDue(dials, keyOf(member), nowMs),

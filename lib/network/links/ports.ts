@@ -37,6 +37,8 @@ export type MeshEvent =
       readonly seatKey: PublicKey | null;
       readonly reason: LinkDownReason;
     }
+  /** P42: a validator has refused a dial because this node is no reader, and no other validator has a link with it. */
+  | { readonly type: "turnedAway" }
   /** A peer has sent this verified presence over TCP, and has proved its session key (introductions.ts). */
   | { readonly type: "introduced"; readonly presence: Presence }
   /** A signal relayed by a neighbour: unparsed and unverified. */

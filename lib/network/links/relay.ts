@@ -58,7 +58,7 @@ export function handOver(port: MeshBatchPort, peer: PeerId, channel: DataChannel
   }
 }
 
-const isForWorker = (event: MeshEvent): event is MeshEvent & MeshToNode =>
-  event.type !== "unreached" && event.type !== "introduced" && event.type !== "relayedSignal";
+const FOR_PAGE = new Set<MeshEvent["type"]>(["unreached", "turnedAway", "introduced", "relayedSignal"]);
+const isForWorker = (event: MeshEvent): event is MeshEvent & MeshToNode => !FOR_PAGE.has(event.type);
 
 const transferred = (message: MeshToNode): ArrayBuffer[] => (message.type === "bytes" ? [message.bytes.buffer] : []);

@@ -17,6 +17,8 @@ export interface Member {
   seatKey: PublicKey | null;
   /** The key that its presence claims, which may get a seat (P31). */
   readonly claimedKey: PublicKey | null;
+  /** The key that an observer has proved in a notice (readers.ts). */
+  provenKey: PublicKey | null;
   /** Time of the session's first presence; later presences do not change it. */
   readonly sinceMs: number;
   readonly dialMessages: ReplayWindow;
@@ -47,7 +49,7 @@ export function admit(
   const dialMessages = known?.dialMessages ?? createReplayWindow();
   const member: Member = isSame
     ? known
-    : { session, seatKey, claimedKey, sinceMs: issuedAtMs, dialMessages, isPresent: true };
+    : { session, seatKey, claimedKey, provenKey: null, sinceMs: issuedAtMs, dialMessages, isPresent: true };
   member.seatKey = seatKey;
   member.isPresent = true;
   roster.members.delete(session);

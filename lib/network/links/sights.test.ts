@@ -18,7 +18,9 @@ async function room(names: number, change = (bytes: Bytes) => bytes) {
   for (let at = 0; at < names; at++) {
     const sessionKey = await generateSigningKey(crypto.subtle);
     const session = toHex(sessionKey.publicKey) as SessionId;
+    const strangers = new Set<SessionId>();
     const mesh = {
+      mayRead: (other: SessionId) => !strangers.has(other),
       on: (handler: (event: MeshEvent) => void) => {
         handlers.push(handler);
         return () => void handlers.splice(handlers.indexOf(handler), 1);
@@ -32,7 +34,7 @@ async function room(names: number, change = (bytes: Bytes) => bytes) {
     const sights = createSights({ session, room: "7QK4MZ2X", sessionKey, verifier, mesh, nowMs: () => clock.nowMs });
     const events: SightEvent[] = [];
     sights.on((event) => events.push(event));
-    tabs.push({ session, sights, events });
+    tabs.push({ session, sights, events, strangers });
   }
   return { tabs: tabs as [(typeof tabs)[0], (typeof tabs)[0], ...typeof tabs], clock, posted, deliver };
 }
@@ -54,6 +56,20 @@ describe("following what another tab displays", () => {
     ben.sights.ask(ada.session);
     await expect.poll(() => ben.events.at(-1)).toEqual(seen("v=pool"));
     expect(ben.events).toHaveLength(3);
+  });
+
+  test("P42: tells a revoked reader nothing more, and takes nothing from it", async () => {
+    const { tabs, posted } = await room(3);
+    const [ada, ben, cai] = tabs;
+    ben.sights.ask(ada.session);
+    await expect.poll(() => ada.events).toHaveLength(1);
+    ada.strangers.add(ben.session);
+    ada.sights.display("v=chain&page=b3");
+    ben.sights.ask(ada.session);
+    cai?.sights.ask(ada.session);
+    await expect.poll(() => cai?.events).toHaveLength(1);
+    // Three requests, and one response.
+    expect([ben.events, posted.length]).toEqual([[], 4]);
   });
 
   test("takes nothing that was changed or repeated on its way, and nothing from who was not asked", async () => {

@@ -23,6 +23,8 @@ const SIGNALS: TokenRate = { burst: 128, perSecond: 8 };
 
 export interface SignalRelay {
   readonly self: SessionId;
+  /** P42: a carrier can read what it forwards, which may be a message between pages. */
+  readonly mayCarry: (neighbour: SessionId) => boolean;
   readonly seen: Set<string>;
   readonly allowances: Map<SessionId, TokenBucket>;
 }
@@ -38,7 +40,12 @@ export interface Incoming {
   readonly forward: readonly Outgoing[];
 }
 
-export const createSignalRelay = (self: SessionId): SignalRelay => ({ self, seen: new Set(), allowances: new Map() });
+export const createSignalRelay = (self: SessionId, mayCarry: SignalRelay["mayCarry"] = () => true): SignalRelay => ({
+  self,
+  mayCarry,
+  seen: new Set(),
+  allowances: new Map(),
+});
 
 /** @param to null: to everybody. @param neighbours sessions with a healthy link */
 export function post(
@@ -49,7 +56,7 @@ export function post(
 ): Outgoing[] {
   assert(signal.length > 0 && signal.length <= SIGNAL_BYTES_MAX, "a signal is within its bound");
   isNew(relay, to, signal);
-  return route(to, signal, HOPS_MAX, neighbours);
+  return route(relay, to, signal, HOPS_MAX, neighbours);
 }
 
 /**
@@ -75,7 +82,7 @@ export function receive(
   const onward = to === null ? shareOf(relay.self, others, mesh) : others;
   return {
     signal: to === null || to === relay.self ? signal : null,
-    forward: to === relay.self || hops === 1 ? [] : route(to, signal, hops - 1, onward),
+    forward: to === relay.self || hops === 1 ? [] : route(relay, to, signal, hops - 1, onward),
   };
 }
 
@@ -88,9 +95,16 @@ const HEADER_BYTES = 33;
 const EVERYBODY = "0".repeat(64);
 const NOTHING: Incoming = { signal: null, forward: [] };
 
-function route(to: SessionId | null, signal: Bytes, hops: number, neighbours: readonly SessionId[]): Outgoing[] {
+function route(
+  { mayCarry }: SignalRelay,
+  to: SessionId | null,
+  signal: Bytes,
+  hops: number,
+  neighbours: readonly SessionId[],
+): Outgoing[] {
   const bytes = concatBytes(new Uint8Array([hops]), fromHex(to ?? EVERYBODY), signal);
-  const carriers = to === null ? neighbours : neighbours.includes(to) ? [to] : neighbours.slice(0, CARRIERS_MAX);
+  const carriers =
+    to === null ? neighbours : neighbours.includes(to) ? [to] : neighbours.filter(mayCarry).slice(0, CARRIERS_MAX);
   return carriers.map((neighbour) => ({ to: neighbour, bytes }));
 }
 

@@ -28,7 +28,8 @@ export interface Self {
   readonly seatKey: PublicKey | null;
   /**
    * For an observer: also link with every seat. A proposer sends its proposal and its certificates only over its own links
-   * (P35), so without a link an observer has to fetch that proposer's blocks afterwards.
+   * (P35), so without a link an observer has to fetch that proposer's blocks afterwards. An observer with a key always
+   * does, because strangers that have nothing to forward could otherwise take its few links (P42).
    */
   readonly linksWithAll?: boolean;
 }

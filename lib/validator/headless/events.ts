@@ -8,7 +8,7 @@ import { NULLIFY_REASONS } from "@/lib/protocol/chain/votes";
 import { logWarningOf } from "@/lib/trace/logWarning";
 import type { Mode, TraceEvent, ValidatorView } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
-import type { TabState, UserError } from "@/lib/validator/session/state";
+import type { Self, TabState, UserError } from "@/lib/validator/session/state";
 import { type Missing, seatWords } from "./attendance";
 
 export type HeadlessEvent =
@@ -212,9 +212,19 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
   if (online !== before.online && online !== null) told.push({ event: online ? "online" : "offline" });
   const log = logWarningOf(view);
   if (log !== null && log.code !== logWarningOf(before.view)?.code) told.push({ event: "warning", ...log });
+  if (state.unlisted !== null && before.unlisted === null)
+    told.push({ event: "warning", code: "not-reader", detail: unlistedDetail(state.unlisted.key, self?.purpose) });
   if (trouble !== null && !isSame(trouble, before.trouble))
     told.push({ event: isFatal(state, trouble) ? "failed" : "warning", code: trouble.code, detail: trouble.detail });
   return told;
+}
+
+function unlistedDetail(key: PublicKey | null, purpose: Self["purpose"] | undefined): string {
+  const remedy =
+    key === null
+      ? "this node has no key: start it with --key FILE, and ask the operators to add that key as a reader"
+      : `ask the operators to add the key ${key} as a reader${purpose === "observer" ? "" : ", or to vouch for it"}`;
+  return `the validators link only with the table's readers; ${remedy}`;
 }
 
 const isSame = (trouble: UserError, before: UserError | null): boolean =>

@@ -20,6 +20,7 @@ import { createLinks, type TabLinks } from "./links";
 import { createNodeClient, type NodeClient, NodeError, type Report, type WorkerLike } from "./node";
 import type { TabPlatform } from "./platform";
 import { createPresenceMaker } from "./presence";
+import { followRefusals } from "./refusals";
 import { showStorageWarning } from "./storageWarning";
 import { type BatchSink, createBatchSink, type TabStore } from "./store";
 
@@ -41,7 +42,7 @@ export interface SessionOptions {
   /** For an observer: link with every validator, to hear each proposer directly. Default: with three peers. */
   readonly linksWithAll?: boolean;
   readonly keep?: Keep | undefined;
-  /** P19: the secret key with which an observer proves that it may submit. */
+  /** P19, P42: the secret key with which an observer proves that it may submit or read. */
   readonly submitterKey?: Bytes | undefined;
   /** P36: the content of a genesis file. */
   readonly pinned?: PinnedGenesis | undefined;
@@ -85,6 +86,7 @@ export async function openActiveSession(
   const { port1, port2 } = platform.openChannel?.() ?? new MessageChannel();
   const node = createNodeClient(spawn(platform));
   const { networkId } = store.getState();
+  const proof = options.submitterKey && submitterProof(options.submitterKey, sessionKey.publicKey);
   const opened = await openNode(node, store, {
     type: "open",
     roomCode,
@@ -92,7 +94,7 @@ export async function openActiveSession(
     checkpoint: options.checkpoint ?? null,
     inOrder: options.inOrder ?? false,
     keep: options.keep,
-    submitter: options.submitterKey && submitterProof(options.submitterKey, sessionKey.publicKey),
+    submitter: proof,
     pinned: options.pinned,
     wish,
     name: store.getState().name,
@@ -108,6 +110,7 @@ export async function openActiveSession(
     session,
     seatKey: opened.signingKey,
     sessionKey,
+    proof,
     verifier,
     checks,
     signaling,
@@ -116,7 +119,7 @@ export async function openActiveSession(
     linksWithAll: options.linksWithAll ?? false,
     platform,
   });
-  const stopFollowing = followSeats(store, links);
+  const stopFollowing = [followSeats(store, links), followRefusals(store, links.mesh, opened.signingKey ?? proof?.key)];
   const sink = createBatchSink(store, platform.soon, () => node.post({ type: "drawn" }), onEvents);
   const active: ActiveSession = {
     store,
@@ -145,7 +148,7 @@ export async function openActiveSession(
       store.setState({ members: members.map((member) => (member.session === session ? presence : member)) });
     },
     close() {
-      stopFollowing();
+      for (const stop of stopFollowing) stop();
       node.onReport = null;
       signaling.close();
       links.close();

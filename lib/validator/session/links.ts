@@ -18,6 +18,7 @@ import type { Presence } from "@/lib/network/signaling/presence";
 import type { SignalingClient } from "@/lib/network/signaling/signaling";
 import { batchPort, type MeshBatchPort, type Port } from "@/lib/port/mesh";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
+import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import type { TabPlatform } from "./platform";
@@ -27,6 +28,8 @@ export interface LinksDeps {
   readonly session: SessionId;
   readonly seatKey: PublicKey | null;
   readonly sessionKey: SigningKey;
+  /** Of an observer with a key file. */
+  readonly proof: SubmitterProof | undefined;
   readonly verifier: Verifier;
   readonly checks: SignalChecks;
   readonly signaling: SignalingClient;
@@ -68,6 +71,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
   });
   const mesh = createMesh({
     self: { session, seatKey, linksWithAll: deps.linksWithAll },
+    proof: deps.proof,
     links:
       rtc &&
       ((initiator, events) =>

@@ -42,6 +42,8 @@ export interface TabState {
   readonly online: boolean | null;
   /** What went wrong last, and what still works. */
   readonly trouble: UserError | null;
+  /** P42: the validators turn this node away. `key` is what they would have to list; null if the node has no key. */
+  readonly unlisted: { readonly key: PublicKey | null } | null;
   readonly view: View;
   readonly left: boolean;
   /** Practice validators that run in this page. */
@@ -107,6 +109,7 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   record: null,
   online: null,
   trouble: null,
+  unlisted: null,
   view: emptyView(null, null, { height: 0, id: "" as BlockId }),
   left: false,
   practice: 0,

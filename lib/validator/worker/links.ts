@@ -13,6 +13,7 @@ import type { LinkStats } from "@/lib/trace/linkFacts";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { Runner } from "@/lib/validator/runtime/runner";
 import type { Link } from "@/lib/validator/runtime/validatorRuntime";
+import { followReaders } from "./readers";
 
 /** Opens the worker's end of the mesh's port. */
 export type OpenMesh = (onMessage: (message: MeshMessage) => void) => MeshPort;
@@ -106,13 +107,18 @@ export function createLinks(openMesh: OpenMesh, tracer: Tracer, onGenesis: (reco
         return onStats(event.links);
     }
   });
+  const tellReaders = followReaders(mesh);
 
   return {
     link: linkOver(mesh),
-    pulse: mesh.pulse,
+    pulse() {
+      if (attached !== null) tellReaders(attached.node);
+      mesh.pulse();
+    },
     attach(runner) {
       attached = runner;
       table = () => runner.node.table;
+      tellReaders(runner.node);
       for (const [peer, linked] of linkedPeers) {
         greet(peer, linked);
         for (const event of linked.waiting) handOver(runner, linked, event);

@@ -86,7 +86,7 @@ async function openSeat(): Promise<Seated> {
       nowMs: Date.now,
       clock: realClock,
       defer: queueMicrotask,
-      openMesh: () => () => ({ send: () => true, consumed() {}, fault() {}, broken() {}, pulse() {} }),
+      openMesh: () => () => ({ send: () => true, consumed() {}, fault() {}, broken() {}, restrict() {}, pulse() {} }),
       post(message) {
         heard.push(message);
         for (const look of [...waiting]) look();

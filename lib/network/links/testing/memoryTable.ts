@@ -17,6 +17,7 @@ import type {
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { PULSE_MS, type Traffic } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { createMemoryNetwork, FAST, type MemoryNetwork, type NetworkShape } from "./memoryLinks";
@@ -49,8 +50,8 @@ export interface MemoryTable {
   readonly network: MemoryNetwork;
   /** Behaviour of the signaling server; tests change it while it runs. */
   readonly server: Server;
-  /** A tab with a fresh session; the same seat name is the same seat key. */
-  open(name: string, seat: string | null, hasWebRtc?: boolean, hasWires?: boolean): Tab;
+  /** A tab with a fresh session; the same seat name is the same seat key. @param proves names an observer's key */
+  open(name: string, seat: string | null, hasWebRtc?: boolean, hasWires?: boolean, proves?: string): Tab;
   /** Whether it came true in time. */
   whenReady(isDone: () => boolean, withinMs: number): Promise<boolean>;
 }
@@ -83,7 +84,8 @@ export function createMemoryTable(seed: number, server: Partial<Server> = {}, sh
     time,
     network: table.network,
     server: table.server,
-    open: (name, seat, hasWebRtc = true, hasWires = false) => open(table, name, seat, hasWebRtc, hasWires),
+    open: (name, seat, hasWebRtc = true, hasWires = false, proves) =>
+      open(table, name, seat, { hasWebRtc, hasWires, proves }),
     whenReady: (isDone, withinMs) => time.runUntilDone(isDone, time.nowMs() + withinMs),
   };
 }
@@ -133,7 +135,13 @@ interface Table {
   readonly wires: Map<string, WireEvents>;
 }
 
-function open(table: Table, name: string, seat: string | null, hasWebRtc: boolean, hasWires: boolean): Tab {
+interface Kind {
+  readonly hasWebRtc: boolean;
+  readonly hasWires: boolean;
+  readonly proves: string | undefined;
+}
+
+function open(table: Table, name: string, seat: string | null, { hasWebRtc, hasWires, proves }: Kind): Tab {
   const { time, network } = table;
   const session = toHex(time.randomBytes(32)) as SessionId;
   const seatKey = seat === null ? null : seatKeyOf(seat);
@@ -144,6 +152,7 @@ function open(table: Table, name: string, seat: string | null, hasWebRtc: boolea
   let onPageHide = (): void => undefined;
   const mesh: Mesh = createMesh({
     self: { session, seatKey },
+    proof: proves === undefined ? undefined : proofOf(seatKeyOf(proves), session as string as PublicKey),
     links: hasWebRtc ? network.host(name) : null,
     openData: () => null,
     ...(hasWires && { openWires: (events: WireEvents) => openWires(table, name, events, book) }),
@@ -266,11 +275,19 @@ function carry({ time, server, tabs }: Table, to: SessionId, dialMessage: MeshDi
 }
 
 /** The signature of a message by a session is a hash of both. */
+function signatureOf(message: Bytes, key: Bytes): Bytes {
+  const half = taggedHash("test/signature", key, message);
+  return concatBytes(half, half);
+}
+
+const proofOf = (key: PublicKey, session: PublicKey): SubmitterProof => ({
+  type: "submitter",
+  key,
+  session,
+  signature: signatureOf(submitterBytes(session), fromHex(key)),
+});
+
 function symbolicKeys(session: SessionId): SessionKeys {
-  const signatureOf = (message: Bytes, key: Bytes): Bytes => {
-    const half = taggedHash("test/signature", key, message);
-    return concatBytes(half, half);
-  };
   return {
     sign: async (message) => signatureOf(message, fromHex(session)),
     verify: async (signature, message, key) => toHex(signature) === toHex(signatureOf(message, key)),

@@ -1,6 +1,6 @@
 /** P40, P42: which peers may read the chain, and what a node still sends to the others. */
 import type { PeerId } from "@/lib/base/peer";
-import type { Height } from "@/lib/protocol/chain/ids";
+import type { Height, PublicKey } from "@/lib/protocol/chain/ids";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "./effect";
@@ -16,12 +16,14 @@ export function mayRead(node: NodeState, peer: Neighbour | undefined): boolean {
   if (readers === undefined || peer.seat !== null) return true;
   const { key, provenKey } = peer;
   if ([readers, submitters].some((list) => list.some((listed) => listed === key || listed === provenKey))) return true;
-  if (key === null) return false;
-  return (
-    vouchedKeys(node.seating).includes(key) ||
-    [...node.peers.values()].some(({ seat, standing }) => seat !== null && standing?.vouched.includes(key))
-  );
+  return key !== null && vouchedByAny(node).includes(key);
 }
+
+/** The newcomers that this node's operator or a linked validator has vouched for. */
+export const vouchedByAny = ({ seating, peers }: NodeState): PublicKey[] => [
+  ...vouchedKeys(seating),
+  ...[...peers.values()].flatMap(({ seat, standing }) => (seat === null ? [] : (standing?.vouched ?? []))),
+];
 
 /** These reveal nothing, and a node that is behind needs them to reach validators that it does not know yet. */
 const FOR_ANY_PEER: readonly WireMessage["type"][] = [
@@ -47,7 +49,8 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
     if (effect.type !== "serveRange" && effect.type !== "serveCertificate") return [effect];
     if (isReader(effect.to)) return [effect];
     const until = seatedUntil(node, node.peers.get(effect.to));
-    if (effect.type === "serveCertificate") return effect.height < until ? [effect] : [];
+    // A former validator gets no Status, so only the certificate of its last block tells it how far to sync.
+    if (effect.type === "serveCertificate") return effect.height < until ? [{ ...effect, height: until - 1 }] : [];
     return "count" in effect && effect.from < until
       ? [{ ...effect, count: Math.min(effect.count, until - effect.from) }]
       : [];
@@ -55,7 +58,7 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
 }
 
 /** The first height that a former validator has not decided; 0 for any other peer. */
-function seatedUntil(node: NodeState, peer: Neighbour | undefined): Height {
+export function seatedUntil(node: NodeState, peer: Neighbour | undefined): Height {
   if (peer === undefined || isOutdated(node, peer)) return 0;
   const last = node.sets.findLastIndex(({ seats }) => seats.some(({ signingKey }) => signingKey === peer.key));
   return last < 0 ? 0 : (node.sets[last + 1]?.from ?? 0);

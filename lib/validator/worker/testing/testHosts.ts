@@ -209,6 +209,7 @@ function meshOf(index: number, links: ReadonlyMap<number, PeerId>, tabs: readonl
     consumed: () => undefined,
     fault: () => undefined,
     broken: () => undefined,
+    restrict: () => undefined,
     pulse: () => undefined,
   };
 }

@@ -1,0 +1,105 @@
+/** P42: a table turns readers on, lists and revokes keys, and removes a member. Real sessions, processes, folders and TCP. */
+import { join } from "node:path";
+import { afterAll, expect, test, vi } from "vitest";
+import { assert, present } from "@/lib/base/assert";
+import { type Headless, type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
+import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
+import { createServerFetch } from "@/lib/validator/headless/serverFetch";
+import type { Seats } from "@/lib/validator/session/seatsApi";
+import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
+import { openWorkspace } from "@/tools/harness/workspace";
+import { isWebRtcInstalled } from "./gateway/keepGateway";
+import { serveSignaling } from "./testing/signalingServer";
+
+const PATIENCE = { timeout: 90_000, interval: 200 };
+const authorization = `Basic ${btoa("ada:lemons")}`;
+const workspace = openWorkspace("readers");
+const server = await serveSignaling(authorization);
+const { code: roomCode } = await server.room({ seats: 5, preset: "fast", version: 3 });
+const running = new Set<Headless>();
+afterAll(async () => {
+  await Promise.all([...running].map(({ close }) => close()));
+  server.stop();
+  await workspace.close();
+});
+
+async function start(name: string, options: Partial<HeadlessOptions> = {}): Promise<Headless> {
+  const fetch = createServerFetch({ origin: server.url, authorization });
+  const about = { roomCode, networkId: null, origin: server.url, fetch, name, watch: false };
+  const opened = await openHeadless({ ...about, folder: join(workspace.folder, name), ...options });
+  assert(opened.ok, "the folder opens");
+  running.add(opened.value);
+  void opened.value.session.start();
+  return opened.value;
+}
+
+function run(command: "validator" | "gateway", name: string, ...args: string[]) {
+  const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;
+  return startPeer(workspace, command, name, ["--room", link, ...args], { env: UNSUPERVISED, stderr: "keep" });
+}
+
+async function keyFile(name: string) {
+  const path = join(workspace.folder, `${name}.key`);
+  const created = await createKeyFile(path, null);
+  assert(created.ok, "the key file is written");
+  return { path, keys: created.value, key: created.value.signingKey };
+}
+
+const until = <T>(check: () => T) => vi.waitFor(check, PATIENCE);
+const stateOf = ({ session }: Headless) => session.store.getState();
+const heightOf = (node: Headless) => stateOf(node).view.tip.height;
+
+/** Every operator makes the request. Returns the height of the block that carries it out. */
+async function agree(validators: readonly Headless[], ask: (seats: Seats) => Promise<unknown>): Promise<number> {
+  const from = () => Math.min(...validators.map((node) => stateOf(node).view.seatedFrom));
+  const before = from();
+  await Promise.all(validators.map(({ api }) => ask(api.seats)));
+  await until(() => expect(from()).toBeGreaterThan(before));
+  return from() - 1;
+}
+
+test.skipIf(!isWebRtcInstalled())("only readers have links", { timeout: 6 * PATIENCE.timeout }, async () => {
+  const [ofGateway, ofReader] = [await keyFile("gateway"), await keyFile("reader")];
+  const gateway = run("gateway", "gateway", "--key", ofGateway.path);
+  const stranger = run("validator", "stranger", "--watch");
+  const validators = await Promise.all(["ada", "ben", "cai", "dee"].map((name) => start(name)));
+  const [ada] = validators as [Headless];
+  const eve = await start("eve");
+  const guests = () => stateOf(ada).view.peers.filter(({ seat }) => seat === null);
+  await stranger.line(/block \d+/);
+  const [, url] = await gateway.line(/The gateway is ready: (\S+)/);
+  await until(() => expect(stateOf(eve).view.agenda.releases).not.toContain(null));
+  const eveKey = present(stateOf(eve).self?.signingKey, "a validator's key");
+  running.delete(eve);
+  await eve.close();
+
+  // Peers that were linked before are told what they lack.
+  await agree(validators, (seats) => seats.amend({ addReaders: [ofReader.key] }));
+  await stranger.line(/warning: not-reader: .*start it with --key FILE/);
+  await gateway.line(new RegExp(`not-reader: .*add the key ${ofGateway.key} as a reader`));
+  await until(() => expect(guests()).toEqual([]));
+  const removedAt = await agree(validators, (seats) => seats.remove(eveKey));
+  const listedAt = await agree(validators, (seats) => seats.amend({ addReaders: [ofGateway.key] }));
+
+  // The removed validator returns, gets the blocks up to its removal, and no more.
+  const former = await start("eve");
+  await until(() => expect(stateOf(former).unlisted).toEqual({ key: eveKey }));
+  expect(stateOf(former).view).toMatchObject({ seat: null, tip: { height: removedAt }, peers: [] });
+  await until(async () => expect((await (await fetch(`${url}`)).json()).tip.height).toBeGreaterThan(listedAt));
+  await agree(validators, (seats) => seats.amend({ revokeReaders: [ofGateway.key] }));
+  await until(() => expect(guests()).toEqual([]));
+
+  // Without the server, nodes with empty stores join by a listed key, and by one operator's vouch.
+  server.stop();
+  const [host = "", port] = present(validators[1]?.address, "a TCP address").split(":");
+  const where = { networkId: stateOf(ada).networkId, addresses: { peers: [{ host, port: Number(port) }] } };
+  const reader = await start("reader", { ...where, watch: true, identity: ofReader.keys });
+  const fay = await start("fay", { ...where, standIn: true });
+  await until(() => expect(stateOf(fay).unlisted?.key).toBeTruthy());
+  expect(heightOf(fay)).toBe(0);
+  await ada.api.seats.vouch(stateOf(fay).unlisted?.key ?? "", 4);
+  const height = heightOf(ada);
+  await until(() => expect(Math.min(heightOf(reader), heightOf(fay))).toBeGreaterThanOrEqual(height));
+  await until(() => expect(ada.api.seats.list()?.standIns).toMatchObject([{ name: "fay" }]));
+  expect([stateOf(reader).unlisted, stateOf(fay).unlisted, heightOf(former)]).toEqual([null, null, removedAt]);
+});
