@@ -100,13 +100,13 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "protocol/consensus/rules",
-        "return allNullified(current, carriedFrom === null ? 0 :",
-        "return carriedFrom === null || allNullified(current,",
+        "return allNullified(context.state, carriedFrom === null ? 0 :",
+        "return carriedFrom === null || allNullified(context.state,",
       ),
       edit(
         "protocol/consensus/rules",
-        "if (!allNullified(current, highest === null ? 0 :",
-        "if (highest !== null && !allNullified(current,",
+        "if (!allNullified(context.state, highest === null ? 0 :",
+        "if (highest !== null && !allNullified(context.state,",
       ),
     ],
   },

@@ -78,8 +78,13 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
   inMachine(
     "submitters: not enforced",
     "state/submitters",
-    "peer.seat !== null || peer.isSubmitter",
-    "peer.seat !== -1 || peer.isSubmitter",
+    "peer.seat !== null || isListed",
+    "peer.seat !== -1 || isListed",
   ),
-  inMachine("submitters: a copied proof is accepted", "admit", "message.session === peer.session && ", ""),
+  inMachine(
+    "submitters: a copied proof is accepted",
+    "admit",
+    "message.session === peer.session ?",
+    "peer.session !== null ?",
+  ),
 ];
