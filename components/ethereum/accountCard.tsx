@@ -8,6 +8,7 @@ import { SAMPLE_SUPPLY, sampleDeployment } from "@/lib/page/state/ethereum/walle
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import type { Wallet, WalletState } from "@/lib/page/state/ethereum/wallet/wallet";
 import { useTabState } from "@/lib/page/state/useTab";
+import { paramsIn } from "@/lib/validator/session/state";
 import { Card, Copyable, Refusal } from "./card";
 import { AddressLink } from "./explorer/links";
 
@@ -53,7 +54,7 @@ export function AccountCard({ wallet, state: { balance, tokens } }: WalletProps)
 }
 
 function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balance: bigint | null }) {
-  const hasFaucet = useTabState(({ record }) => record?.genesis.params.evm?.faucet === true);
+  const hasFaucet = useTabState((tab) => paramsIn(tab)?.evm?.faucet === true);
   const [funding, deploying] = [useAction(), useAction()];
   const [granted, setGranted] = useState<bigint | null>(null);
   const getFunds = () =>

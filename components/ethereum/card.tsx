@@ -2,6 +2,7 @@
 import { type ReactNode, useId } from "react";
 import { CopyButton } from "@/components/ui/copyButton";
 import { useTabState } from "@/lib/page/state/useTab";
+import { paramsIn } from "@/lib/validator/session/state";
 
 export function Card({ title, children }: { readonly title: string; readonly children: ReactNode }) {
   const id = useId();
@@ -47,8 +48,10 @@ interface SealProps {
   readonly onChange: (isOn: boolean) => void;
 }
 
+/** Renders nothing while the table allows no sealing. */
 export function SealSwitch({ what, isOn, onChange }: SealProps) {
-  const hasFirstRules = useTabState(({ record }) => record?.genesis.params.evm?.rules === undefined);
+  const params = useTabState(paramsIn);
+  if (!params?.sealedMax) return null;
   return (
     <label className="touchable mb-2 flex items-start gap-2 text-sm">
       <input type="checkbox" checked={isOn} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
@@ -56,7 +59,7 @@ export function SealSwitch({ what, isOn, onChange }: SealProps) {
         <span className="font-medium">Seal</span>
         <span className="block text-muted text-xs">
           No validator can read the {what} until its place is final.{" "}
-          {hasFirstRules
+          {params.evm?.rules === undefined
             ? "A dishonest validator can still front-run it, by making the chain skip it and submitting it again."
             : "It then executes at that place or never."}
         </span>

@@ -4,7 +4,7 @@ import { Loading } from "@/components/ui/loading";
 import { Scroller } from "@/components/ui/scroller";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
-import { useWallet } from "@/lib/page/state/ethereum/wallet/useWallet";
+import { useNodeState, useWallet } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { AccountCard } from "./accountCard";
 import { CertificateCard } from "./certificateCard";
 import { ContractsCard } from "./contracts/contractsCard";
@@ -23,7 +23,7 @@ export function EthereumView() {
         <NodeLine node={node} />
         <OwnAccount node={node} />
         <div className={PAIR}>
-          {node.hasCertificates ? <CertificateCard node={node} /> : <NodeCard node={node} />}
+          <AgreementCard node={node} />
           <WalletCard node={node} />
         </div>
         <div className="mt-2">
@@ -35,6 +35,10 @@ export function EthereumView() {
 }
 
 const PAIR = "grid @2xl:grid-cols-2 grid-cols-1 gap-4";
+
+function AgreementCard({ node }: { readonly node: EthereumNode }) {
+  return useNodeState(node).hasCertificates ? <CertificateCard node={node} /> : <NodeCard node={node} />;
+}
 
 function OwnAccount({ node: { wallet, provider } }: { readonly node: EthereumNode }) {
   const state = useWallet(wallet);

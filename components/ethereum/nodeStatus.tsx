@@ -39,10 +39,10 @@ const ALARM = "mt-3 rounded-md border border-fail/40 bg-fail/8 p-3 text-sm";
 
 export function NodeLine({ node }: { readonly node: EthereumNode }) {
   const table = useTabState(({ view }) => view.table);
-  return <StateLine {...useNodeState(node)} hasCertificates={node.hasCertificates} table={table} />;
+  return <StateLine {...useNodeState(node)} table={table} />;
 }
 
-interface LineProps extends EthereumState, Pick<EthereumNode, "hasCertificates"> {
+interface LineProps extends EthereumState {
   readonly table: Signers | null;
 }
 

@@ -73,9 +73,7 @@ export function PaymentCard({ wallet, state: { balance, tokens, others } }: Wall
           </Field>
           <AssetField tokens={tokens} chosen={form.asset} onChoose={(address) => change({ asset: address })} />
         </div>
-        {wallet.canSeal && (
-          <SealSwitch what="payment" isOn={form.isSealed} onChange={(isSealed) => change({ isSealed })} />
-        )}
+        <SealSwitch what="payment" isOn={form.isSealed} onChange={(isSealed) => change({ isSealed })} />
         <Button
           type="submit"
           variant={balance ? "primary" : "secondary"}

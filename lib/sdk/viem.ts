@@ -25,7 +25,7 @@ export async function getChain(options: ClientOptions): Promise<Chain> {
     name: `Roundtable ${table.roomCode}`,
     nativeCurrency: { name: "Test ether", symbol: "ETH", decimals: 18 },
     rpcUrls: { default: { http: [url], webSocket: [url.replace(/^http/, "ws")] } },
-    ...(rules === 2 && { contracts: { multicall3: { address: MULTICALL3, blockCreated: 0 } } }),
+    ...(rules === 2 && { contracts: { multicall3: { address: MULTICALL3 } } }),
     // viem polls at half of this time, but at most every 500 ms.
     blockTime: 1_000,
     testnet: true,

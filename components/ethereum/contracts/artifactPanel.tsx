@@ -83,7 +83,7 @@ function DeployForm({ wallet, state, artifact, code, onAdd }: WalletProps & Addi
       <CallForm
         callable={artifact.abi.creation}
         balance={state.balance}
-        canSeal={wallet.canSeal}
+        canSeal
         isRunning={sending.isRunning}
         onSubmit={(encoded, isSealed) =>
           sending.run(async () =>

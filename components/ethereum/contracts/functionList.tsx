@@ -127,7 +127,7 @@ function Writer({ wallet, state, contract, called }: FunctionProps) {
       <CallForm
         callable={called}
         balance={state.balance}
-        canSeal={wallet.canSeal}
+        canSeal
         isRunning={sending.isRunning}
         onSubmit={(encoded, isSealed) =>
           sending.run(async () => {

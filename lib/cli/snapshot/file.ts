@@ -9,6 +9,7 @@ import { PIECE_BYTES_MAX, PIECE_KEY_BYTES_MAX, PIECES_PER_REQUEST_MAX, type Want
 import { createWalk, type Walk } from "@/lib/evm/snapshot/walk";
 import { seatStepsPart } from "@/lib/gateway/archive/anchors";
 import { bytesUpTo, codec, listUpTo, type Part, struct, u32 } from "@/lib/protocol/chain/codec";
+import { type Header, headerPart } from "@/lib/protocol/chain/header";
 import { pack, unpack } from "@/lib/protocol/chain/packing";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { type SignedGenesis, signedGenesisPart } from "@/lib/protocol/chain/signedGenesis";
@@ -24,6 +25,8 @@ export interface SnapshotHead {
   /** Up to the validator set that has signed the certificate. */
   readonly steps: readonly SeatStep[];
   readonly certificate: Certificate;
+  /** Of the certified state's table block. It has the log root. */
+  readonly header: Header;
 }
 
 export interface Piece {
@@ -40,6 +43,7 @@ const headPart = struct<SnapshotHead>({
   signedGenesis: signedGenesisPart,
   steps: seatStepsPart,
   certificate: certificatePart,
+  header: headerPart,
 });
 const piecesPart = listUpTo(
   PIECES_PER_REQUEST_MAX,

@@ -8,12 +8,12 @@ import { concatBytes } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/evm/certificates/format";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { openFolder } from "@/lib/validator/headless/folder";
-import { encodeHead, readHead, SnapshotError } from "./file";
+import { encodeHead, readHead, SnapshotError, type SnapshotHead } from "./file";
 import { restoreSnapshot } from "./restore";
 import { verifySnapshot } from "./verify";
 
 const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
-const NETWORK = "03279fe399758c88b4ccabc5fab1da793baa7b5dfec5e6a164d2dfd0a7301a4b";
+const NETWORK = "3f1088ad4522ec7e4d7455e66a5412c92f8811d5cd2f00aa9c996fb7bcd336ee";
 const bytes = new Uint8Array(readFileSync(SAMPLE));
 const folder = mkdtempSync(join(tmpdir(), "roundtable-snapshot-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -23,18 +23,20 @@ function saved(content: Uint8Array): string {
   return join(folder, "changed");
 }
 
-function withCertificate(change: (certificate: Certificate) => Partial<Certificate>): Uint8Array {
+function withHead(change: (head: SnapshotHead) => Partial<SnapshotHead>): Uint8Array {
   const file = openSync(SAMPLE, "r");
   const head = readHead(file);
   closeSync(file);
-  const certificate = { ...head.certificate, ...change(head.certificate) };
-  return concatBytes(encodeHead({ ...head, certificate }), bytes.subarray(encodeHead(head).length));
+  return concatBytes(encodeHead({ ...head, ...change(head) }), bytes.subarray(encodeHead(head).length));
 }
+
+const withCertificate = (change: (certificate: Certificate) => Partial<Certificate>): Uint8Array =>
+  withHead(({ certificate }) => ({ certificate: { ...certificate, ...change(certificate) } }));
 
 test("E18: a snapshot file of version 1 verifies", async () => {
   expect(await verifySnapshot(SAMPLE, readIdentity(NETWORK))).toMatchObject({
-    certificate: { state: { blockHash: "0x49521e2935488128b110d01592d425347617fe8620c105080beabcafbe8b6c3b" } },
-    progress: { pieces: 42, missing: 0 },
+    certificate: { state: { blockHash: "0x57ce06787583834c042dd62718bf04d4885852ad7a1848321eb9c0939bc260dc" } },
+    progress: { pieces: 35, missing: 0 },
   });
 });
 
@@ -46,13 +48,14 @@ test.each([
   ["is too long", concatBytes(bytes, Uint8Array.of(10)), "goes on after the last piece"],
   ["has two votes", withCertificate(({ votes }) => ({ votes: votes.slice(2) })), "got 2 votes"],
   ["repeats votes", withCertificate(({ votes }) => ({ votes: [...votes.slice(2), ...votes.slice(2)] })), "got 2 votes"],
+  ["has another log", withHead(({ header }) => ({ header: { ...header, logSize: 0 } })), "its header is not"],
   ["has another state", withCertificate(({ state }) => ({ state: { ...state, blockNumber: 2 } })), "does not verify"],
 ])("a file that %s is refused", (_, content, message) =>
   expect(verifySnapshot(saved(content), null)).rejects.toThrow(message),
 );
 
 test("a changed bit among the pieces is found", async () => {
-  for (let at = 2_000; at < bytes.length; at += 499)
+  for (let at = 2_500; at < bytes.length; at += 499)
     await expect(verifySnapshot(saved(bytes.with(at, present(bytes[at], "a byte") ^ 1)), null)).rejects.toThrow(
       SnapshotError,
     );

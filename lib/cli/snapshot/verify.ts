@@ -56,6 +56,7 @@ export async function verifyHead(head: SnapshotHead): Promise<Result<VerifiedHea
   const [check, digest] = [createVoteCheck(networkId), stateDigest(networkId, state)];
   if (!votes.every((vote) => check(digest, vote))) return err("a vote's signature does not verify");
   if (votes.length < q) return err(`got ${votes.length} votes of the validators, want ${q}`);
+  if (`0x${blockIdOf(head.header)}` !== state.tableBlockId) return err("its header is not that of the certified state");
   return ok({ ...head, certificate: { state, votes }, table: table.value });
 }
 

@@ -8,8 +8,9 @@ import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { fields, list, orNull } from "@/lib/protocol/lightClient/forms";
 import type { Connection } from "@/lib/sdk/connection";
+import { createCurrentSet } from "@/lib/sdk/currentSet";
 import { notProven, stale } from "@/lib/sdk/refusals";
-import { read, seatsForm, tableForm } from "@/lib/sdk/responses";
+import { headersForm, read, seatsForm, tableForm } from "@/lib/sdk/responses";
 import { whileStale } from "@/lib/sdk/retry";
 import type { OpenTable } from "@/lib/sdk/table";
 import { type Ask, createAsk, dataForm } from "@/lib/sdk/verifying/gateway";
@@ -23,7 +24,8 @@ export const writeSnapshot = (path: string, connection: Connection): Promise<Sna
     const file = await open(partial, "wx");
     try {
       const [table, ask] = [await connection.verifyTable(), createAsk(connection)];
-      if (!hasStateCertificates(table.table.params.evm))
+      const set = createCurrentSet({ ...connection, ...table, headAgeMaxMs: Number.POSITIVE_INFINITY });
+      if (!hasStateCertificates((await set()).params.evm))
         throw new SnapshotError("This table has no snapshots, because it has no Ethereum chain with the second rules.");
       const head = await whileStale(connection.timeoutMs, () => fetchHead(table, ask), connection.onRetry);
       await file.appendFile(encodeHead(head));
@@ -53,7 +55,10 @@ async function fetchHead({ transport, heads }: OpenTable, ask: Ask): Promise<Ver
     steps.push(...page);
     from = last + 1;
   }
-  const head = await verifyHead({ signedGenesis, steps, certificate: certificate.value });
+  const { tableHeight } = certificate.value.state;
+  const [own] = read(headersForm, await transport.get("headers", { from: Math.max(tableHeight, 1), count: 1 })).headers;
+  if (own?.height !== tableHeight) throw stale(`the gateway lacks table block ${tableHeight}`);
+  const head = await verifyHead({ signedGenesis, steps, certificate: certificate.value, header: own });
   if (!head.ok) throw stale(`the gateway's state is not certified: ${head.error}`);
   // The hash of a set covers the network ID, and the SDK has checked this header against the link (P34).
   if (head.value.table.setHash !== header.seatsAfter)

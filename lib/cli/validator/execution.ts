@@ -1,5 +1,5 @@
 /**
- * Keeps the executor of a headless validator or observer running, on a table with state certificates (E17). The executor
+ * Keeps the executor of a headless validator or observer running, once its table has state certificates (E17, E20). The executor
  * is a gateway's EVM worker without clients. Its failure never stops the validator, which votes without it.
  */
 import { present } from "@/lib/base/assert";
@@ -13,6 +13,7 @@ import type { TableLink } from "@/lib/port/execution";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Session } from "@/lib/validator/session/session";
+import { paramsIn } from "@/lib/validator/session/state";
 import { createLagClock, inBatches } from "./executionPace";
 
 export interface ExecutionDeps {
@@ -63,7 +64,7 @@ const STABLE_MS = 60_000;
 export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
   let state: State | null = null;
   const unsubscribe = deps.session.store.subscribe(({ record, view }, before) => {
-    if (state === null && record !== null && hasStateCertificates(record.genesis.params.evm)) {
+    if (state === null && record !== null && hasStateCertificates(paramsIn({ record, view })?.evm)) {
       state = createState(deps, present(evmGenesisOf(record.genesis), "the genesis of the Ethereum chain"));
       start(state, false);
     } else if (state !== null && view.tip !== before.view.tip) look(state);

@@ -1,8 +1,6 @@
 import { expect, test } from "vitest";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
-import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { keepWarning } from "./keep";
 import { readWanted } from "./options";
 
@@ -37,7 +35,7 @@ const CERTIFIED = { ...PRUNABLE, evm: defaultEvm() };
 const FIRST_RULES = { ...PRUNABLE, evm: { ...defaultEvm(), rules: undefined } };
 
 test("--keep gets a warning on a table that needs every block", () => {
-  const started = { event: "sealed", networkId: hashOf<NetworkId>("a table") } as const;
+  const started = { event: "table", seat: 0, validators: [], logSize: 0 } as const;
   for (const params of [PRESETS.live, FIRST_RULES])
     expect(keepWarning(started, KEEP, params)).toMatchObject({ event: "warning", code: "keep-ignored" });
   for (const params of [PRUNABLE, CERTIFIED]) expect(keepWarning(started, KEEP, params)).toBeNull();

@@ -41,15 +41,15 @@ export function readKeep(entries: number, age: string): Result<Keep, string> {
 export function keepWarning(event: HeadlessEvent, keep: Keep, params: Params | undefined): HeadlessEvent | null {
   if (params === undefined) return null;
   const whyIgnored = whyKeepsAll(params);
-  if (event.event === "sealed" && keep !== undefined && whyIgnored !== null)
-    return { event: "warning", code: "keep-ignored", detail: `this validator does not prune, because ${whyIgnored}` };
+  if (event.event === "table" && keep !== undefined && whyIgnored !== null)
+    return { event: "warning", code: "keep-ignored", detail: `this validator does not prune ${whyIgnored}` };
   if (event.event !== "history" || (keep !== undefined && whyIgnored === null)) return null;
   const detail = `this validator lacks the blocks before height ${event.first}: its peers had pruned them, or it has run with --keep`;
   return { event: "warning", code: "history-incomplete", detail };
 }
 
 function whyKeepsAll({ dedupWindow, evm }: Params): string | null {
-  if (dedupWindow === undefined) return "a table of genesis version 1 or 2 needs the whole log";
+  if (dedupWindow === undefined) return "a table of genesis version 1 or 2, which needs the whole log";
   if (evm === undefined || hasStateCertificates(evm)) return null;
-  return "the table's Ethereum chain has the first rules, so every new node executes it from block 1";
+  return "while the Ethereum chain has the first rules, because new nodes need every block; an amendment with evm.rules=2 ends that";
 }

@@ -11,6 +11,7 @@ import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { reportWaits } from "@/lib/validator/headless/waiting";
+import { paramsIn } from "@/lib/validator/session/state";
 import { tableLinkOf } from "@/lib/validator/session/tableLink";
 import { submitAlloc } from "./alloc";
 import { fillingGap } from "./continuity";
@@ -60,7 +61,7 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
     void gap(event);
     if (event.event === "failed" && event.code === "halted") watch?.noteFork(event.detail);
     if (event.event === "failed") end(1);
-    const warning = keepWarning(event, wanted.keep, headless?.session.store.getState().record?.genesis.params);
+    const warning = keepWarning(event, wanted.keep, headless ? paramsIn(headless.session.store.getState()) : undefined);
     if (warning) take(warning);
   }
 

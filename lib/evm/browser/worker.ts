@@ -26,7 +26,7 @@ let served: Served | undefined;
 async function open({ genesis, mode, slot: before, history }: ToEthereum & { type: "open" }): Promise<void> {
   const [engine, newOpening, slot] = await Promise.all([
     loadEngine(),
-    loadOpenings(genesis),
+    loadOpenings(),
     takeSlot(genesis.networkId, before, mode),
   ]);
   const [sqlite, bytesMax] = await Promise.all([slot && loadSqlite(), snapshotBytesMax(slot)]);

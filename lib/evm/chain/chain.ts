@@ -13,7 +13,7 @@ import { refusalOf } from "./faucet";
 import { baseFeeAfter } from "./header";
 import { DEFAULT_RETENTION, type Retention } from "./pruning";
 import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, OPENED_KEYS, transactionHashKey } from "./records";
-import { type Rules, rulesOf } from "./rules";
+import { applyRules, startOf } from "./rules";
 import { timestampAt } from "./secondRules";
 import { stateIn, withStateCache } from "./states";
 import { isEmpty, readTip, setDifference, setFirstTip, setProgress } from "./storedTip";
@@ -54,21 +54,18 @@ export function openChain(
 ): OpenChain {
   const storage = withStateCache(plainStorage);
   const senders = cachingRecover(engine);
-  const rules = rulesOf(genesis);
-  const { blockSeconds, faucet: hasFaucet } = genesis.params;
   const mayHaveOpened = storage.entries("hashes", ...OPENED_KEYS, 1).length > 0;
   const retention = { ...DEFAULT_RETENTION, stateSeconds };
-  const derivation: Derivation = { engine, ...senders, blockSeconds, hasFaucet, mayHaveOpened, retention };
+  const derivation: Derivation = { engine, ...senders, mayHaveOpened, retention };
   const recent = new Map<number, EvmBlock>();
-  let tip = isEmpty(storage)
-    ? start(engine, storage, genesis, rules, origin)
-    : readTip(storage, genesis, rules.firstPacing !== null);
+  let tip = isEmpty(storage) ? start(engine, storage, genesis, origin) : readTip(storage, genesis);
   let storedHeight = tip.tableHeight;
   let tableTimeMs = 0;
+  const params = () => tip.amended ?? genesis.params;
 
   function* appendInSteps(sources: readonly TableBlock[]): Generator<void, Derived> {
-    const draft = yield* derive(rules, derivation, { ...tip, batch: createBatch(storage) }, sources);
-    const { batch, blocks, skipped, faucetRefusals, controls, reverts, ...next } = draft;
+    const draft = yield* derive(derivation, { ...tip, params: params(), batch: createBatch(storage) }, sources);
+    const { batch, params: _, blocks, skipped, faucetRefusals, controls, reverts, ...next } = draft;
     setDifference(batch, tip, next);
     if (batch.changes().length > 0 || next.tableHeight - storedHeight >= UNSTORED_HEIGHTS_MAX) {
       setProgress(batch, next);
@@ -86,8 +83,8 @@ export function openChain(
   return {
     genesis,
     chainId: tip.head.chainId,
-    rules,
     engine,
+    params,
     tip: () => tip,
     retain: (change) => void Object.assign(retention, change),
     storeDurably(changes) {
@@ -106,28 +103,23 @@ export function openChain(
     nextContext(nowMs) {
       const timestamp = Math.max(
         timestampAt(tip.pacing ?? UNSTEERED, clockAt(nowMs)),
-        tip.head.timestamp + blockSeconds,
+        tip.head.timestamp + params().blockSeconds,
       );
       const placeholder = keccak256(tip.head.hash).slice(2);
-      return contextAfter(tip.head, { seed: placeholder, blockId: placeholder }, timestamp);
+      return contextAfter({ head: tip.head, params: params() }, { seed: placeholder, blockId: placeholder }, timestamp);
     },
     faucetRefusal: (address, nowMs) => refusalOf(tip.faucet, address, clockAt(nowMs)),
     ...readsOf(storage, recent, () => tip),
   };
 }
 
-function* derive(
-  rules: Rules,
-  derivation: Derivation,
-  from: Tip & Pick<Draft, "batch">,
-  sources: readonly TableBlock[],
-) {
+function* derive(derivation: Derivation, from: Tip & Pick<Draft, "batch" | "params">, sources: readonly TableBlock[]) {
   const draft: Draft = { ...from, blocks: [], skipped: [], faucetRefusals: [], controls: [], reverts: new Map() };
   for (const source of sources) {
     if (source.height !== draft.tableHeight + 1)
       throw new RangeError(`got the table's block ${source.height}, want block ${draft.tableHeight + 1}`);
     draft.tableHeight = source.height;
-    yield* rules.apply(derivation, draft, source);
+    yield* applyRules(derivation, draft, source);
   }
   return draft;
 }
@@ -199,9 +191,9 @@ function cachingRecover(engine: Engine): Pick<Derivation, "recover" | "recall"> 
   };
 }
 
-function start(engine: Engine, storage: Storage, genesis: EvmGenesis, rules: Rules, origin: Origin): Tip {
+function start(engine: Engine, storage: Storage, genesis: EvmGenesis, origin: Origin): Tip {
   const batch = createBatch(storage);
-  const tip = deriveGenesis(engine, genesis, rules, origin, batch);
+  const tip = deriveGenesis(engine, genesis, startOf(genesis), origin, batch);
   setFirstTip(batch, genesis.networkId, tip);
   storage.write(batch.changes(), true);
   return tip;

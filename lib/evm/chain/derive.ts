@@ -5,8 +5,10 @@
 import type { Hex } from "ox/Hex";
 import { assert, present } from "@/lib/base/assert";
 import type { BlockContext, Engine, Execution, Metering, SignedTransaction } from "@/lib/evm/engine/types";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { firstAccountOf, type Origin } from "./alloc";
 import type { Batch } from "./batch";
+import { chainIdOf } from "./chainId";
 import {
   afterPayment,
   type Faucet,
@@ -17,22 +19,12 @@ import {
   withdrawalsOf,
   withGrant,
 } from "./faucet";
-import { baseFeeAfter, completeHeader, EMPTY_ROOT, GENESIS_BASE_FEE, sizeInBlock } from "./header";
+import { baseFeeAfter, completeHeader, EMPTY_BODY, GENESIS_BASE_FEE, NO_TRANSACTIONS, sizeInBlock } from "./header";
 import { NONE_OPENED } from "./opened";
 import { pruneBlocks, pruneStates, type Retention } from "./pruning";
 import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, type Opened, type Queued, transactionHashKey } from "./records";
 import { addState, stateIn } from "./states";
-import type {
-  ChainRules,
-  Derived,
-  EvmBlock,
-  EvmBody,
-  EvmGenesis,
-  EvmHeader,
-  EvmTransaction,
-  Pacing,
-  TableBlock,
-} from "./types";
+import type { Derived, EvmBlock, EvmBody, EvmGenesis, EvmHeader, EvmTransaction, Pacing, TableBlock } from "./types";
 
 /** EIP-7934 allows a block 8 MiB, of which 16 KiB are left for the header, the withdrawals and the lists' prefixes (E5). */
 const TRANSACTION_BYTES_MAX = 8 * 1024 * 1024 - 16 * 1024;
@@ -57,11 +49,15 @@ export interface Tip {
   readonly faucet: Faucet;
   /** Null under the first rules. */
   readonly pacing: Pacing | null;
+  /** Null while the parameters are those of the genesis (E20). */
+  readonly amended: EvmParams | null;
 }
 
 /** A tip while table blocks are applied to it, and what has been derived so far. */
 export type Draft = { -readonly [K in keyof Tip]: Tip[K] } & {
   readonly batch: Batch;
+  /** Of the table block that is being applied. */
+  params: EvmParams;
   readonly blocks: EvmBlock[];
   readonly skipped: Derived["skipped"][number][];
   readonly faucetRefusals: FaucetRefusal[];
@@ -70,12 +66,10 @@ export type Draft = { -readonly [K in keyof Tip]: Tip[K] } & {
 };
 
 export interface Derivation {
-  readonly engine: Pick<Engine, "execute">;
+  readonly engine: Pick<Engine, "execute" | "rehearse">;
   readonly recover: Engine["recover"];
   /** A transaction that this node has recovered before. Nodes differ in that, so the result may only be reported. */
   readonly recall: Engine["recover"];
-  readonly blockSeconds: 0 | 1;
-  readonly hasFaucet: boolean;
   /** False while the chain has recorded no opened transaction (E13), which saves a read for each transaction. */
   mayHaveOpened: boolean;
   readonly retention: Retention;
@@ -85,7 +79,7 @@ export interface Derivation {
 export function deriveGenesis(
   engine: Engine,
   genesis: EvmGenesis,
-  rules: ChainRules,
+  { contracts, pacing }: Pick<Tip, "pacing"> & { readonly contracts: Parameters<Engine["genesis"]>[1] },
   origin: Origin,
   batch: Batch,
 ): Tip {
@@ -95,12 +89,11 @@ export function deriveGenesis(
       ...accounts.map(({ address, balance }) => ({ address, balance: BigInt(balance) })),
       ...origin.alloc.map(firstAccountOf),
     ],
-    rules.contracts,
+    contracts,
   );
-  const body = { transactions: [], withdrawals: [] };
   const head = completeHeader(
     {
-      chainId: rules.chainId,
+      chainId: chainIdOf(genesis.networkId, genesis.params),
       number: 0,
       parentHash: ZERO_HASH,
       coinbase: `0x${"00".repeat(20)}`,
@@ -110,16 +103,12 @@ export function deriveGenesis(
       prevRandao: `0x${genesis.networkId}`,
       parentBeaconBlockRoot: ZERO_HASH,
       stateRoot,
-      transactionsRoot: EMPTY_ROOT,
-      receiptsRoot: EMPTY_ROOT,
-      withdrawalsRoot: EMPTY_ROOT,
-      logsBloom: `0x${"00".repeat(256)}`,
-      gasUsed: 0,
+      ...NO_TRANSACTIONS,
       tableHeight: 0,
     },
-    body,
+    EMPTY_BODY,
   );
-  addBlock(batch, head, body);
+  addBlock(batch, head, EMPTY_BODY);
   addState(batch, 0, changes);
   const { tableHeight } = origin;
   return {
@@ -130,7 +119,8 @@ export function deriveGenesis(
     opened: NONE_OPENED,
     queue: [],
     faucet: UNUSED_FAUCET,
-    pacing: rules.firstPacing,
+    pacing,
+    amended: null,
   };
 }
 
@@ -144,12 +134,8 @@ export function queuedOf({ recover }: Derivation, source: TableBlock, tableIndex
 }
 
 /** E9 */
-export function decideRequests(
-  { hasFaucet }: Derivation,
-  draft: Draft,
-  { transactions, timestampMs }: TableBlock,
-): void {
-  for (const { payload } of hasFaucet ? transactions : []) {
+export function decideRequests(draft: Draft, { transactions, timestampMs }: TableBlock): void {
+  for (const { payload } of draft.params.faucet ? transactions : []) {
     const address = requestedAddress(payload);
     if (address === null) continue;
     const refusal = refusalOf(draft.faucet, address, timestampMs);
@@ -204,7 +190,16 @@ export function applyStep(
   const body = { transactions, withdrawals: withdrawalsOf(draft.faucet) };
   // Without a block, the changes of the system calls are discarded too.
   if (transactions.length === 0 && body.withdrawals.length === 0 && !isDue) return;
+  addHead(derivation, draft, context, execution, body);
+}
 
+export function addHead(
+  derivation: Derivation,
+  draft: Draft,
+  context: BlockContext,
+  execution: Omit<Execution, "outcomes" | "work">,
+  body: EvmBody,
+): void {
   const { stateRoot, transactionsRoot, receiptsRoot, withdrawalsRoot, logsBloom, gasUsed } = execution;
   draft.head = completeHeader(
     {
@@ -251,7 +246,7 @@ export const executeStep = (
 
 /** E7 */
 export const contextAfter = (
-  parent: EvmHeader,
+  { head: parent, params }: Pick<Draft, "head" | "params">,
   source: Pick<TableBlock, "seed" | "blockId">,
   timestamp: number,
 ): BlockContext => ({
@@ -260,7 +255,7 @@ export const contextAfter = (
   parentHash: parent.hash,
   coinbase: parent.coinbase,
   timestamp,
-  gasLimit: parent.gasLimit,
+  gasLimit: params.gasLimit,
   baseFeePerGas: baseFeeAfter(parent),
   prevRandao: `0x${source.seed}`,
   parentBeaconBlockRoot: `0x${source.blockId}`,

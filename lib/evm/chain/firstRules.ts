@@ -1,4 +1,4 @@
-/** The first rules of the derivation, for a genesis without `evm.rules`. They must never change a block hash. */
+/** The first rules of the derivation, for parameters without `evm.rules`. They must never change a block hash. */
 import type { BlockContext, Execution } from "@/lib/evm/engine/types";
 import {
   applyStep,
@@ -18,13 +18,13 @@ import type { TableBlock } from "./types";
 /** E4 */
 export function* applyFirstRules(derivation: Derivation, draft: Draft, source: TableBlock): Iterable<void> {
   draft.queue = draft.queue.concat(source.transactions.flatMap((_, at) => queuedOf(derivation, source, at) ?? []));
-  decideRequests(derivation, draft, source);
+  decideRequests(draft, source);
   const timestamp = secondOf(source.timestampMs);
   const hasWork = () => draft.queue.length > 0 || draft.faucet.unpaid.length > 0;
-  const isTime = () => derivation.blockSeconds === 0 || timestamp > draft.head.timestamp;
+  const isTime = () => draft.params.blockSeconds === 0 || timestamp > draft.head.timestamp;
   let expected = draft.queue.length;
   for (let gas = 0; hasWork() && gas < TABLE_BLOCK_GAS_MAX && isTime(); yield) {
-    const context = contextAfter(draft.head, source, timestamp);
+    const context = contextAfter(draft, source, timestamp);
     const execution = executeAll(derivation, draft, context, 2 * expected);
     applyStep(derivation, draft, context, execution);
     gas += execution.gasUsed;

@@ -19,6 +19,17 @@ export const FIXED_HEADER = {
   requestsHash: "0xe3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
 } as const;
 
+export const EMPTY_BODY: EvmBody = { transactions: [], withdrawals: [] };
+
+/** The fields of a header with {@link EMPTY_BODY}. */
+export const NO_TRANSACTIONS = {
+  transactionsRoot: EMPTY_ROOT,
+  receiptsRoot: EMPTY_ROOT,
+  withdrawalsRoot: EMPTY_ROOT,
+  logsBloom: `0x${"00".repeat(256)}`,
+  gasUsed: 0,
+} as const;
+
 type UnhashedHeader = Omit<EvmHeader, "hash" | "size">;
 
 /** Completes a header with its hash and the size of its block. */

@@ -7,24 +7,20 @@ import { present } from "@/lib/base/assert";
 import { createOpener, type Opening } from "@/lib/protocol/envelope/opener";
 import { loadPrimitives } from "@/lib/protocol/envelope/primitives";
 import type { FedBlock } from "./tableBlock";
-import type { EvmGenesis, TableBlock } from "./types";
+import type { TableBlock } from "./types";
 
 /** Takes the table's next block, and returns the blocks that the chain can now append, in order. */
 export type OpenBlocks = (block: FedBlock) => readonly TableBlock[];
 
 /** Each start of a chain calls the returned function. @param given replaces the real cryptography in the simulator */
-export async function loadOpenings(
-  { sealing }: Pick<EvmGenesis, "sealing">,
-  given?: Parameters<typeof createOpener>[0],
-): Promise<() => OpenBlocks> {
-  if (sealing === undefined) return () => (block) => [block];
+export async function loadOpenings(given?: Parameters<typeof createOpener>[0]): Promise<() => OpenBlocks> {
   const primitives = given ?? (await loadPrimitives());
-  return () => createOpening(createOpener(primitives, sealing));
+  // The opener gets only blocks whose own parameters allow sealing.
+  return () => createOpening(createOpener(primitives, { sealedMax: 1 }));
 }
 
 /** For a chain that starts only once. */
-export const loadOpening = async (genesis: Pick<EvmGenesis, "sealing">): Promise<OpenBlocks> =>
-  (await loadOpenings(genesis))();
+export const loadOpening = async (): Promise<OpenBlocks> => (await loadOpenings())();
 
 function createOpening(opener: ReturnType<typeof createOpener>): OpenBlocks {
   /** Begins with a block that has an unresolved envelope. P39 bounds its length. */

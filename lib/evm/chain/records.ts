@@ -10,11 +10,13 @@ import {
   hexOf,
   listUpTo,
   mapped,
+  nullable,
   type Part,
   struct,
   u32,
   u64,
 } from "@/lib/protocol/chain/codec";
+import { type EvmParams, evmPart, evmRulesPart } from "@/lib/protocol/chain/evmParams";
 import type { Faucet, Grant } from "./faucet";
 import type { EvmBody, EvmHeader, EvmTransaction, Pacing } from "./types";
 
@@ -61,6 +63,7 @@ export const MARK = {
   firstBlock: Uint8Array.of(8),
   certified: Uint8Array.of(9),
   loading: Uint8Array.of(10),
+  amended: Uint8Array.of(11),
 } as const;
 
 /** The first byte of a key in the table `state`. The engine makes the first three kinds (engine/wasm/world.rs). */
@@ -184,6 +187,15 @@ export const PACING = record(
     owedBlocks: u32,
     arrivals: listUpTo(LENGTH_MAX, struct<Pacing["arrivals"][number]>({ tableHeight: u64, atMs: u64 })),
   }),
+);
+
+export const AMENDED = record(
+  "amended parameters",
+  mapped(
+    struct({ evm: evmPart, rules: nullable(evmRulesPart) }),
+    ({ evm, rules }): EvmParams => (rules === null ? evm : { ...evm, rules }),
+    (evm) => ({ evm, rules: evm.rules ?? null }),
+  ),
 );
 
 /** A codec for bytes that this node has written: a record that is missing or does not decode is an error. */

@@ -1,30 +1,65 @@
-/** The two versions of the derivation. This file is the only place that chooses between them. */
-import { chainIdOf } from "./chainId";
+/** The two versions of the derivation. This file is the only place that chooses between them, and that changes from one to the other. */
+import { present } from "@/lib/base/assert";
+import type { Engine } from "@/lib/evm/engine/types";
 import { startClock } from "./clock";
-import type { Derivation, Draft } from "./derive";
+import { addHead, contextAfter, type Derivation, type Draft, secondOf } from "./derive";
 import { applyFirstRules } from "./firstRules";
+import { EMPTY_BODY, NO_TRANSACTIONS } from "./header";
 import multicall3 from "./multicall3.json" with { type: "json" };
 import { applySecondRules, startPacing } from "./secondRules";
-import type { ChainRules, EvmGenesis, TableBlock } from "./types";
+import { stateIn } from "./states";
+import type { EvmGenesis, Pacing, TableBlock } from "./types";
 
-export interface Rules extends ChainRules {
-  /** Applies the table's next block to the draft. Yields after each step, so that a host can answer reads in between. */
-  apply(derivation: Derivation, draft: Draft, source: TableBlock): Iterable<void>;
-}
+type Contracts = NonNullable<Parameters<Engine["genesis"]>[1]>;
 
-export const SECOND_RULES_CONTRACTS: ChainRules["contracts"] = [
+export const SECOND_RULES_CONTRACTS: Contracts = [
   { address: "0xca11bde05977b3631167028862be2a173976ca11", nonce: 1, code: `0x${multicall3.runtime}` },
 ];
 
-export function rulesOf({ networkId, genesisTimeMs, params }: EvmGenesis): Rules {
-  const { rules } = params;
-  const chainId = chainIdOf(networkId, params);
-  if (rules === undefined) return { chainId, contracts: [], metering: null, firstPacing: null, apply: applyFirstRules };
-  return {
-    chainId,
-    contracts: SECOND_RULES_CONTRACTS,
-    metering: { keyless: rules.keyless },
-    firstPacing: startPacing(rules, startClock(genesisTimeMs)),
-    apply: (derivation, draft, source) => applySecondRules(rules, derivation, draft, source),
+/** Applies the table's next block to the draft. Yields after each step, so that a host can answer reads in between. */
+export function* applyRules(derivation: Derivation, draft: Draft, source: TableBlock): Iterable<void> {
+  const { rules } = draft.params;
+  yield* rules ? applySecondRules(rules, derivation, draft, source) : applyFirstRules(derivation, draft, source);
+  if (source.amended === undefined) return;
+  // E20
+  draft.params = draft.amended = source.amended;
+  if (rules !== undefined || draft.params.rules === undefined) return;
+  addContracts(derivation, draft, source);
+  const nowMs = Math.max(source.timestampMs, 1000 * draft.head.timestamp);
+  const waiting = new Set(draft.queue.map(({ tableHeight }) => tableHeight));
+  draft.pacing = {
+    ...startPacing(draft.params.rules, { tableMs: source.timestampMs, nowMs }),
+    arrivals: [...waiting].map((tableHeight) => ({ tableHeight, atMs: nowMs })),
   };
+}
+
+/** What the version of the rules adds to block 0 (E2). */
+export const startOf = ({
+  params: { rules },
+  genesisTimeMs,
+}: EvmGenesis): { contracts: Contracts; pacing: Pacing | null } =>
+  rules === undefined
+    ? { contracts: [], pacing: null }
+    : { contracts: SECOND_RULES_CONTRACTS, pacing: startPacing(rules, startClock(genesisTimeMs)) };
+
+/** E20: the contracts get a block of their own, so that every transaction can still be replayed from its block's parent. */
+function addContracts(derivation: Derivation, draft: Draft, source: TableBlock): void {
+  const timestamp = Math.max(secondOf(source.timestampMs), draft.head.timestamp + draft.params.blockSeconds);
+  const context = contextAfter(draft, source, timestamp);
+  const overrides = SECOND_RULES_CONTRACTS.map(({ address, nonce, code }) => ({
+    ...{ address, nonce: BigInt(nonce), code },
+    ...{ balance: null, clearsStorage: false, slots: [] },
+  }));
+  const { state } = derivation.engine.rehearse(stateIn(draft.batch, draft.head.stateRoot), context, {
+    actions: [{ type: "system-calls" }, { type: "overrides", overrides }],
+    keepsState: true,
+    watch() {},
+  });
+  addHead(
+    derivation,
+    draft,
+    context,
+    { ...NO_TRANSACTIONS, ...present(state ?? undefined, "the new state") },
+    EMPTY_BODY,
+  );
 }

@@ -1,5 +1,5 @@
 /**
- * The second rules of the derivation, for a genesis with `evm.rules`: an allowance of work (E11), a clock and empty blocks (E12),
+ * The second rules of the derivation, for parameters with `evm.rules`: an allowance of work (E11), a clock and empty blocks (E12),
  * one place for each opened transaction (E13), and the controls of a development chain (E14).
  */
 import { present } from "@/lib/base/assert";
@@ -62,7 +62,7 @@ export function* applySecondRules(rules: EvmRules, derivation: Derivation, draft
   const pacing = refilled(rules, present(draft.pacing, "the pacing of the second rules"), source);
   draft.pacing = pacing;
   yield* takeArrivals(rules, derivation, draft, pacing, source);
-  decideRequests(derivation, draft, { ...source, timestampMs: pacing.nowMs });
+  decideRequests(draft, { ...source, timestampMs: pacing.nowMs });
   yield* takeSteps(rules, derivation, draft, pacing, source);
   expire(draft, pacing);
   // E13: later table blocks are made by validators that have read the transaction, and would influence its execution.
@@ -84,7 +84,7 @@ function* takeArrivals(rules: EvmRules, derivation: Derivation, draft: Draft, pa
   const arrived: Queued[] = [];
   for (const [at, { payload, isOpened }] of source.transactions.entries()) {
     if (at % PAYLOADS_PER_SLICE === PAYLOADS_PER_SLICE - 1) yield;
-    if (derivation.hasFaucet && requestedAddress(payload) !== null) continue;
+    if (draft.params.faucet && requestedAddress(payload) !== null) continue;
     if (rules.development && applyControl(draft, pacing, payload)) continue;
     // Opening a payload has cost more than its recovery, and E13 needs its hash.
     if (!isOpened && pacing.allowance <= -BURST_SECONDS * rules.workPerSecond) {
@@ -134,10 +134,10 @@ function* takeSteps(rules: EvmRules, derivation: Derivation, draft: Draft, pacin
   for (let gas = 0; pacing.allowance > 0 && gas < TABLE_BLOCK_GAS_MAX; yield) {
     const timestamp = timestampAt(pacing, pacing.nowMs);
     const isDue = pacing.owedBlocks > 0 || isIdle(rules, draft, pacing);
-    if (!(isDue || hasWork()) || (derivation.blockSeconds === 1 && timestamp <= draft.head.timestamp)) return;
+    if (!(isDue || hasWork()) || (draft.params.blockSeconds === 1 && timestamp <= draft.head.timestamp)) return;
     const metering = { keyless: rules.keyless, workMax: Math.max(pacing.allowance, STEP_WORK_MIN) };
     const parent = draft.head;
-    const [context, candidates] = [contextAfter(parent, source, timestamp), candidatesOf(draft, CANDIDATES_MAX)];
+    const [context, candidates] = [contextAfter(draft, source, timestamp), candidatesOf(draft, CANDIDATES_MAX)];
     const execution = executeStep(derivation, draft, context, candidates, metering);
     applyStep(derivation, draft, context, execution, isDue);
     pacing.allowance -= stepWork(candidates) + execution.work;

@@ -6,7 +6,7 @@ import { remember } from "@/lib/base/recent";
 import type { State, StateChanges } from "@/lib/evm/engine/types";
 import type { Batch, Source } from "./batch";
 import { JOURNAL, NUMBER, STATE_ENTRY, STATE_KEY } from "./records";
-import type { Storage } from "./types";
+import type { Change, Storage } from "./types";
 
 /** How long a replaced state stays readable. */
 export const STATE_SECONDS_DEFAULT = 600;
@@ -38,12 +38,28 @@ function addAddresses(batch: Batch, number: number, { written, obsolete }: State
       .filter((key) => key[0] === STATE_KEY.storageNode && key.length === STORAGE_ROOT_KEY_BYTES)
       .map((key) => key.slice(1, 21));
   const known = new Set(owners(obsolete).map(toHex));
-  for (const value of owners(written.map(([key]) => key))) {
-    if (known.has(toHex(value))) continue;
-    const key = Uint8Array.of(STATE_KEY.address, ...keccak256(value, { as: "Bytes" }));
-    batch.set("state", key, STATE_ENTRY.encode({ writtenAt: number, value }));
+  for (const address of owners(written.map(([key]) => key)))
+    if (!known.has(toHex(address))) batch.set(...addressRow(address, number));
+}
+
+/** The rows that a storage of format version 1 lacks. Takes one read for each account with storage. */
+export function* missingAddresses(storage: Pick<Storage, "entries">): Generator<Change> {
+  for (let from = Uint8Array.of(STATE_KEY.storageNode); ; ) {
+    const [row] = storage.entries("state", from, Uint8Array.of(STATE_KEY.storageNode + 1), 1);
+    if (row === undefined) return;
+    yield addressRow(row[0].slice(1, 21), 0);
+    from = Uint8Array.of(...row[0].subarray(0, 21), ...AFTER_ALL_NODES);
   }
 }
+
+/** Above every path and hash. */
+const AFTER_ALL_NODES = new Uint8Array(33).fill(255);
+
+const addressRow = (value: Bytes, writtenAt: number): Change => [
+  "state",
+  Uint8Array.of(STATE_KEY.address, ...keccak256(value, { as: "Bytes" })),
+  STATE_ENTRY.encode({ writtenAt, value }),
+];
 
 /** The kind, the address and the hash, without a path. */
 const STORAGE_ROOT_KEY_BYTES = 1 + 20 + 32;

@@ -6,6 +6,7 @@ import { QUEUE_LENGTH_MAX, type Tip } from "./derive";
 import { encodeHeader, FIXED_HEADER } from "./header";
 import { NONE_OPENED } from "./opened";
 import {
+  AMENDED,
   EVM_STORAGE_VERSION,
   FAUCET,
   HEADER,
@@ -27,7 +28,7 @@ export function setFirstTip(batch: Batch, networkId: string, tip: Tip): void {
   batch.set("marks", MARK.version, NUMBER.encode(EVM_STORAGE_VERSION));
   batch.set("marks", MARK.networkId, NETWORK_ID.encode(networkId));
   batch.set("marks", MARK.faucet, FAUCET.encode(tip.faucet));
-  setDifference(batch, { ...tip, queue: [], opened: NONE_OPENED, firstBlock: 0 }, tip);
+  setDifference(batch, { ...tip, queue: [], opened: NONE_OPENED, firstBlock: 0, amended: null }, tip);
   setProgress(batch, tip);
 }
 
@@ -39,6 +40,8 @@ export function setDifference(batch: Batch, before: Tip, after: Tip): void {
   for (const queued of gone) batch.set("marks", queueKey(queued), null);
   if (after.faucet !== before.faucet) batch.set("marks", MARK.faucet, FAUCET.encode(after.faucet));
   if (after.opened !== before.opened) batch.set("marks", MARK.opened, OPENED.encode(after.opened));
+  if (after.amended && after.amended !== before.amended)
+    batch.set("marks", MARK.amended, AMENDED.encode(after.amended));
   if (after.firstBlock !== before.firstBlock) batch.set("marks", MARK.firstBlock, NUMBER.encode(after.firstBlock));
 }
 
@@ -48,7 +51,7 @@ export function setProgress(batch: Batch, { tableHeight, head, oldestState, paci
 }
 
 /** @throws Damage */
-export function readTip(storage: Storage, genesis: EvmGenesis, isPaced: boolean): Tip {
+export function readTip(storage: Storage, genesis: EvmGenesis): Tip {
   const version = NUMBER.decode(storage.get("marks", MARK.version));
   if (version !== EVM_STORAGE_VERSION)
     throw new Damage(
@@ -70,6 +73,8 @@ export function readTip(storage: Storage, genesis: EvmGenesis, isPaced: boolean)
       "the storage of the Ethereum chain is damaged: the newest header or a queued transaction does not match its hash",
     );
   const [opened, firstBlock] = [storage.get("marks", MARK.opened), storage.get("marks", MARK.firstBlock)];
+  const stored = storage.get("marks", MARK.amended);
+  const amended = stored === undefined ? null : AMENDED.decode(stored);
   return {
     tableHeight,
     head: header,
@@ -77,7 +82,8 @@ export function readTip(storage: Storage, genesis: EvmGenesis, isPaced: boolean)
     firstBlock: firstBlock === undefined ? 0 : NUMBER.decode(firstBlock),
     queue,
     faucet: FAUCET.decode(storage.get("marks", MARK.faucet)),
-    pacing: isPaced ? PACING.decode(storage.get("marks", MARK.pacing)) : null,
+    amended,
+    pacing: (amended ?? genesis.params).rules ? PACING.decode(storage.get("marks", MARK.pacing)) : null,
     opened: opened === undefined ? NONE_OPENED : OPENED.decode(opened),
   };
 }

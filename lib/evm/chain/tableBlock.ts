@@ -1,38 +1,36 @@
 /** Reduces a final block, as a validator or an archive stores it, to what the derivation reads. */
 import { present } from "@/lib/base/assert";
-import { ANSWERS_NAMESPACE, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
+import { ANSWERS_NAMESPACE, ENVELOPE_TAG, hasTag, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import { isStamped } from "@/lib/protocol/chain/stamp";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import type { EvmGenesis, TableBlock } from "./types";
+import type { TableBlock } from "./types";
 
 /** Some of a block's transactions, in the block's order. */
 export type Part = Pick<StoredBlock, "txIds"> & { readonly body: readonly Transaction[] };
 type Block = Pick<StoredBlock, "header" | "blockId"> & Part;
-export type DecidingSet = Pick<ChainConfig, "networkId" | "setHash" | "validators">;
+type DecidingSet = Pick<ChainConfig, "networkId" | "setHash" | "validators">;
+export type NextSet = DecidingSet & Pick<ChainConfig, "from" | "params">;
 
 /** A table block whose envelopes are still closed. opening.ts turns it into the input of the derivation. */
 export interface FedBlock extends TableBlock {
   /** Present if one of `transactions` is an envelope. `block` has the same transactions in the same order. */
   readonly sealed?: { readonly block: Block; readonly set: DecidingSet };
-  /** The transactions of the answers' namespace. Absent if there are none, or the table has no `sealedMax`. */
+  /** The transactions of the answers' namespace. Absent if there are none. */
   readonly answers?: Part;
 }
 
 /**
  * @param block has at least the transactions of the EVM's namespace
- * @param setOf gives the set that decided the block; called only if the block has an envelope
+ * @param nextSet gives the set that decides the block after this one; called only if {@link needsNextSet}
  * @param others has at least the block's transactions of the answers' namespace
+ * @throws if the header names another set, which a node does not know yet
  */
-export function tableBlockOf(
-  block: Block,
-  { params, sealing }: Pick<EvmGenesis, "params" | "sealing">,
-  setOf: () => DecidingSet,
-  others: Part = block,
-): FedBlock {
+export function tableBlockOf(block: Block, namespace: number, nextSet: () => NextSet, others: Part = block): FedBlock {
   const { header, blockId } = block;
-  const own = partOf(block, params.namespace);
-  const plain: TableBlock = {
+  const [own, answers] = [partOf(block, namespace), partOf(others, ANSWERS_NAMESPACE)];
+  const plain: FedBlock = {
     height: header.height,
     blockId,
     timestampMs: header.timestampMs,
@@ -42,16 +40,20 @@ export function tableBlockOf(
       id: present(own.txIds[at], "the ID of each transaction"),
       payload,
     })),
-  };
-  if (sealing === undefined) return plain;
-  const answers = partOf(others, ANSWERS_NAMESPACE);
-  const hasEnvelope = own.body.some((tx) => isEnvelope(sealing, tx));
-  return {
-    ...plain,
-    ...(hasEnvelope && { sealed: { block: { header, blockId, ...own }, set: setOf() } }),
     ...(answers.body.length > 0 && { answers }),
   };
+  if (!needsNextSet(block, namespace)) return plain;
+  const { networkId, setHash, validators, from, params } = nextSet();
+  if (setHash !== header.seatsAfter) throw new Error(`the validator set after block ${header.height} is not known yet`);
+  // P20: a block that changes the set has no envelope, also if it turns sealing on.
+  if (from > header.height) return isStamped(header.seedAfter) ? { ...plain, amended: params.evm } : plain;
+  if (!own.body.some((tx) => isEnvelope(params, tx))) return plain;
+  return { ...plain, sealed: { block: { header, blockId, ...own }, set: { networkId, setHash, validators } } };
 }
+
+/** Whether the block may amend the parameters (E20), or may have an envelope (E10). */
+export const needsNextSet = ({ header, body }: Pick<Block, "header" | "body">, namespace: number): boolean =>
+  isStamped(header.seedAfter) || body.some((tx) => tx.namespace === namespace && hasTag(tx.payload, ENVELOPE_TAG));
 
 const partOf = ({ txIds, body }: Part, namespace: number): Part => ({
   txIds: txIds.filter((_, at) => body[at]?.namespace === namespace),

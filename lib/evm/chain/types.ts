@@ -5,14 +5,12 @@ import type {
   BlockContext,
   Engine,
   Log,
-  Metering,
   SignedTransaction,
   SkipReason,
   State,
   Withdrawal,
 } from "@/lib/evm/engine/types";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
-import type { Params } from "@/lib/protocol/chain/params";
 import type { Steering } from "./controls";
 import type { FaucetRefusal } from "./faucet";
 
@@ -21,18 +19,6 @@ export interface EvmGenesis {
   readonly networkId: string;
   readonly genesisTimeMs: number;
   readonly params: EvmParams;
-  /** The table's parameters; present only if they have `sealedMax` (E10). */
-  readonly sealing?: Params;
-}
-
-/** What follows from the version of the rules (rules.ts). */
-export interface ChainRules {
-  readonly chainId: number;
-  /** The contracts of block 0 besides the system contracts (E2). */
-  readonly contracts: NonNullable<Parameters<Engine["genesis"]>[1]>;
-  /** Null if the chain counts no work (E11). */
-  readonly metering: Pick<Metering, "keyless"> | null;
-  readonly firstPacing: Pacing | null;
 }
 
 /** E12 */
@@ -63,6 +49,8 @@ export interface TableBlock {
   readonly isEmpty: boolean;
   /** `isOpened` marks the payload of an envelope (E10). */
   readonly transactions: readonly { readonly id: string; readonly payload: Bytes; readonly isOpened?: true }[];
+  /** The parameters of the later table blocks, if this one changes the set of an amended table (E20). */
+  readonly amended?: EvmParams | undefined;
 }
 
 export interface EvmTransaction extends SignedTransaction {
@@ -130,8 +118,9 @@ export type StorageTable = (typeof STORAGE_TABLES)[number];
 export interface EvmChain {
   readonly genesis: EvmGenesis;
   readonly chainId: number;
-  readonly rules: ChainRules;
   readonly engine: Engine;
+  /** The parameters of the next table block. Amendments change them (E20). */
+  params(): EvmParams;
   /** The last height of the table that has been appended. After a restart it may be lower than before. */
   tableHeight(): number;
   /** The height of the table up to which every transaction has been executed or skipped. */

@@ -165,7 +165,7 @@ export interface Rehearsal {
   /** Each action sees the changes of the earlier ones. */
   readonly actions: readonly Action[];
   readonly recording?: Recording;
-  /** Whether the result has the new state. That state must not be stored. */
+  /** Whether the result has the new state. That state must not be stored after a call, or if an override has changed storage. */
   readonly keepsState?: boolean;
   /** Is called often. It ends the rehearsal by throwing. */
   watch(recordedBytes: number): void;

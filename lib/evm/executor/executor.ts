@@ -32,6 +32,7 @@ export function createExecutor(deps: ExecutorDeps): Executor {
     fed: { height: 0, timestampMs: 0 },
     hungryAtMs: 0,
     hasCaughtUp: false,
+    mayJump: false,
     divergedAt: null,
   };
   const serving: Serving = { requests: new Map(), spentUntilMs: 0 };

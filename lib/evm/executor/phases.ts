@@ -11,6 +11,7 @@ import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { type Certifier, createCertifier, pumpCertifier } from "./certifier";
 import type { Context } from "./context";
 import { createJoining, type Joining, pumpJoining } from "./joining";
+import type { Facts } from "./types";
 
 export type Phase =
   | { readonly type: "starting" }
@@ -29,11 +30,15 @@ export interface Node extends Context {
   /** Since when the node has waited for a table block that is final. */
   hungryAtMs: number;
   hasCaughtUp: boolean;
+  /** True while a new node executes from block 1 only because it does not know that the table has snapshots (E20). */
+  mayJump: boolean;
   divergedAt: number | null;
 }
 
 /** A table this young is replayed in about a second, and the node then has the whole history. */
 const YOUNG = { height: 512, logSize: 2_048 };
+/** A node that is further behind when it learns of the second rules has not been following the table. */
+const FOLLOWING_BLOCKS_MAX = 64;
 /** If the table's blocks exist, a node executes them after it has waited this long for a snapshot to begin or to go on. */
 const PATIENCE_MS = { unbegun: 5_000, begun: 60_000 };
 /** All peers may have pruned a block that the validator skipped during its sync. */
@@ -61,13 +66,16 @@ export function advance(node: Node): boolean {
 function start(node: Node): boolean {
   const { storage, genesis, policy } = node.deps;
   const { seats, tip } = node.facts;
-  const isFree = hasStateCertificates(genesis.params) && policy.history !== "all" && isEmpty(storage);
+  const isNew = policy.history !== "all" && isEmpty(storage);
+  const isFree = isNew && hasStateCertificates(genesis.params);
   if (seats === null && (isFree || isLoading(storage))) return false;
-  const isOld = tip.height > YOUNG.height || tip.logSize > YOUNG.logSize;
-  if (isLoading(storage) || (isFree && isOld)) join(node, 1);
+  node.mayJump = isNew && !isFree && !isLoading(storage);
+  if (isLoading(storage) || (isFree && isOld(tip))) join(node, 1);
   else open(node);
   return true;
 }
+
+const isOld = ({ height, logSize }: Facts["tip"]): boolean => height > YOUNG.height || logSize > YOUNG.logSize;
 
 export function open(node: Node, origin?: Origin): void {
   const { engine, storage, genesis, policy } = node.deps;
@@ -99,8 +107,11 @@ function watchChain(node: Node, certifier: Certifier | null): boolean {
     join(node, certifier.divergedAt);
     return true;
   }
+  const jumps = node.mayJump && isOld(facts.tip) && facts.tip.height - fed.height > FOLLOWING_BLOCKS_MAX;
+  node.mayJump = false;
   const isStarved = deps.policy.history !== "all" && node.nowMs - node.hungryAtMs >= STARVED_MS;
-  if (node.job !== null || (fed.height + 1 >= facts.first && !(isStarved && facts.peers.length > 0))) return false;
+  const isStuck = node.job === null && (fed.height + 1 < facts.first || (isStarved && facts.peers.length > 0));
+  if (!isStuck && !jumps) return false;
   join(node, fed.height + 1);
   return true;
 }

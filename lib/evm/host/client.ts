@@ -27,7 +27,7 @@ export interface WorkerClient {
   height(): number | null;
   /**
    * Adds a validator or observer that shares this worker, and returns a function that removes it. The first one must be the
-   * source of the blocks. Only for a table with state certificates.
+   * source of the blocks.
    */
   attach(link: TableLink): () => void;
   /** Null until the worker has started. */

@@ -3,14 +3,13 @@
  * blocks, and fetches those that it has not backfilled yet when they are read.
  */
 import { present } from "@/lib/base/assert";
-import { type DecidingSet, type FedBlock, tableBlockOf } from "@/lib/evm/chain/tableBlock";
+import { type FedBlock, type NextSet, needsNextSet, tableBlockOf } from "@/lib/evm/chain/tableBlock";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { NodeResponse, Question } from "@/lib/port/port";
-import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import { configOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { BlockSource, Supply } from "./feed";
 
@@ -44,12 +43,12 @@ export interface SessionBlocks extends BlockSource {
 
 export function sessionBlocks(
   session: Supplier,
-  genesis: Pick<EvmGenesis, "params" | "sealing">,
+  { params: { namespace } }: Pick<EvmGenesis, "params">,
   wake: () => void,
 ): SessionBlocks {
   /** The newest final height that an event has announced. The view of a hidden tab is updated later than that. */
   let announced = 0;
-  const setOf = createSetFinder(session);
+  const setAfter = createSetFinder(session);
   const height = (): number => Math.max(announced, session.store.getState().view.tip.height);
 
   async function readStored(from: number): Promise<SessionSupply> {
@@ -58,10 +57,8 @@ export function sessionBlocks(
       const blocks: FedBlock[] = [];
       for (const { body, ...block } of stored.blocks) {
         if (block.header.height !== from + blocks.length || body === null) break;
-        const set = await setOf(block.header, body);
-        blocks.push(
-          tableBlockOf({ ...block, body }, genesis, () => present(set, "the set of a block with an envelope")),
-        );
+        const set = needsNextSet({ ...block, body }, namespace) ? await setAfter(block.header) : undefined;
+        blocks.push(tableBlockOf({ ...block, body }, namespace, () => present(set, "the set after the block")));
       }
       return { blocks };
     } catch (fault) {
@@ -90,29 +87,15 @@ export function sessionBlocks(
   };
 }
 
-/**
- * Finds the set that decided a block with an envelope, which the worker needs to open the envelope (E10). The returned
- * function rejects if the validator cannot tell a set at present.
- */
+/** The returned function finds the set that decides the block after a header. It rejects if the validator cannot tell at present. */
 export function createSetFinder(session: Supplier) {
-  let last: DecidingSet | undefined;
-
-  async function readSet(height: number): Promise<DecidingSet> {
+  let last: NextSet | undefined;
+  return async (header: StoredBlock["header"]): Promise<NextSet> => {
+    if (last !== undefined && last.setHash === header.seatsAfter) return last;
     const { steps } = await session.node().ask({ type: "seatSteps", from: 1 });
     const first = configOf(present(session.store.getState().record ?? undefined, "the table's record").genesis);
-    const step = steps.findLast(({ header }) => header.height < height);
-    const { networkId, setHash, validators } = step
-      ? withSet(first, { from: step.header.height + 1, seats: step.seats })
-      : first;
-    return { networkId, setHash, validators };
-  }
-
-  return async (header: StoredBlock["header"], body: readonly Transaction[]): Promise<DecidingSet | undefined> => {
-    const params = session.store.getState().record?.genesis.params;
-    if (!params?.sealedMax || !body.some((tx) => isEnvelope(params, tx))) return undefined;
-    // P20: a block with an envelope does not change the set, so its header names the set that decided it.
-    const set = last?.setHash === header.seatsAfter ? last : await readSet(header.height);
-    last = set;
-    return set;
+    const step = steps.findLast((each) => each.header.height <= header.height);
+    last = step ? withSet(first, setOfStep(step)) : first;
+    return last;
   };
 }

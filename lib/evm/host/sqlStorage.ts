@@ -4,6 +4,7 @@
  */
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { EVM_STORAGE_VERSION, MARK, NUMBER } from "@/lib/evm/chain/records";
+import { missingAddresses } from "@/lib/evm/chain/states";
 import { type Change, STORAGE_TABLES, type Storage, type StorageTable } from "@/lib/evm/chain/types";
 import { Damage } from "@/lib/evm/engine/damage";
 import { guard, unguard } from "@/lib/validator/storage/checksum";
@@ -56,7 +57,7 @@ export function* salvage(database: SqlDatabase, table: StorageTable): Generator<
   for (const [key, stored] of openRows(database).scan(table, 1)) yield [key, valueIn(table, key, stored) ?? stored];
 }
 
-/** Version 1 differs only in that a gateway stored no checksums. One transaction adds them, so a crash changes nothing. */
+/** Version 1 lacks the addresses of E18, and on a gateway the checksums. One transaction adds them, so a crash changes nothing. */
 function upgrade(rows: Rows): void {
   const stored = rows.get("marks", MARK.version) ?? new Uint8Array(0);
   const hasChecksums = valueIn("marks", MARK.version, stored) !== undefined;
@@ -65,6 +66,7 @@ function upgrade(rows: Rows): void {
     // Few rows at a time, because a block's body can have megabytes.
     for (const table of hasChecksums ? [] : STORAGE_TABLES)
       for (const row of rows.scan(table, 64)) yield [table, ...row];
+    yield* missingAddresses(rows);
     yield ["marks", MARK.version, NUMBER.encode(EVM_STORAGE_VERSION)];
   }
   rows.write(changes(), true);

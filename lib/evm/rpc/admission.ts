@@ -20,7 +20,7 @@ export function admit(chain: EvmChain, raw: Bytes): { readonly signed: SignedTra
   if (raw.length > TRANSACTION_BYTES_MAX)
     throw refused(`oversized data: transaction size ${raw.length}, limit ${TRANSACTION_BYTES_MAX}`);
   const fields = decodeFields(raw);
-  if (fields.chainId === null && !chain.rules.metering?.keyless)
+  if (fields.chainId === null && !chain.params().rules?.keyless)
     throw refused("only replay-protected (EIP-155) transactions allowed over RPC");
   if (fields.chainId !== null && fields.chainId !== BigInt(chain.chainId))
     throw refused(`invalid sender: invalid chain id for signer: have ${fields.chainId} want ${chain.chainId}`);
@@ -29,7 +29,7 @@ export function admit(chain: EvmChain, raw: Bytes): { readonly signed: SignedTra
     throw refused(`transaction underpriced: gas fee cap ${fields.feeCap}, minimum needed ${FEE_CAP_MIN}`);
   if (fields.type === 4 && fields.authorizations.length === 0)
     throw refused("set code tx must have at least one authorization tuple");
-  checkGas(fields, chain.genesis.params.gasLimit);
+  checkGas(fields, chain.params().gasLimit);
   const signed = chain.recover(raw);
   if (signed === null) throw refused("invalid sender: invalid signature or encoding");
   return { signed, fields };

@@ -1,7 +1,8 @@
 /** Parses a call with its overrides, and completes it for the block in which it runs. */
-import type { ChainRules, EvmChain } from "@/lib/evm/chain/types";
+import type { EvmChain } from "@/lib/evm/chain/types";
 import type { Authorization, BlockContext, Call, State } from "@/lib/evm/engine/types";
 import { TARIFF, type Tariff } from "@/lib/evm/engine/work";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { SKIP_TEXTS } from "./admission";
 import { invalidParams, refused } from "./errors";
 import { CALL_GAS_MAX, CALL_ITEMS_MAX, TRANSACTION_GAS_MAX } from "./limits";
@@ -23,7 +24,7 @@ import { effectiveGasPrice } from "./transaction";
 
 /** What a call needs of a chain. A verifying client has this much without any storage. */
 export interface CallChain extends Pick<EvmChain, "chainId" | "engine"> {
-  readonly rules: Pick<ChainRules, "metering">;
+  params(): Pick<EvmParams, "rules">;
 }
 
 export interface CallRequest {
@@ -101,7 +102,7 @@ export function callIn(chain: CallChain, request: CallRequest, state: State, con
     const affordable = Number((balanceOf(chain, request, state) - call.value) / feeCap);
     gas = Math.max(affordable, Math.min(TRANSACTION_GAS_MAX, context.gasLimit));
   }
-  const tariff = chain.rules.metering === null ? UNMETERED_TARIFF : CALL_TARIFF;
+  const tariff = chain.params().rules === undefined ? UNMETERED_TARIFF : CALL_TARIFF;
   return { ...call, gas: Math.min(gas, CALL_GAS_MAX), gasPrice, tariff };
 }
 

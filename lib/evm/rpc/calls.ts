@@ -27,7 +27,7 @@ export function callMethods(chain: EvmChain, pool: Pool): Methods {
     const pending = () => pool.pendingOf(request.call.from, Number(request.nonce ?? Number.POSITIVE_INFINITY));
     const next: NextBlock | null = inNextBlock ? nextBlock(chain, state, pending()) : null;
     // An estimate refuses a transaction that the chain would skip for its surcharge (E11).
-    const metered = isEstimate && chain.rules.metering ? { tariff: TARIFF, rawBytes: rawBytesOf(chain, request) } : {};
+    const metered = isEstimate && chain.params().rules ? { tariff: TARIFF, rawBytes: rawBytesOf(chain, request) } : {};
     const runIn = (setting: Setting) => runner(chain, request, setting, inNextBlock, metered);
     const later = next && (() => runIn(next.later()).run);
     return { request, later, ...runIn(next ?? { state, context: header }) };
@@ -109,7 +109,7 @@ const rawBytesOf = ({ chainId }: EvmChain, request: CallRequest): number =>
 /** The most gas that the transaction can have and its sender can pay. */
 function allowanceOf(chain: EvmChain, request: CallRequest, balance: bigint): number {
   const { call, feeCap, context } = request;
-  const gasMax = Math.min(TRANSACTION_GAS_MAX, context.gasLimit ?? chain.head().gasLimit);
+  const gasMax = Math.min(TRANSACTION_GAS_MAX, context.gasLimit ?? chain.params().gasLimit);
   // Like geth, it ignores a gas limit that no transaction can have.
   const gas = request.gas === null || request.gas < TRANSFER_GAS ? gasMax : Math.min(request.gas, gasMax);
   if (feeCap === 0n) return gas;

@@ -43,7 +43,7 @@ export function createFunds(deps: Pick<PoolDeps, "chain" | "submit" | "client">)
   const methods: Methods = {
     roundtable_requestFunds([value]) {
       const address = parseAddress(value);
-      if (!chain.genesis.params.faucet) throw refused("this chain has no faucet");
+      if (!chain.params().faucet) throw refused("this chain has no faucet");
       const known = waiting.get(address);
       if (known) return known.funds;
       // The derivation decides. These checks only keep hopeless requests out of the table's log.

@@ -27,7 +27,8 @@ export interface NextBlock extends Setting {
 export function nextBlock(chain: EvmChain, headState: State, pending: readonly SignedTransaction[]): NextBlock {
   const deadline = performance.now() + SEARCH_MS_MAX;
   const overlay = createOverlay(headState);
-  const metering = chain.rules.metering ? { ...chain.rules.metering, workMax: BLOCK_WORK_MAX } : undefined;
+  const { rules, blockSeconds } = chain.params();
+  const metering = rules && { keyless: rules.keyless, workMax: BLOCK_WORK_MAX };
   /** `left` are the transactions that did not fit into the block. */
   function execute({ state, context }: Setting, transactions: readonly SignedTransaction[]) {
     const execution = chain.engine.execute(state, context, transactions, [], metering);
@@ -38,7 +39,7 @@ export function nextBlock(chain: EvmChain, headState: State, pending: readonly S
   while (left.length > 0) {
     if (performance.now() > deadline)
       throw overLimit("the sender's pending transactions take too long to execute; try again later");
-    context = following(context, chain.genesis.params.blockSeconds);
+    context = following(context, blockSeconds);
     ({ state, left } = execute({ state, context }, left));
   }
   return {

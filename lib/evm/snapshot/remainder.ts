@@ -3,13 +3,13 @@ import type { Hex } from "ox/Hex";
 import { present } from "@/lib/base/assert";
 import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { QUEUE_LENGTH_MAX, type Tip } from "@/lib/evm/chain/derive";
-import { BODY, FAUCET, HEADER, OPENED, PACING, QUEUED, record } from "@/lib/evm/chain/records";
+import { AMENDED, BODY, FAUCET, HEADER, OPENED, PACING, QUEUED, record } from "@/lib/evm/chain/records";
 import type { EvmBody, EvmChain, EvmHeader, Pacing } from "@/lib/evm/chain/types";
-import { listUpTo, struct } from "@/lib/protocol/chain/codec";
+import { listUpTo, nullable, struct } from "@/lib/protocol/chain/codec";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { keyOf, PIECE, PIECE_BYTES_MAX } from "./pieces";
 
-export interface Remainder extends Pick<Tip, "head" | "queue" | "faucet" | "opened"> {
+export interface Remainder extends Pick<Tip, "head" | "queue" | "faucet" | "opened" | "amended"> {
   /** Block 0, by which tools recognize a chain. It has no body. */
   readonly first: EvmHeader;
   readonly pacing: Pacing;
@@ -27,6 +27,7 @@ export const REMAINDER = record(
     faucet: FAUCET.part,
     pacing: PACING.part,
     opened: OPENED.part,
+    amended: nullable(AMENDED.part),
   }),
 );
 

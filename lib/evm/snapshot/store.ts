@@ -7,6 +7,7 @@ import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { type Certificate, certificatePart } from "@/lib/evm/certificates/format";
 import { createBatch } from "@/lib/evm/chain/batch";
 import { addBlock } from "@/lib/evm/chain/derive";
+import { EMPTY_BODY } from "@/lib/evm/chain/header";
 import { hashesInPage, pageKey } from "@/lib/evm/chain/opened";
 import { MARK, NUMBER, openedKey, record, STATE_ENTRY } from "@/lib/evm/chain/records";
 import { setFirstTip } from "@/lib/evm/chain/storedTip";
@@ -85,7 +86,7 @@ export function* install(
     yield markOpened(hashesInPage(present(readPiece(storage, pageKey(page)), "a page of opened transactions")));
   markOpened(rest.opened.recent);
   const batch = createBatch(storage);
-  addBlock(batch, first, { transactions: [], withdrawals: [] });
+  addBlock(batch, first, EMPTY_BODY);
   addBlock(batch, rest.head, body);
   setFirstTip(batch, networkId, { ...rest, tableHeight, oldestState: number, firstBlock: number });
   storage.write([...batch.changes(), certifiedRow(certified), ["marks", MARK.loading, null]], true);

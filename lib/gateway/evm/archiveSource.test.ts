@@ -1,18 +1,19 @@
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { createListeners } from "@/lib/base/listeners";
-import type { FedBlock } from "@/lib/evm/chain/tableBlock";
+import { type FedBlock, tableBlockOf } from "@/lib/evm/chain/tableBlock";
 import { createFeed } from "@/lib/evm/host/feed";
 import type { ArchivableBlock } from "@/lib/gateway/archive/archive";
 import { startLateGateway } from "@/lib/gateway/testing/lateGateway";
 import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
-import { defaultEvm } from "@/lib/protocol/chain/evmParams";
-import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
+import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
+import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { archiveSource } from "./archiveSource";
 
 test("the feed reads each block's answers and deciding set from the archive, however long the answers are", async () => {
-  const chain = await lateChain(0, 0);
+  const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 1 });
   const envelope = (salt: number) => ({ ...txOf(""), salt: Uint8Array.of(salt), payload: ENVELOPE_TAG });
   // Two blocks of these do not fit one list of the archive.
   const answers = (name: string) =>
@@ -29,7 +30,7 @@ test("the feed reads each block's answers and deciding set from the archive, how
   const source = archiveSource({
     grown: createListeners<ArchivableBlock>((fault) => expect.fail(String(fault))),
     archive: present(gateway.table.archive, "an archive"),
-    genesis: { params: { ...defaultEvm(), namespace: 0 }, sealing: { ...chain.table.params, sealedMax: 1 } },
+    genesis: { params: { ...defaultEvm(), namespace: 0 } },
     tip: () => 4,
     onFault: (fault) => expect.fail(String(fault)),
   });
@@ -46,4 +47,19 @@ test("the feed reads each block's answers and deciding set from the archive, how
     [undefined, undefined],
     [made[2]?.header.seatsAfter, made[3]?.txIds.slice(0, -1)],
   ]);
+});
+
+test("E10, E20: a fed block has envelopes only after the block that turns sealing on, and carries amendments", async () => {
+  const { rules, ...evm } = { ...defaultEvm(), namespace: 0 };
+  const table = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], maxTxBytes: EVM_MAX_TX_BYTES, evm });
+  const tagged = (salt: number) => ({ ...txOf(""), salt: Uint8Array.of(salt), payload: ENVELOPE_TAG });
+  const fed = (block: (typeof table.blocks)[number]) => tableBlockOf(block, 0, table.current);
+  expect(fed(await table.add([tagged(1)]))).not.toHaveProperty("sealed");
+
+  const block = await table.amend({ sealedMax: 1, "evm.rules": 2 });
+  const amending = fed({ ...block, body: [...block.body, tagged(2)], txIds: [...block.txIds, ...block.txIds] });
+  expect(amending.amended).toEqual({ ...evm, rules });
+  expect(amending).not.toHaveProperty("sealed");
+  expect(() => tableBlockOf(block, 0, () => table.table)).toThrow("not known yet");
+  expect(fed(await table.add([tagged(3)]))).toMatchObject({ sealed: { set: { setHash: block.header.seatsAfter } } });
 });

@@ -2,11 +2,11 @@
  * A gateway's blocks for its EVM worker: only blocks that a certificate proves. A new block is passed on directly if the
  * worker is waiting for it. All other blocks are read from the archive.
  */
-import { type DecidingSet, type FedBlock, tableBlockOf } from "@/lib/evm/chain/tableBlock";
+import { type FedBlock, tableBlockOf } from "@/lib/evm/chain/tableBlock";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { OpenSource } from "@/lib/evm/host/feed";
 import type { ArchivableBlock, TableArchive } from "@/lib/gateway/archive/archive";
-import { setsFrom } from "@/lib/gateway/archive/sets";
+import { configAt } from "@/lib/gateway/archive/sets";
 import { provenHeads } from "@/lib/gateway/responses";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { HostedTable } from "./hostedTable";
@@ -14,7 +14,7 @@ import type { HostedTable } from "./hostedTable";
 interface SourceDeps {
   readonly grown: HostedTable["grown"];
   readonly archive: TableArchive;
-  readonly genesis: Pick<EvmGenesis, "params" | "sealing">;
+  readonly genesis: Pick<EvmGenesis, "params">;
   tip(): number;
   /** The archive cannot be read. The feed tries again. */
   onFault(fault: unknown): void;
@@ -30,7 +30,7 @@ export const archiveSource =
     return {
       read(from) {
         if (newest?.header.height === from && newest.certificate !== null)
-          return { blocks: [tableBlockOf(newest, genesis, () => setAt(archive, from))] };
+          return { blocks: [tableBlockOf(newest, genesis.params.namespace, () => configAt(archive.sets, from + 1))] };
         // If the archive starts too late, the executor loads a snapshot (E19).
         if (from > archive.tip.height || from < archive.first) return { blocks: [], willWake: true };
         return provenFrom(deps, from)
@@ -55,18 +55,13 @@ async function provenFrom({ archive, genesis }: SourceDeps, from: number): Promi
   const proven = isAllProven ? blocks : blocks.slice(0, certified);
   // Blocks without answers cost no second read.
   const hasAnswers =
-    genesis.sealing !== undefined &&
+    Boolean(archive.config.params.sealedMax) &&
     proven.some(({ entries }) => entries.some(({ namespace }) => namespace === ANSWERS_NAMESPACE));
   const answers = hasAnswers ? await archive.namespaceBlocks(ANSWERS_NAMESPACE, from, proven.length) : proven;
   // The archive may end the second list earlier than the first.
   return proven
     .slice(0, answers.length)
-    .map((block, at) => tableBlockOf(block, genesis, () => setAt(archive, from + at), answers[at]));
-}
-
-/** The set that decided the block at this height. */
-function setAt({ config, sets }: TableArchive, height: number): DecidingSet {
-  const before = sets.steps.filter(({ header }) => header.height < height);
-  const { networkId, setHash, validators } = setsFrom(config, before).config;
-  return { networkId, setHash, validators };
+    .map((block, at) =>
+      tableBlockOf(block, genesis.params.namespace, () => configAt(archive.sets, from + at + 1), answers[at]),
+    );
 }

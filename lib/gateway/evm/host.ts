@@ -238,7 +238,8 @@ function openThread(state: State, archive: TableArchive, plan: WorkerPlan): Thre
     },
     warn,
   });
-  if (isCertified(table)) for (const link of linksOf(table, archive, validators)) thread.attach(link);
+  // The links are silent until the chain has the second rules, which an amendment may set at any time.
+  for (const link of linksOf(table, archive, validators)) thread.attach(link);
   return thread;
 }
 

@@ -7,8 +7,7 @@ import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 export function evmGenesisOf(genesis: Genesis): EvmGenesis | null {
   const { genesisTimeMs, params } = genesis;
   if (params.evm === undefined) return null;
-  const sealing = params.sealedMax ? { sealing: params } : {};
-  return { networkId: networkIdOf(genesis), genesisTimeMs, params: params.evm, ...sealing };
+  return { networkId: networkIdOf(genesis), genesisTimeMs, params: params.evm };
 }
 
 /** @param folder the folder of a validator, or of a gateway's table */

@@ -61,9 +61,11 @@ describe.each([
     const fresh = await createTestChain({ blockSeconds: 1 });
     fresh.order([await pay(0), faucetRequest(alice.address)]);
     fresh.order([await pay(1), faucetRequest(bob.address)], GENESIS_TIME_MS + 1_500);
-    // Only snapshots need the addresses, and a chain of release 1.1.0 has no snapshots.
+    // The upgrade adds the addresses that snapshots need, as if block 0 had written them.
     const addresses = fresh.storage.entries("state", bytes(STATE_KEY.address), bytes(STATE_KEY.address + 1), 999);
-    fresh.storage.write(addresses.map(([key]) => ["state", key, null]));
+    fresh.storage.write(
+      addresses.map(([key, value]) => ["state", key, name === "version2" ? null : value.fill(0, 0, 8)]),
+    );
     expect(rowsOf(storage).slice(0, -1)).toEqual(rowsOf(fresh.storage).slice(0, -1));
     expect(openPoolRows(storage).found).toMatchObject([{ raw: await sign(bob, { nonce: 1, to: alice.address }) }]);
 

@@ -27,7 +27,7 @@ const { genesis, file, fileBytesMax, isDamaged, interlock, policy, devnet }: Wor
 if (policy.history === "none") yieldToVotes();
 
 const { engine, prepare } = createRecovery(await loadEngine(), () => spawnWorker({ workerData: null }));
-const newOpening = await loadOpenings(genesis);
+const newOpening = await loadOpenings();
 // Only a devnet loads the public keys, and the code that signs with them.
 const extend =
   devnet &&

@@ -42,15 +42,16 @@ const LOOK_MS = { first: 200, later: 1_000 };
 export function createCertified(deps: CertifiedDeps): Certified {
   const { ask, table, timeoutMs, onRetry } = deps;
   const follower = followCertificates(deps);
-  const ageMaxMs = deps.stateAgeMaxMs ?? defaultAgeMs(table.params);
+  const params = () => (follower.known()?.set ?? table).params;
   // After a change of the set, the new validators need a table block or two for their first certificate.
-  const handoverMs = USUAL_WAIT_MS + 2 * table.params.roundMs;
+  const handoverMs = () => USUAL_WAIT_MS + 2 * params().roundMs;
 
   function covering(number: number): ProvenBlock | RoundtableError {
     const known = follower.known();
     if (known === null) return stale("the gateway has no state certificate yet; check that a quorum is executing");
+    const ageMaxMs = deps.stateAgeMaxMs ?? defaultAgeMs(params());
     const ageMs = Date.now() - known.state.timestampMs;
-    if (ageMs > ageMaxMs || -ageMs > ageMaxMs + table.params.maxDriftMs)
+    if (ageMs > ageMaxMs || -ageMs > ageMaxMs + params().maxDriftMs)
       return stale(
         `the newest state certificate is ${Math.round(ageMs / 1_000)} s old, want at most ${ageMaxMs / 1_000} s; ` +
           "check that a quorum is executing and that this computer's clock is right",
@@ -66,7 +67,7 @@ export function createCertified(deps: CertifiedDeps): Certified {
       const found = shortfall ?? covering(number);
       if (!(found instanceof Error)) return found;
       const waitedMs = Date.now() - startMs;
-      if (waitedMs >= timeoutMs || (shortfall !== null && waitedMs >= handoverMs)) throw found;
+      if (waitedMs >= timeoutMs || (shortfall !== null && waitedMs >= handoverMs())) throw found;
       const isLate = waitedMs >= USUAL_WAIT_MS;
       if (isLate) onRetry?.(found);
       // If a table enters idle mode just after an empty block, that block's certificate follows only a minute later.

@@ -19,10 +19,10 @@ const witnessForm = list(WITNESS_ITEMS_MAX, dataForm);
 export async function proveCall(
   ask: Ask,
   block: ProvenBlock,
-  { keyless }: EvmRules,
+  rules: EvmRules,
   [transaction, , ...overrides]: readonly unknown[],
 ): Promise<Hex> {
-  const chain = { chainId: block.chainId, rules: { metering: { keyless } }, engine: await loadEngine() };
+  const chain = { chainId: block.chainId, params: () => ({ rules }), engine: await loadEngine() };
   const request = parseCall(chain, transaction, overrides[0], overrides[1]);
   const witness = await ask(witnessForm, "roundtable_getWitness", transaction, quantity(block.number), ...overrides);
   const values = new Map(witness.map(bytesOf).map((value) => [keccak256(value, { as: "Hex" }), value]));

@@ -4,6 +4,7 @@ import { chainIdOf } from "@/lib/evm/chain/chainId";
 import { isAbsent, parseAddress, parseSlot, quantity } from "@/lib/evm/rpc/params";
 import type { ClientOptions } from "@/lib/sdk/api";
 import { connect } from "@/lib/sdk/connection";
+import { createCurrentSet } from "@/lib/sdk/currentSet";
 import { RoundtableError } from "@/lib/sdk/error";
 import { noEthereum, unverifiable } from "@/lib/sdk/refusals";
 import { createCertified } from "./certified";
@@ -21,12 +22,12 @@ export async function openReader(options: ClientOptions, stateAgeMaxMs: number |
   const opened = await connection.verifyTable();
   const { evm } = opened.table.params;
   if (evm === undefined) throw noEthereum();
-  const { rules } = evm;
+  // E20: an amendment may have given the chain the second rules.
+  const rules =
+    evm.rules ??
+    (await createCurrentSet({ ...connection, ...opened, headAgeMaxMs: Number.POSITIVE_INFINITY })()).params.evm?.rules;
   if (rules === undefined)
-    throw new RoundtableError(
-      "no-certificates",
-      "this table's genesis has no `evm.rules`, so its validators sign no state",
-    );
+    throw new RoundtableError("no-certificates", "this table has no `evm.rules`, so its validators sign no state");
   const chainId = chainIdOf(opened.table.networkId, evm);
   const ask = createAsk(connection);
   const certified = createCertified({ ...connection, ...opened, ask, chainId, stateAgeMaxMs });

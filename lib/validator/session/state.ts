@@ -7,6 +7,7 @@ import type { Presence } from "@/lib/network/signaling/presence";
 import type { RoomView } from "@/lib/network/signaling/signalingEvents";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { BlockId, NetworkId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { emptyView } from "@/lib/trace/reduce";
 import type { ObserverReason } from "@/lib/trace/trace";
@@ -114,3 +115,7 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   left: false,
   practice: 0,
 });
+
+/** The table's present parameters (P40), as far as the tab knows them. */
+export const paramsIn = ({ view, record }: Pick<TabState, "view" | "record">): Params | undefined =>
+  view.table?.params ?? record?.genesis.params;

@@ -10,6 +10,7 @@ import { promisify } from "node:util";
 import { expect, onTestFinished } from "vitest";
 import { endWithUs } from "@/lib/cli/children";
 import { ROOT } from "@/lib/cli/tools";
+import { startOf } from "@/lib/evm/chain/rules";
 import type { EvmBlock, EvmChain } from "@/lib/evm/chain/types";
 import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
 import { formatBlock } from "@/lib/evm/rpc/format";
@@ -35,7 +36,8 @@ export async function findGeth(): Promise<string | null> {
 const BLOCK_FORKS = "homestead eip150 eip155 eip158 byzantium constantinople petersburg istanbul berlin london";
 
 /** Follows E2 of the specification, and takes nothing from the chain's own block 0. */
-function genesisOf({ chainId, rules, genesis: { networkId, genesisTimeMs, params } }: EvmChain) {
+function genesisOf({ chainId, genesis }: EvmChain) {
+  const { networkId, genesisTimeMs, params } = genesis;
   return {
     config: {
       chainId,
@@ -53,7 +55,7 @@ function genesisOf({ chainId, rules, genesis: { networkId, genesisTimeMs, params
     mixHash: `0x${networkId}`,
     alloc: Object.fromEntries([
       ...params.accounts.map(({ address, balance }) => [address, { balance }]),
-      ...[...SYSTEM_CONTRACTS, ...rules.contracts].map(({ address, nonce, code }) => [
+      ...[...SYSTEM_CONTRACTS, ...startOf(genesis).contracts].map(({ address, nonce, code }) => [
         address,
         { balance: "0", nonce: quantity(nonce), code },
       ]),

@@ -25,11 +25,12 @@ const HEADER = sampleHeader(seededDraw(1));
 
 export async function createSealedTable(params: Partial<EvmParams> = {}) {
   const primitives = await loadPrimitives();
-  const genesis = { ...testGenesis(params), sealing: { ...SAMPLE.params, sealedMax: 256 } };
+  const genesis = testGenesis(params);
   const keyOf = (name: string) => toHex(primitives.publicKeyOf(secretOf(name))) as PublicKey;
   const setFrom = (from: number) =>
     withSet(SAMPLE, {
       from,
+      params: { ...SAMPLE.params, sealedMax: 256 },
       seats: SAMPLE.validators.map(({ name }, seat) => ({
         name,
         signingKey: keyOf(`signing ${from} ${seat}`),
@@ -58,7 +59,7 @@ export async function createSealedTable(params: Partial<EvmParams> = {}) {
       txCount: isEmpty ? 0 : 1,
     };
     const txIds = body.map((tx) => txIdOf(set.networkId, tx));
-    blocks.push(tableBlockOf({ header, blockId, txIds, body }, genesis, () => deciding));
+    blocks.push(tableBlockOf({ header, blockId, txIds, body }, genesis.params.namespace, () => deciding));
     return (seat: number): Transaction[] => {
       const [signing, vrf] = [secretOf(`signing ${deciding.from} ${seat}`), secretOf(`vrf ${deciding.from} ${seat}`)];
       const entries = body.flatMap(
@@ -82,7 +83,7 @@ export async function createSealedTable(params: Partial<EvmParams> = {}) {
     /** Starts a node, as a host does. `feed` gives the node the table's next blocks, by default all of them. */
     async start(storage = createMemoryStorage()) {
       const chain = openChain(await loadEngine(), storage, genesis);
-      const openBlocks = await loadOpening(genesis);
+      const openBlocks = await loadOpening();
       let fedHeight = chain.tableHeight();
       function feed(count = blocks.length): void {
         for (const block of blocks.slice(fedHeight, fedHeight + count)) {

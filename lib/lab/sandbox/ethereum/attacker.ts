@@ -7,7 +7,7 @@ import { padLeft } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
 import { faucetRequest } from "@/lib/evm/chain/faucet";
 import type { EvmChain } from "@/lib/evm/chain/types";
-import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
+import { ENVELOPE_TAG, hasTag } from "@/lib/protocol/chain/envelopeTags";
 import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
 import { type Follower, isCaughtUp } from "./follower";
 import {
@@ -30,14 +30,13 @@ const BURNS = 6;
 /** The block that the attacker proposes in place of `body`. It makes one move per block. */
 export function attack(follower: Follower, body: readonly Transaction[]): readonly Transaction[] {
   const { chain, reserves, exposed } = follower;
-  const { params, sealing } = chain.genesis;
+  const { params } = chain.genesis;
   // Otherwise the attacker knows neither its nonce nor the price.
   if (reserves === null || !isCaughtUp(follower)) return body;
   if (exposed !== null) return [...replay(chain, reserves, exposed), ...body];
   for (const [at, tx] of body.entries()) {
     if (tx.namespace !== params.namespace) continue;
-    if (sealing !== undefined && isEnvelope(sealing, tx))
-      return body.toSpliced(at, 0, ...own(chain, Array(BURNS).fill(BURN)));
+    if (hasTag(tx.payload, ENVELOPE_TAG)) return body.toSpliced(at, 0, ...own(chain, Array(BURNS).fill(BURN)));
     const victim = intentOf(tx.payload);
     if (victim?.kind === "buy") return body.toSpliced(at, 1, ...sandwich(chain, reserves, tx, victim));
   }

@@ -35,7 +35,7 @@ type Ordered = Omit<PoolEntry, "sender" | "outcome" | "ether" | "tokens" | "gasU
 export function genesisOf({ table }: World): EvmGenesis {
   const { networkId, genesis, params } = table;
   const evm = present(params.evm, "the parameter of an Ethereum chain");
-  return { networkId, genesisTimeMs: genesis.genesisTimeMs, params: evm, sealing: params };
+  return { networkId, genesisTimeMs: genesis.genesisTimeMs, params: evm };
 }
 
 /**
@@ -83,7 +83,7 @@ function start(engine: Engine, world: World): Follower {
  */
 function openedBlock(world: World, host: Host, block: FinalBlock): TableBlock | null {
   if (block.body === null) return null;
-  const fed = tableBlockOf({ ...block, body: block.body }, genesisOf(world), () => world.table);
+  const fed = tableBlockOf({ ...block, body: block.body }, genesisOf(world).params.namespace, () => world.table);
   if (fed.sealed === undefined) return fed;
   const transactions: TableBlock["transactions"][number][] = [];
   for (const transaction of fed.transactions) {

@@ -157,8 +157,9 @@ function blocksAfter({ world, genesis }: StateRun, { host, random }: EvmNode, af
       if (blocks.length === 0) readAsClient(world, host, height);
       break;
     }
-    const setOf = () => sealTableOf(world, setAt(world.oracle, height));
-    blocks.push(tableBlockOf({ ...block, body: block.body }, genesis, setOf));
+    const next = setAt(world.oracle, height + 1);
+    const nextSet = () => ({ ...sealTableOf(world, next), from: next.from, params: world.table.params });
+    blocks.push(tableBlockOf({ ...block, body: block.body }, genesis.params.namespace, nextSet));
   }
   return blocks;
 }

@@ -38,9 +38,8 @@ export async function runStates(seed: number, seats?: number): Promise<RunResult
     networkId,
     genesisTimeMs: founding.genesisTimeMs,
     params: present(params.evm, "the parameter of an Ethereum chain"),
-    ...(params.sealedMax !== undefined && { sealing: params }),
   };
-  const [engine, newOpening] = [await loadEngine(), await loadOpenings(genesis, primitivesOf(dials))];
+  const [engine, newOpening] = [await loadEngine(), await loadOpenings(primitivesOf(dials))];
   return runWorld(seed, dials, {}, (world) => {
     const reference = openChain(engine, createMemoryStorage(), genesis);
     const crashAtWrite = pick(streamOf(world, "states"), [0, 0.05, 0.15]);

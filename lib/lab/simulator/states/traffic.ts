@@ -48,7 +48,8 @@ export function sendTraffic({ world, reference, engine, genesis, exposed }: Stat
   const state = present(reference.stateAt(reference.head().number), "the newest state");
   const { nonce } = engine.account(state, sender.address);
   // E13: with too high a nonce, the transaction is opened and skipped. Clients then repeat it without an envelope.
-  if (genesis.sealing && chance(random, 0.2)) submit(signed(sender, nonce + pick(random, [0, 1, 4]), 1), true);
+  if (host.node?.table.params.sealedMax && chance(random, 0.2))
+    submit(signed(sender, nonce + pick(random, [0, 1, 4]), 1), true);
   for (let i = 0, count = integer(random, 1, 3); i < count; i++) submit(signed(sender, nonce + i, 0));
   if (exposed.length > 0) submit(pick(random, exposed));
   if (chance(random, 0.2)) submit(faucetRequest(addressOf(integer(random, 0, 7))));

@@ -6,7 +6,7 @@ import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
-test("a block with an envelope gets the set that decided it, for one request per set", async () => {
+test("a block gets the set that follows it, for one request per set", async () => {
   const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 1 });
   const addEnvelope = () =>
     chain.add([{ ...txOf(""), salt: Uint8Array.of(chain.blocks.length), payload: ENVELOPE_TAG }]);
@@ -20,8 +20,7 @@ test("a block with an envelope gets the set that decided it, for one request per
   const ask = vi.spyOn(session.node(), "ask").mockResolvedValue({ type: "seatSteps", steps: chain.steps });
   const setOf = createSetFinder(session);
   const hashes = [];
-  for (const block of chain.blocks) hashes.push((await setOf(block.header, block.body))?.setHash);
-  const [first, second] = [chain.table.setHash, chain.steps[0]?.header.seatsAfter];
-  expect(hashes).toEqual([first, first, undefined, second, second, undefined]);
-  expect(ask).toHaveBeenCalledTimes(2);
+  for (const block of chain.blocks) hashes.push((await setOf(block.header)).setHash);
+  expect(hashes).toEqual(chain.blocks.map(({ header }) => header.seatsAfter));
+  expect(ask).toHaveBeenCalledTimes(3);
 });

@@ -7,6 +7,7 @@ import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import type { Timers } from "@/lib/page/state/browser/timers";
 import { shared } from "@/lib/page/state/display/sharing";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
+import { paramsIn } from "@/lib/validator/session/state";
 import type { EthereumNode, EthereumState } from "./node";
 import { type PageValidator, type PageValidators, watchValidators } from "./pageValidators";
 import { createProvider, PROVIDER_CODES, type Provider, ProviderError } from "./provider";
@@ -66,6 +67,7 @@ export const startingState = (chainId: number): EthereumState => ({
   ...STARTING,
   durable: true,
   chainId,
+  hasCertificates: false,
   head: null,
   peers: [],
   certified: null,
@@ -78,7 +80,6 @@ export const startingState = (chainId: number): EthereumState => ({
 export function openFullNode(deps: FullNodeDeps): FullNode {
   const { session, genesis } = deps;
   const chainId = chainIdOf(genesis.networkId, genesis.params);
-  const hasCertificates = hasStateCertificates(genesis.params);
   const store = createStore(() => startingState(chainId));
   const front = createProvider(chainId, (text, method) => send(node, text, method));
   const slots = createStoreMemory(deps, genesis.networkId);
@@ -86,7 +87,7 @@ export function openFullNode(deps: FullNodeDeps): FullNode {
     deps,
     store,
     front,
-    validators: watchValidators(session, hasCertificates ? deps.validators : () => []),
+    validators: watchValidators(session, deps.validators),
     slots,
     showCertified: steadyCertificate(deps.after, (certified) => show(node, { certified })),
     run: null,
@@ -101,16 +102,17 @@ export function openFullNode(deps: FullNodeDeps): FullNode {
     hasYieldedDisk: false,
     isClosed: false,
   };
-  function watchStorage(): void {
+  function watchSession(): void {
+    const hasCertificates = hasStateCertificates(paramsIn(session.store.getState())?.evm ?? genesis.params);
+    if (hasCertificates !== store.getState().hasCertificates) store.setState({ hasCertificates });
     if (node.slot !== null) slots.write(session.store.getState(), node.slot);
     if (!node.hasSeenFullDisk && isDiskFull(deps)) yieldDisk(node);
   }
   start(node, "stored");
-  watchStorage();
-  const stopWatching = session.store.subscribe(watchStorage);
+  watchSession();
+  const stopWatching = session.store.subscribe(watchSession);
   return {
     store,
-    hasCertificates,
     provider: front.provider,
     setSigner: front.setSigner,
     headsAt: async (numbers) => node.run?.headsAt(numbers) ?? null,
@@ -139,7 +141,10 @@ function report({ validators, store, run, deciding }: Running): void {
 async function decideOnStore(node: Running, act: (mayDelete: boolean) => void): Promise<boolean> {
   node.deciding++;
   report(node);
-  const mayDelete = !hasStateCertificates(node.deps.genesis.params) || (await hasAllBlocks(node.deps.session));
+  const { session } = node.deps;
+  // A validator that has not started yet may have pruned after an amendment.
+  const neverPrunes = session.store.getState().view.table !== null && !node.store.getState().hasCertificates;
+  const mayDelete = neverPrunes || (await hasAllBlocks(session));
   if (!node.isClosed) act(mayDelete);
   node.deciding--;
   report(node);

@@ -51,8 +51,7 @@ export function watchForEthereum(
       if (record === null || networkId === null) return;
       stop();
       const { genesisTimeMs, params } = record.genesis;
-      const sealing = params.sealedMax ? { sealing: params } : {};
-      resolve(params.evm === undefined ? null : { networkId, genesisTimeMs, params: params.evm, ...sealing });
+      resolve(params.evm === undefined ? null : { networkId, genesisTimeMs, params: params.evm });
     });
   }).then(load);
 

@@ -13,8 +13,6 @@ export interface EthereumNode {
   readonly provider: EthereumProvider;
   /** The page's account, which also signs for `provider`. */
   readonly wallet: Wallet;
-  /** False under the first rules. Such a table's tabs compare their state roots instead. */
-  readonly hasCertificates: boolean;
   /** Executes the chain again from block 1. Resolves to false, and changes nothing, if the validator lacks old blocks. */
   loadHistory(): Promise<boolean>;
 }
@@ -35,6 +33,8 @@ export interface EthereumState extends Pick<ExecutorStatus, "snapshot" | "firstB
   /** False if the chain is in memory, and so is lost in a reload. */
   readonly durable: boolean;
   readonly chainId: number;
+  /** False under the first rules. Such a table's tabs compare their state roots instead. */
+  readonly hasCertificates: boolean;
   readonly head: EthereumHead | null;
   readonly certified: Certified | null;
   /** The signing keys of the seats that vote for another state than this tab has. */

@@ -34,12 +34,11 @@ export async function openPageNode(
   const node = openFullNode({ session, validators, genesis, spawn, after, ...memories });
   const firstBlock = () => node.store.getState().firstBlock;
   const head = () => node.store.getState().head?.number;
-  const sealer =
-    genesis.sealing === undefined ? null : createSealer(session, genesis.networkId, genesis.params.namespace);
+  const sealer = createSealer(session, genesis.networkId, genesis.params.namespace);
   const wallet = createWallet({ provider: node.provider, head, firstBlock, keyring, sealer, name, after });
   node.setSigner(signerOf(wallet.account, node.store.getState().chainId));
   const stops = [
-    ...(node.hasCertificates ? [] : [exchangeRoots({ session, store: node.store, headsAt: node.headsAt, after })]),
+    exchangeRoots({ session, store: node.store, headsAt: node.headsAt, after }),
     announceProvider(page, node.provider),
     node.close,
     keyring.close,

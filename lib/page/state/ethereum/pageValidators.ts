@@ -13,7 +13,7 @@ export type PageValidators = ReturnType<typeof watchValidators>;
 /** A validator that trails another of the page by more blocks is cut off, for example by a fault of the lab. */
 const TRAILING_BLOCKS_MAX = 8;
 
-/** @param list `own` first; empty without state certificates */
+/** @param list `own` first */
 export function watchValidators(own: PageValidator, list: () => readonly PageValidator[]) {
   const changes = createListeners<void>(sayMistake);
   /** The supplier of the blocks first. */

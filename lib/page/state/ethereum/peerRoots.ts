@@ -78,6 +78,10 @@ export function exchangeRoots({ session, store, headsAt, after }: RootsDeps): ()
   }
 
   function turn(): () => void {
+    if (store.getState().hasCertificates) {
+      if (store.getState().peers.length > 0) store.setState({ peers: [] });
+      return () => {};
+    }
     // A tab that rejoins has a new session, and new links.
     const current = session.roots?.() ?? null;
     if (current !== channel) {

@@ -6,14 +6,14 @@ import type { Presence } from "@/lib/network/signaling/presence";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
-import type { TabState } from "@/lib/validator/session/state";
+import { paramsIn, type TabState } from "@/lib/validator/session/state";
 import type { EthereumState } from "./node";
 
 export type Progress = Pick<EthereumState, "status" | "detail">;
 
 export interface SourceDeps {
   readonly session: Pick<Session, "store" | "node" | "onEvent">;
-  readonly genesis: Pick<EvmGenesis, "params" | "sealing">;
+  readonly genesis: Pick<EvmGenesis, "params">;
   onProgress(progress: Progress): void;
 }
 
@@ -83,12 +83,13 @@ function awaitsPeers({ view, room, members, online, self, networkId }: TabState)
   return room === null || members.some((member) => member.role !== "observer" && isOther(member));
 }
 
-function withoutBlock({ genesis }: SourceDeps, height: number, fault: unknown): Progress {
+function withoutBlock({ session, genesis }: SourceDeps, height: number, fault: unknown): Progress {
   if (fault === undefined) return syncing(`This tab is waiting for block ${height} of the table.`);
   if (!(fault instanceof NodeError && fault.code === "pruned"))
     return syncing(`This tab's validator cannot read block ${height} of the table at present.`);
   // E18: the worker loads a snapshot instead.
-  return hasStateCertificates(genesis.params) ? syncing(null) : pruned(height, fault.first ?? height + 1);
+  const evm = paramsIn(session.store.getState())?.evm ?? genesis.params;
+  return hasStateCertificates(evm) ? syncing(null) : pruned(height, fault.first ?? height + 1);
 }
 
 const LIVE: Progress = { status: "live", detail: null };

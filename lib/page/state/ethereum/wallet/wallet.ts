@@ -15,8 +15,6 @@ export interface Wallet {
   readonly account: Account;
   /** False if the key is lost when the page closes. */
   readonly isKept: boolean;
-  /** True if the table has `sealedMax`. */
-  readonly canSeal: boolean;
   readonly store: StoreApi<WalletState>;
   /** Keeps the store current until the returned function is called. */
   watch(): () => void;
@@ -44,7 +42,7 @@ export interface WalletDeps {
   /** The number of the node's oldest block. */
   readonly firstBlock: () => number;
   readonly keyring: Keyring;
-  /** Null if the table has no `sealedMax`. */
+  /** Null for a wallet that never seals. */
   readonly sealer: Sealer | null;
   /** The tab's current name. */
   readonly name: () => string;
@@ -109,7 +107,7 @@ export function createWallet({ provider, head, firstBlock, keyring, sealer, name
   async function sendSealed(title: string, raw: Hex): Promise<Hex> {
     const sent = { hash: keccak256(raw), title, after: head() };
     const sentIn = (envelope: string): Sent => ({ ...sent, envelope, stage: { type: "sealed" } });
-    const sending = present(sealer ?? undefined, "a table with sealedMax").send(raw, {
+    const sending = present(sealer ?? undefined, "a sealer").send(raw, {
       // Before the submission, so that a page which is reloaded meanwhile does not use the nonce again.
       onSealed: (id) => keep(listWith(sentIn(id))),
       onResealed: (id) => list(sentIn(id)),
@@ -120,7 +118,6 @@ export function createWallet({ provider, head, firstBlock, keyring, sealer, name
   return {
     account,
     isKept: keyring.isKept,
-    canSeal: sealer !== null,
     store,
     watch: () => repeatOnBlocks(head, after, refresh),
     async send(title, request, isSealed = false) {

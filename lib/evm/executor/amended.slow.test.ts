@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { faucetRequest } from "@/lib/evm/chain/faucet";
+import { ACCOUNTS, secondRules, testGenesis } from "@/lib/evm/chain/testing/testChain";
+import { createTestTable } from "./testing/testTable";
+
+test("E20: after the change to the second rules, seats execute from block 1, and a new node loads a snapshot", async () => {
+  const table = await createTestTable(["a", "b"], testGenesis());
+  const amended = { ...table.genesis.params, ...secondRules(), gasLimit: 40_000_000 };
+  for (let height = 1; height <= 600; height++) table.order(height % 100 ? [] : [faucetRequest(ACCOUNTS[0].address)]);
+  table.order([], (block) => ({ ...block, amended }));
+  const seats = ["a", "b"].map((name) => table.start(name, { history: "none" }));
+  table.wait(10_000);
+  for (const { executor } of seats) expect(executor.status().certified).toMatchObject({ tableHeight: 601 });
+
+  const [tab, gateway] = [table.start("tab"), table.start("gateway", { history: "all" })];
+  table.wait(3_000);
+  expect([tab, gateway].map(({ chain }) => chain?.firstBlock())).toEqual([7, 0]);
+  expect(tab.chain?.params()).toEqual(amended);
+  table.order([faucetRequest(ACCOUNTS[1].address)]);
+  for (const { executor, chain } of [tab, gateway]) {
+    expect(chain?.head()).toMatchObject({ number: 8, gasLimit: 40_000_000 });
+    expect(executor.status().certified).toMatchObject({ blockHash: chain?.head().hash });
+  }
+});
