@@ -171,6 +171,10 @@ export const tableSchema = z
                 alloc: z.array(hash).optional(),
               })
               .optional(),
+            carriedFrom: z
+              .object({ networkId: hash, height: count, logRoot: hash, blockNumber: count })
+              .extend({ blockHash: hash, stateRoot: hash, remainderHash: hash })
+              .optional(),
           })
           .optional(),
       })

@@ -4,7 +4,13 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { type EvmParams, type EvmRules, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
+import {
+  type CarriedFrom,
+  type EvmParams,
+  type EvmRules,
+  type FundedAccount,
+  isEvmAddress,
+} from "@/lib/protocol/chain/evmParams";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, LogRoot, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { type Params, paramsFault } from "@/lib/protocol/chain/params";
@@ -64,6 +70,12 @@ const evm = record<EvmParams>({
       keyless: flag,
       development: flag,
       alloc: maybe(list(text)),
+    }),
+  ),
+  carriedFrom: maybe(
+    record<CarriedFrom>({
+      ...{ networkId: text, height: whole, logRoot: text },
+      ...{ blockNumber: whole, blockHash: text, stateRoot: text, remainderHash: text },
     }),
   ),
 });

@@ -45,7 +45,13 @@ export function BlockPage({ id }: { readonly id: number | `0x${string}` }) {
       <Neighbours number={number} />
       <Rows>
         <Row name="Ordered by">
-          {number === 0 ? "the table's genesis" : <Ordering height={Number(block.tableHeight)} />}
+          {Number(block.tableHeight) > 0 ? (
+            <Ordering height={Number(block.tableHeight)} />
+          ) : number === 0 ? (
+            "the genesis"
+          ) : (
+            "an earlier table"
+          )}
         </Row>
         <Row name="Time">
           <BlockTime atMs={1000 * Number(block.timestamp)} />

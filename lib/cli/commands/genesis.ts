@@ -1,14 +1,28 @@
 /** `roundtable genesis FILE` writes the genesis file of a table with known validators (P36), or checks one. */
-import { runCommand } from "@/lib/cli/command";
+import { ok, type Result } from "@/lib/base/result";
+import { EXIT_USAGE, runCommand } from "@/lib/cli/command";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/keys/genesisOptions";
 import { genesisSummary } from "@/lib/cli/keys/genesisSummary";
+import { carryingOver, inheritedParams } from "@/lib/cli/snapshot/carry";
+import { verifySnapshot } from "@/lib/cli/snapshot/verify";
 import { withOwnCode } from "@/lib/network/server/rooms/ownCode";
-import { createGenesisFile, genesisJson, readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
+import {
+  createGenesisFile,
+  type GenesisFile,
+  genesisJson,
+  readGenesisFile,
+} from "@/lib/validator/headless/keys/genesisFile";
 
 process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run });
 
-async function run({ path, pinned, json }: Wanted): Promise<number> {
-  const created = pinned && (await createGenesisFile(path, { ...pinned, genesis: await withOwnCode(pinned.genesis) }));
+async function run({ path, pinned: given, from, json }: Wanted): Promise<number> {
+  const pinned = from ? await carriedOver(from) : ok(given);
+  if (!pinned.ok) {
+    console.error(pinned.error);
+    return EXIT_USAGE;
+  }
+  const { value } = pinned;
+  const created = value && (await createGenesisFile(path, { ...value, genesis: await withOwnCode(value.genesis) }));
   const read = created?.ok === false ? created : readGenesisFile(path);
   if (!read.ok) {
     console.error(read.error);
@@ -16,4 +30,12 @@ async function run({ path, pinned, json }: Wanted): Promise<number> {
   }
   console.log(json ? JSON.stringify(genesisJson(read.value)) : genesisSummary(read.value).join("\n"));
   return 0;
+}
+
+/** E21. @throws SnapshotError, and the errors of the file system */
+async function carriedOver({ path, pin }: NonNullable<Wanted["from"]>): Promise<Result<GenesisFile, string>> {
+  const snapshot = await verifySnapshot(path, null);
+  const pinned = pin(inheritedParams(snapshot));
+  if (!pinned.ok) return pinned;
+  return ok({ ...pinned.value, genesis: carryingOver(pinned.value.genesis, snapshot) });
 }

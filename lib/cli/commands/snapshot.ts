@@ -11,6 +11,7 @@ import { type Snapshot, verifySnapshot } from "@/lib/cli/snapshot/verify";
 import { writeSnapshot } from "@/lib/cli/snapshot/write";
 import { readNetwork } from "@/lib/cli/tableOptions";
 import { connect, TIMEOUT_MS } from "@/lib/sdk/connection";
+import { readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 
 const DATA = ".data/gateway";
 
@@ -28,6 +29,7 @@ const USAGE = helpText(
       "with verify and restore: network that the file must belong to; a link, or the part after its #",
     ],
     ["--data <text>", `with restore: the data folder of that node (default ${DATA})`],
+    ["--genesis <file>", "with restore: restore for the table that `genesis --from` has made of this snapshot"],
     ["--json", "print the result as JSON"],
     ...KEY_VARIABLE,
   ],
@@ -37,7 +39,7 @@ const USAGE = helpText(
 const ACTIONS = {
   write: { options: ["room", "server"], done: "Saved" },
   verify: { options: ["network"], done: "Verified" },
-  restore: { options: ["network", "data"], done: "Restored" },
+  restore: { options: ["network", "data", "genesis"], done: "Restored" },
 };
 
 interface Wanted {
@@ -50,7 +52,14 @@ process.exitCode = await runCommand({ usage: USAGE, read, run });
 
 function read(args: readonly string[]): Result<Wanted, string> {
   const text = { type: "string" } as const;
-  const options = { room: text, server: text, network: text, data: text, json: { type: "boolean" } } as const;
+  const options = {
+    room: text,
+    server: text,
+    network: text,
+    data: text,
+    genesis: text,
+    json: { type: "boolean" },
+  } as const;
   const parsed = attemptParse(() => parseArgs({ args: [...args], options, allowPositionals: true }));
   if (!parsed.ok) return parsed;
   const { json = false, ...values } = parsed.value.values;
@@ -69,8 +78,12 @@ function read(args: readonly string[]): Result<Wanted, string> {
   }
   const network = readNetwork(values.network);
   if (!network.ok) return network;
+  const successor = values.genesis === undefined ? ok(undefined) : readGenesisFile(values.genesis);
+  if (!successor.ok) return successor;
   const work = () =>
-    action === "verify" ? verifySnapshot(path, network.value) : restoreSnapshot(path, network.value, data);
+    action === "verify"
+      ? verifySnapshot(path, network.value)
+      : restoreSnapshot(path, network.value, data, successor.value?.genesis);
   return ok({ action, json, work });
 }
 

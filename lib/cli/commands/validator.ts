@@ -70,10 +70,7 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
 async function showGenesis({ genesis, alloc, folder, watch }: Wanted, log: Log): Promise<void> {
   if (genesis === undefined || watch || isBound(folder)) return;
   const { genesisSummary } = await import("@/lib/cli/keys/genesisSummary");
-  log(
-    "info",
-    "first start in this folder: this key validates under the following genesis, whose parameters are permanent",
-  );
+  log("info", "first start in this folder: this key validates under the following genesis");
   for (const line of genesisSummary({ ...genesis, alloc })) log("info", line);
 }
 

@@ -10,6 +10,7 @@ import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { createGenesisFile, readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 import { evmRows } from "./evmOptions";
 import { readWanted } from "./genesisOptions";
+import { genesisSummary } from "./genesisSummary";
 
 const { validators } = (await lateChain(0, 0)).table.genesis;
 const FOUNDERS = validators.flatMap((each) => ["--validator", `${each.name}=${identityLine(each)}`]);
@@ -51,7 +52,35 @@ test.each([
   expect(pinnedOf(options).genesis.params.evm?.rules).toMatchObject({ ...rules, development: false });
 });
 
+test("--reader lists keys as --submitter does, and the summary shows them", () => {
+  const key = "ab".repeat(32);
+  const rowsOf = (options: string) => genesisSummary(pinnedOf(options)).filter((row) => row.startsWith("Reader"));
+  expect(pinnedOf(`--reader ${key}`).genesis.params.readers).toEqual([key]);
+  expect([`--reader ${key}`, "--reader none", "--api"].flatMap(rowsOf)).toEqual(
+    [key, "validators and submitters only", "every peer"].map((text) => `Reader:     ${text}`),
+  );
+});
+
+test("E21: with --from, the old table's parameters are the defaults", () => {
+  const key = "ab".repeat(32);
+  const old = pinnedOf(`--evm --preset lecture --submitter ${key} --reader none --param evm.keyless=0`).genesis.params;
+  function paramsOf(options: string) {
+    const wanted = read(`--from old.snapshot ${options}`);
+    const pinned = present(wanted.ok ? wanted.value.from : expect.fail(wanted.error), "a snapshot").pin(old);
+    return pinned.ok ? pinned.value.genesis.params : pinned.error;
+  }
+  expect(paramsOf("--api")).toEqual(old);
+  expect(paramsOf("--preset fast --submitter any --no-faucet --param evm.gasLimit=2000000")).toEqual({
+    ...{ ...old, roundMs: 1_000, clearingMs: 0, idleMs: 250, submitters: undefined },
+    evm: { ...old.evm, faucet: false, gasLimit: 2_000_000 },
+  });
+  expect(paramsOf("--param evm.gasLimit=5")).toContain("got evm.gasLimit 5");
+});
+
 test.each([
+  ["--reader nobody", "--reader"],
+  [`--from old.snapshot --fund ${LOW}=1`, "keeps the chain's accounts"],
+  ["--from old.snapshot --param evm.chainId=5", "and its ID"],
   ["--evm --param evm.development=1", "unknown parameter"],
   ["--evm --param evm.keyless=maybe", "keyless"],
   ["--evm --param evm.chainId=2147483648", "got evm.chainId"],

@@ -7,14 +7,16 @@ import { countOf } from "@/lib/base/words";
 import { SECOND_RULES_CONTRACTS } from "@/lib/evm/chain/rules";
 import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
 import { type Alloc, supplyOf } from "@/lib/protocol/chain/evmAlloc";
-import { type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
+import { type CarriedFrom, type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
+
+type Row = readonly [label: string, value: string];
 
 /** The fields of the parameter `evm` that `--param` can replace. */
 const OF_CHAIN = ["namespace", "gasLimit", "blockSeconds"];
 const OF_RULES = ["chainId", "workPerSecond", "idleSeconds", "keyless"];
 export const EVM_PARAMETERS = [...OF_CHAIN, ...OF_RULES].map((name) => `evm.${name}`);
 
-/** The parameter with these fields replaced, whose types are not checked yet. Keyless deployments need a faucet, or the option. */
+/** The parameter with these fields replaced, whose types are not checked yet. */
 export function withEvmFields(evm: EvmParams, given: readonly (readonly [string, number | string])[]): object {
   const flags: Readonly<Record<string, boolean>> = { true: true, false: false, 1: true, 0: false };
   const among = (names: readonly string[]) =>
@@ -24,10 +26,10 @@ export function withEvmFields(evm: EvmParams, given: readonly (readonly [string,
         .filter(([name]) => names.includes(name))
         .map(([name, value]) => [name, name === "keyless" && Object.hasOwn(flags, value) ? flags[value] : value]),
     );
-  return { ...evm, ...among(OF_CHAIN), rules: { ...evm.rules, keyless: evm.faucet, ...among(OF_RULES) } };
+  return { ...evm, ...among(OF_CHAIN), rules: { ...evm.rules, ...among(OF_RULES) } };
 }
 
-/** Reads `ADDRESS=ETHER`. A genesis cannot be changed, so an address in mixed case must have its checksum (EIP-55). */
+/** Reads `ADDRESS=ETHER`. A wrong address cannot be corrected later, so an address in mixed case must have its checksum (EIP-55). */
 export function readFunding(text: string): Result<FundedAccount, string> {
   const [given = "", ether, extra] = text.split("=").map((part) => part.trim());
   const address = given.toLowerCase();
@@ -43,16 +45,23 @@ export function readFunding(text: string): Result<FundedAccount, string> {
 }
 
 /** The rows of the summary that operators compare. */
-export const evmRows = ({ faucet, accounts }: EvmParams, chainId: number): readonly (readonly [string, string])[] => [
+export const evmRows = ({ faucet, accounts, carriedFrom }: EvmParams, chainId: number): readonly Row[] => [
   ["Chain ID", String(chainId)],
+  ...(carriedFrom ? carriedRows(carriedFrom) : []),
   ["Faucet", faucet ? "on" : "off"],
   ...accounts.map(
     ({ address, balance }) => ["Account", `${checksum(address)} ${formatEther(BigInt(balance))} ETH`] as const,
   ),
 ];
 
+const carriedRows = (from: CarriedFrom): readonly Row[] => [
+  ["Continues", `network ${from.networkId} after table block ${from.height}`],
+  ["Log root", from.logRoot],
+  ["Starts at", `Ethereum block ${from.blockNumber} (0x${from.blockHash})`],
+];
+
 /** The network ID covers the accounts of `--alloc`, so the summary only counts them, and names those that E2 replaces. */
-export function allocRows(alloc: Alloc): readonly (readonly [string, string])[] {
+export function allocRows(alloc: Alloc): readonly Row[] {
   if (alloc.length === 0) return [];
   const contracts = alloc.filter(({ code }) => code.length > 0);
   const replaced = [...SYSTEM_CONTRACTS, ...SECOND_RULES_CONTRACTS].filter((own) =>

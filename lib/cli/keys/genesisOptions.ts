@@ -6,7 +6,7 @@ import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
 import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
 import { supplyOf } from "@/lib/protocol/chain/evmAlloc";
-import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, sortedEvm } from "@/lib/protocol/chain/evmParams";
+import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, type EvmParams, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { parseIdentity, readSigningKey } from "@/lib/protocol/chain/identityLine";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
@@ -19,7 +19,11 @@ import { EVM_PARAMETERS, readFunding, withEvmFields } from "./evmOptions";
 export const USAGE = helpText("genesis", "FILE [options]", [
   ["FILE", "the genesis file to write; an existing file is never overwritten"],
   ["--validator <name=identity>", "a founder and its public identity; repeat for each seat, in seat order"],
-  ["--submitter <identity>", "a key that may submit; repeatable; none for validators only (default: every peer may)"],
+  ["--submitter <identity>", "a key that may submit; repeatable; none for validators only, or any (the default)"],
+  [
+    "--reader <identity>",
+    "a key that may read; repeatable; none for validators and submitters only, or any (the default)",
+  ],
   ["--name <text>", "name of the table (default: Table and the room code)"],
   ["--preset <name>", `timing (${Object.keys(PRESETS).join(", ")}; default live)`],
   ["--param <name=value>", "sets a parameter, such as dedupWindow=65536 or sealedMax=256; repeatable"],
@@ -30,6 +34,10 @@ export const USAGE = helpText("genesis", "FILE [options]", [
     "accounts with code and storage for the chain's start, from a genesis file of geth; at most 8 MiB",
   ],
   ["--no-faucet", "give the Ethereum chain no faucet, so that only the funded accounts have ether"],
+  [
+    "--from <file>",
+    "continue the Ethereum chain of this snapshot file; the old table's parameters and lists become the defaults",
+  ],
   ["--api", "open the table to programs through the web server's gateway"],
   ["--show", "check an existing FILE and print its summary, instead of writing it"],
   ["--json", "print the file's content as one line of JSON"],
@@ -37,14 +45,18 @@ export const USAGE = helpText("genesis", "FILE [options]", [
 
 export interface Wanted {
   readonly path: string;
-  /** Null with --show. The room code is not derived yet. */
+  /** Null with --show and --from. The room code is not derived yet. */
   readonly pinned: GenesisFile | null;
+  /** The snapshot file, and the genesis that follows once the old table's parameters have been read from it. */
+  readonly from?: { readonly path: string; pin(inherited: Params): Result<GenesisFile, string> };
   readonly json: boolean;
 }
 
 const OPTIONS = {
   validator: { type: "string", multiple: true },
   submitter: { type: "string", multiple: true },
+  reader: { type: "string", multiple: true },
+  from: { type: "string" },
   param: { type: "string", multiple: true },
   name: { type: "string" },
   preset: { type: "string" },
@@ -69,9 +81,24 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const validators = readEach(values.validator ?? [], readValidator);
   if (!validators.ok) return validators;
   if (validators.value.length === 0) return err("missing required option --validator");
+  const pin = (inherited?: Params) => pinnedOf(values, validators.value, inherited);
+  if (values.from === undefined) {
+    const pinned = pin();
+    return pinned.ok ? ok({ path, pinned: pinned.value, json }) : pinned;
+  }
+  if (
+    values.fund !== undefined ||
+    values.alloc !== undefined ||
+    values.param?.some((it) => /^\s*evm\.chainId/.test(it))
+  )
+    return err("got --fund, --alloc or evm.chainId with --from, which keeps the chain's accounts and its ID");
+  return ok({ path, pinned: null, from: { path: values.from, pin }, json });
+}
+
+function pinnedOf(values: Values, validators: readonly Validator[], inherited?: Params): Result<GenesisFile, string> {
   const allocated = values.alloc === undefined ? ok(undefined) : readAllocFile(values.alloc);
   if (!allocated.ok) return allocated;
-  const params = paramsOf(values, allocated.value);
+  const params = paramsOf(values, allocated.value, inherited);
   if (!params.ok) return params;
   const genesis: Genesis = {
     version: UNBOUNDED_LOG_VERSION,
@@ -79,11 +106,12 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     name: tidyName(values.name ?? "") || defaultName(NO_CODE),
     params: params.value,
     genesisTimeMs: Date.now(),
-    validators: validators.value,
+    validators,
   };
   const fault = genesisFault(genesis);
-  if (fault !== undefined) return err(fault);
-  return ok({ path, pinned: { genesis, api: values.api ?? false, alloc: allocated.value?.alloc }, json });
+  if (fault !== undefined)
+    return err(inherited ? `${fault}; with --from, the old table's parameters are the defaults` : fault);
+  return ok({ genesis, api: values.api ?? false, alloc: allocated.value?.alloc });
 }
 
 function readValidator(text: string): Result<Validator, string> {
@@ -100,24 +128,40 @@ function readValidator(text: string): Result<Validator, string> {
 type Values = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>["values"];
 type Parameter = readonly [name: string, value: number | string];
 
-function paramsOf(values: Values, allocated: Allocated | undefined): Result<Params, string> {
-  const { preset = "live", param: given = [], submitter: submitters } = values;
+function paramsOf(values: Values, allocated: Allocated | undefined, inherited?: Params): Result<Params, string> {
+  const { preset = "live", param: given = [] } = values;
   const base = Object.entries(PRESETS).find(([name]) => name === preset)?.[1];
   if (base === undefined) return err(`got --preset ${preset}, want one of ${Object.keys(PRESETS).join(", ")}`);
-  const { maxLogSize: _fixed, ...defaults } = unboundedParams(base);
+  const { roundMs, clearingMs, idleMs } = inherited && values.preset === undefined ? inherited : base;
+  const { maxLogSize: _fixed, submitters, readers, ...defaults } = inherited ?? unboundedParams(base);
   const entries = readEach(given, readParameter);
   if (!entries.ok) return entries;
-  const keys = readEach(submitters?.join() === "none" ? [] : (submitters ?? []), readSigningKey);
-  if (!keys.ok) return err(`--submitter: ${keys.error}`);
+  const lists = [readKeys("submitter", values, submitters), readKeys("reader", values, readers)] as const;
+  if (!lists[0].ok) return lists[0];
+  if (!lists[1].ok) return lists[1];
   const isOfEvm = ([name]: Parameter) => name.startsWith("evm.");
-  const chain = chainOf(values, entries.value.filter(isOfEvm), allocated);
+  const chain = chainOf(values, entries.value.filter(isOfEvm), allocated, inherited?.evm);
   if (!chain.ok) return chain;
   return readParams({
-    ...defaults,
+    ...{ ...defaults, roundMs, clearingMs, idleMs },
     ...chain.value,
     ...Object.fromEntries(entries.value.filter((entry) => !isOfEvm(entry))),
-    ...(submitters && { submitters: keys.value }),
+    ...(lists[0].value && { submitters: lists[0].value }),
+    ...(lists[1].value && { readers: lists[1].value }),
   });
+}
+
+/** Undefined if the table has no such list. */
+function readKeys(
+  option: "submitter" | "reader",
+  values: Values,
+  inherited: Params["readers"],
+): Result<Params["readers"], string> {
+  const given = values[option];
+  if (given === undefined) return ok(inherited);
+  if (given.join() === "any") return ok(undefined);
+  const keys = readEach(given.join() === "none" ? [] : given, readSigningKey);
+  return keys.ok ? keys : err(`--${option}: ${keys.error}`);
 }
 
 /** The parameters that the Ethereum chain adds or replaces. `readParams` checks their types. */
@@ -125,24 +169,29 @@ function chainOf(
   values: Values,
   given: readonly Parameter[],
   allocated: Allocated | undefined,
+  inherited: EvmParams | undefined,
 ): Result<object, string> {
   const { evm = false, fund = [], "no-faucet": noFaucet = false } = values;
-  if (!evm)
+  if (!evm && inherited === undefined)
     return fund.length > 0 || allocated !== undefined || noFaucet || given.length > 0
       ? err("--fund, --alloc, --no-faucet and the parameters evm.* need --evm")
       : ok({});
-  if (noFaucet && fund.length === 0 && supplyOf(allocated?.alloc ?? []) === 0n)
-    return err("got --no-faucet without --fund, so no account would have ether");
   const unknown = given.find(([name]) => !EVM_PARAMETERS.includes(name));
   if (unknown !== undefined)
     return err(`got the unknown parameter ${unknown[0].slice(0, 40)}, want ${EVM_PARAMETERS.join(", ")}`);
+  if (inherited !== undefined) {
+    const faucet = inherited.faucet && !noFaucet;
+    return ok({ evm: withEvmFields({ ...inherited, faucet }, given) });
+  }
+  if (noFaucet && fund.length === 0 && supplyOf(allocated?.alloc ?? []) === 0n)
+    return err("got --no-faucet without --fund, so no account would have ether");
   const accounts = readEach(fund, readFunding);
   if (!accounts.ok) return accounts;
   const twice = accounts.value.find((funded) =>
     allocated?.alloc.some(({ address }) => `0x${address}` === funded.address),
   );
   if (twice !== undefined) return err(`got ${twice.address} in --fund and in --alloc, want it in one of them`);
-  const rules = { ...defaultRules(), ...(allocated && { alloc: allocated.hashes }) };
+  const rules = { ...defaultRules(), keyless: !noFaucet, ...(allocated && { alloc: allocated.hashes }) };
   const chosen = sortedEvm({ ...defaultEvm(), faucet: !noFaucet, accounts: accounts.value, rules });
   return ok({ maxTxBytes: EVM_MAX_TX_BYTES, dedupWindow: EVM_DEDUP_WINDOW, evm: withEvmFields(chosen, given) });
 }

@@ -1,4 +1,4 @@
-/** The lines that show all of a genesis (P36). Operators compare them, because nothing in a genesis can change later. */
+/** The lines that show all of a genesis (P36). Operators compare them before they start. */
 import { countOf } from "@/lib/base/words";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
@@ -8,12 +8,12 @@ import { allocRows, evmRows } from "./evmOptions";
 
 export function genesisSummary(pinned: GenesisFile): readonly string[] {
   const { networkId, roomCode, name, genesisTime, api, validators, params } = genesisJson(pinned);
-  const { submitters, evm, ...values } = params;
-  const { accounts: _accounts, faucet: _faucet, rules, ...evmValues } = evm ?? {};
+  const { submitters, readers, evm, ...values } = params;
+  const { accounts: _accounts, faucet: _faucet, carriedFrom: _from, rules, ...evmValues } = evm ?? {};
   const { alloc: _hashes, ...ruleValues } = rules ?? {};
   const n = validators.length;
-  const allowed =
-    submitters === undefined ? ["every peer"] : submitters.length === 0 ? ["validators only"] : submitters;
+  const listed = (label: string, keys: readonly string[] | undefined, none: string) =>
+    (keys === undefined ? ["every peer"] : keys.length === 0 ? [none] : keys).map((key) => [label, key] as const);
   const parameters = [
     ...Object.entries({ ...values, sealedMax: values.sealedMax ?? 0 }).map(([key, value]) => `${key}=${value}`),
     ...Object.entries({ ...evmValues, ...ruleValues }).map(([key, value]) => `evm.${key}=${value}`),
@@ -24,7 +24,8 @@ export function genesisSummary(pinned: GenesisFile): readonly string[] {
     ["Name", name],
     ["HTTP API", api ? "open to programs" : "closed"],
     ...validators.map((validator, seat) => [`Seat ${seat}`, `${validator.name} ${validator.identity}`] as const),
-    ...allowed.map((key) => ["Submitter", key] as const),
+    ...listed("Submitter", submitters, "validators only"),
+    ...listed("Reader", readers, "validators and submitters only"),
     ...(evm === undefined ? [["Ethereum", "no chain"] as const] : evmRows(evm, chainIdOf(networkId, evm))),
     ...allocRows(pinned.alloc ?? []),
     ["Created", genesisTime],

@@ -1,47 +1,92 @@
 /** Makes the chain file of a gateway or a validator from a snapshot file. The node continues with the table block after the snapshot. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { Bytes } from "@/lib/base/bytes";
+import { isEmpty } from "@/lib/evm/chain/storedTip";
 import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
-import { install, writePieces } from "@/lib/evm/snapshot/store";
+import { type Certified, install, isLoading, writePieces } from "@/lib/evm/snapshot/store";
 import { openChainFile } from "@/lib/gateway/evm/chainFile";
 import { chainFileIn } from "@/lib/gateway/evm/plan";
 import { tableFolder } from "@/lib/gateway/tableFolder";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
-import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
+import { firstStateOf } from "./carry";
 import { readPieces, SnapshotError } from "./file";
 import { type Snapshot, type VerifiedHead, withSnapshot } from "./verify";
-import { createWhole } from "./wholeFile";
+import { createWhole, removeWithLog } from "./wholeFile";
 
-/** @param data the node's data folder @throws SnapshotError, and the errors of the file system */
-export const restoreSnapshot = (path: string, network: LinkIdentity | null, data: string): Promise<Snapshot> =>
+/**
+ * @param data the node's data folder
+ * @param successor the genesis of a table that has taken this snapshot over (E21)
+ * @throws SnapshotError, and the errors of the file system
+ */
+export const restoreSnapshot = (path: string, network: LinkIdentity | null, data: string, successor?: Genesis) =>
   withSnapshot(path, network, (file, head) => {
-    const { networkId, genesis } = head.table;
+    const genesis = successor ?? head.table.genesis;
     const known = tableFolder(data, genesis.roomCode, () => {}).signedGenesis();
-    if (known !== null && networkIdOf(known.genesis) !== networkId)
+    if (known !== null && networkIdOf(known.genesis) !== networkIdOf(genesis))
       throw new SnapshotError(
         `In ${data}, the code ${genesis.roomCode} belongs to another network than the snapshot's.`,
       );
     // A gateway has a folder for each table, which looks like a validator's whole folder.
     const folder = existsSync(join(data, "memory.json")) ? data : join(data, genesis.roomCode);
-    return createWhole(chainFileIn(folder, networkId), async (partial) => fill(partial, file, head));
+    return createChainFile(folder, file, head, successor);
   });
 
-function fill(path: string, file: number, { certificate, table }: VerifiedHead) {
-  const database = openChainFile(path);
+/**
+ * E21: gives a validator the first state of its table. Reads the snapshot only if the validator has no chain yet.
+ * @param folder the caller has its lock
+ * @throws as {@link restoreSnapshot}
+ */
+export async function seedValidator(path: string, folder: string, genesis: Genesis): Promise<Snapshot | null> {
+  const chainFile = chainFileIn(folder, networkIdOf(genesis));
+  if (existsSync(chainFile) && !lacksChain(chainFile)) return null;
+  return withSnapshot(path, null, (file, head) => {
+    // The wrong snapshot must not cost the pieces that the validator has downloaded.
+    firstStateOf(genesis, head);
+    removeWithLog(chainFile);
+    return createChainFile(folder, file, head, genesis);
+  });
+}
+
+/** False also for a damaged file, which the executor sets aside. */
+function lacksChain(path: string): boolean {
   try {
-    const storage = openSqlStorage(database, () => {});
-    const walk = readPieces(file, certificate, (pieces) =>
-      writePieces(
-        storage,
-        certificate.state.blockNumber,
-        pieces.map(({ key, value }) => [key, value]),
-      ),
-    );
-    Array.from(install(storage, table.networkId, { certificate, hasQuorum: true, remainder: walk.remainder() }, false));
-    // Only the file is renamed, and `close` would not report a disk that is too full for its write-ahead log.
-    database.exec("pragma wal_checkpoint(TRUNCATE)");
-    return walk;
-  } finally {
-    database.close();
+    const database = openChainFile(path);
+    try {
+      const storage = openSqlStorage(database, () => {});
+      return isEmpty(storage) || isLoading(storage);
+    } finally {
+      database.close();
+    }
+  } catch {
+    return false;
   }
+}
+
+function createChainFile(folder: string, file: number, head: VerifiedHead, successor: Genesis | undefined) {
+  const { certificate, table } = head;
+  const networkId = successor ? networkIdOf(successor) : table.networkId;
+  const certifiedOf = successor
+    ? firstStateOf(successor, head)
+    : (remainder: Bytes): Certified => ({ certificate, hasQuorum: true, remainder });
+  return createWhole(chainFileIn(folder, networkId), async (partial) => {
+    const database = openChainFile(partial);
+    try {
+      const storage = openSqlStorage(database, () => {});
+      const walk = readPieces(file, certificate, (pieces) =>
+        writePieces(
+          storage,
+          certificate.state.blockNumber,
+          pieces.map(({ key, value }) => [key, value]),
+        ),
+      );
+      Array.from(install(storage, networkId, certifiedOf(walk.remainder()), false));
+      // Only the file is renamed, and `close` would not report a disk that is too full for its write-ahead log.
+      database.exec("pragma wal_checkpoint(TRUNCATE)");
+      return walk;
+    } finally {
+      database.close();
+    }
+  });
 }

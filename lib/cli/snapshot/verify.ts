@@ -18,7 +18,7 @@ export interface VerifiedHead extends SnapshotHead {
   readonly table: ChainConfig;
 }
 
-export type Snapshot = VerifiedHead & Pick<Walk, "progress">;
+export type Snapshot = VerifiedHead & Pick<Walk, "progress" | "remainder">;
 
 /** @param network null to accept any network @throws SnapshotError, and the errors of the file system */
 export const verifySnapshot = (path: string, network: LinkIdentity | null): Promise<Snapshot> =>
@@ -35,7 +35,8 @@ export async function withSnapshot(
     const head = await verifyHead(readHead(file));
     if (!head.ok) throw new SnapshotError(`The snapshot is not certified: ${head.error}.`);
     if (network !== null) checkNetwork(head.value, network);
-    return { ...head.value, progress: (await read(file, head.value)).progress };
+    const { progress, remainder } = await read(file, head.value);
+    return { ...head.value, progress, remainder };
   } finally {
     closeSync(file);
   }

@@ -28,6 +28,6 @@ export async function createWhole<T>(path: string, fill: (partial: string) => Pr
   }
 }
 
-function removeWithLog(path: string): void {
+export function removeWithLog(path: string): void {
   for (const ending of ["", "-wal", "-shm"]) rmSync(path + ending, { force: true });
 }

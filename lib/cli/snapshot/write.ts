@@ -29,9 +29,9 @@ export const writeSnapshot = (path: string, connection: Connection): Promise<Sna
         throw new SnapshotError("This table has no snapshots, because it has no Ethereum chain with the second rules.");
       const head = await whileStale(connection.timeoutMs, () => fetchHead(table, ask), connection.onRetry);
       await file.appendFile(encodeHead(head));
-      const progress = await copyPieces(ask, head.certificate.state, file);
+      const { progress, remainder } = await copyPieces(ask, head.certificate.state, file);
       await file.sync();
-      return { ...head, progress };
+      return { ...head, progress, remainder };
     } finally {
       await file.close();
     }
@@ -84,5 +84,5 @@ async function copyPieces(ask: Ask, state: SignedState, file: FileHandle) {
     const left = wanted.slice(pieces.length);
     wanted = [...left, ...walk.next(PIECES_PER_REQUEST_MAX - left.length)];
   }
-  return walk.progress;
+  return walk;
 }

@@ -15,6 +15,11 @@ import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 
 export const KNOWN_OPTIONS = {
   genesis: { type: "text", what: "genesis file of the table; the validator signs no other genesis", default: "" },
+  from: {
+    type: "text",
+    what: "snapshot file that the genesis was made from; one founder needs it, and only until it has the chain",
+    default: "",
+  },
   key: { type: "text", what: "key file to use instead of keys in the data folder", default: "" },
   "stand-in": { type: "flag", what: "join a running table as a newcomer that waits for a seat" },
 } as const satisfies Record<string, OptionSpec>;

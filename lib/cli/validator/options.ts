@@ -35,7 +35,7 @@ export const USAGE = usage("validator", OPTIONS, [
   WEBRTC_VARIABLE,
 ]);
 
-export type Wanted = HeadlessOptions & { readonly keyPath?: string } & Pick<
+export type Wanted = HeadlessOptions & { readonly keyPath?: string; readonly from?: string } & Pick<
     KnownTable,
     "alloc" | "authorization" | "isServerOptional"
   > &
@@ -48,6 +48,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     room,
     server,
     genesis,
+    from,
     key,
     "stand-in": standIn,
     data,
@@ -65,6 +66,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const table = readKnownTable(genesis, { room, server });
   if (!table.ok) return table;
   const { query, ...place } = table.value;
+  if (from !== "" && place.genesis?.genesis.params.evm?.carriedFrom === undefined)
+    return err("got --from, want it only with --genesis and a file that `genesis --from` has written");
   const addresses = readPeerAddresses({ listen, advertise, peer, "no-webrtc": noWebRtc });
   if (!addresses.ok) return addresses;
   const keep = readKeep(entries, age);
@@ -80,6 +83,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     addresses: addresses.value,
     keep: keep.value,
     ...(key !== "" && { keyPath: key }),
+    ...(from !== "" && { from }),
     ...(standIn && { standIn }),
     ...flags,
   });

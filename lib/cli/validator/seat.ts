@@ -90,6 +90,7 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
       console.error(opened.error);
       return 1;
     }
+    if (!(await seedIfWanted(wanted))) return opened.value.close().then(() => 1);
     headless = opened.value;
     const { session, pending, close } = headless;
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
@@ -126,6 +127,19 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
     },
     stop: () => end(0),
   };
+}
+
+/** E21. Resolves to false after it has printed an error. */
+async function seedIfWanted({ from, folder, genesis }: Wanted): Promise<boolean> {
+  if (from === undefined || genesis === undefined) return true;
+  const { seedValidator } = await import("@/lib/cli/snapshot/restore");
+  try {
+    await seedValidator(from, folder, genesis.genesis);
+    return true;
+  } catch (fault) {
+    console.error(`Cannot start from the snapshot ${from}: ${fileFault(fault)}`);
+    return false;
+  }
 }
 
 /** Some file systems have no sockets. The validator then runs without `roundtable seats`. */

@@ -1,6 +1,7 @@
 /** Opens the Ethereum chain of a table on a storage. rules.ts names the rules; this file stores and reads their results. */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
+import { assert } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import type { Engine, SignedTransaction } from "@/lib/evm/engine/types";
@@ -42,6 +43,7 @@ export const needsOrigin = (storage: Storage, { params }: EvmGenesis): boolean =
 /**
  * Continues the chain in `storage`, or starts it if the storage is empty. Only one open chain may append to a storage.
  * @param stateSeconds how long a replaced state stays readable
+ * A chain that is carried over (E21) must be in the storage already.
  * @param origin must be given if `needsOrigin`
  * @throws Damage if the storage belongs to another table, has another format version or is damaged; and what the storage throws
  */
@@ -192,6 +194,7 @@ function cachingRecover(engine: Engine): Pick<Derivation, "recover" | "recall"> 
 }
 
 function start(engine: Engine, storage: Storage, genesis: EvmGenesis, origin: Origin): Tip {
+  assert(genesis.params.carriedFrom === undefined, "a chain that is carried over starts from a snapshot");
   const batch = createBatch(storage);
   const tip = deriveGenesis(engine, genesis, startOf(genesis), origin, batch);
   setFirstTip(batch, genesis.networkId, tip);

@@ -6,7 +6,7 @@ import type { Clock, TableBlock } from "./types";
 
 /** What a table block counts while the table's time stands still. A block of the preset `fast` takes about this long. */
 const STALLED_MS = { empty: 250, other: 25 };
-const LEAD_MS_MAX = 60_000;
+export const LEAD_MS_MAX = 60_000;
 
 export const startClock = (genesisTimeMs: number): Clock => ({ tableMs: genesisTimeMs, nowMs: genesisTimeMs });
 

@@ -37,7 +37,9 @@ export function createCertifier({ deps }: Context, chain: OpenChain): Certifier 
   if (stored !== undefined) {
     const { state, votes } = stored.certificate;
     const digest = stateDigest(deps.genesis.networkId, state);
-    states.set(state.tableHeight, { state, digest, remainder: cutRemainder(stored.remainder), leasedUntilMs: 0 });
+    // E21: a gateway that starts a little later than the founders can still execute all blocks of the new table.
+    const leasedUntilMs = state.tableHeight === 0 ? Number.POSITIVE_INFINITY : 0;
+    states.set(state.tableHeight, { state, digest, remainder: cutRemainder(stored.remainder), leasedUntilMs });
     addVotes(tally, state.tableHeight, digest, votes);
   }
   const [certified, asking] = [stored?.certificate ?? null, { atMs: 0, pauseMs: ASK_MS.first, count: 0 }];

@@ -1,6 +1,7 @@
 /** E18: finds a state that an honest seat has signed, and moves to a newer one if the peers release it during the download. */
 import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/lib/evm/certificates/format";
 import { votesOfSeats } from "@/lib/evm/certificates/signatures";
+import { carriedState } from "@/lib/evm/snapshot/carried";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import { type Context, checkVotes, send } from "./context";
 import { type Download, flush, newSource, pumpDownload, type Sources, startDownload } from "./download";
@@ -55,7 +56,8 @@ function checkOffers(context: Context, joining: Joining, seats: readonly string[
     if (offer === null || offer.state.tableHeight > context.facts.tip.height) continue;
     source.offer = null;
     const [{ state }, votes, { best }] = [offer, trustedVotes(offer, seats), joining];
-    if (votes === null) continue;
+    // E21: only the genesis names a state of height 0.
+    if (votes === null || state.tableHeight === 0) continue;
     const lead = best === null ? 1 : state.tableHeight - best.state.tableHeight || votes.length - best.votes.length;
     if (lead > 0 && checkVotes(context, peer, stateDigest(context.deps.genesis.networkId, state), votes))
       joining.best = { state, votes };
@@ -71,10 +73,11 @@ export function pumpJoining(context: Context, joining: Joining): boolean {
   for (const peer of sources.byPeer.keys()) if (!facts.peers.includes(peer)) sources.byPeer.delete(peer);
   // The node must have, or be able to fetch, the table block after the state.
   const from = Math.max(joining.from, facts.first - 1);
-  const isUseless = (it: Certificate) => it.state.tableHeight < from || trustedVotes(it, seats) === null;
+  const isUseless = (it: Certificate) =>
+    it.state.tableHeight < from || (it.state.tableHeight > 0 && trustedVotes(it, seats) === null);
   if (joining.best !== null && isUseless(joining.best)) joining.best = null;
   if (joining.download !== null && isUseless(joining.download.certificate)) joining.download = null;
-  const { best } = joining;
+  const best = (from === 0 ? carriedIfWanted(context, joining) : null) ?? joining.best;
   if (nowMs >= joining.askAtMs) {
     send(context, facts.peers, { type: "wantVotes", from });
     joining.askAtMs = nowMs + ASK_MS[joining.download === null ? "searching" : "downloading"];
@@ -87,9 +90,17 @@ export function pumpJoining(context: Context, joining: Joining): boolean {
   }
   const { download } = joining;
   if (download === null) return false;
+  // E21: a node may have that state without having voted for it.
+  if (download.certificate.state.tableHeight === 0)
+    for (const peer of facts.peers) if (!sources.byPeer.has(peer)) sources.byPeer.set(peer, newSource());
   const { pieces } = download.walk.progress;
   if (pieces > joining.progress.pieces) joining.progress = { pieces, atMs: nowMs };
   return pumpDownload(context, download, sources);
+}
+
+/** E21: a node loads the state that the genesis names if it knows no other, and a node that keeps all blocks tries that state first. */
+function carriedIfWanted({ deps }: Context, { best, starts }: Joining): Certificate | null {
+  return best === null || (deps.policy.history === "all" && starts === 0) ? carriedState(deps.genesis) : null;
 }
 
 function shouldStart({ facts, nowMs }: Context, { download, startAtMs, sources }: Joining, best: Certificate): boolean {

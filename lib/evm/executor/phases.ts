@@ -66,6 +66,10 @@ export function advance(node: Node): boolean {
 function start(node: Node): boolean {
   const { storage, genesis, policy } = node.deps;
   const { seats, tip } = node.facts;
+  if (lacksCarried(node)) {
+    if (seats !== null) join(node, 0);
+    return seats !== null;
+  }
   const isNew = policy.history !== "all" && isEmpty(storage);
   const isFree = isNew && hasStateCertificates(genesis.params);
   if (seats === null && (isFree || isLoading(storage))) return false;
@@ -74,6 +78,10 @@ function start(node: Node): boolean {
   else open(node);
   return true;
 }
+
+/** E21: such a node has no block 0 to execute from. */
+const lacksCarried = ({ deps: { genesis, storage } }: Node): boolean =>
+  genesis.params.carriedFrom !== undefined && (isEmpty(storage) || isLoading(storage));
 
 const isOld = ({ height, logSize }: Facts["tip"]): boolean => height > YOUNG.height || logSize > YOUNG.logSize;
 
@@ -138,7 +146,10 @@ function watchJoining(node: Node, joining: Joining): boolean {
     const hasQuorum = votesOfSeats(certificate, seats).length >= quorum(seats.length);
     const certified = { certificate, hasQuorum, remainder: walk.remainder() };
     node.job = thenOpen(node, install(storage, genesis.networkId, certified, download.hadPieces));
-  } else if (prefersBlocks(node, joining)) node.job = thenOpen(node, isLoading(storage) ? abandon(storage) : []);
+  } else if (prefersBlocks(node, joining)) {
+    if (!lacksCarried(node)) node.job = thenOpen(node, isLoading(storage) ? abandon(storage) : []);
+    else if (isLoading(storage) && download?.certificate.state.tableHeight !== 0) join(node, 0);
+  }
   return hasMore;
 }
 

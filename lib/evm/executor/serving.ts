@@ -35,7 +35,7 @@ export function serveNext(context: Context, serving: Serving, states: OwnStates 
 /** Ends before the first piece that the node lacks. Most pieces belong to many states, so it need not have this very state. */
 export function piecesOf(context: Context, states: OwnStates | undefined, tableHeight: number, keys: readonly Bytes[]) {
   const own = states?.get(tableHeight);
-  if (own !== undefined) own.leasedUntilMs = context.nowMs + LEASE_MS;
+  if (own !== undefined) own.leasedUntilMs = Math.max(own.leasedUntilMs, context.nowMs + LEASE_MS);
   const values: Bytes[] = [];
   let bytes = 0;
   for (const key of keys) {

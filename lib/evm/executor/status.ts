@@ -42,6 +42,8 @@ function waitingOf({ phase, deps, facts }: Node): string | null {
       return `the Ethereum chain lacks ${countOf(phase.missing, "piece")} of its first accounts, which a validator with the genesis file submits`;
     case "joining": {
       const { download, from } = phase.joining;
+      if (from === 0 && facts.first <= 1 && !download?.walk.progress.pieces)
+        return "the Ethereum chain needs the state that the genesis names, which a validator with --from SNAPSHOT gives to its peers";
       if (download === null)
         return `the Ethereum chain needs a snapshot of table block ${Math.max(from, facts.first - 1)} or later, and no peer has offered one yet`;
       return `the Ethereum chain is loading the snapshot of block ${download.certificate.state.blockNumber} (${mib(download.walk.progress.bytes)} so far)`;

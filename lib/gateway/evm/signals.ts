@@ -84,9 +84,15 @@ function divergence(tell: Tell): Look {
 function snapshots(tell: Tell): Look {
   let blockNumber: number | null = null;
   let toldMs = 0;
+  let hasWarned = false;
   return ({ snapshot, waiting }, _view, nowMs) => {
     if (snapshot !== null) {
-      if (blockNumber === null || nowMs - toldMs >= PROGRESS_EVERY_MS) {
+      const isDue = blockNumber === null || nowMs - toldMs >= PROGRESS_EVERY_MS;
+      if (isDue && blockNumber !== null && snapshot.pieces === 0) {
+        if (!hasWarned)
+          tell({ event: "warning", code: "no-snapshot", detail: `no peer has sent a piece yet: ${waiting}` });
+        hasWarned = true;
+      } else if (isDue) {
         toldMs = nowMs;
         tell({ event: "snapshot", ...snapshot });
       }

@@ -11,6 +11,8 @@ import {
 
 const DEFAULTS = defaultRules();
 
+const hashField = z.string().check(z.regex(/^[0-9a-f]{64}$/));
+
 const accountSchema = z.strictObject({
   address: z.custom<FundedAccount["address"]>(isEvmAddress, "want 0x and 40 lower-case hexadecimal digits"),
   balance: z.string().check(z.maxLength(39)),
@@ -22,9 +24,17 @@ const rulesSchema = z.strictObject({
   idleSeconds: z._default(z.int(), DEFAULTS.idleSeconds),
   keyless: z.optional(z.boolean()),
   development: z._default(z.boolean(), false),
-  alloc: z.optional(
-    z.readonly(z.array(z.string().check(z.regex(/^[0-9a-f]{64}$/))).check(z.maxLength(ALLOC_PIECES_MAX))),
-  ),
+  alloc: z.optional(z.readonly(z.array(hashField).check(z.maxLength(ALLOC_PIECES_MAX)))),
+});
+
+const carriedSchema = z.strictObject({
+  networkId: hashField,
+  height: z.int(),
+  logRoot: hashField,
+  blockNumber: z.int(),
+  blockHash: hashField,
+  stateRoot: hashField,
+  remainderHash: hashField,
 });
 
 const givenSchema = z.strictObject({
@@ -35,6 +45,7 @@ const givenSchema = z.strictObject({
   faucet: z._default(z.boolean(), false),
   accounts: z.readonly(z.array(accountSchema).check(z.maxLength(EVM_ACCOUNTS_MAX))),
   rules: z.optional(rulesSchema),
+  carriedFrom: z.optional(carriedSchema),
 });
 
 /** A codec, because the server also writes a room with this schema. */

@@ -59,3 +59,20 @@ test.each<[Partial<EvmParams>, RegExp]>([
 test("needs genesis version 3", () => {
   expect(paramsFault({ ...PRESETS.fast, evm }, 4)).toMatch(/version 3/);
 });
+
+test("E21: a chain that is carried over may have an ID of 32 bits, and has no first accounts", () => {
+  const [networkId, logRoot, blockHash] = ["a1".repeat(32), "a2".repeat(32), "a3".repeat(32)];
+  const [stateRoot, remainderHash] = ["a4".repeat(32), "a5".repeat(32)];
+  const carriedFrom = { networkId, height: 1, logRoot, blockNumber: 2, blockHash, stateRoot, remainderHash };
+  const carried = { ...evm, accounts: [], rules: { ...defaultRules(), chainId: 2 ** 32 - 1 }, carriedFrom };
+  const bytes = pack(unboundedParamsPart, { ...base, evm: carried });
+  expect(unpack(unboundedParamsPart, bytes).evm).toEqual(carried);
+  const fields = [networkId, "0000000000000001", logRoot, "0000000000000002", blockHash, stateRoot, remainderHash];
+  expect(toHex(bytes)).toContain(`${toHex(ascii("evmCarriedFrom"))}000000b0${fields.join("")}`);
+  const faultWith = (change: Partial<EvmParams>) => paramsFault({ ...base, evm: { ...carried, ...change } }, 4);
+  expect(faultWith({})).toBeUndefined();
+  expect(faultWith({ carriedFrom: undefined })).toContain("got evm.chainId");
+  expect(faultWith({ rules: defaultRules() })).toContain("got evm.chainId 0");
+  expect(faultWith({ rules: undefined })).toContain("only with evm.rules");
+  expect(faultWith({ accounts: evm.accounts })).toContain("without first accounts");
+});

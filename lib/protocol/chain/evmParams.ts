@@ -1,5 +1,5 @@
 /** The parameter `evm` of a genesis (P1). Consensus only carries it; lib/evm derives an Ethereum chain by it. */
-import { flag, hexOf, listUpTo, mapped, type Part, struct, u8, u32 } from "./codec";
+import { flag, hexOf, listUpTo, mapped, type Part, struct, u8, u32, u64 } from "./codec";
 
 export interface EvmParams {
   /** The namespace whose payloads are Ethereum transactions. */
@@ -15,6 +15,21 @@ export interface EvmParams {
   readonly accounts: readonly FundedAccount[];
   /** If present, the chain follows the second rules of the derivation. */
   readonly rules?: EvmRules | undefined;
+  /** If present, the chain continues that of another table (E21). */
+  readonly carriedFrom?: CarriedFrom | undefined;
+}
+
+/** All hashes are 64 hexadecimal digits without `0x`. */
+export interface CarriedFrom {
+  /** The old table, and its last block that the state includes. */
+  readonly networkId: string;
+  readonly height: number;
+  readonly logRoot: string;
+  /** The state with which the new table begins. */
+  readonly blockNumber: number;
+  readonly blockHash: string;
+  readonly stateRoot: string;
+  readonly remainderHash: string;
 }
 
 export interface EvmRules {
@@ -91,7 +106,8 @@ const isBalance = (text: string): boolean =>
   /^[1-9]\d{0,38}$/.test(text) && BigInt(text) < 2n ** BigInt(8 * BALANCE_BYTES);
 
 /** What is wrong with this parameter, or undefined. */
-export function evmFault({ namespace, gasLimit, accounts, rules }: EvmParams, maxTxBytes: number): string | undefined {
+export function evmFault(evm: EvmParams, maxTxBytes: number): string | undefined {
+  const { namespace, gasLimit, accounts, rules, carriedFrom } = evm;
   if (!Number.isInteger(namespace) || namespace < 0 || namespace > NAMESPACE_MAX)
     return `got evm.namespace ${namespace}, want an integer from 0 to ${NAMESPACE_MAX}`;
   const [min, max] = GAS_LIMIT_RANGE;
@@ -108,7 +124,18 @@ export function evmFault({ namespace, gasLimit, accounts, rules }: EvmParams, ma
   }
   if (rules?.alloc !== undefined && maxTxBytes < EVM_MAX_TX_BYTES)
     return `got maxTxBytes ${maxTxBytes}, want at least ${EVM_MAX_TX_BYTES} with evm.alloc`;
-  return rules && rulesFault(rules);
+  return carriedFrom === undefined ? rules && rulesFault(rules) : carriedFault(evm, carriedFrom);
+}
+
+/** A chain that began with the first rules has an ID of 32 bits. */
+function carriedFault({ accounts, rules }: EvmParams, { height, blockNumber }: CarriedFrom): string | undefined {
+  if (rules === undefined || rules.alloc !== undefined || accounts.length > 0)
+    return "got evm.carriedFrom, want it only with evm.rules, and without first accounts";
+  if (!Number.isInteger(rules.chainId) || rules.chainId < 1 || rules.chainId >= 2 ** 32)
+    return `got evm.chainId ${rules.chainId} with evm.carriedFrom, want an integer from 1 to ${2 ** 32 - 1}`;
+  if (![height, blockNumber].every((value) => Number.isSafeInteger(value) && value >= 0))
+    return "got a height or a block number in evm.carriedFrom that is negative or no integer";
+  return rulesFault({ ...rules, chainId: 0 });
 }
 
 function rulesFault(rules: EvmRules): string | undefined {
@@ -170,8 +197,20 @@ export const evmRulesPart: Part<EvmRules> = mapped(
   (rules) => ({ ...rules, alloc: rules.alloc ?? [] }),
 );
 
-/** The rules are a named parameter of their own, at which an earlier release stops and asks for an upgrade. */
-export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules">>({
+const hash = hexOf<string>(32);
+
+export const carriedFromPart = struct<CarriedFrom>({
+  networkId: hash,
+  height: u64,
+  logRoot: hash,
+  blockNumber: u64,
+  blockHash: hash,
+  stateRoot: hash,
+  remainderHash: hash,
+});
+
+/** `rules` and `carriedFrom` are named parameters of their own, at which an earlier release stops and asks for an upgrade. */
+export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules" | "carriedFrom">>({
   namespace: u32,
   fork: choiceOf("evm.fork", ["osaka"]),
   gasLimit: u32,

@@ -5,7 +5,7 @@
  */
 import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { bytesUpTo, codec, hexOf, listUpTo, mapped, type Part, refine, struct, textUpTo, u8, u32, u64 } from "./codec";
-import { type EvmRules, evmPart, evmRulesPart } from "./evmParams";
+import { type CarriedFrom, carriedFromPart, type EvmRules, evmPart, evmRulesPart } from "./evmParams";
 import type { PublicKey } from "./ids";
 import { pack, unpack } from "./packing";
 import { DEDUP_WINDOW, type Delegation, type Params, SUBMITTERS_MAX, UNBOUNDED_LOG_SIZE } from "./params";
@@ -41,6 +41,7 @@ export const paramsPart: Part<Params> = struct<Params & { readonly awayMs: numbe
 export const paramsCodec = codec("parameters", paramsPart);
 
 type Named = Pick<Params, "dedupWindow" | "evm" | "readers" | "sealedMax" | "submitters"> & {
+  readonly evmCarriedFrom?: CarriedFrom | undefined;
   readonly evmRules?: EvmRules | undefined;
 };
 type Name = keyof Named;
@@ -50,6 +51,7 @@ type Values = { [K in Name]: NonNullable<Named[K]> };
 const VALUES: { readonly [K in Name]: Part<Values[K]> } = {
   dedupWindow: u64,
   evm: evmPart,
+  evmCarriedFrom: carriedFromPart,
   evmRules: evmRulesPart,
   readers: listUpTo(SUBMITTERS_MAX, hexOf<PublicKey>(32)),
   sealedMax: refine(u32, (value) => (value === 0 ? "got the default of sealedMax, want it omitted" : undefined)),
@@ -86,7 +88,7 @@ function isDefault(name: Name, value: Bytes): boolean {
 const entriesOf = (named: Named): Entry[] =>
   NAMES.flatMap((name) => {
     if (name === "sealedMax" && named.sealedMax === 0) return [];
-    const value = encodeValue(name, { ...named, evmRules: named.evm?.rules });
+    const value = encodeValue(name, { ...named, evmRules: named.evm?.rules, evmCarriedFrom: named.evm?.carriedFrom });
     return value === null || isDefault(name, value) ? [] : [{ name, value }];
   });
 
@@ -106,10 +108,12 @@ function namedOf(entries: readonly Entry[]): Named {
     decodeInto(named, name, entry.value);
     previous = name;
   }
-  const { evmRules: rules, ...others } = named;
+  const { evmRules: rules, evmCarriedFrom: carriedFrom, ...others } = named;
+  if (rules === undefined && carriedFrom)
+    throw new RangeError("got the parameter evmCarriedFrom, want it only with evmRules");
   if (rules === undefined) return others;
   if (others.evm === undefined) throw new RangeError("got the parameter evmRules, want it only with evm");
-  return { ...others, evm: { ...others.evm, rules } };
+  return { ...others, evm: { ...others.evm, rules, ...(carriedFrom && { carriedFrom }) } };
 }
 
 const namedPart = mapped(entriesPart, namedOf, entriesOf);

@@ -141,10 +141,11 @@ function report({ validators, store, run, deciding }: Running): void {
 async function decideOnStore(node: Running, act: (mayDelete: boolean) => void): Promise<boolean> {
   node.deciding++;
   report(node);
-  const { session } = node.deps;
+  const { session, genesis } = node.deps;
   // A validator that has not started yet may have pruned after an amendment.
   const neverPrunes = session.store.getState().view.table !== null && !node.store.getState().hasCertificates;
-  const mayDelete = neverPrunes || (await hasAllBlocks(session));
+  // E21: the blocks of a table that has taken a chain over do not give its first state.
+  const mayDelete = neverPrunes || (genesis.params.carriedFrom === undefined && (await hasAllBlocks(session)));
   if (!node.isClosed) act(mayDelete);
   node.deciding--;
   report(node);

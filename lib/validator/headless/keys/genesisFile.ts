@@ -42,7 +42,7 @@ const paramsSchema = z.strictObject({
 } as const satisfies Record<Exclude<keyof Params, "maxLogSize">, z.core.$ZodType>);
 
 /** The parameters that have a single value. */
-const PARAMETERS = Object.keys(paramsSchema.shape).filter((name) => name !== "submitters" && name !== "evm");
+const PARAMETERS = Object.keys(paramsSchema.shape).filter((name) => !["submitters", "readers", "evm"].includes(name));
 
 const fileSchema = z.strictObject({
   format: z.literal(GENESIS_FORMAT),
