@@ -38,6 +38,11 @@ groups:
         for: 1m
         annotations:
           summary: "The validator {{ $labels.instance }} has finalized no block for five minutes"
+      - alert: TableStuck
+        expr: roundtable_validator_stuck == 1
+        for: 1m
+        annotations:
+          summary: "Lost stores keep the table of {{ $labels.instance }} from a quorum; see roundtable revive"
       - alert: ValidatorsMissing
         expr: roundtable_validator_seat_missing == 1
         for: 10m

@@ -11,6 +11,8 @@ export const SUMMARIES = {
   keys: "Creates a key file for a validator or a submitter, prints its public identity, or encrypts it.",
   genesis: "Writes the genesis file of a table with known validators.",
   seats: "Lists and changes the validator set through a running validator.",
+  amend: "Changes a table's parameters, submitters or readers through a running validator.",
+  revive: "Restarts a table that lost stores keep from a quorum, through a running validator.",
   gateway: "Runs the HTTP API of a table: transaction submission, blocks and proofs.",
   backup: "Copies the data folder of a gateway, also while the gateway runs.",
   snapshot:

@@ -203,6 +203,8 @@ export type Question =
   | { readonly type: "receipt"; readonly txId: TxId }
   | { readonly type: "pool" }
   | { readonly type: "duties" }
+  /** The present view, without the delay of a batch. */
+  | { readonly type: "view" }
   /** E17: lets the key with this address sign states for the seat. */
   | { readonly type: "bind"; readonly address: `0x${string}` }
   /** Which of these transactions wait in the mempool and are envelopes (P37). */
@@ -249,6 +251,7 @@ export type NodeResponse =
   /** What waits here, and its size as it is encoded. */
   | { readonly type: "pool"; readonly transactions: number; readonly bytes: number; readonly own: number }
   | ({ readonly type: "duties" } & Duties)
+  | { readonly type: "view"; readonly view: View }
   | { readonly type: "bind"; readonly binding: StateBinding | null }
   | { readonly type: "pooledEnvelopes"; readonly txIds: readonly TxId[] }
   | { readonly type: "consistency"; readonly proof: readonly Bytes[] }

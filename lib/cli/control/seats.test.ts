@@ -46,7 +46,8 @@ test("the list has the table's link, with the checkpoint of the last change", as
   const checkpoint = { height: 93, blockId: hexId(2) as BlockId };
   const vitals = vitalsAfter([], { table: tableOf(), checkpoint });
   const state = { ...vitals, roomCode: "7QK4MZ2X", networkId: hexId(1), checkpoint: null };
-  const session = { store: { getState: () => state }, seats: NO_SEAT_COMMANDS } as unknown as Session;
+  const node = () => ({ ask: async () => state });
+  const session = { store: { getState: () => state }, node, seats: NO_SEAT_COMMANDS } as unknown as Session;
   const api = { seats: createSeats(session) } as RoundtableApi;
   const validator = { session, api, vitals: () => vitals, hasKeyFile: true, origin: "https://table.example.org" };
   expect(await respondTo('{"action":"list"}', validator)).toMatchObject({

@@ -1,4 +1,4 @@
-/** The validator's side of `roundtable seats`: runs a request of the control socket through the page's seats API (P31). */
+/** The validator's side of the commands `seats`, `amend` and `revive`: responds to a request of the control socket. */
 import * as z from "zod/mini";
 import { missingIn, type Unready, type Vitals, whyNotReady } from "@/lib/cli/validator/readiness";
 import { keyField, parse, seatField } from "@/lib/network/signaling/fields";
@@ -7,10 +7,15 @@ import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Missing } from "@/lib/validator/headless/attendance";
 import type { Headless } from "@/lib/validator/headless/headless";
 import { NodeError } from "@/lib/validator/session/node";
-import { planHandOver, planVouch, type SeatList } from "@/lib/validator/session/seatsApi";
+import { requestWords } from "@/lib/validator/session/requestWords";
+import { planHandOver, planVouch, type SeatList, seatListOf, tableOf } from "@/lib/validator/session/seatsApi";
+import { type Pending, pendingOf } from "./pending";
+import { type Moved, planAmendment, planRemoval, planRevival, requestNamed } from "./requests";
 
 /** With `dryRun` the validator only describes the `effect`. With `expect` it acts only if the effect is still that text. */
 const review = { dryRun: z.optional(z.boolean()), expect: z.optional(z.string()) };
+
+const texts = z.optional(z.array(z.string()));
 
 const requestSchema = z.discriminatedUnion("action", [
   z.strictObject({ action: z.enum(["list", "stand-in"]) }),
@@ -25,11 +30,25 @@ const requestSchema = z.discriminatedUnion("action", [
     successor: z.optional(z.union([keyField, z.literal("remove")])),
     ...review,
   }),
+  z.strictObject({
+    action: z.literal("amend"),
+    changes: z.strictObject({
+      params: z.record(z.string(), z.string()),
+      addSubmitters: texts,
+      revokeSubmitters: texts,
+      addReaders: texts,
+      revokeReaders: texts,
+    }),
+    ...review,
+  }),
+  z.strictObject({ action: z.literal("remove"), validator: z.string(), ...review }),
+  z.strictObject({ action: z.literal("revive"), without: z.array(z.string()), ...review }),
+  z.strictObject({ action: z.literal("withdraw"), id: z.string() }),
 ]);
 export type SeatsRequest = z.output<typeof requestSchema>;
 
 /** A validator of release 1.1.0 sends none of the optional fields. */
-export interface SeatsState extends SeatList {
+export interface SeatsState extends SeatList, Partial<Pending> {
   /** The process that responds. */
   readonly self: { readonly seat: Seat | null; readonly signingKey: PublicKey | null; readonly mode: string };
   readonly missing?: readonly Missing[];
@@ -37,11 +56,18 @@ export interface SeatsState extends SeatList {
   readonly notReady?: readonly Unready[];
   /** The table's link, with a checkpoint once the validator set has changed (P34). */
   readonly link?: string;
-  /** What a vouch or a handover commits the validator to, in sentences. */
+  /** What the request commits the validator to, in sentences. */
   readonly effect?: string;
+  /** The amendment or the removal that the request names. */
+  readonly motion?: Moved | undefined;
 }
 
-export type SeatsResponse = SeatsState | { readonly error: { readonly code: string; readonly detail: string } };
+export interface Refusal {
+  readonly code: string;
+  readonly detail: string;
+}
+
+export type SeatsResponse = SeatsState | { readonly error: Refusal };
 
 interface Controlled extends Pick<Headless, "api" | "session"> {
   vitals(): Vitals;
@@ -59,7 +85,11 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
     const before = stateOf(validator);
     if (request.action === "vouch" || request.action === "hand-over")
       return { ...before, effect: await commit(request, validator) };
-    if (request.action === "stand-in") await standIn(validator, before);
+    if (request.action === "amend" || request.action === "remove" || request.action === "revive")
+      return await pass(request, validator);
+    if (request.action === "withdraw") return await withdraw(request.id, validator);
+    if (request.action === "list") return stateOf(validator, await presentVitals(validator));
+    await standIn(validator, before);
     // After `stand-in`, the process is still joining again, and has no list yet.
     return validator.api.seats.list() === null ? { ...before, self: selfOf(validator) } : stateOf(validator);
   } catch (fault) {
@@ -78,10 +108,46 @@ async function commit(
     request.action === "vouch"
       ? planVouch(view, request.signingKey, request.seat)
       : planHandOver(view, request.successor);
-  if ((request.expect ?? effect) !== effect)
-    throw new NodeError("changed", `nothing was done, because the command would now have another effect: ${effect}`);
+  checkExpected(request, effect);
   if (!request.dryRun) await perform(session.seats);
   return effect;
+}
+
+function checkExpected({ expect }: { readonly expect?: string | undefined }, effect: string): void {
+  if ((expect ?? effect) !== effect)
+    throw new NodeError("changed", `nothing was done, because the command would now have another effect: ${effect}`);
+}
+
+async function pass(
+  asked: Extract<SeatsRequest, { action: "amend" | "remove" | "revive" }>,
+  validator: Controlled,
+): Promise<SeatsState> {
+  const vitals = await presentVitals(validator);
+  const { effect, request, motion } =
+    asked.action === "amend"
+      ? planAmendment(vitals.view, asked.changes)
+      : asked.action === "remove"
+        ? planRemoval(vitals.view, asked.validator)
+        : planRevival(vitals, asked.without);
+  if (request !== null) {
+    checkExpected(asked, effect);
+    await validator.session.seats.request(request, asked.dryRun);
+  }
+  return { ...stateOf(validator, await presentVitals(validator)), effect, motion };
+}
+
+async function withdraw(given: string, validator: Controlled): Promise<SeatsState> {
+  const { view } = await presentVitals(validator);
+  const { id, request } = requestNamed(view, given);
+  await validator.session.seats.withdraw(id);
+  const effect = `Withdrawn: ${requestWords(tableOf(view), request)}. An approval that this validator has already signed stays valid.`;
+  return { ...stateOf(validator, await presentVitals(validator)), effect };
+}
+
+/** The session's view lags by some milliseconds, in which a request may be stored or take effect. */
+async function presentVitals({ session, vitals }: Controlled): Promise<Vitals> {
+  const { view } = await session.node().ask({ type: "view" });
+  return { ...vitals(), view };
 }
 
 async function standIn({ api, hasKeyFile }: Controlled, { self }: SeatsState): Promise<void> {
@@ -95,13 +161,19 @@ async function standIn({ api, hasKeyFile }: Controlled, { self }: SeatsState): P
   if (!(self.seat === null && self.mode === "standing-in")) await api.seats.standIn();
 }
 
-function stateOf(validator: Controlled): SeatsState {
-  const list = validator.api.seats.list();
+function stateOf(validator: Controlled, vitals = validator.vitals()): SeatsState {
+  const list = seatListOf(vitals.view);
   if (list === null) throw new NodeError("not-started", "the table has not started yet");
-  const vitals = validator.vitals();
   const state = validator.session.store.getState();
   const link = inviteUrl(validator.origin, state.roomCode, identityOf(state));
-  return { ...list, link, self: selfOf(validator), missing: missingIn(vitals), notReady: whyNotReady(vitals) };
+  return {
+    ...list,
+    ...pendingOf(vitals),
+    link,
+    self: selfOf(validator),
+    missing: missingIn(vitals),
+    notReady: whyNotReady(vitals),
+  };
 }
 
 function selfOf({ session }: Controlled): SeatsState["self"] {

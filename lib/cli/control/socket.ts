@@ -11,8 +11,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 
-/** The list of 64 validators and their newcomers has about 30 KB. */
-const MESSAGE_CHARS_MAX = 256 * 1024;
+/** The list of 64 validators has about 30 KB, and 2 MB if each of them has the largest number of the largest amendments. */
+const MESSAGE_CHARS_MAX = 4 * 1024 * 1024;
 const TIMEOUT_MS = 30_000;
 /** A socket's path has at most 103 bytes on macOS and 107 on Linux, and a longer one would be cut off. */
 const PATH_BYTES_MAX = 100;

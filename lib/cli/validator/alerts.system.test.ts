@@ -9,7 +9,7 @@ import { block, tableOf } from "@/lib/trace/testing/samples";
 import { EMPTY_SEAT } from "@/lib/trace/view";
 import { createValidatorMetrics } from "./metrics";
 import type { Vitals } from "./readiness";
-import { CERTIFIED, DUTIES, executing, vitalsAfter } from "./testing";
+import { CERTIFIED, DUTIES, executing, STUCK, vitalsAfter } from "./testing";
 
 const WELL = vitalsAfter([]);
 const TABLE = tableOf();
@@ -24,6 +24,7 @@ const STATES: readonly (readonly [Vitals, readonly string[], Readonly<Record<str
   [WELL, ["ValidatorStands"], { roundtable_validator_height: "7x20" }],
   [WELL, [NOT_READY], { roundtable_validator_ready: "0 0 0 1 ".repeat(5).trim() }],
   [vitalsAfter([], { mode: { type: "observing", why: "replaced" }, seat: null }), ["ValidatorLostSeat", NOT_READY]],
+  [STUCK, ["TableStuck", NOT_READY]],
   [{ ...WELL, forkFile: "halted" }, ["ValidatorSawFork", NOT_READY]],
   [{ ...vitalsAfter([], { table: QUOTED }), duties: { ...DUTIES, accused: [2] } }, ["ValidatorSeesDoubleSigning"]],
   [vitalsAfter([{ type: "disputed", height: 1, blockIds: [block(1).id, block(2).id] }]), ["ValidatorSeesFormerKeys"]],

@@ -3,6 +3,7 @@ import { unreachable } from "@/lib/base/assert";
 import { countOf } from "@/lib/base/words";
 import { missingWords, seatWords } from "@/lib/validator/headless/attendance";
 import type { HeadlessEvent, Member } from "@/lib/validator/headless/events";
+import { changeWords } from "@/lib/validator/session/amendments";
 
 export function lineOf(event: HeadlessEvent): string {
   switch (event.event) {
@@ -14,6 +15,10 @@ export function lineOf(event: HeadlessEvent): string {
       return `${event.seat === null ? "watching" : `seat ${event.seat} of`} ${event.validators.join(", ")}`;
     case "validators":
       return setChangeLine(event);
+    case "amended":
+      return `the table is amended from height ${event.from}: ${event.changes.map(changeWords).join(", ")}`;
+    case "revived":
+      return `the table is revived at height ${event.height}, from ${countOf(event.survivors, "surviving store")}`;
     case "readiness":
       return event.reason === null ? "ready" : `not ready: ${event.detail}${missingWords(event.missing)}`;
     case "listening":

@@ -8,7 +8,7 @@ import { seatDelays } from "@/lib/trace/lateness";
 import type { View } from "@/lib/trace/view";
 import { connectedSeats } from "@/lib/validator/headless/attendance";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import { clockAheadMs, missingIn, REASONS, type Vitals, whyNotReady } from "./readiness";
+import { clockAheadMs, missingIn, REASONS, stuckIn, type Vitals, whyNotReady } from "./readiness";
 
 export interface ValidatorMetrics {
   readonly contentType: string;
@@ -35,6 +35,17 @@ const GAUGES: readonly (readonly [
   ["seats", "Size of the validator set", ({ table }) => table?.n],
   ["quorum", "Validators that form a quorum", ({ table }) => table?.q],
   ["connected_seats", "Connected validators, including this one", (view) => connectedSeats(view).size],
+  ["stuck", "1 while lost stores keep the table from a quorum", (_, vitals) => stuckIn(vitals) !== null],
+  [
+    "pending_motions",
+    "Amendments and removals that connected validators ask for",
+    ({ agenda }) => agenda.motions.length,
+  ],
+  [
+    "older_observers",
+    "Connected observers and gateways of a release before 1.2.0",
+    ({ agenda }) => agenda.olderObservers,
+  ],
   ["mempool_transactions", "Pending transactions in the mempool", ({ pool }) => pool.waiting],
   ["own_pending_transactions", "Transactions that were accepted here and are not final", ({ pool }) => pool.own],
   ["disk_full", "1 while the validator refuses transactions for lack of disk space", ({ storageFull }) => storageFull],
@@ -101,6 +112,16 @@ const LABELLED: readonly (readonly [string, string, readonly string[], (vitals: 
         vitals,
         missingIn(vitals).map(({ seat }) => seat),
       ),
+  ],
+  [
+    "seat_release",
+    "Always 1; `release` is the release of the validator with this `seat` and `name`, `older` before 1.2.0, or `unknown`",
+    ["seat", "name", "release"],
+    ({ view: { table, agenda } }) =>
+      (table?.validators ?? []).map(({ name }, seat) => [
+        { seat, name, release: agenda.releases[seat] ?? "unknown" },
+        true,
+      ]),
   ],
   [
     "seat_signed_twice",

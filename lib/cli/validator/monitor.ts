@@ -61,6 +61,14 @@ function answerTo(path: string, vitals: Vitals): readonly [status: number, body:
   if (check === undefined) return [404, { status: "not-found", detail: "The paths are /metrics, /health and /ready." }];
   const unready = check(vitals);
   const { mode, seat, tip } = vitals.view;
-  const facts = { mode: mode.type, seat, height: tip.height, missing: missingIn(vitals) };
+  // A restart does not help a stuck table, so `/health` only says it.
+  const stuck = whyNotReady(vitals).find(({ reason }) => reason === "stuck")?.detail;
+  const facts = {
+    stuck: unready?.reason === "stuck" ? undefined : stuck,
+    mode: mode.type,
+    seat,
+    height: tip.height,
+    missing: missingIn(vitals),
+  };
   return unready === null ? [200, { status: "ok", ...facts }] : [503, { status: "unavailable", ...unready, ...facts }];
 }

@@ -6,9 +6,10 @@ import { countOf } from "@/lib/base/words";
 import type { Duties } from "@/lib/port/port";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
-import type { Mode, ObserverReason, TableView } from "@/lib/trace/trace";
+import type { Mode, ObserverReason, StuckView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { connectedSeats, type Missing, missingOf } from "@/lib/validator/headless/attendance";
+import { stuckWords } from "@/lib/validator/session/requestWords";
 import type { Execution } from "./execution";
 
 /** The facts about a running validator (vitals.ts collects them). */
@@ -19,6 +20,8 @@ export interface Vitals {
   /** The time in the current round, and since the last final block, on the monotonic clock. */
   readonly roundMs: number;
   readonly heightMs: number;
+  /** The time for which the view has shown the table as stuck at this block, or as not stuck. */
+  readonly stuckMs: number;
   readonly isOnline: boolean;
   readonly isStopping: boolean;
   /** The file that records a fork (P24) which this validator saw before its start; null if there is none. */
@@ -32,6 +35,7 @@ export const NO_VITALS: Vitals = {
   duties: null,
   roundMs: 0,
   heightMs: 0,
+  stuckMs: 0,
   isOnline: false,
   isStopping: false,
   forkFile: null,
@@ -76,6 +80,21 @@ export function whyNotReady(vitals: Vitals): readonly Unready[] {
 /** The validators that are not connected, and those without a vote in a round that is overdue. */
 export const missingIn = (vitals: Vitals): readonly Missing[] => missingOf(vitals.view, isOverdue(vitals));
 
+/** While links open, a validator briefly lacks a quorum that it is about to have. */
+const STUCK_MS = 5_000;
+
+/** P43: null unless the table has been stuck for some seconds. */
+export const stuckIn = ({ view, stuckMs }: Vitals): StuckView | null =>
+  stuckMs < STUCK_MS ? null : stuckAtPresent(view);
+
+/** A node that has too few links for a revival cannot tell, and reports `no-quorum`. */
+export function stuckAtPresent({ agenda: { stuck }, table }: View): StuckView | null {
+  return stuck && table && (stuck.isCertain || stuck.absent.length <= table.n - table.q) ? stuck : null;
+}
+
+export const stuckDetail = (table: TableView, stuck: StuckView): string =>
+  `the table is stuck, and continues when every operator has run \`roundtable revive\`: ${stuckWords(table, stuck)}`;
+
 type Started = Vitals & { readonly table: TableView; readonly duties: Duties };
 
 /** P38: a proposer with an answer that is this late takes no more envelopes. */
@@ -86,6 +105,10 @@ const EXECUTION_LATE_MS = 30_000;
 
 /** Each check returns a sentence, or false if it finds nothing wrong. */
 const CHECKS = {
+  stuck(started) {
+    const stuck = stuckIn(started);
+    return stuck !== null && stuckDetail(started.table, stuck);
+  },
   "seat-lost": ({ view: { mode }, duties }) =>
     (duties.isReplaced ? SEAT_LOST.replaced : mode.type === "observing" && SEAT_LOST[mode.why]) ?? false,
   "no-quorum"({ view, table }) {

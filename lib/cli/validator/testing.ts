@@ -2,7 +2,7 @@
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { block, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import type { View } from "@/lib/trace/view";
+import { EMPTY_AGENDA, type View } from "@/lib/trace/view";
 import type { Execution } from "./execution";
 import { NO_VITALS, type Vitals } from "./readiness";
 
@@ -14,6 +14,14 @@ export function vitalsAfter(facts: readonly TraceFact[], changes: Partial<View> 
   const view = viewOf([...[1, 2, 3].map(peerUp), final, entered(0, "decided", 2), ...facts]);
   return { ...NO_VITALS, view: { ...view, ...changes }, duties: DUTIES };
 }
+
+/** Cleo and Dan have lost their stores. */
+export const STUCK: Vitals = {
+  ...vitalsAfter([
+    { type: "agenda", agenda: { ...EMPTY_AGENDA, stuck: { lost: [2, 3], absent: [], isCertain: true } } },
+  ]),
+  stuckMs: 6_000,
+};
 
 const HASH = "0x00";
 export const CERTIFIED = {

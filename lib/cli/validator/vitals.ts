@@ -5,7 +5,7 @@ import type { Duties } from "@/lib/port/port";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
 import type { Session } from "@/lib/validator/session/session";
-import { missingIn, type Vitals, whyNotReady } from "./readiness";
+import { missingIn, stuckAtPresent, type Vitals, whyNotReady } from "./readiness";
 
 export interface VitalsWatch {
   read(): Vitals;
@@ -27,7 +27,7 @@ export function watchVitals(
 ): VitalsWatch {
   const path = join(folder, "halted");
   const forkFile = existsSync(path) ? path : null;
-  const [inRound, atHeight] = [createStopwatch(), createStopwatch()];
+  const [inRound, atHeight, whileStuck] = [createStopwatch(), createStopwatch(), createStopwatch()];
   const logs = [createChangeLog(tell), createWaitLog(tell)];
   let duties: Duties | null = null;
   let isStopping = false;
@@ -36,7 +36,18 @@ export function watchVitals(
     const { view, online } = session.store.getState();
     const roundMs = inRound(`${view.height}/${view.rounds.at(-1)?.round}/${view.rounds.at(-1)?.enteredAt}`);
     const heightMs = atHeight(`${view.beganAt}/${view.tip.height}`);
-    return { view, duties, roundMs, heightMs, isOnline: online === true, isStopping, forkFile, execution: execution() };
+    const stuckMs = whileStuck(`${view.tip.id}/${stuckAtPresent(view) !== null}`);
+    return {
+      view,
+      duties,
+      roundMs,
+      heightMs,
+      stuckMs,
+      isOnline: online === true,
+      isStopping,
+      forkFile,
+      execution: execution(),
+    };
   }
 
   const ask = async () => session.node().ask({ type: "duties" });

@@ -10,6 +10,7 @@ import type { Mode, TraceEvent, ValidatorView } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import type { Self, TabState, UserError } from "@/lib/validator/session/state";
 import { type Missing, seatWords } from "./attendance";
+import { createMilestones, type Milestone } from "./milestones";
 
 export type HeadlessEvent =
   /** In the room; `seatKey` is null for an observer. */
@@ -33,6 +34,7 @@ export type HeadlessEvent =
       /** With their former seats. */
       readonly left: readonly Member[];
     }
+  | Milestone
   | {
       readonly event: "mode";
       readonly mode: Mode["type"];
@@ -137,6 +139,7 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
   session.store.subscribe((state, before) => {
     for (const event of changes(state, before)) tell(event);
   });
+  const milestoneOf = createMilestones();
   const known: Known = { validators: [], from: 1, leader: null };
   let lastMode = "";
   for (const type of REPORTED)
@@ -150,9 +153,9 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
       const { table, seatedFrom } = session.store.getState().view;
       if (known.validators.length === 0 && table !== null)
         [known.validators, known.from] = [table.validators, seatedFrom];
-      const told = eventOf(event, known);
+      const told = [eventOf(event, known), milestoneOf(event, table?.params)];
       learn(known, event);
-      if (told !== null) tell(told);
+      for (const each of told) if (each !== null) tell(each);
     });
 }
 
@@ -174,6 +177,7 @@ const REPORTED = [
   "began",
   "sets",
   "seated",
+  "agenda",
   "entered",
   "drawn",
   "proposed",
@@ -251,6 +255,8 @@ function eventOf(event: TraceEvent, known: Known): HeadlessEvent | null {
     case "seated": {
       const [before, validators] = [membersOf(known.validators), membersOf(event.validators)];
       const [joined, left] = [without(validators, before), without(before, validators)];
+      // An amendment keeps the seats.
+      if (joined.length + left.length === 0 && event.params !== undefined) return null;
       return { event: "validators", from: event.from, seat: event.seat, validators, joined, left };
     }
     case "mode":

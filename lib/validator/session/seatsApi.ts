@@ -130,12 +130,7 @@ export function createSeats({ store, seats }: Session): Seats {
     return { id: motionIdOf(motion) };
   }
   return {
-    list() {
-      const { table, seatedFrom, standIns, away } = view();
-      if (table === null) return null;
-      const named = table.validators.map(({ name, signingKey }, seat) => ({ seat, name, signingKey }));
-      return { from: seatedFrom, seats: named, standIns, away, vouchersNeeded: vouchersNeeded(table) };
-    },
+    list: () => seatListOf(view()),
     async standIn() {
       mustChange(view());
       const { seat } = view();
@@ -158,6 +153,12 @@ export function createSeats({ store, seats }: Session): Seats {
       await seats.request({ type: "revive", tipId: view().tip.id, without: keys });
     },
   };
+}
+
+export function seatListOf({ table, seatedFrom, standIns, away }: View): SeatList | null {
+  if (table === null) return null;
+  const seats = table.validators.map(({ name, signingKey }, seat) => ({ seat, name, signingKey }));
+  return { from: seatedFrom, seats, standIns, away, vouchersNeeded: vouchersNeeded(table) };
 }
 
 /** The key of the validator with this signing key, public identity or seat. @throws `unknown-key` */

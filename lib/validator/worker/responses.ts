@@ -118,6 +118,8 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
     }
     case "duties":
       return { type: "duties", ...dutiesOf(runner.node) };
+    case "view":
+      return { type: "view", view: tracer.view };
     case "bind":
       return { type: "bind", binding: await runner.executor.bind(question.address) };
     case "pooledEnvelopes":

@@ -1,0 +1,117 @@
+/** The validator's side of `amend`, `seats remove`, `seats withdraw` and `revive`: what each request would do (P41, P43). */
+import { countOf } from "@/lib/base/words";
+import { stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
+import { readSigningKey } from "@/lib/protocol/chain/identityLine";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import type { RequestView, TableView } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
+import {
+  type AmendmentInput,
+  changesOf,
+  changeWords,
+  type ParamChange,
+  readAmendment,
+} from "@/lib/validator/session/amendments";
+import { NodeError } from "@/lib/validator/session/node";
+import { namesOf, removalEffect, revivalOutlook } from "@/lib/validator/session/requestWords";
+import { tableOf, validatorKey } from "@/lib/validator/session/seatsApi";
+
+export interface Plan {
+  /** All that the request does, in sentences. */
+  readonly effect: string;
+  /** Null if the table is already as the request asks. */
+  readonly request: RequestView | null;
+  /** For an amendment or a removal. */
+  readonly motion?: Moved;
+}
+
+export interface Moved {
+  readonly id: string;
+  readonly isInEffect: boolean;
+  readonly changes?: readonly ParamChange[];
+  /** The validator that a removal names. */
+  readonly signingKey?: PublicKey;
+}
+
+export function planAmendment(view: View, input: AmendmentInput): Plan {
+  const amendment = readAmendment(input);
+  if (!amendment.ok) throw new NodeError("refused", amendment.error);
+  const table = tableOf(view);
+  const checked = changesOf(table, amendment.value);
+  if (!checked.ok) throw new NodeError("refused", checked.error);
+  const changes = checked.value;
+  // A mistyped key must not look like a revoked one.
+  const idle = amendment.value.keys
+    .filter(({ list, key, isListed }) => isListed === table.params[list]?.includes(key))
+    .map(({ list, key, isListed }) => `${key} is ${isListed ? "already" : "not"} among the ${list}.`);
+  const lines =
+    changes.length === 0
+      ? [...idle, "The table already has these values."]
+      : [
+          "The amendment changes:",
+          ...changes.map((it) => `  ${changeWords(it)}`),
+          ...idle,
+          ...warningsOf(view, changes),
+        ];
+  return planOf({ type: "amend", amendment: amendment.value }, changes.length === 0, lines.join("\n"), { changes });
+}
+
+function warningsOf(view: View, changes: readonly ParamChange[]): readonly string[] {
+  const { releases, olderObservers } = view.agenda;
+  const unknown = releases.flatMap((release, seat) => (release === null ? [seat] : []));
+  const starts = (list: string) => changes.some(({ name, after }) => name === list && after === "listed");
+  return [
+    starts("submitters") && "only validators and listed keys can submit afterwards, so list your gateways' keys",
+    starts("readers") && "only validators and listed keys can read afterwards, so list your gateways' keys",
+    olderObservers > 0 &&
+      `${countOf(olderObservers, "connected observer or gateway", "connected observers or gateways")} of a release before 1.2.0 will get no further block until upgraded`,
+    unknown.length > 0 &&
+      `the release of ${namesOf(tableOf(view), unknown)} is unknown; one before 1.2.0 cannot follow`,
+  ].flatMap((warning) => (warning ? [`Warning: ${warning}.`] : []));
+}
+
+export function planRemoval(view: View, validator: string): Plan {
+  const table = tableOf(view);
+  const given = readSigningKey(validator);
+  const among = ({ validators }: Pick<TableView, "validators">) =>
+    validators.find(({ signingKey }) => given.ok && signingKey === given.value);
+  const former = among(table) === undefined ? view.past.map(among).findLast((found) => found) : undefined;
+  const key = former?.signingKey ?? validatorKey(table, validator);
+  const seat = table.validators.findIndex(({ signingKey }) => signingKey === key);
+  const effect = former ? `${former.name} has no seat any more.` : removalEffect(table, seat);
+  return planOf({ type: "remove", key }, former !== undefined, effect, { signingKey: key });
+}
+
+const planOf = (motion: Motion, isInEffect: boolean, effect: string, more: Partial<Moved>): Plan => ({
+  effect,
+  request: isInEffect ? null : { type: "motion", motion },
+  motion: { id: motionIdOf(motion), isInEffect, ...more },
+});
+
+/** Refuses until the table has been stuck at one block for some seconds, because a request ends when the tip changes. */
+export function planRevival(vitals: Vitals, absent: readonly string[]): Plan {
+  const { view } = vitals;
+  const table = tableOf(view);
+  const without = [...new Set(absent.map((validator) => validatorKey(table, validator)))].sort();
+  if (stuckIn(vitals) === null) throw new NodeError("not-stuck", NOT_STUCK);
+  const { effect, warning } = revivalOutlook(table, view, without);
+  return {
+    effect: warning === null ? effect : `${effect}\n${warning}`,
+    request: { type: "revive", tipId: view.tip.id, without },
+  };
+}
+
+const NOT_STUCK =
+  "lost stores do not keep this table from a quorum, as far as this validator can see. First start every validator, with its key file and an empty folder if it has lost its store";
+
+const ID_CHARS_MIN = 4;
+
+/** The one request whose ID begins with the given text. */
+export function requestNamed({ agenda }: View, given: string): View["agenda"]["requests"][number] {
+  const start = given.trim().toLowerCase();
+  const [first, second] = agenda.requests.filter(({ id }) => start.length >= ID_CHARS_MIN && id.startsWith(start));
+  if (first !== undefined && second === undefined) return first;
+  const want = first === undefined ? "the ID of one of this validator's requests" : "more of the ID";
+  throw new NodeError("unknown-request", `got ${given.slice(0, 80)}, want ${want}, as \`seats list\` prints it`);
+}
