@@ -45,6 +45,8 @@ export interface MotionView {
 export interface StuckView {
   /** The validators that have lost memory, and may not vote at the next height. */
   readonly lost: readonly Seat[];
+  /** The other validators that cannot vote with the rest: they have not finished a revival, or took no part in it. */
+  readonly apart: readonly Seat[];
   /** The validators without a link to this node. */
   readonly absent: readonly Seat[];
   /** False if the table continues when the absent validators return. */
@@ -76,7 +78,7 @@ export const agenda = record<AgendaView>({
   requests: list(record<AgendaView["requests"][number]>({ id: text, request, expiresAtMs: moment })),
   vouched: list(hash),
   motions: list(record<MotionView>({ id: text, motion, seats: list(seat), obstacle: orNull(text) })),
-  stuck: orNull(record<StuckView>({ lost: list(seat), absent: list(seat), isCertain: flag })),
+  stuck: orNull(record<StuckView>({ lost: list(seat), apart: list(seat), absent: list(seat), isCertain: flag })),
   revivers: list(record<AgendaView["revivers"][number]>({ seat, without: list(hash) })),
   plan: orNull(record<NonNullable<AgendaView["plan"]>>({ height: whole, carriedId: orNull(text), survivors: whole })),
 });

@@ -5,7 +5,7 @@ import { flag, listUpTo, mapped, refine, struct, textUpTo, u8, u64 } from "./cod
 import { defaultRules, type EvmParams } from "./evmParams";
 import { type PublicKey, publicKeyPart } from "./ids";
 import { pack } from "./packing";
-import { type Params, paramsFault } from "./params";
+import { DEDUP_WINDOW, type Params, paramsFault } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
 
 /** Both lists ascend, so that equal amendments have equal bytes. {@link sortedAmendment} puts them in order. */
@@ -55,7 +55,8 @@ export function amendedParams(before: Params, seats: number, { values, keys }: A
     if (isListed) params = { ...params, [list]: [...(others ?? []), key].toSorted() };
     else if (others !== undefined) params = { ...params, [list]: others };
   }
-  const fault = paramsFault(params, seats) ?? loweringFault(before, params);
+  // No amendment changes the window, and the simulator has windows that a genesis could not have.
+  const fault = paramsFault({ ...params, dedupWindow: DEDUP_WINDOW }, seats) ?? loweringFault(before, params);
   if (fault !== undefined) return err(fault);
   return equalBytes(pack(unboundedParamsPart, before), pack(unboundedParamsPart, params)) ? err(NO_CHANGE) : ok(params);
 }

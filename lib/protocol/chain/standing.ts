@@ -18,6 +18,8 @@ export interface Standing {
   readonly vouched: readonly PublicKey[];
   readonly motions: readonly Motion[];
   readonly revival: RevivalStanding | null;
+  /** The revival that the sender has promised or opened, until the table has passed it. */
+  readonly bound: Revival | null;
 }
 
 export interface RevivalStanding {
@@ -46,7 +48,7 @@ export interface Revival {
   readonly round: Round;
   /** The highest round in which a participant has voted for finality at that height. */
   readonly finalRound: Round | null;
-  /** False while this seat has only promised. */
+  /** False while this seat has only promised, and does not vote. */
   readonly isOpen: boolean;
   /** This seat had lost memory. */
   readonly wasLost: boolean;
@@ -78,6 +80,14 @@ export const revivalStandingPart = struct<RevivalStanding>({
   promised: nullable(hexOf<string>(32)),
 });
 
+export const revivalPart = struct<Revival>({
+  height: u64,
+  round: u32,
+  finalRound: nullable(u32),
+  isOpen: flag,
+  wasLost: flag,
+});
+
 export const standingPart = struct<Standing>({
   type: literal("standing"),
   release: refine(textUpTo(32), (text) =>
@@ -87,4 +97,5 @@ export const standingPart = struct<Standing>({
   vouched: listUpTo(VOUCHES_MAX + 1, publicKeyPart),
   motions: listUpTo(MOTIONS_MAX, motionPart),
   revival: nullable(revivalStandingPart),
+  bound: nullable(revivalPart),
 });

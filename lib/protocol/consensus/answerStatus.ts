@@ -11,8 +11,9 @@ import { heightsUntilIdle } from "./clock";
 import { haltIfForked } from "./fork";
 import { noteFinalHeight } from "./memory";
 import { bundleOf } from "./proposal";
+import { carriable } from "./revival";
 import { postponeIdle } from "./rounds";
-import { highestAttested, type PeerState, STATUS_RESPONSES_PER_SECOND_MAX } from "./state";
+import { type PeerState, STATUS_RESPONSES_PER_SECOND_MAX } from "./state";
 import { draftState, emit, roundOf, type StepContext } from "./stepContext";
 import { takeCertificate, votesOf } from "./tally";
 
@@ -28,7 +29,7 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   if (peer === undefined) return;
   // A height counts only with its certificate; height 1 needs none.
   if (peer.seat !== null && (status.tipCertificate !== null || status.height === 1))
-    noteFinalHeight(context, peer.seat, status.height - 1);
+    noteFinalHeight(context, peer.seat, status);
   answerStatus(context, from, status);
 }
 
@@ -73,7 +74,7 @@ function answer(context: StepContext, to: PeerId, status: Status): void {
   // The block is final, though its transactions are not here yet: the peer may have them (P12).
   if (current.decision !== null)
     emit(context, { type: "send", to, message: { type: "certificate", certificate: current.decision.certificate } });
-  const attested = highestAttested(current);
+  const attested = carriable(context.state);
   if (attested !== null && attested.round > (status.attestation?.round ?? -1))
     emit(context, { type: "send", to, message: { type: "certificate", certificate: attested } });
   for (const [round, at] of current.rounds)

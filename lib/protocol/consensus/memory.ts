@@ -4,7 +4,9 @@
  * it may have cast. A seat that receives a vote which contradicts its store has a second signer, and stops voting
  * (P16).
  */
+
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
+import type { Status } from "@/lib/protocol/chain/status";
 import { type SlotMessage, sameValue, slotOf } from "@/lib/protocol/chain/votes";
 import { revivalAt } from "./revival";
 import type { State } from "./state";
@@ -77,11 +79,12 @@ export function enterAmnesia(context: StepContext): void {
 }
 
 /** The Status of a seat: counts towards the end of listening, or towards the recovery from lost memory. */
-export function noteFinalHeight(context: StepContext, seat: Seat, finalHeight: Height): void {
+export function noteFinalHeight(context: StepContext, seat: Seat, { height, voteFloor }: Status): void {
   const { mode } = context.state;
   if (mode.type === "listening") countListened(context, new Set(mode.heard).add(seat));
-  else if (mode.type === "amnesiac" && !mode.raising) {
-    const highest = Math.max(finalHeight, mode.heights.get(seat) ?? 0);
+  // A seat that has lost memory itself may be far behind its forgotten votes, so its height proves nothing.
+  else if (mode.type === "amnesiac" && !mode.raising && voteFloor <= height) {
+    const highest = Math.max(height - 1, mode.heights.get(seat) ?? 0);
     collectFinalHeight(context, new Map(mode.heights).set(seat, highest));
   }
 }

@@ -2,9 +2,10 @@
  * P43: what a revival changes in the rules. The participants skip to a round in which no validator can have voted, so those
  * that have lost memory may vote again. lib/validator/machine/membership/reviving.ts agrees on that round.
  */
+import type { AttestationCertificate } from "@/lib/protocol/chain/certificate";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import type { Revival } from "@/lib/protocol/chain/standing";
-import type { State } from "./state";
+import { highestAttested, type State } from "./state";
 import { draftState, note, type StepContext } from "./stepContext";
 
 /** If the revival's height may have been decided before, the next one may have forgotten votes too. */
@@ -22,6 +23,10 @@ export function isSkipped(state: State, round: Round): boolean {
   if (!revival?.isOpen || round >= revival.round) return false;
   return height > revival.height || round > (revival.finalRound ?? -1);
 }
+
+/** The highest attestation certificate below a round, except in skipped rounds, whose blocks may be lost. */
+export const carriable = (state: State, below = Number.POSITIVE_INFINITY): AttestationCertificate | null =>
+  highestAttested(state.current, (round) => round < below && !isSkipped(state, round));
 
 /** @param seat a validator of a small table has given up its seat when it lost memory (P17) */
 export function onRevival(context: StepContext, revival: Revival, seat: Seat): void {

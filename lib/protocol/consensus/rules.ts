@@ -10,10 +10,10 @@ import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { type NullifyReason, type SlotMessage, slotOf, type Unsigned } from "@/lib/protocol/chain/votes";
 import { awaitsAnswers, isValid } from "./blocks";
 import { deadlineMs } from "./clock";
-import { isSkipped, revivalAt } from "./revival";
+import { carriable, isSkipped, revivalAt } from "./revival";
 import { enterRound, schedule, startGrace } from "./rounds";
 import { spread } from "./spread";
-import { finalityIn, highestAttested, type RoundState, type State } from "./state";
+import { finalityIn, type RoundState, type State } from "./state";
 import { sendStatus } from "./status";
 import {
   currentRound,
@@ -55,7 +55,8 @@ function fireOne(context: StepContext): boolean {
 /** Our seat if it may vote at the current height, otherwise null (P16, P17, P43). */
 export function votingSeat(state: State): Seat | null {
   const { seat, mode, voteFloor, current } = state;
-  if (current.round < (revivalAt(state, current.height)?.round ?? 0)) return null;
+  const revival = revivalAt(state, current.height);
+  if (revival !== undefined && (!revival.isOpen || current.round < revival.round)) return null;
   return mode.type === "active" && current.height >= voteFloor && current.decision === null ? seat : null;
 }
 
@@ -233,7 +234,7 @@ function propose(context: StepContext, seat: Seat, { commitment, mine, attested,
   const { height, round, phase } = current;
   if (phase.clearing || phase.deadlinePassed || mine.proposed || commitment === null) return false;
   if (attested !== null || proposal !== null || proposerOf(context.table, commitment.beta) !== seat) return false;
-  const highest = highestAttested(current, (earlier) => earlier < round && !isSkipped(context.state, earlier));
+  const highest = carriable(context.state, round);
   if (!allNullified(context.state, highest === null ? 0 : highest.round + 1, round)) return false;
   if (highest === null) {
     if (poolWaiting === 0 && !phase.idleOver) return false;

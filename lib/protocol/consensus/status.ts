@@ -3,8 +3,9 @@
 import type { PeerId } from "@/lib/base/peer";
 import { roundsToBitmap, type SeenOfRound, type Status } from "@/lib/protocol/chain/status";
 import type { Vote } from "@/lib/protocol/chain/votes";
+import { carriable } from "./revival";
 import { type Occasion, spread } from "./spread";
-import { highestAttested, type RoundState } from "./state";
+import type { RoundState } from "./state";
 import { currentRound, emit, type StepContext } from "./stepContext";
 
 export const broadcastStatus = (context: StepContext): void =>
@@ -24,9 +25,9 @@ function statusOf(context: StepContext): Status {
     tipId: tip.id,
     tipCertificate,
     round: current.round,
-    attestation: highestAttested(current),
+    attestation: carriable(context.state),
     nullified: roundsToBitmap([...current.rounds].filter(([, at]) => at.nullified !== null).map(([round]) => round)),
-    voteFloor,
+    voteFloor: context.state.mode.type === "amnesiac" ? Number.MAX_SAFE_INTEGER : voteFloor,
     restFrom,
     seen: seenOf(currentRound(context)),
   };

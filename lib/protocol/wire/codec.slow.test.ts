@@ -63,6 +63,7 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
     vouched: [],
     motions: [{ type: "amend", amendment: { values: [{ name: "roundMs", value: draw(9_999) }], keys: [] } }],
     revival: null,
+    bound: { height: draw(99), round: draw(9), finalRound: null, isOpen: draw(1) === 1, wasLost: false },
   }),
   invite: (draw, n) => ({ type: "invite", seat: draw(n - 1) }),
   hello: (draw, n) => ({ type: "hello", sealed: draw(1) === 0 ? null : sampleSignedGenesis(draw, n) }),

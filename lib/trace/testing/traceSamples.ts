@@ -80,7 +80,7 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
         ].map((request) => ({ id: request.type, request, expiresAtMs: STARTED_MS })),
         vouched: [key],
         motions: [{ id, motion: { type: "amend", amendment }, seats: [0, 3], obstacle: "got 2" }],
-        stuck: { lost: [1], absent: [2], isCertain: false },
+        stuck: { lost: [1], apart: [], absent: [2], isCertain: false },
         revivers: [{ seat: 0, without: [key] }],
         plan: { height: 1, carriedId: id, survivors: 2 },
       },

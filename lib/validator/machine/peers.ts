@@ -85,9 +85,16 @@ function introduce(context: Context, to: PeerId): void {
   sendTo(context, [to], { type: "level", level: WIRE_LEVEL.own });
 }
 
-export function onLevel({ peers }: NodeState, from: PeerId, level: number): void {
-  const peer = peers.get(from);
-  if (peer !== undefined) peer.level = level;
+export function onLevel(context: Context, from: PeerId, level: number): void {
+  const peer = context.node.peers.get(from);
+  if (peer === undefined) return;
+  // If this node has restarted while the link stayed open, it has handled the peer's hello as that of an older release.
+  const isLate = peer.network === "ours" && peer.level < WIRE_LEVEL.amendments && level >= WIRE_LEVEL.amendments;
+  peer.level = level;
+  if (!isLate) return;
+  context.node.seating.requests.isStirred = true;
+  tellStanding(context, [from]);
+  if (context.node.table.isAmended) feed(context, { type: "tellHeight" });
 }
 
 export function heardStatus({ node, now }: Context, from: PeerId, { height }: Status): void {

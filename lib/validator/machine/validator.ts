@@ -82,7 +82,7 @@ import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { withheld } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
-import { onRangeLookedUp, onRangeVerified, pumpSync } from "@/lib/validator/machine/sync/catchUp";
+import { onRangeLookedUp, onRangeVerified, pumpSync, syncLastBlock } from "@/lib/validator/machine/sync/catchUp";
 import { noteCaughtUp } from "@/lib/validator/machine/sync/caughtUp";
 import { openAncestry, pumpAncestry } from "@/lib/validator/machine/sync/checkpoint";
 import { onFinal } from "@/lib/validator/machine/sync/finalize";
@@ -206,7 +206,7 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
     case "hello":
       return message.sealed === null ? onGreeting(context, from) : onHello(context, from);
     case "level":
-      return onLevel(node, from, message.level);
+      return onLevel(context, from, message.level);
     case "executor":
       return; // The runtime passes it to the executor.
     case "announce":
@@ -274,7 +274,7 @@ function onTimer(context: Context, timer: NodeTimer, lateMs: number): void {
     case "retry":
       context.node.retryScheduled = false;
       context.node.wantsChanged = true;
-      return;
+      return syncLastBlock(context.node);
   }
 }
 

@@ -76,7 +76,7 @@ test.each([
     const tip = () => host(0).runner.node.core.tip;
     const isStuck = ({ seat, runner }: TestHost) => agenda(seat).stuck !== null && runner.node.core.tip.id === tip().id;
     await expect.poll(() => present.every(isStuck)).toBe(true);
-    expect(agenda(0).stuck).toEqual({ lost, absent, isCertain: absent.length === 0 });
+    expect(agenda(0).stuck).toEqual({ lost, apart: [], absent, isCertain: absent.length === 0 });
     const wish = { type: "revive", tipId: tip().id, without: absent.map(keyOf) } as const;
     for (const { runner } of present) expect(runner.wish(wish)).toBeUndefined();
     await advance(present);

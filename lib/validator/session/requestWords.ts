@@ -53,8 +53,16 @@ export const withoutWords = (table: TableView, without: readonly PublicKey[]): s
   without.length === 0 ? "" : ` without ${without.map((key) => keyWords(table, key)).join(", ")}`;
 
 /** Why the table is stuck, without a full stop. */
-export function stuckWords(table: Pick<TableView, "validators">, { lost, absent, isCertain }: StuckView): string {
-  const loss = `${namesOf(table, lost)} ${lost.length === 1 ? "has lost its store" : "have lost their stores"}`;
+export function stuckWords(
+  table: Pick<TableView, "validators">,
+  { lost, apart, absent, isCertain }: StuckView,
+): string {
+  const loss = [
+    lost.length > 0 && `${namesOf(table, lost)} ${lost.length === 1 ? "has lost its store" : "have lost their stores"}`,
+    apart.length > 0 && `${namesOf(table, apart)} ${apart.length === 1 ? "has" : "have"} not finished a revival`,
+  ]
+    .filter(Boolean)
+    .join(", and ");
   if (absent.length === 0) return loss;
   const away = `${namesOf(table, absent)} ${absent.length === 1 ? "is" : "are"} not connected`;
   return `${loss}, and ${away}${isCertain ? "" : ". The table continues by itself if every absent validator returns with its store"}`;

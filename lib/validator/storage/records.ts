@@ -4,7 +4,7 @@
  */
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { certificateCodec, certificateParts, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
-import { type Codec, codec, flag, listUpTo, nullable, struct, u32, u64 } from "@/lib/protocol/chain/codec";
+import { type Codec, codec, flag, listUpTo, nullable, struct, u64 } from "@/lib/protocol/chain/codec";
 import { evidencePart } from "@/lib/protocol/chain/evidence";
 import { type Header, headerPart } from "@/lib/protocol/chain/header";
 import {
@@ -19,7 +19,7 @@ import {
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { unboundedParamsPart } from "@/lib/protocol/chain/paramsCodec";
 import { signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
-import type { Revival } from "@/lib/protocol/chain/standing";
+import { revivalPart } from "@/lib/protocol/chain/standing";
 import { type Transaction, transactionPart } from "@/lib/protocol/chain/transaction";
 import { SEATS_MAX, type ValidatorSet, validatorSetPart } from "@/lib/protocol/chain/validatorSet";
 import { slotMessagePart } from "@/lib/protocol/chain/votes";
@@ -81,10 +81,7 @@ export const setRecord = codec<ValidatorSet>("validator set", {
     return reader.at < reader.bytes.length ? { ...set, params: unboundedParamsPart.read(reader) } : set;
   },
 });
-export const revivalRecord = codec(
-  "revival",
-  struct<Revival>({ height: u64, round: u32, finalRound: nullable(u32), isOpen: flag, wasLost: flag }),
-);
+export const revivalRecord = codec("revival", revivalPart);
 export const evidenceRecord = codec("evidence", evidencePart);
 const bodyRecord: Codec<readonly Transaction[]> = codec("body", listUpTo(BLOCK_TXS_MAX, transactionPart));
 export const candidateRecord = codec(

@@ -1,4 +1,5 @@
 /** P41: takes, stores, expires and withdraws the operator's requests, and exchanges standings with the peers. */
+
 import type { PeerId } from "@/lib/base/peer";
 import { amendedParams, NO_CHANGE } from "@/lib/protocol/chain/amendment";
 import { seatOf } from "@/lib/protocol/chain/genesis";
@@ -17,8 +18,9 @@ import {
 } from "@/lib/validator/machine/state/requestState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { StoredRequests } from "@/lib/validator/records/requests";
+import type { WriteBatch } from "@/lib/validator/records/writes";
 import { motionFault, motionIdsOf, pumpMotions } from "./motions";
-import { heldSeat, lostUntilOf, pumpRevival, requestRevival, revivalFault } from "./reviving";
+import { boundOf, heldSeat, lostUntilOf, pumpRevival, requestRevival, retractRevival, revivalFault } from "./reviving";
 import { lookAtAsks, tellStandIns } from "./seating";
 
 /** Why this node refuses its operator's wish, or undefined. */
@@ -44,11 +46,12 @@ export function onWish(context: Context, wish: Wish): void {
 }
 
 /** An approval that this validator has already signed stays valid, and so does the promise of a revival. */
-export function retract({ seating }: NodeState, id: string): void {
+export function retract(node: NodeState, id: string): void {
+  const { seating } = node;
   const request = requestsOf(seating).find((each) => requestIdOf(each) === id);
   if (request === undefined) return;
   if (request.type === "motion") seating.requests.motions.delete(id);
-  if (request.type === "revive") Object.assign(seating.requests, { revival: null, isPromising: false });
+  if (request.type === "revive") retractRevival(node);
   // A vouch for this validator's own seat is also a handover.
   const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
   if (key) seating.words.delete(key);
@@ -61,12 +64,13 @@ export function pumpRequests(context: Context, hasMoved: boolean): void {
   const { node, now } = context;
   const { requests } = node.seating;
   if (hasMoved) for (const [id, atMs] of requests.expiries) if (atMs <= now.wallMs) retract(node, id);
-  pumpRevival(context);
-  const isFloorNews = lostUntilOf(node) !== (requests.told?.lostUntil ?? 0);
+  const promise = pumpRevival(context);
+  const { lostUntil = 0, bound = null } = requests.told ?? {};
+  const isFloorNews = lostUntilOf(node) !== lostUntil || boundOf(node) !== bound;
   if (hasMoved || requests.isStirred) pumpMotions(context);
   if (!requests.isStirred && !isFloorNews) return;
   requests.isStirred = false;
-  if (requests.isChanged) store(context);
+  if (requests.isChanged) store(context, promise);
   const standing = standingOf(node);
   const isNews = JSON.stringify(standing) !== JSON.stringify(requests.told);
   if (isNews && (requests.told !== null || !isBlank(standing))) tellStanding(context, neighbours(context));
@@ -74,7 +78,8 @@ export function pumpRequests(context: Context, hasMoved: boolean): void {
   tellStandIns(context);
 }
 
-function store({ node, now, out }: Context): void {
+/** @param promise shares the write, so that no restart finds a revival beside the report of another one */
+function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
   const { requests } = node.seating;
   const items = requestsOf(node.seating).map((request) => ({
     request,
@@ -84,7 +89,7 @@ function store({ node, now, out }: Context): void {
   for (const { request, expiresAtMs } of items) requests.expiries.set(requestIdOf(request), expiresAtMs);
   requests.isChanged = false;
   requests.writes++;
-  const batch = { requests: { setFrom: node.table.from, items } };
+  const batch = { ...promise, requests: { setFrom: node.table.from, items } };
   out.push({ type: "write", batch, vote: null, purpose: { type: "requests" } });
 }
 
@@ -139,11 +144,12 @@ function standingOf(node: NodeState): Standing {
     vouched: heldSeat(node) === null ? [] : vouchedKeys(node.seating),
     motions: [...requests.motions.values()].map(({ motion }) => motion),
     revival: requests.revival && requests.isPromising ? { ...requests.revival, promised: null } : requests.revival,
+    bound: boundOf(node),
   };
 }
 
-const isBlank = ({ lostUntil, vouched, motions, revival }: Standing): boolean =>
-  lostUntil === 0 && vouched.length + motions.length === 0 && revival === null;
+const isBlank = ({ lostUntil, vouched, motions, revival, bound }: Standing): boolean =>
+  lostUntil === 0 && vouched.length + motions.length === 0 && revival === null && bound === null;
 
 /** An older release treats a message that it does not know as a fault. */
 export function tellStanding(context: Context, peers: readonly PeerId[]): void {

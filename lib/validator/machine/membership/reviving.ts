@@ -1,15 +1,25 @@
 /** P43: finds that a table is stuck, and agrees with the other participants on the round in which it continues. */
-import { fromHex } from "@/lib/base/bytes";
+
+import { type Bytes, fromHex } from "@/lib/base/bytes";
+import { u64 } from "@/lib/protocol/chain/codec";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import { type BlockId, type Height, idOf, type PublicKey, type Round, type Seat } from "@/lib/protocol/chain/ids";
 import { pack } from "@/lib/protocol/chain/packing";
-import { type Revival, type RevivalReport, type RevivalStanding, reportPart } from "@/lib/protocol/chain/standing";
+import {
+  type Revival,
+  type RevivalReport,
+  type RevivalStanding,
+  reportPart,
+  type Standing,
+} from "@/lib/protocol/chain/standing";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { revivalAt } from "@/lib/protocol/consensus/revival";
+import { assembled } from "@/lib/protocol/gossip/assembly";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import { hasWindow, isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { noteRequests } from "@/lib/validator/machine/state/requestState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import type { WriteBatch } from "@/lib/validator/records/writes";
 
 /** This node's seat, also if it has stopped voting at a small table because it has lost memory. */
 export const heldSeat = ({ core, table, signingKey }: NodeState): Seat | null =>
@@ -23,32 +33,44 @@ export function lostUntilOf(node: NodeState): Height {
   return core.voteFloor > core.current.height ? core.voteFloor : 0;
 }
 
+/** A peer that is a height behind still needs to know this validator's revival. */
+export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =>
+  revival !== undefined && tip.height <= revival.height + 1 ? revival : null;
+
 export interface Stuck {
   /** The validators that have lost memory, and may not vote at the next height. */
   readonly lost: readonly Seat[];
+  /** The other validators that cannot vote with the rest: they have not finished a revival, or took no part in it. */
+  readonly apart: readonly Seat[];
   /** The validators without a link to this node. */
   readonly absent: readonly Seat[];
   /** False if the table continues when the absent validators return. */
   readonly isCertain: boolean;
 }
 
-/** Null unless lost memory keeps the linked validators from being a quorum. */
+/** Null unless lost memory or an earlier revival keeps the linked validators from being a quorum. */
 export function stuckOf(node: NodeState): Stuck | null {
   const { table, core, sync, peers } = node;
   if (sync.goal > core.tip.height || isBelowCheckpoint(node) || !hasWindow(node)) return null;
   const own = heldSeat(node);
-  const floors = new Map<Seat, Height>(own === null ? [] : [[own, lostUntilOf(node)]]);
-  for (const { seat, network, standing } of peers.values()) {
-    if (seat === null || network !== "ours" || seat === own) continue;
-    floors.set(seat, standing?.lostUntil ?? 0);
-  }
+  const linked = new Map<Seat, Partial<Pick<Standing, "lostUntil" | "bound">>>();
+  for (const { seat, network, standing = {} } of peers.values())
+    if (seat !== null && network === "ours") linked.set(seat, standing);
+  if (own !== null) linked.set(own, { lostUntil: lostUntilOf(node), bound: boundOf(node) });
   const seats = [...table.validators.keys()];
-  const lost = seats.filter((seat) => (floors.get(seat) ?? 0) > core.current.height);
-  const absent = seats.filter((seat) => !floors.has(seat));
-  const spare = table.n - table.q;
-  return lost.length > 0 && lost.length + absent.length > spare
-    ? { lost, absent, isCertain: lost.length > spare }
-    : null;
+  const lost = seats.filter((seat) => (linked.get(seat)?.lostUntil ?? 0) > core.current.height);
+  const absent = seats.filter((seat) => !linked.has(seat));
+  const others = seats.filter((seat) => linked.has(seat) && !lost.includes(seat));
+  // Validators vote together only if they start this height in the same round.
+  const starts = others.map((seat) => {
+    const revival = revivalAt({ revival: linked.get(seat)?.bound ?? undefined }, core.current.height);
+    return revival === undefined ? 0 : revival.isOpen ? revival.round : null;
+  });
+  const sizeOf = (start: Round): number => starts.filter((each) => each === start).length;
+  const [common] = starts.filter((start) => start !== null).sort((a, b) => sizeOf(b) - sizeOf(a) || b - a);
+  const apart = others.filter((_, at) => starts[at] !== common);
+  const [unable, spare] = [lost.length + apart.length, table.n - table.q];
+  return unable > 0 && unable + absent.length > spare ? { lost, apart, absent, isCertain: unable > spare } : null;
 }
 
 /** Why this validator refuses its operator's request for a revival after this block, or undefined. */
@@ -115,24 +137,27 @@ export interface Plan {
 export function planOf({ table }: NodeState, reports: readonly RevivalReport[]): Plan {
   const survivors = reports.filter(({ isLost }) => !isLost).length;
   const votes = reports.flatMap(({ vote }) => (vote && (survivors > table.n - table.q || vote.hasBlock) ? [vote] : []));
+  const half = (parts: Bytes[]): string => idOf("rt/revival/v1", fromHex(table.networkId), ...parts).slice(0, HALF);
   return {
-    id: idOf("rt/revival/v1", fromHex(table.networkId), ...reports.map((report) => pack(reportPart, report))),
+    id: half(reports.map(({ nonce }) => pack(u64, nonce))) + half(reports.map((report) => pack(reportPart, report))),
     round: Math.max(...reports.map(({ round }) => round)) + 2,
     vote: votes.sort((a, b) => b.round - a.round)[0] ?? null,
     survivors,
   };
 }
 
-/** Runs after every input while the operator has asked for a revival. */
-export function pumpRevival(context: Context): void {
+/** The hexadecimal digits of each half of a plan's ID. The first half names the requests, and the second the reports. */
+const HALF = 32;
+const hasOtherRequests = ({ promised }: RevivalStanding, { id }: Plan): boolean =>
+  promised !== null && !promised.startsWith(id.slice(0, HALF));
+
+/** Runs after every input. Returns what must be stored with the requests, and so before every vote that it allows. */
+export function pumpRevival(context: Context): WriteBatch | undefined {
   const { node } = context;
   const { requests } = node.seating;
   const seat = heldSeat(node);
   if (requests.revival === null || node.writing !== null) return;
-  if (seat === null || requests.revival.report.tipId !== node.core.tip.id) {
-    Object.assign(requests, { revival: null, isPromising: false });
-    return noteRequests(node.seating);
-  }
+  if (seat === null || requests.revival.report.tipId !== node.core.tip.id) return retractRevival(node);
   if (requests.isPromising || isOpened(node)) return;
   if (requests.revival.promised === null) refresh(node, requests.revival);
   const own = requests.revival;
@@ -142,27 +167,30 @@ export function pumpRevival(context: Context): void {
     node,
     standings.map(({ report }) => report),
   );
-  if (own.promised !== null && own.promised !== plan.id) return refresh(node, own);
-  if (plan.round >= ROUNDS_MAX || standings.some(({ promised }) => promised !== null && promised !== plan.id)) return;
-  const isOpen = standings.every(({ promised }) => promised !== null);
-  if (own.promised !== null && !isOpen) return;
+  // Only a plan of other requests can have been opened. If every new plan changed the reports, they could change for ever.
+  if (hasOtherRequests(own, plan)) return refresh(node, own);
+  if (plan.round >= ROUNDS_MAX || standings.some((each) => hasOtherRequests(each, plan))) return;
+  const isOpen = standings.every(({ promised }) => promised === plan.id);
+  if (own.promised === plan.id && !isOpen) return;
+  const { vote, isLost: wasLost } = own.report;
   const { height } = node.core.current;
-  const revival: Revival = {
-    height,
-    round: plan.round,
-    finalRound: plan.vote?.round ?? null,
-    isOpen,
-    wasLost: own.report.isLost,
-  };
-  // Writes keep their order, so every vote that the revival allows is stored after it.
-  context.out.push({ type: "write", batch: { revival }, vote: null, purpose: { type: "nothing" } });
+  const revival: Revival = { height, round: plan.round, finalRound: plan.vote?.round ?? null, isOpen, wasLost };
   feed(context, { type: "revival", revival, seat });
   if (!isOpen) Object.assign(requests, { revival: { report: own.report, promised: plan.id }, isPromising: true });
   noteRequests(node.seating);
+  // A finality vote is stored without its block, and the plan may rely on this copy.
+  const block = vote?.hasBlock && !node.durableBlocks.has(vote.blockId) ? assembled(node.assembly, vote.blockId) : null;
+  if (block !== null) node.durableBlocks.add(block.blockId);
+  return { revival, ...(block && { candidates: [block] }) };
 }
 
-/** Until its promise, a participant still votes, so its report can change. */
-function refresh(node: NodeState, held: RevivalStanding): void {
+export function retractRevival({ seating }: NodeState): undefined {
+  Object.assign(seating.requests, { revival: null, isPromising: false });
+  noteRequests(seating);
+}
+
+/** Until its promise, a participant still votes, so its report can change. A new report covers the round of an earlier promise. */
+function refresh(node: NodeState, held: RevivalStanding): undefined {
   const report = reportOf(node, held.report);
   if (held.promised === null && JSON.stringify(report) === JSON.stringify(held.report)) return;
   node.seating.requests.revival = { report, promised: null };

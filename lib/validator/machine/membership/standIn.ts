@@ -186,11 +186,12 @@ export function gather(context: Context, id: ChangeId, { change, consent, approv
 /**
  * P36: whether this key cannot have voted with an earlier store. A change of the present set that was final before this run has
  * an honest voter among any q validators, so it lies at or below the highest height that they report. A later change is new.
+ * Any q reports will do, so a validator that reports a false height cannot keep the newcomer out.
  */
 function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;
   if (!seating.mayHaveVoted) return true;
-  if (seating.reported.size < table.q || core.tip.height < Math.max(...seating.reported.values())) return false;
+  if ([...seating.reported.values()].filter((height) => height <= core.tip.height).length < table.q) return false;
   // A change that is being written may seat this key.
   if (node.writing !== null) return false;
   seating.mayHaveVoted = false;

@@ -3,6 +3,7 @@
  * Whenever no write is in progress, the clients take turns, one transaction each, until the mempool has no more room. The
  * transactions that were taken share one write. When that write is durable, they are forwarded and their requests answered.
  */
+
 import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
@@ -18,7 +19,7 @@ import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { envelopeQuota } from "./envelopeQuota";
 import { addSubmission, batchOf, confirmStored, dropUnstored, isLaneFull, nodeRefusal, roomFor } from "./transactions";
-import { isInStoredWindow, isStale, withinWindow } from "./window";
+import { expireReserved, isInStoredWindow, isStale, withinWindow } from "./window";
 
 /** How long submissions wait while the local lane is full. If no block frees room in this time, the table has stalled. */
 const FULL_WAIT_MS = 15_000;
@@ -174,7 +175,9 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
   const { at, id, tx, isFinal } = entry;
   // The first attempt of a retried submission may have become final below the window.
   const isLate = !isCovered && retryFrom !== null && !node.pool.laneOf.has(id) && isStale(node, retryFrom);
-  const added = isFinal ? null : isLate ? LATE_RETRY : (nodeRefusal(node) ?? addSubmission(node, id, tx));
+  // P40: an amendment may have turned sealing on while the transaction waited.
+  const refusal = isLate ? LATE_RETRY : (nodeRefusal(node) ?? submissionFault(tx, node.table.params));
+  const added = isFinal ? null : (refusal ?? addSubmission(node, id, tx));
   if (typeof added === "string") return { request, at, id, duplicate: added === "duplicate" };
   answer(
     context,
@@ -207,6 +210,11 @@ export function onSubmitted(context: Context, { taken }: Submitted): void {
   context.node.admission.writes--;
   confirmStored(context, taken);
   for (const { request, at, id, duplicate } of taken) answer(context, request, at, { ok: true, id, duplicate });
+  if (context.node.table.isAmended)
+    expireReserved(
+      context,
+      taken.map(({ id }) => id),
+    );
 }
 
 export function onNotWritten(context: Context, { taken }: Submitted): void {

@@ -171,6 +171,8 @@ export function onDelivered(
     // While the store was being queried, a proposal that contains this transaction may have arrived.
     if (node.txWants.wants.get(id)?.needed && got(node.txWants, id)) supplyBody(context, id, tx);
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
+    // P40: an amendment may have turned sealing on during the lookup.
+    if (isReserved(node.table.params, tx)) continue;
     const predecessor = after[i] ?? null;
     const isPending = predecessor !== null && !final.has(predecessor);
     const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: isPending ? predecessor : null });

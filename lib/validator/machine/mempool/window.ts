@@ -6,10 +6,12 @@
  * cases in which that knowledge does not cover the whole log: a message from a peer whose log was much shorter, and a
  * jump to an anchor, which skips log entries (P22).
  */
+
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
+import { isReserved } from "@/lib/protocol/chain/reserved";
 import { got } from "@/lib/protocol/gossip/fetcher";
-import { isOwn, removeFromPool } from "@/lib/protocol/mempool/pool";
+import { isOwn, pooledTx, removeFromPool } from "@/lib/protocol/mempool/pool";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { storedLogSize } from "@/lib/validator/machine/state/unstored";
@@ -84,6 +86,21 @@ export function restoreExpired(context: Context, stored: readonly TxId[], reserv
     out.push({ type: "write", batch, vote: null, purpose: { type: "nothing" } });
   }
   if (ids.length > 0) trace(context, { type: "expired", ids });
+}
+
+/**
+ * P40: from the amendment that turns sealing on, only validators write the answers' namespace (P38). Drops those of these
+ * transactions that clients have submitted to it before. One that is being stored stays until the write has finished.
+ */
+export function expireReserved(context: Context, ids: readonly TxId[]): void {
+  const { pool, table } = context.node;
+  const reserved = ids.filter((id) => {
+    const tx = pooledTx(pool, id);
+    return tx !== undefined && isReserved(table.params, tx) && !pool.unwritten.has(id);
+  });
+  const own = reserved.filter((id) => isOwn(pool, id));
+  removeFromPool(pool, reserved);
+  restoreExpired(context, [], own);
 }
 
 /** Removes transactions from the expired list, because they are final or were submitted again. */

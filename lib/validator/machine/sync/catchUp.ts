@@ -3,6 +3,7 @@
  * validator that is far behind requests an outline instead of full blocks. An outline contains the transaction IDs of
  * many blocks, and only the last block in full.
  */
+
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import { certificateFault, type FinalityCertificate, votesIn } from "@/lib/protocol/chain/certificate";
@@ -22,7 +23,7 @@ import type { Assembled } from "@/lib/protocol/gossip/assembly";
 import { ancestryFault, isAncestryUnserved } from "@/lib/protocol/sync/ancestry";
 import { blocksOf } from "@/lib/protocol/sync/gaps";
 import { newestDue, takeNewest } from "@/lib/protocol/sync/newest";
-import { arrive, ban, nextRange, requestsDue, unserved } from "@/lib/protocol/sync/sync";
+import { arrive, ban, nextRange, noteClaim, requestsDue, unserved } from "@/lib/protocol/sync/sync";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
@@ -50,6 +51,18 @@ export function pumpSync(context: Context): void {
   if (node.applying !== null) return finish(context);
   const next = nextRange(node.sync, node.core.tip.height);
   if (next !== null) begin(context, next.peer, next.range);
+}
+
+/**
+ * P42: the final block that this validator still lacks may have removed it. Its peers then serve that block only as a range.
+ * Call when a request for the block or its transactions is repeated.
+ */
+export function syncLastBlock({ core, table, peers, sync, assembly }: NodeState): void {
+  const { decision, height } = core.current;
+  if (decision === null || decision.asked || core.seat === null || table.params.dedupWindow === undefined) return;
+  const { blockId, signers } = decision.certificate;
+  if (assembly.blocks.get(blockId)?.header?.seatsAfter === table.setHash) return;
+  for (const [peer, { seat }] of peers) if (seat !== null && signers.includes(seat)) noteClaim(sync, peer, height);
 }
 
 /** Emits a trace event if no connected peer can serve the missing blocks. The event is emitted once per outage. */

@@ -20,7 +20,7 @@ import { isAwaitingFloor } from "@/lib/protocol/consensus/memory";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
 import { forgetNeeded, got } from "@/lib/protocol/gossip/fetcher";
 import { resolve } from "@/lib/protocol/mempool/early";
-import { isOwn, pooledTx, removeFromPool } from "@/lib/protocol/mempool/pool";
+import { removeFromPool } from "@/lib/protocol/mempool/pool";
 import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import { ageGoal } from "@/lib/protocol/sync/sync";
 import { noteVoter } from "@/lib/validator/machine/membership/absence";
@@ -28,7 +28,7 @@ import { renewSeating } from "@/lib/validator/machine/membership/seating";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/admission";
 import { oweBelowAnchor, oweFinal, settleAnswers } from "@/lib/validator/machine/mempool/answering";
 import { releaseEarly } from "@/lib/validator/machine/mempool/arrivals";
-import { expiredAtAnchor, expirePending, forgetExpired, restoreExpired } from "@/lib/validator/machine/mempool/window";
+import { expiredAtAnchor, expirePending, expireReserved, forgetExpired } from "@/lib/validator/machine/mempool/window";
 import { adaptSize } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
 import type { WritePurpose } from "@/lib/validator/machine/state/effect";
@@ -224,16 +224,9 @@ function applyParams(context: Context, before: ChainConfig): void {
   const { params } = node.table;
   if (hasStateCertificates(params.evm)) node.execution ??= createExecution(node.core, now.monotonicMs);
   if (before.params.sealedMax || !params.sealedMax) return;
-  // P38: only validators may write the answers' namespace from now on.
-  const reserved = [...node.pool.laneOf.keys()].filter((id) =>
-    isReserved(params, present(pooledTx(node.pool, id), "a pending transaction")),
-  );
-  const own = reserved.filter((id) => isOwn(node.pool, id) && !node.pool.unwritten.has(id));
-  removeFromPool(
-    node.pool,
-    reserved.filter((id) => !node.pool.unwritten.has(id)),
-  );
-  restoreExpired(context, [], own);
+  for (const { arrivals } of [...node.early.values()])
+    for (const { id, tx } of [...arrivals.values()]) if (isReserved(params, tx)) resolve(node.early, id);
+  expireReserved(context, [...node.pool.laneOf.keys()]);
 }
 
 /** Removes finalized transactions from the mempool, from pending submissions and from pending requests to peers. */
