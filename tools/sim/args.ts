@@ -14,6 +14,7 @@ export interface SimPlan {
   readonly envelopes: number;
   readonly forgeries: number;
   readonly states: number;
+  readonly amendments: number;
   readonly twins: number;
   readonly forks: number;
   readonly sealings: number;
@@ -40,6 +41,7 @@ const BARE = {
   envelopes: 20,
   forgeries: 20,
   states: 8,
+  amendments: 28,
   twins: 480,
   everyEffect: 12,
 };
@@ -60,6 +62,7 @@ const KINDS = [
   "envelopes",
   "forgeries",
   "states",
+  "amendments",
   "twins",
   "forks",
   "sealings",
@@ -82,6 +85,7 @@ export const USAGE = helpText(
       "runs in which a host joins from a checkpoint beside a chain that former validators have signed",
     ],
     ["--states <n>", "runs in which every host executes an Ethereum chain, signs its states and serves snapshots"],
+    ["--amendments <n>", "runs in which operators amend a table, remove members, rotate keys and revive the table"],
     ["--twins <n>", "runs in which a seat's key is used twice at once"],
     ["--forks <n>", `runs with more liars than the protocol bears (default 40 from ${CAMPAIGN_SEEDS} seeds on)`],
     [
@@ -95,7 +99,7 @@ export const USAGE = helpText(
     ["--json", "print the figures as JSON"],
     ["--replay <file>", "repeat the run of a trace file and compare"],
   ],
-  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --states ${BARE.states} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
+  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --states ${BARE.states} --amendments ${BARE.amendments} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
     "Exit code: 0 no violation, 2 safety, 3 liveness, 4 assertion, 5 nondeterminism, 64 wrong arguments.",
 );
 
@@ -113,6 +117,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
         envelopes: number,
         forgeries: number,
         states: number,
+        amendments: number,
         twins: number,
         forks: number,
         sealings: number,
@@ -140,6 +145,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       envelopes: bare ? BARE.envelopes : count("envelopes", 0),
       forgeries: bare ? BARE.forgeries : count("forgeries", 0),
       states: bare ? BARE.states : count("states", 0),
+      amendments: bare ? BARE.amendments : count("amendments", 0),
       twins: bare ? BARE.twins : count("twins", 0),
       forks: count("forks", isCampaign ? 40 : 0),
       sealings: count("sealings", isCampaign ? Math.ceil(seeds / 10) : 0),

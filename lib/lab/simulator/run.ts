@@ -6,9 +6,10 @@
 import { AssertionError } from "@/lib/base/assert";
 import type { FaultName } from "@/lib/lab/simulator/faults/faultNames";
 import { swarmOf } from "@/lib/lab/simulator/faults/seatingSwarm";
+import { follows } from "@/lib/lab/simulator/oracle/access";
 import type { Mark } from "@/lib/lab/simulator/oracle/marks";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";
-import { faultyMax, quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
+import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
 import { correctBlocksAbove, type Demand } from "@/lib/lab/simulator/oracle/progress";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { fail, Violation } from "@/lib/lab/simulator/oracle/state";
@@ -19,6 +20,7 @@ import { digestOf } from "@/lib/lab/simulator/world/digest";
 import { happen } from "@/lib/lab/simulator/world/events";
 import { peekMs, put, take } from "@/lib/lab/simulator/world/heap";
 import { count, type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
+import { probeAmendments } from "./amendmentProbe";
 import { probeEnvelopes } from "./envelopeProbe";
 import { probeForgery } from "./forgeryProbe";
 import { probeHistory } from "./historyProbe";
@@ -121,9 +123,8 @@ export function play(world: World): void {
   const height = Math.max(0, ...world.oracle.chain.keys());
   world.oracle.healedAt = { atMs: world.nowMs, height, round: highestRound(world, height + 1) };
   const limitMs = world.nowMs + HEALED_ROUNDS * 16 * dials.params.roundMs;
-  if (!advance(world, limitMs, () => isDone(world, height + (dials.script === null ? 2 : 1)) || lacksVoters(world)))
-    fail(isFirstOfSet(world) ? "L3" : "L1", unfinished(world, height, limitMs));
-  if (lacksVoters(world)) return count(world, "tables that lost a validator while a newcomer skipped heights");
+  if (!advance(world, limitMs, () => isDone(world, height + (dials.script === null ? 2 : 1))))
+    fail(world.operators.losses > 0 ? "L16" : isFirstOfSet(world) ? "L3" : "L1", unfinished(world, height, limitMs));
   world.oracle.isOver = true;
   if (dials.history !== undefined) for (const untilMs of probeHistory(world)) advance(world, untilMs, () => false);
   // Delivers the messages that are still in flight.
@@ -140,6 +141,7 @@ export function play(world: World): void {
     for (const untilMs of probeForgery(world)) advance(world, untilMs, () => false);
     observe.end(world);
   }
+  if (dials.amendments !== undefined) for (const demand of probeAmendments(world)) enforce(world, demand);
   if (dials.envelopes !== undefined) for (const demand of probeEnvelopes(world)) enforce(world, demand);
 }
 
@@ -162,22 +164,12 @@ const highestRound = ({ hosts }: World, height: number): number =>
 const isFirstOfSet = ({ oracle }: World): boolean =>
   oracle.sets.length > 1 && latestSet(oracle).from === oracle.chain.size + 1;
 
-/**
- * P36: whether a validator has left or lost its store, and the rest are no quorum because a newcomer with a key file is
- * still skipping heights. That is one fault too many, so only safety is required. Changes alone must never cause this.
- */
-function lacksVoters({ dials, oracle, hosts }: World): boolean {
-  if (dials.keyFiles === undefined) return false;
-  const { keys } = latestSet(oracle);
-  const seated = hosts.filter(({ key }) => key !== null && keys.includes(key));
-  const unable = seated.filter(({ gone, disk }) => gone || disk.forgot || disk.voteFloor > oracle.chain.size + 1);
-  return unable.some(({ gone, damaged }) => gone || damaged) && keys.length - unable.length < quorumOf(keys.length);
-}
-
-/** Whether all present hosts except liars have reached the height, and no accepted transaction is pending. */
+/** Whether all present readers except liars have reached the height, and no accepted transaction is pending. */
 function isDone(world: World, height: number): boolean {
   if (world.oracle.waiting > 0) return false;
-  return world.hosts.every((host) => host.liar || !host.present || (host.node?.core.tip.height ?? 0) >= height);
+  return world.hosts.every(
+    (host) => host.liar || !host.present || !follows(world, host) || (host.node?.core.tip.height ?? 0) >= height,
+  );
 }
 
 function unfinished({ hosts, oracle }: World, height: number, limitMs: number): string {

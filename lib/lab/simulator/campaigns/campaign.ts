@@ -3,6 +3,7 @@
  * on any number of CPUs, or in a browser.
  */
 
+import { amendmentsOf } from "@/lib/lab/simulator/faults/amendmentSwarm";
 import { forgeriesOf } from "@/lib/lab/simulator/faults/forgerySwarm";
 import { changesOf, envelopesOf, historyOf, swarmOf, windowsOf } from "@/lib/lab/simulator/faults/seatingSwarm";
 import { type Broken, type RunResult, run } from "@/lib/lab/simulator/run";
@@ -15,7 +16,7 @@ import { twinsOf } from "./twins";
 export interface Part {
   /**
    * Swarm seeds, validator set changes, runs about old blocks, runs about the window, runs with envelopes or with a forged chain, runs
-   * about signed states, Twins scenarios, crashes at an effect, planned forks, or foundings of a table.
+   * about signed states or amendments, Twins scenarios, crashes at an effect, planned forks, or foundings of a table.
    */
   readonly kind:
     | "swarm"
@@ -25,6 +26,7 @@ export interface Part {
     | "envelope"
     | "forgery"
     | "state"
+    | "amendment"
     | "twins"
     | "effect"
     | "fork"
@@ -102,6 +104,7 @@ async function runOf({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number
 
 export function dialsFor(kind: Part["kind"], seed: number, seats: number | null): Dials {
   if (kind === "twins") return twinsOf(seed);
+  if (kind === "amendment") return amendmentsOf(seed, seats ?? undefined);
   if (kind === "forgery") return forgeriesOf(seed, seats ?? undefined);
   if (kind === "window") return windowsOf(seed, seats ?? undefined);
   if (kind === "envelope") return envelopesOf(seed, seats ?? undefined);

@@ -1,6 +1,7 @@
 /** Faults of the network: partitions of several shapes, links that stall, links that break. */
 
 import { kill } from "@/lib/lab/simulator/network/links";
+import { mend } from "@/lib/lab/simulator/network/network";
 import { drawOf, quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { put } from "@/lib/lab/simulator/world/heap";
@@ -19,7 +20,7 @@ export function split(world: World, number: number): void {
   const [fault, cut] = pick(random, SHAPES)(world, hosts, random);
   const lastsMs = Math.ceil(exponential(random, world.dials.network.partitionMs));
   if (hosts.length < 2 || !injectFault(world, fault, `${number}`)) return;
-  world.cut.clear();
+  mend(world);
   for (const [from, to] of cut) world.cut.add(`${from}>${to}`);
   if (!hosts.some((host) => reachOf(world, host) >= quorumOf(latestSet(world.oracle).keys.length)))
     mark(world, "no side of a partition had a quorum");

@@ -22,8 +22,10 @@ const EXCESS = { sealedMax: 3, share: 0.15 };
 
 /** What the host does in place of the act; null if it does the act. */
 export function withEnvelopeLies(world: World, host: Host, act: ImmediateAct): readonly ImmediateAct[] | null {
-  const { envelopes, params } = world.dials;
-  if (envelopes === undefined || !host.liar || host.behaviours.length > 0 || isTwin(world, host)) return null;
+  const { envelopes } = world.dials;
+  const sealedMax = host.node?.table.params.sealedMax;
+  if (envelopes === undefined || !sealedMax || !host.liar || host.behaviours.length > 0 || isTwin(world, host))
+    return null;
   return forgedProposal(host, act, ({ header, txIds, body }) => {
     // The stream belongs to the round, so that a proposal that is sent again is altered in the same way.
     const slot = `${header.height}/${header.round}`;
@@ -32,7 +34,6 @@ export function withEnvelopeLies(world: World, host: Host, act: ImmediateAct): r
     const more = (length: number) => [...body, ...Array.from({ length }, () => unreadable(random, 0))];
     if (header.seatsAfter !== host.node?.table.setHash)
       return injectFault(world, "envelope in a change", slot) ? more(1) : null;
-    const { sealedMax = 0 } = params;
     if (sealedMax <= EXCESS.sealedMax && chance(random, EXCESS.share))
       return injectFault(world, "more envelopes than sealedMax", slot) ? more(sealedMax + 1) : null;
     const at = txIds.findIndex((id) => world.oracle.envelopes.sealed.has(id));

@@ -29,7 +29,7 @@ export function scheduleEnvelopes(world: World): void {
 export function sendEnvelope(world: World, number: number): void {
   const random = randomStream(world.seed, `envelope ${number}`);
   const host = someHost(world, random);
-  if (!host?.node) return;
+  if (!host?.node?.table.params.sealedMax) return;
   const kind = pick(random, MALFORMED_ENVELOPES);
   const isMalformed = chance(random, world.dials.envelopes?.malformed ?? 0) && injectFault(world, kind, `${number}`);
   const plain = { namespace: integer(random, 0, 2), salt: NO_SALT, payload: noise(random, integer(random, 1, 300)) };

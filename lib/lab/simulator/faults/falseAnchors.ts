@@ -18,6 +18,8 @@ export function falsifiedAnchor(
   const random = streamOf(world, `false anchors ${host.index}`);
   if (!chance(random, window.lies)) return honest;
   const which = `${random.purpose}#${random.counter}`;
+  const hiding = honest.steps.some((step) => step.params) && chance(random, 0.7) && withHiddenAmendment(random, honest);
+  if (hiding) return injectFault(world, "hidden amendment", which) ? hiding : honest;
   // Everything in such an anchor is true, but less than a window follows its block.
   if (chance(random, 0.4)) {
     const recent = responseFor(pick(random, [1, (params.dedupWindow ?? 0) - 1]));
@@ -27,6 +29,17 @@ export function falsifiedAnchor(
   }
   const sent = honest.start === null ? withFalseSteps(random, honest) : withFalseStart(random, honest);
   return sent !== null && injectFault(world, "false anchor", which) ? sent : honest;
+}
+
+/** Omits one step, or gives the steps other parameters or none. */
+function withHiddenAmendment(random: Random, anchor: Anchor): Anchor {
+  const omitted = pick(random, anchor.steps);
+  const steps = pick(random, [
+    anchor.steps.filter((step) => step !== omitted),
+    anchor.steps.map((step) => (step.params ? { ...step, params: { ...step.params, maxBlockTxs: 1_234 } } : step)),
+    anchor.steps.map(({ params: _, ...step }) => step),
+  ]);
+  return { ...anchor, steps };
 }
 
 function withFalseSteps(random: Random, anchor: Anchor): Anchor | null {

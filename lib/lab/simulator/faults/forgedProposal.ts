@@ -1,6 +1,8 @@
 /** Lets a liar replace the transactions of its own fresh proposal. The rest of the block stays valid. */
+
 import type { Host } from "@/lib/lab/simulator/world/world";
-import { blockIdOf } from "@/lib/protocol/chain/header";
+import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
+import type { Seed } from "@/lib/protocol/chain/ids";
 import { extensionOf } from "@/lib/protocol/chain/namespaces";
 import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
 import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
@@ -10,11 +12,13 @@ import { growLog } from "@/lib/validator/machine/state/log";
 /**
  * The acts that send the altered proposal; null if the act is no fresh proposal of the host, or `rewrite` returns null.
  * @param rewrite must give the same body when a proposal is sent again
+ * @param seedOf gives the block's seed. Default: the true one.
  */
 export function forgedProposal(
   { node, seat: ownSeat }: Host,
   act: ImmediateAct,
   rewrite: (block: Assembled) => readonly Transaction[] | null,
+  seedOf = (header: Header): Seed => header.seedAfter,
 ): readonly ImmediateAct[] | null {
   if (node === null || act.type !== "send" || act.message.type !== "proposal") return null;
   const { bundle } = act.message;
@@ -27,6 +31,7 @@ export function forgedProposal(
   const { log, root } = growLog(node.log, txIds);
   const header = {
     ...block.header,
+    seedAfter: seedOf(block.header),
     txCount: txIds.length,
     logSize: log.range.size,
     logRoot: root,

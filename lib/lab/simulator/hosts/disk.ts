@@ -2,6 +2,7 @@
  * Disks. Writes complete in order, some time after they were requested. A crash keeps completed writes and a prefix of
  * those under way. A disk that loses more, or is rolled back or wiped, makes its seat a faulty one (P17).
  */
+
 import { unreachable } from "@/lib/base/assert";
 import { injectFault } from "@/lib/lab/simulator/faults/draws";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";

@@ -10,8 +10,10 @@ import { atWindowEdge } from "@/lib/lab/simulator/faults/edgeProposals";
 import { withEnvelopeLies } from "@/lib/lab/simulator/faults/envelopeLies";
 import { crashAndReturn, crashAroundWrite, stop } from "@/lib/lab/simulator/faults/failures";
 import { falsifiedAnchor } from "@/lib/lab/simulator/faults/falseAnchors";
+import { withFalseStamp } from "@/lib/lab/simulator/faults/falseStamps";
 import { forgedResponse } from "@/lib/lab/simulator/faults/forger";
 import { falsified } from "@/lib/lab/simulator/faults/historyFaults";
+import { failInRevival } from "@/lib/lab/simulator/faults/lostStores";
 import { send } from "@/lib/lab/simulator/network/network";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";
 import { retentionOf } from "@/lib/lab/simulator/oracle/pruning";
@@ -146,7 +148,10 @@ function perform(world: World, host: Host, effects: readonly NodeEffect[]): void
 function act(world: World, host: Host, immediate: ImmediateAct): void {
   if (host.node === null) return;
   if (host.tampering !== null && immediate.type !== "forge") return tampered(world, host, host.tampering, immediate);
-  const lies = atWindowEdge(world, host, immediate) ?? withEnvelopeLies(world, host, immediate);
+  const lies =
+    withFalseStamp(world, host, immediate) ??
+    atWindowEdge(world, host, immediate) ??
+    withEnvelopeLies(world, host, immediate);
   for (const lie of lies ?? []) actLate(world, host, lie);
   if (lies !== null) return;
   if (host.behaviours.length === 0) return immediate.type === "forge" ? undefined : carryOut(world, host, immediate);
@@ -237,6 +242,7 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
     case "write": {
       host.writes.push(effect);
       crashAroundWrite(world, host, effect.batch);
+      failInRevival(world, host, effect.batch.revival);
       const [min, max] = world.dials.storage.writeMs;
       return later(world, host, integer(streamOf(world, `disk ${host.index}`), min, max), { type: "written" });
     }

@@ -39,7 +39,7 @@ export function crowd(world: World, number: number): void {
   if (able.length === 0) return;
   const host = pick(random, able);
   const { maxBlockTxs, roundMs } = world.table.params;
-  let missing = world.healed && host.node !== null ? capacityOf(world, host.node) + CROWD.blocksOver * maxBlockTxs : 0;
+  let missing = world.healed && host.node !== null ? capacityOf(host.node) + CROWD.blocksOver * maxBlockTxs : 0;
   for (let asked = 0; (asked < CROWD.requests || missing > 0) && host.node !== null; asked++) {
     const txs = Array.from({ length: integer(random, 1, Math.min(CROWD.txsMax, 4 * maxBlockTxs)) }, (_, at) => ({
       version: 1,

@@ -9,8 +9,8 @@ import { withFalseRanges } from "@/lib/lab/simulator/faults/falseRanges";
 import type { DelayKind } from "@/lib/lab/simulator/world/dials";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { exponential, logNormal, pareto, type Random, unit } from "@/lib/lab/simulator/world/random";
-import { count, type Host, type Link, type World } from "@/lib/lab/simulator/world/world";
-import type { WireMessage } from "@/lib/protocol/wire/message";
+import { count, type Host, isOlder, type Link, type World } from "@/lib/lab/simulator/world/world";
+import { priorityOf, type WireMessage } from "@/lib/protocol/wire/message";
 import { byteSizeOf, throughWire } from "./wire";
 
 export const peerOf = (index: number, epoch: number): PeerId => `${index}/${epoch}` as PeerId;
@@ -24,6 +24,8 @@ export function send(world: World, from: Host, peer: PeerId, message: WireMessag
   if (link?.epoch !== epochOfPeer(peer)) return;
   if (message.type === "level" && world.dials.forgery?.olderPeers) return;
   count(world, "messages");
+  if (world.dials.amendments !== undefined && priorityOf(message) === "control")
+    return sendInOrder(world, from, to, link, message);
   const arriving = throughWire(world, from, withFalseRanges(world, from, message));
   if (arriving === null) return;
   // A hello is never lost, because a real link does not come up without it.
@@ -38,6 +40,28 @@ export function send(world: World, from: Host, peer: PeerId, message: WireMessag
   if (drawFault(world, link.random, "loss", loss)) return;
   transmit(world, from.index, to, link, arriving);
   if (drawFault(world, link.random, "duplication", duplication)) transmit(world, from.index, to, link, arriving);
+}
+
+/** P41 needs what the control lane of a real link gives: it loses nothing while the link lasts, and keeps the order. */
+function sendInOrder(world: World, from: Host, to: number, link: Link, sent: WireMessage): void {
+  if (sent.type === "standing") {
+    const isCut = world.cut.has(`${from.index}>${to}`);
+    link.heldStanding = isCut ? sent : undefined;
+    if (isCut || isOlder(world, from.index)) return;
+  }
+  const own = sent.type === "level" && isOlder(world, from.index) ? { ...sent, level: 1 } : sent;
+  const message = throughWire(world, from, own);
+  if (message === null) return;
+  link.controlMs = Math.max(world.nowMs + delayMs(world, link.random), link.cloggedUntilMs, link.controlMs ?? 0);
+  if (message.type === "hello") link.cloggedUntilMs = link.controlMs;
+  put(world.heap, link.controlMs, { type: "deliver", from: from.index, to, epoch: link.epoch, message });
+}
+
+/** Ends a partition. */
+export function mend(world: World): void {
+  world.cut.clear();
+  for (const host of world.hosts)
+    for (const [to, link] of host.links) if (link.heldStanding) sendInOrder(world, host, to, link, link.heldStanding);
 }
 
 function transmit(world: World, from: number, to: number, link: Link, message: WireMessage): void {

@@ -13,8 +13,8 @@ import { type AdmissionBook, fail, hostBook } from "./state";
 const BLOCKS_AHEAD = 6;
 
 /** The number of pending transactions from which a node admits only its own share of them. */
-export const capacityOf = ({ table }: World, node: NodeState): number =>
-  BLOCKS_AHEAD * node.blockTxsMax * Math.max(1, table.params.roundMs / 1_000);
+export const capacityOf = (node: NodeState): number =>
+  BLOCKS_AHEAD * node.blockTxsMax * Math.max(1, node.table.params.roundMs / 1_000);
 
 const bookOf = ({ oracle }: World, { index }: Host): AdmissionBook => hostBook(oracle, index).admission;
 
@@ -78,7 +78,7 @@ export function judgeAwake(world: World, host: Host): void {
   if (node === null || book.requests.size === 0) return;
   const [client] = readyClients(book);
   if (client === undefined) return;
-  if (poolSize(node.pool) >= capacityOf(world, node)) {
+  if (poolSize(node.pool) >= capacityOf(node)) {
     book.fullAtHeight = node.core.tip.height;
     return mark(world, "a submission waited for room");
   }

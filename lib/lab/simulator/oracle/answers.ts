@@ -12,7 +12,7 @@ import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { OpenerBlock } from "@/lib/protocol/envelope/opener";
 import { ANSWER_HEIGHTS, ANSWERS, hasEnvelopeTag, sharesOf } from "./envelopes";
 import { quorumOf } from "./ownCodec";
-import { keyAt, seatAt, sizeAt } from "./setBooks";
+import { keyAt, paramsAt, seatAt, sizeAt } from "./setBooks";
 import { fail } from "./state";
 
 /** A proposer may know an answer to a block that is this far above its own. */
@@ -52,10 +52,10 @@ export function hasSeenAnswers(world: World, host: Host, height: Height, since: 
 
 /** S19: a correct host is about to adopt an anchor. */
 export function judgeAnchor(world: World, host: Host, anchor: Height): void {
-  const { oracle, table } = world;
+  const { oracle } = world;
   const tip = host.node?.core.tip.height ?? 0;
   const mayOwe =
-    table.params.sealedMax && seatAt(world, tip + 1, host) >= 0 && oracle.chain.size - tip < ANSWER_HEIGHTS;
+    paramsAt(world, tip + 1).sealedMax && seatAt(world, tip + 1, host) >= 0 && oracle.chain.size - tip < ANSWER_HEIGHTS;
   if (mayOwe && host.node?.joining.trial === null)
     fail("S19", `host ${host.index} may owe answers at height ${tip}, but adopts an anchor without trying to sync`);
   // S8: the validator cannot look up its answers below the anchor. It sends those again that it has not seen become final,
@@ -72,7 +72,8 @@ export function judgeAnswers(world: World, { header, txIds, body }: OpenerBlock)
   const { answers, ordered } = world.oracle.envelopes;
   const proposer = keyAt(world, header.height, header.proposer) ?? 0;
   if ((world.oracle.faulty >> proposer) & 1) return;
-  const { sealedMax = 0, maxTxBytes } = world.table.params;
+  const { sealedMax = 0, maxTxBytes } = paramsAt(world, header.height);
+  if (sealedMax === 0) return;
   const max = 2 * Math.ceil(sealedMax / Math.floor((maxTxBytes - BYTES.rest) / BYTES.entry));
   for (const id of txIds.filter((_, at) => body[at]?.namespace === ANSWERS)) {
     const where = `honest host ${proposer} orders ${id} at height ${header.height}`;

@@ -2,10 +2,12 @@
  * Checks the responses that P13 requires: a Status on a new link, the decision for a peer that is behind, and all
  * nullifications that a peer lacks. Compares each input with its effects.
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Status } from "@/lib/protocol/chain/status";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
+import { setOf } from "./setBooks";
 import { fail, hostBook } from "./state";
 
 /** A host answers at most this many Status messages per second from one peer for its current height, and as many for lower heights. */
@@ -24,10 +26,14 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   const { from, message } = input;
   const peer = node.peers.get(from);
   if (peer === undefined) return null;
-  if (message.type === "hello") return { greeted: message.sealed === null || peer.network === "ours", answers: false };
+  // P40, P42: access.ts checks what the other peers get.
+  const set = setOf(world, host);
+  const isExempt = (peer.seat === null && set.params.readers !== undefined) || (set.isAmended && peer.level < 2);
+  if (message.type === "hello")
+    return { greeted: isExempt || message.sealed === null || peer.network === "ours", answers: false };
   if (message.type !== "status" || message.status.height > node.core.current.height) return null;
   const kind = message.status.height === node.core.current.height ? "level" : "behind";
-  return { greeted: true, answers: mayAnswer(world, host, `${from}/${kind}`) };
+  return { greeted: true, answers: mayAnswer(world, host, `${from}/${kind}`) && !isExempt };
 }
 
 function mayAnswer(world: World, host: Host, key: string): boolean {

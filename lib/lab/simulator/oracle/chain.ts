@@ -2,6 +2,7 @@
  * Checks final blocks. S1: one block per height, on all hosts and over restarts. S2: each links to its parent. S3: its
  * proposer is the one of the oracle's own draw, and its time and log are valid. window.ts checks repeated IDs.
  */
+
 import { toHex } from "@/lib/base/bytes";
 import { finalIn } from "@/lib/lab/simulator/hosts/finals";
 import { EPOCH_MS } from "@/lib/lab/simulator/world/clock";
@@ -14,7 +15,9 @@ import { held } from "@/lib/validator/storage/tables";
 import { judgeAnswers } from "./answers";
 import { judgeCertificate } from "./certificates";
 import { judgeEnvelopes } from "./envelopes";
+import { stampOf } from "./ownAmendment";
 import { drawOf, idOfHeader, seedAfter } from "./ownCodec";
+import { paramsAt, setAt } from "./setBooks";
 import { judgeExtension } from "./sets";
 import { fail } from "./state";
 import { judgeEntries } from "./window";
@@ -59,14 +62,20 @@ function judgeBlock(world: World, block: FinalBlock, txIds: readonly TxId[]): vo
   if (parent === undefined && height > 1) fail("S2", `height ${height} is final before the one below it`);
   judgeTime(world, header, parent?.timestampMs ?? EPOCH_MS);
   if (header.logSize !== (parent?.logSize ?? 0) + txIds.length) fail("S3", `height ${height} counts its log wrong`);
-  if (txIds.length > table.params.maxBlockTxs) fail("S3", `height ${height} has ${txIds.length} transactions`);
+  const { maxBlockTxs, maxBlockBytes } = paramsAt(world, height);
+  if (txIds.length > maxBlockTxs) fail("S3", `height ${height} has ${txIds.length} transactions`);
   const draw = drawOf(world, height, round) ?? fail("S3", `height ${height} cannot be drawn`);
   if (header.proposer !== draw.proposer)
     fail("S3", `height ${height} was proposed by ${header.proposer}, drawn was ${draw.proposer}`);
   if (toHex(header.commitmentProof) !== toHex(draw.proof)) fail("S3", `height ${height} holds a foreign draw`);
-  if (header.seedAfter !== seedAfter(world, height, draw.beta)) fail("S3", `height ${height} has a seed of its own`);
   if (body === null) fail("S5", `height ${height} is final without its transactions`);
+  const bytes = body.reduce((sum, { salt, payload }) => sum + salt.length + payload.length, 0);
+  if (bytes > maxBlockBytes) fail("S3", `height ${height} has more than ${bytes} bytes`);
   judgeExtension(world, header, txIds, body);
+  const [next, seed] = [setAt(oracle, height + 1), seedAfter(world, height, draw.beta)];
+  const isStamped = next.isAmended && next.from === height + 1;
+  if (header.seedAfter !== (isStamped ? stampOf(seed, next.params) : seed))
+    fail(isStamped ? "S30" : "S3", `height ${height} has a seed of its own`);
   judgeEnvelopes(world, { header, blockId, txIds, body });
   judgeAnswers(world, { header, blockId, txIds, body });
   if (world.dials.forgery !== undefined || world.executors !== undefined) oracle.archive.push(block);
@@ -78,12 +87,12 @@ function judgeBlock(world: World, block: FinalBlock, txIds: readonly TxId[]): vo
 function judgeTime(world: World, { height, timestampMs }: Header, parentMs: number): void {
   if (timestampMs <= parentMs) fail("S3", `height ${height} is not later than its parent`);
   const { offsetMs } = world.dials.node;
-  const latest = Math.max(parentMs + 1, EPOCH_MS + world.nowMs + offsetMs + world.table.params.maxDriftMs + 1);
+  const latest = Math.max(parentMs + 1, EPOCH_MS + world.nowMs + offsetMs + paramsAt(world, height).maxDriftMs + 1);
   if (timestampMs > latest) fail("S3", `height ${height} is ${timestampMs - latest} ms in the future`);
 }
 
 function settle(world: World, header: Header, txIds: readonly TxId[]): void {
-  const { oracle, table } = world;
+  const { oracle } = world;
   const { height, round, proposer, timestampMs, logSize, logRoot, seedAfter: seed } = header;
   oracle.chain.set(height, {
     blockId: idOfHeader(header) as BlockId,
@@ -101,7 +110,7 @@ function settle(world: World, header: Header, txIds: readonly TxId[]): void {
     if (oracle.accepted.has(id)) oracle.waiting--;
   }
   if (txIds.length === 0) mark(world, "an empty block became final");
-  if (txIds.length === table.params.maxBlockTxs) mark(world, "a block was full");
+  if (txIds.length === paramsAt(world, height).maxBlockTxs) mark(world, "a block was full");
   const decided = world.oracle.heights.get(height)?.certified;
   if (round > 0 || decided?.has("nullify/0")) mark(world, "a height was decided after round 0");
   if (

@@ -68,13 +68,13 @@ export function judgeEnvelopes(world: World, block: OpenerBlock): void {
   if (world.dials.envelopes === undefined) return;
   const { header, txIds, body } = block;
   const { sealed, secret, blocks } = world.oracle.envelopes;
-  const { sealedMax = 0 } = world.table.params;
-  const { hash } = setAt(world.oracle, header.height);
+  const { hash, params } = setAt(world.oracle, header.height);
+  const { sealedMax = 0 } = params;
   const count = body.filter(hasEnvelopeTag).length;
   if (count > sealedMax) fail("S3", `height ${header.height} has ${count} envelopes, want at most ${sealedMax}`);
   if (count > 0 && header.seatsAfter !== hash)
     fail("S3", `height ${header.height} has an envelope and changes the set`);
-  if (count === sealedMax) mark(world, "a block had as many envelopes as allowed");
+  if (count > 0 && count === sealedMax) mark(world, "a block had as many envelopes as allowed");
   if (header.seatsAfter !== hash && [...sealed.keys()].some((id) => isPending(world, id)))
     mark(world, "the set changed while an envelope was pending");
   blocks.push(block);

@@ -9,7 +9,7 @@ import type { ProposalBundle } from "@/lib/protocol/chain/messages";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { owesAnswer } from "./answers";
 import { drawOf, faultyMax, quorumOf } from "./ownCodec";
-import { seatAt, setAt, sizeAt } from "./setBooks";
+import { paramsAt, seatAt, setAt, sizeAt } from "./setBooks";
 import { judgeSet } from "./sets";
 import { fail, freshHostBook, heightBook, hostBook } from "./state";
 
@@ -23,7 +23,7 @@ type Entered = Extract<NodeNote, { type: "entered" }>;
 
 export function judgeEntry(world: World, host: Host, note: Entered): void {
   const { height, round, cause, deadlineMs } = note;
-  const { roundMs, idleMs } = world.table.params;
+  const { roundMs, idleMs } = paramsAt(world, height);
   const idleExtraMs = note.idleMs - idleMs;
   if (idleExtraMs !== 0 && (idleExtraMs !== IDLE_BLOCK_MS - idleMs || round > 0))
     fail("L1", `round ${round} of height ${height} waits ${note.idleMs} ms for something to order`);
@@ -72,7 +72,11 @@ function noteEntry(world: World, host: Host, { height, round, deadlineMs }: Ente
   const { rounds } = heightBook(world.oracle, height);
   const entries = rounds.get(round)?.entries ?? new Map();
   const mode = host.node?.core.mode.type ?? "active";
-  const voting = mode === "active" && (host.node?.core.voteFloor ?? 0) <= height;
+  // P43: at the heights of a revival, only the validators that have opened it attest.
+  const [continued, revival] = [world.oracle.requests.continued.get(height), host.node?.core.revival];
+  const isBound = revival !== undefined && height <= revival.height + 1 && (!revival.isOpen || round < revival.round);
+  const isApart = isBound || (continued !== undefined && (!revival?.isOpen || revival.round !== continued));
+  const voting = mode === "active" && !isApart && (host.node?.core.voteFloor ?? 0) <= height;
   const endsAtMs = world.nowMs + deadlineMs / host.clock.rate;
   entries.set(host.index, { atMs: world.nowMs, endsAtMs, idleExtraMs, voting });
   rounds.set(round, { entries });
@@ -101,7 +105,7 @@ export function noteChange(
   { proposal: { height, round, carriedFrom }, header, txIds }: ProposalBundle,
 ): void {
   const { changes } = world.oracle.envelopes;
-  if (!world.table.params.sealedMax || carriedFrom !== null || changes.has(`${height}/${round}`)) return;
+  if (!paramsAt(world, height).sealedMax || carriedFrom !== null || changes.has(`${height}/${round}`)) return;
   if (header.seatsAfter === setAt(world.oracle, height).hash) return;
   const debtors = world.hosts.filter((host) => owesAnswer(world, host, height, txIds)).map(({ index }) => index);
   changes.set(`${height}/${round}`, { txIds, debtors });
@@ -134,7 +138,7 @@ function isGood(world: World, height: Height, round: Round): boolean {
   // P5: the commitment of round 0 is sent during the previous height, so it may have been lost before the network healed.
   // A validator then asks for it with its Status at half its deadline (P13). That wait overlaps the proposer's own wait
   // for transactions. Idle mode must not extend it, because a validator that is not idle wakes the others.
-  const { clearingMs, idleMs } = world.table.params;
+  const { clearingMs, idleMs } = paramsAt(world, height);
   const mayBeLost = round === 0 && height <= (world.oracle.healedAt?.height ?? 0) + 2;
   const recoveredAtMs = Math.max(...all.map(({ atMs, endsAtMs, idleExtraMs }) => (atMs + endsAtMs - idleExtraMs) / 2));
   const last = Math.max(
@@ -156,7 +160,7 @@ const delayMs = ({ dials }: World): number => dials.network.healedDelayMs + dial
  * future timestamp, and the fetching of missing data.
  */
 function neededMs(world: World, height: Height, round: Round): number {
-  const { clearingMs, idleMs, maxDriftMs } = world.table.params;
+  const { clearingMs, idleMs, maxDriftMs } = paramsAt(world, height);
   const { offsetMs, driftPpm } = world.dials.node;
   const slowest = 1 - driftPpm / 1e6;
   const earlyMs = Math.max(0, 2 * offsetMs - maxDriftMs);

@@ -1,5 +1,5 @@
 /**
- * The oracle checks the invariants S1 – S25, L1 and L3 – L12 against what correct hosts request, send, store and
+ * The oracle checks the invariants (docs/specification/invariants.md) against what correct hosts request, send, store and
  * finalize, using its own records. It shares no predicate (quorum, draw, validity) with the code that it checks, so a
  * mistake in that code cannot hide itself. This file holds the hooks that the simulator calls. Each kind of check has
  * its own file in this folder.
@@ -11,6 +11,7 @@ import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { StandDownReason } from "@/lib/protocol/consensus/effect";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
+import { judgeAccess } from "./access";
 import { judgeAdmission, judgeAwake, noteAdmission } from "./admission";
 import { judgePruned, markAnswered, notePooled } from "./answers";
 import { type Before, judgeBehaviour, lookBefore, markForwarding } from "./behaviour";
@@ -22,9 +23,11 @@ import { judgeAccusation, judgeBlame, judgeKnowledge, judgeVigilance, noteHeard 
 import { judgeLogs, judgeSkipped } from "./history";
 import { judgeDecision, judgeEntry, judgeNullified, noteChange } from "./liveness";
 import { judgeLog } from "./log";
+import { judgeKeptRequests, judgeStanding, noteRequest, noteRequestsStored } from "./motions";
 import { judgePool, judgePromises, judgeResponses, judgeUnsendable } from "./pool";
 import { judgeExpired, judgeSizes, judgeStore, judgeWrite } from "./pruning";
 import { look, markEffect, markInput, markNote, type Seen } from "./recogniseMarks";
+import { judgeRevival, noteRevivalRequest } from "./revivals";
 import { judgeApproval, noteDecision, noteVoice } from "./seating";
 import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
@@ -63,6 +66,7 @@ export const observe = {
     judgeSet(world, host, host.disk.blocks.length + 1);
     if (host.seat !== null) judgeMemory(world, host);
     judgePool(world, host);
+    judgeKeptRequests(world, host);
     judgeStore(world, host);
     if (host.node?.core.tip.height !== host.disk.blocks.length)
       fail(
@@ -78,6 +82,8 @@ export const observe = {
     if (input.type === "envelopesAnswered") markAnswered(world, input.height);
     noteVoice(world, host, input);
     noteDecision(world, host, input);
+    noteRequest(world, host, input);
+    noteRevivalRequest(world, host, input);
     markStaleGossip(world, host, input);
     markForwarding(world, host, input);
     noteAdmission(world, host, input);
@@ -87,6 +93,7 @@ export const observe = {
   /** The host has handled the input, and all effects were carried out. */
   after(world: World, host: Host, input: NodeInput, witnessed: Witnessed | null, effects: readonly NodeEffect[]): void {
     if (witnessed === null || host.node === null) return;
+    if (input.type === "written" && input.purpose.type === "requests") noteRequestsStored(world, host);
     judgeVigilance(world, host);
     judgeAwake(world, host);
     judgeBehaviour(world, host, input, witnessed.behaviour, effects);
@@ -111,6 +118,7 @@ export const observe = {
         if (isCorrect(host)) {
           judgeIntent(world, host, effect);
           judgeWrite(world, host, effect);
+          if (effect.batch.revival !== undefined) judgeRevival(world, host, effect.batch.revival);
           judgeAnswered(world, host, effect.vote);
           if (effect.batch.pruneBefore !== undefined) judgePruned(world, host, effect.batch.pruneBefore);
         }
@@ -118,6 +126,8 @@ export const observe = {
         return;
       case "send":
         judgeSent(world, host, effect.message);
+        judgeAccess(world, host, effect.to, effect.message);
+        if (effect.message.type === "standing") judgeStanding(world, host, effect.message);
         judgeSecrecy(world, host, effect.message);
         if (effect.message.type === "certificate") judgeCertificate(world, effect.message.certificate);
         return;
@@ -169,7 +179,9 @@ export const observe = {
     judgeSizes(world);
     judgePromises(world);
     // Evidence is not sent to a host that joins later, as one does in the probe.
-    if (world.oracle.candidacy === null) judgeKnowledge(world);
+    // Nor is it sent to a host while that host may not read.
+    const wasOpen = !world.dials.amendments?.older && world.oracle.sets.every(({ params }) => !params.readers);
+    if (world.oracle.candidacy === null && wasOpen) judgeKnowledge(world);
   },
 };
 
@@ -195,6 +207,7 @@ function onNote(world: World, host: Host, note: NodeNote): void {
 function onStandDown(world: World, host: Host, reason: StandDownReason): void {
   if (reason === "replaced") return mark(world, "somebody whose seat was given away went on watching");
   mark(world, reason === "another-signer" ? "a second signer was recognised" : "a small table was over");
+  if (reason === "memory-lost" && host.lostHeight !== null) return;
   if (!world.dials.weak.some(({ seat }) => seat === host.key)) fail("S5", `host ${host.index} stood down: ${reason}`);
 }
 

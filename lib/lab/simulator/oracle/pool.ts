@@ -8,6 +8,7 @@ import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/worl
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
+import { setOf } from "./setBooks";
 import { fail, type Oracle } from "./state";
 
 export function judgeResponses(world: World, host: Host, effect: Extract<NodeEffect, { type: "respond" }>): void {
@@ -48,13 +49,18 @@ function isInUnstoredBlock({ final }: Oracle, { disk, node }: Host, id: TxId): b
 /** S21: only a host without the listed key may refuse to submit, and at a table that never changes no validator may. */
 function judgeExclusion(world: World, host: Host): void {
   const isSeated = host.seat !== null && world.dials.seating === undefined;
-  if (world.table.params.submitters === undefined || isSeated || submitterProofOf(world, host) !== null)
-    fail("S21", `host ${host.index} refuses a submission, although it may submit`);
+  if (isSeated || isListed(world, host)) fail("S21", `host ${host.index} refuses a submission, although it may submit`);
+}
+
+/** Whether the parameters that the host knows let it submit without a seat. */
+function isListed(world: World, host: Host): boolean {
+  const key = submitterProofOf(world, host)?.key;
+  return setOf(world, host).params.submitters?.some((listed) => listed === key) ?? true;
 }
 
 /** A host that has lost its seat reports that its peers no longer take these transactions (P19). */
 export function judgeUnsendable(world: World, host: Host, ids: readonly TxId[]): void {
-  if (world.table.params.submitters === undefined || host.seat !== null || submitterProofOf(world, host) !== null)
+  if (host.seat !== null || isListed(world, host))
     fail("S21", `host ${host.index} gives up ${ids[0]}, although it may submit`);
   for (const id of ids) releasePromise(world.oracle, host, id);
 }
@@ -86,6 +92,13 @@ function judgeKept({ oracle, dials }: World, { index, disk, node, writes }: Host
 /** Stops tracking the transactions that a host accepted, because the host has left or its disk was tampered with. */
 export function releasePromises({ oracle }: World, host: Host): void {
   for (const id of [...oracle.accepted.keys(), ...oracle.log.renewed.keys()]) releasePromise(oracle, host, id);
+}
+
+/** P19: of a host that may no longer submit, the peers take only valid changes, and the host cannot tell that one is void. */
+export function releaseVoidChanges(world: World, host: Host): void {
+  if (host.seat !== null || isListed(world, host)) return;
+  for (const [id, { namespace }] of host.disk.pool)
+    if (namespace === 2 ** 32 - 1) releasePromise(world.oracle, host, id);
 }
 
 export function releasePromise(oracle: Oracle, { index }: Host, id: TxId): void {

@@ -13,7 +13,7 @@ import { keyAt, latestSet } from "./setBooks";
 
 /** A condition that must hold within a bound. */
 export interface Demand {
-  readonly invariant: "L4" | "L5" | "L6" | "L8" | "L9" | "L10" | "L13" | "L14";
+  readonly invariant: "L4" | "L5" | "L6" | "L8" | "L9" | "L10" | "L13" | "L14" | "L15" | "L17";
   readonly ms: number;
   readonly blocks: number;
   readonly isMet: () => boolean;
@@ -51,7 +51,7 @@ function portionsOf(world: World, host: Host): number {
   if (node === null || !isCorrect(host)) return 0;
   const requests = [...node.admission.requests.values()].filter(({ client }) => client !== null);
   const waiting = requests.reduce((sum, { entries, next }) => sum + entries.length - next, 0);
-  return Math.ceil(waiting / Math.ceil(capacityOf(world, node) / latestSet(world.oracle).keys.length));
+  return Math.ceil(waiting / Math.ceil(capacityOf(node) / latestSet(world.oracle).keys.length));
 }
 
 /** L4, for submissions that have just been made. */

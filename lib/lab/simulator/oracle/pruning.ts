@@ -13,7 +13,7 @@ import { ANSWER_HEIGHTS, hasEnvelopeTag } from "./envelopes";
 import { idOfHeader } from "./ownCodec";
 import { releasePromise } from "./pool";
 import type { Demand } from "./progress";
-import { latestSet, seatAt } from "./setBooks";
+import { latestSet, seatAt, setOf } from "./setBooks";
 import { fail } from "./state";
 import { logSizeAt, windowOf } from "./window";
 
@@ -52,6 +52,8 @@ export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<No
   mark(world, "a host joined by an anchor");
   if (sets.some(({ from }) => from > tip + 1 && from <= height + 1))
     mark(world, "a host joined by an anchor across a set change");
+  if (sets.some(({ from, isAmended }) => isAmended && from > tip + 1 && from <= height + 1))
+    mark(world, "a host joined by an anchor across an amendment");
 }
 
 function judgeAge(world: World, host: Host, firstKept: Height): void {
@@ -160,6 +162,11 @@ const RETRY_HEIGHTS = 16;
 
 /** S20: a correct host reports own transactions as expired, so they need not become final. */
 export function judgeExpired(world: World, host: Host, ids: readonly TxId[]): void {
+  // P40: from the amendment that turns sealing on, only validators write the answers' namespace.
+  if (setOf(world, host).params.sealedMax && ids.every((id) => world.oracle.requests.reserved.has(id))) {
+    for (const id of ids) releasePromise(world.oracle, host, id);
+    return mark(world, "sealing made a pending transaction expire");
+  }
   const behind = world.oracle.log.anchored.get(host.index)?.behind ?? 0;
   if (behind <= windowOf(world))
     fail("S20", `host ${host.index} reports ${ids[0]} as expired, although it lacked only ${behind} log entries`);

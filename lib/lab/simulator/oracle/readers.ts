@@ -22,7 +22,7 @@ import { ANSWER_HEIGHTS, ANSWERS, hasEnvelopeTag, sealTableOf } from "./envelope
 import type { Mark } from "./marks";
 import { faultyMax, quorumOf } from "./ownCodec";
 import type { Demand } from "./progress";
-import { setAt } from "./setBooks";
+import { latestSet, setAt } from "./setBooks";
 import { fail } from "./state";
 
 /** L9: time for pending answers to be announced again, and the blocks that order them. */
@@ -82,7 +82,7 @@ function add(world: World, opener: Opener, block: OpenerBlock): void {
   opener.addAnswers(height, block.txIds, block.body);
 }
 
-const openerOf = ({ dials, table }: World): Opener => createOpener(primitivesOf(dials), table.params);
+const openerOf = ({ dials, oracle }: World): Opener => createOpener(primitivesOf(dials), latestSet(oracle).params);
 
 const tableAt = (world: World, height: Height) => sealTableOf(world, setAt(world.oracle, height));
 

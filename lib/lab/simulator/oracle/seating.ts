@@ -9,6 +9,8 @@ import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { keyIndexOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
+import { ballotOf } from "@/lib/validator/machine/state/requestState";
+import { judgeMotion } from "./motions";
 import type { OwnChange } from "./ownChange";
 import { latestSet, setAt } from "./setBooks";
 import { fail, type Ground, type SetBook } from "./state";
@@ -51,6 +53,11 @@ type Signing = Extract<NodeEffect, { type: "signSeating" }>;
 export function judgeApproval(world: World, host: Host, { purpose }: Signing): void {
   const { node } = host;
   if (purpose.type !== "approval" || node === null) return;
+  const ballot = ballotOf(node.seating, purpose.id);
+  if (ballot !== undefined && !node.seating.asks.has(purpose.id)) {
+    world.oracle.grounds.set(`${purpose.id}/${purpose.seat}`, "motion");
+    return judgeMotion(world, host, ballot.change);
+  }
   const change = node.seating.asks.get(purpose.id)?.change;
   if (change === undefined) return fail("S14", `host ${host.index} approves a change that it does not know`);
   const set = setAt(world.oracle, node.core.tip.height + 1);
@@ -87,7 +94,9 @@ export function judgeOutcome(world: World, set: SetBook, next: SetBook, { id, do
     if (grounds[i] === undefined && isCorrect(approver) && approver.role !== "twin")
       fail("S13", `the change at ${next.from} has an approval that seat ${seat} never gave`);
   }
-  if (does === "add") mark(world, "a seat was added");
+  if (does === "amend") mark(world, "a table was amended");
+  else if (grounds.includes("motion")) mark(world, "a quorum removed a member");
+  else if (does === "add") mark(world, "a seat was added");
   else if (does === "remove") mark(world, "a seat was removed");
   else
     mark(

@@ -2,6 +2,7 @@
 
 import type { Host, World } from "@/lib/lab/simulator/world/world";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import type { Oracle, SetBook } from "./state";
 
 /** The validator set that decides a height. For a height beyond the final blocks, this is the latest set. */
@@ -11,6 +12,12 @@ export function setAt({ sets }: Oracle, height: Height): SetBook {
 }
 
 export const latestSet = ({ sets }: Oracle): SetBook => sets.at(-1) as SetBook;
+
+/** The set with which the host decides its next height. */
+export const setOf = ({ oracle }: World, { node, disk }: Host): SetBook =>
+  setAt(oracle, (node?.core.tip.height ?? disk.blocks.length) + 1);
+
+export const paramsAt = ({ oracle }: World, height: Height): Params => setAt(oracle, height).params;
 
 /** How many seats decide a height. */
 export const sizeAt = ({ oracle }: World, height: Height): number => setAt(oracle, height).keys.length;

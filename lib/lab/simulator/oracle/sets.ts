@@ -2,8 +2,9 @@
  * Checks which validator set decides each height, using sets that the oracle derives from final blocks. S13: every host
  * uses that set, and a change takes effect only with its approvals. S14: a responsive validator loses its seat only on
  * request, and changes never give liars 2q − n seats. S15: a change takes effect only once, and no correct key signs at
- * a height whose set does not include it.
+ * a height whose set does not include it. S30: every host uses the parameters of that set, and the block before it stamps them.
  */
+
 import { toHex } from "@/lib/base/bytes";
 import { cryptoOf, keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { count, type Host, mark, type World } from "@/lib/lab/simulator/world/world";
@@ -11,8 +12,10 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, PublicKey } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { paramsAfter, sameParams } from "./ownAmendment";
 import { approved, consented, hashOfSet, membersAfter, type OwnChange, readChange } from "./ownChange";
 import { bitsIn, namespacesRoot, quorumOf } from "./ownCodec";
+import { endRevivals } from "./requestBook";
 import { judgeOutcome } from "./seating";
 import { faultyIn, setAt } from "./setBooks";
 import { fail, type Member, type SetBook } from "./state";
@@ -21,10 +24,13 @@ const CHANGES = 2 ** 32 - 1;
 const SEATS_MAX = 64;
 
 /** The set of the genesis. Version 1 names no sets in headers. */
-export const firstSet = ({ genesis, networkId }: ChainConfig): SetBook =>
-  bookOf(networkId, 1, genesis.validators, genesis.version > 1);
+export const firstSet = ({ genesis, networkId }: ChainConfig): SetBook => ({
+  ...bookOf(networkId, 1, genesis.validators, genesis.version > 1),
+  params: genesis.params,
+  isAmended: false,
+});
 
-const bookOf = (networkId: string, from: Height, members: readonly Member[], isNamed: boolean): SetBook => ({
+const bookOf = (networkId: string, from: Height, members: readonly Member[], isNamed: boolean) => ({
   from,
   hash: isNamed ? hashOfSet(networkId, from, members) : null,
   members,
@@ -45,6 +51,8 @@ export function judgeSet(world: World, host: Host, height: Height): void {
       "S13",
       `host ${host.index} decides height ${height} with the ${table.n} seats from ${table.from}, want the ${set.members.length} from ${set.from}`,
     );
+  if (set.isAmended !== (table.isAmended === true) || !sameParams(table.params, set.params))
+    fail("S30", `host ${host.index} decides height ${height} with the parameters ${JSON.stringify(table.params)}`);
 }
 
 /** Checks the namespaces and the next validator set in the header of a new final block. */
@@ -68,11 +76,20 @@ export function judgeExtension(world: World, header: Header, txIds: readonly str
   const change = effectOf(world, set, height, body[0]);
   if (change === null && body.some(({ namespace }) => namespace === CHANGES))
     mark(world, "a change came too late or was voided by another");
-  const next = change === null ? set : bookOf(table.networkId, height + 1, membersAfter(set.members, change), true);
+  const next = change === null ? set : setAfter(world, set, height, change);
   // The hash covers `from`. Otherwise an old change would be valid again if the same members returned.
   if (seatsAfter !== next.hash)
     fail("S15", `height ${height} names set ${seatsAfter} for the next one, want ${next.hash}`);
   if (change !== null) enter(world, set, next, change);
+}
+
+function setAfter({ table }: World, set: SetBook, height: Height, change: OwnChange): SetBook {
+  const amended = change.amendment && paramsAfter(set.params, set.keys.length, change.amendment);
+  return {
+    ...bookOf(table.networkId, height + 1, membersAfter(set.members, change), true),
+    params: amended ?? set.params,
+    isAmended: set.isAmended || amended !== null,
+  };
 }
 
 function enter(world: World, set: SetBook, next: SetBook, change: OwnChange): void {
@@ -85,6 +102,7 @@ function enter(world: World, set: SetBook, next: SetBook, change: OwnChange): vo
     fail("S14", `${liars} of ${n} seats are faulty from height ${next.from} on`);
   judgeOutcome(world, set, next, change);
   oracle.sets.push(next);
+  endRevivals(oracle.requests, next.from);
   count(world, "changes of the set");
   if (oracle.sets.length === 2) count(world, "runs with a change");
 }
@@ -102,7 +120,8 @@ function effectOf(world: World, set: SetBook, height: Height, first: Transaction
     approvals.length === q &&
     approvals.every((approval, i) => approval.seat < n && (i === 0 || approval.seat > (approvals[i - 1]?.seat ?? n)));
   if (!isQuorum || approvals.filter(({ vouched }) => vouched).length < 2 * q - n) return null;
-  return isMeant(world, set, change) && isAllowed(world, membersAfter(set.members, change)) ? change : null;
+  if (change.amendment !== null && paramsAfter(set.params, n, change.amendment) === null) return null;
+  return isMeant(world, set, change) && isAllowed(set, membersAfter(set.members, change)) ? change : null;
 }
 
 /** Whether the newcomer's consent and all approvals have valid signatures. */
@@ -123,8 +142,8 @@ function isMeant(world: World, { keys }: SetBook, { id, newcomer, consent, appro
 }
 
 /** P1: the number of seats is within the limits, and no key occurs twice. */
-function isAllowed({ table }: World, members: readonly Member[]): boolean {
+function isAllowed({ params }: SetBook, members: readonly Member[]): boolean {
   const keys = members.flatMap(({ signingKey, vrfKey }) => [signingKey, vrfKey]);
-  const least = table.params.sealedMax ? 4 : table.params.delegation === "whitepaper" ? 2 : 1;
+  const least = params.sealedMax ? 4 : params.delegation === "whitepaper" ? 2 : 1;
   return members.length >= least && members.length <= SEATS_MAX && new Set(keys).size === keys.length;
 }

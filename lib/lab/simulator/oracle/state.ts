@@ -2,10 +2,12 @@
 
 import type { Bytes } from "@/lib/base/bytes";
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { OpenerBlock } from "@/lib/protocol/envelope/opener";
 import type { ClientId, RequestId } from "@/lib/validator/machine/state/admissionState";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
+import { createRequestBook, type RequestBook } from "./requestBook";
 
 export interface Oracle {
   /** The validator sets so far, starting with the genesis set, as derived from the final blocks (sets.ts). */
@@ -34,6 +36,7 @@ export interface Oracle {
   /** The final blocks in full; filled only in runs with a forged chain or with executors. */
   readonly archive: FinalBlock[];
   readonly log: LogBook;
+  readonly requests: RequestBook;
   readonly envelopes: EnvelopeBook;
   /** Transactions accepted by a correct host, with the host's index. */
   readonly accepted: Map<TxId, number>;
@@ -151,10 +154,10 @@ export interface Member {
 }
 
 /**
- * Why a validator approved a change: its user offered the seat, the seat's owner asked to leave, or the owner was
- * silent.
+ * Why a validator approved a change: its user offered the seat, the seat's owner asked to leave, the owner was
+ * silent, or a quorum of operators has asked for it.
  */
-export type Ground = "word" | "asked" | "silence";
+export type Ground = "word" | "asked" | "silence" | "motion";
 
 /** A set of validators (P28). */
 export interface SetBook {
@@ -164,6 +167,8 @@ export interface SetBook {
   /** By seat: each validator's identity, and its key index (keys.ts). */
   readonly members: readonly Member[];
   readonly keys: readonly number[];
+  readonly params: Params;
+  readonly isAmended: boolean;
 }
 
 /** The votes, proposals and certificates of one height. */
@@ -252,6 +257,7 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
   chain: new Map(),
   final: new Map(),
   archive: [],
+  requests: createRequestBook(),
   log: {
     ids: [],
     heights: [],
@@ -326,7 +332,7 @@ export function hostBook({ hosts }: Oracle, host: number): HostBook {
   return book;
 }
 
-/** A violated invariant, by its id: S1 – S25, L1, L3 – L12, or the rule P13. */
+/** A violated invariant, by its id: such as S1, or the rule P13. */
 export class Violation extends Error {
   override readonly name = "Violation";
   readonly invariant: string;

@@ -14,6 +14,7 @@ import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect
 import { slotKey } from "@/lib/validator/storage/keys";
 import { bitsIn, drawOf, faultyMax, quorumOf } from "./ownCodec";
 import type { Seen } from "./recogniseMarks";
+import { judgeRevived, judgeSkippedVotes } from "./revivals";
 import { faultyAt, seatAt, sizeAt } from "./setBooks";
 import { fail, type HeightBook, heightBook, hostBook, type ProposalBook } from "./state";
 
@@ -85,7 +86,8 @@ function isLed(
   } else if (carriedFrom >= round || headerRound > carriedFrom) return false;
   else if (!reachable(world, height, book, `attest/${carriedFrom}/${blockId}`)) return false;
   for (let k = (carriedFrom ?? -1) + 1; k < round; k++)
-    if (!reachable(world, height, book, `nullify/${k}`)) return false;
+    if (!reachable(world, height, book, `nullify/${k}`) && !world.oracle.requests.skipped.has(`${height}/${k}`))
+      return false;
   return true;
 }
 
@@ -140,6 +142,7 @@ export function judgeStored(world: World, host: Host, message: SlotMessage): voi
   if (own < 0) fail("S15", `host ${host.index} signs at height ${height}, whose set lacks it`);
   if (seat !== own) fail("S5", `host ${host.index} stored a vote of seat ${seat}`);
   const key = `${seat}/${round}/${kindOf(message)}`;
+  judgeRevived(world, host, height, key);
   const value = sayingOf(message);
   const before = book.slots.get(key);
   if (before !== undefined && before !== value)
@@ -148,6 +151,13 @@ export function judgeStored(world: World, host: Host, message: SlotMessage): voi
   if (message.type === "propose") return;
   const what = message.type === "nullify" ? `nullify/${round}` : `${message.type}/${round}/${message.blockId}`;
   book.votes.set(what, (book.votes.get(what) ?? 0) | (1 << seat));
+  if (message.type === "finality") judgeSkippedVotes(world, height, round, book.votes.get(what) ?? 0);
+  if (
+    host.role === "newcomer" &&
+    world.dials.amendments?.rotation &&
+    world.hosts.some(({ gone, seat }) => gone && seat !== null)
+  )
+    mark(world, "a rotated key voted while other validators had failed");
 }
 
 /** S5, P36: a key that was restored with an empty store signs only above every height that its lost store had reached. */
@@ -168,6 +178,7 @@ export function judgeSent(world: World, host: Host, message: WireMessage): void 
   const where = `${height}/${round}/${kindOf(vote)}`;
   if (book.slots.get(`${seat}/${round}/${kindOf(vote)}`) !== sayingOf(vote))
     fail("S5", `seat ${seat} said ${sayingOf(vote)} in ${where}, which it never stored`);
+  if (world.oracle.requests.forgotten.has(`${height}/${seat}/${round}/${kindOf(vote)}`)) return;
   if (finalIn(host, height) !== null || height < host.disk.voteFloor) return;
   const slot = slotKey({ height, round, kind: kindOf(vote) });
   // The disk reports this slot as damaged (P17), so the vote was signed earlier and has come back from a peer.
@@ -196,7 +207,8 @@ function judgeBasis({ disk }: Host, vote: SlotMessage): void {
     fail("S5", `seat ${seat} voted for finality in ${height}/${round} without its certificate durable`);
   const leads = ({ type, round: at }: (typeof certificates)[number]): boolean =>
     type === "nullify" ? at === round - 1 : type === "attest" && (at === round || at === round - 1);
-  if (round > 0 && !certificates.some(leads))
+  const isRevived = round <= (disk.revival?.round ?? 0);
+  if (round > 0 && !isRevived && !certificates.some(leads))
     fail("S5", `seat ${seat} voted in ${height}/${round} without what led there durable`);
 }
 
@@ -211,6 +223,7 @@ export function judgeMemory(world: World, host: Host): void {
     for (const [where, value] of book.slots) {
       const [by, round, kind] = where.split("/") as [string, string, "propose" | "attest" | "resolve"];
       const key = slotKey({ height: at, round: Number(round), kind });
+      if (world.oracle.requests.forgotten.has(`${at}/${where}`)) continue;
       if (Number(by) === seat && !disk.slots.has(key) && !disk.damaged.has(key))
         fail("S5", `seat ${by} signed ${value} in ${at}/${round}, its floor is ${disk.voteFloor}, and it is gone`);
     }
@@ -221,6 +234,9 @@ export function judgeMemory(world: World, host: Host): void {
 export function judgeForgetful(world: World, host: Host, input: NodeInput, { forgotten }: Seen): void {
   const core = host.node?.core;
   if (!forgotten || core === undefined || input.type !== "message") return;
+  // P43: a revival has skipped the rounds of the forgotten votes.
+  const { height = 0, round = 0 } = input.message.type === "vote" ? input.message.vote : {};
+  if (core.revival !== undefined && height <= core.revival.height + 1 && round < core.revival.round) return;
   if (core.seat !== null && core.mode.type === "active")
     fail(
       "S5",

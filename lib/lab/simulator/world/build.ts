@@ -8,6 +8,7 @@ import { scheduleHistoryFault } from "@/lib/lab/simulator/faults/historyFaults";
 import { startWindowFaults } from "@/lib/lab/simulator/faults/windowFaults";
 import { genesisDisk, markedDisk } from "@/lib/lab/simulator/hosts/disk";
 import { boot } from "@/lib/lab/simulator/hosts/host";
+import { startOperators } from "@/lib/lab/simulator/hosts/operators";
 import { startPeople } from "@/lib/lab/simulator/hosts/people";
 import { connect } from "@/lib/lab/simulator/network/links";
 import { firstSet } from "@/lib/lab/simulator/oracle/sets";
@@ -54,6 +55,7 @@ export function createWorld(seed: number, dials: Dials, options: RunOptions = {}
     acting: null,
     epochs: 0,
     oracle: createOracle(options.judging ?? true, firstSet(table)),
+    operators: { plans: [], hasFailed: false, losses: 0, revivedAtMs: 0, upgradedEpoch: null },
     counts: new Map(),
     faults: new Map(),
     marks: new Map(),
@@ -167,6 +169,7 @@ function scheduleFaults(world: World): void {
     put(world.heap, dials.chaosMs + 1, { type: "crowd", number: crowds });
   for (const type of REPEATED) again(world, type, 0);
   startPeople(world);
+  startOperators(world);
   scheduleAttack(world, 0);
   if (chance(random, dials.node.allCrash)) put(world.heap, during(unit(random)), { type: "crashAll" });
   scheduleHistoryFault(world, 0);

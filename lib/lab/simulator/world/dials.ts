@@ -38,6 +38,8 @@ export interface Dials {
   readonly probe?: ProbeDials;
   /** A forged chain for a host that joins from a checkpoint (forgeryProbe.ts). Requires `seating`, and excludes `probe`. */
   readonly forgery?: ForgeryDials;
+  /** Operators who amend and revive the table (operators.ts). Requires `window`. */
+  readonly amendments?: AmendmentDials;
   /** Which hosts are connected in each round of the first heights; null if that is random. */
   readonly script: Script | null;
 }
@@ -146,6 +148,41 @@ export interface EnvelopeDials {
   readonly absence?: { readonly seat: Seat; readonly atMs: number; readonly forMs: number };
   /** Validators that finish no answer before this time. Envelopes then come early, and liars withhold their answers. */
   readonly late?: { readonly seats: readonly Seat[]; readonly untilMs: number };
+}
+
+export type Topic = "timing" | "sizes" | "sealing" | "submitters" | "readers" | "invalid";
+
+export interface AmendmentDials {
+  /** What the amendments are about, and the mean time between two. */
+  readonly topics: readonly Topic[];
+  readonly motionEveryMs: number;
+  /** From this time on, the operators ask for the removal of a founder, which fails for good first if `isDead`. */
+  readonly removal?: { readonly seat: Seat; readonly atMs: number; readonly isDead: boolean };
+  /** A founder hands its seat over. Other validators fail for good this long after the first finality vote for the change. */
+  readonly rotation?: { readonly seat: Seat; readonly lateMs: number };
+  /** This host announces level 1 until it is upgraded; for ever if `untilMs` is null. */
+  readonly older?: { readonly host: number; readonly untilMs: number | null };
+  readonly loss?: LossDials;
+}
+
+/** Founders lose their stores or are absent, so that the table is stuck (lostStores.ts). Requires `keyFiles`. */
+export interface LossDials {
+  readonly lost: readonly Seat[];
+  readonly absent: readonly Seat[];
+  /** Null if the absent validators never return. */
+  readonly absentMs: number | null;
+  /**
+   * From `atMs` on, the loss waits for a vote of this kind, for a finality vote for a change of the set, or for a calm moment
+   * between two blocks. It comes `lateMs` after that vote.
+   */
+  readonly atMs: number;
+  readonly after: "attest" | "nullify" | "finality" | "change" | "calm";
+  readonly lateMs: number;
+  /** Whether the survivors are cut off during `lateMs`, and the observers are absent afterwards. */
+  readonly isolates: boolean;
+  /** The probabilities of a crash, and of a further loss of the same store, after each write of a revival. */
+  readonly crashes: number;
+  readonly again: number;
 }
 
 export interface NodeDials {

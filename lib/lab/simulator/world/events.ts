@@ -19,14 +19,16 @@ import {
 import { attack } from "@/lib/lab/simulator/faults/faultyObservers";
 import { isHeardByForger } from "@/lib/lab/simulator/faults/forger";
 import { historyFault } from "@/lib/lab/simulator/faults/historyFaults";
+import { failAtVote, loseStore, vanish } from "@/lib/lab/simulator/faults/lostStores";
 import { burst, goAway, windowFault } from "@/lib/lab/simulator/faults/windowFaults";
 import { carryThrough } from "@/lib/lab/simulator/hosts/disk";
 import { actLate, boot, dispatch } from "@/lib/lab/simulator/hosts/host";
 import { crowd, submit } from "@/lib/lab/simulator/hosts/load";
 import { received } from "@/lib/lab/simulator/hosts/messageVerifier";
-import { act, onSeated } from "@/lib/lab/simulator/hosts/people";
+import { operate } from "@/lib/lab/simulator/hosts/operators";
+import { act, onSeated, quit } from "@/lib/lab/simulator/hosts/people";
 import { connect, connectAll, greetAll, onLinkDown, onLinkUp } from "@/lib/lab/simulator/network/links";
-import { peerOf } from "@/lib/lab/simulator/network/network";
+import { mend, peerOf } from "@/lib/lab/simulator/network/network";
 import { recordLink } from "@/lib/lab/simulator/traces/recording";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import { isLarge } from "@/lib/protocol/consensus/spread";
@@ -67,6 +69,12 @@ export function happen(world: World, event: SimEvent): void {
       return sendJunk(world, event.number);
     case "attack":
       return attack(world, event.number);
+    case "operate":
+      return operate(world, event.number);
+    case "vanish":
+      return vanish(world, hostAt(world, event.host), event.forMs);
+    case "loseStore":
+    case "quit":
     case "restart":
     case "resume":
     case "arrive":
@@ -89,7 +97,7 @@ export function happen(world: World, event: SimEvent): void {
     case "crashAll":
       return world.healed ? undefined : crashAll(world);
     case "join":
-      if (event.cuts === world.cuts) world.cut.clear();
+      if (event.cuts === world.cuts) mend(world);
       return;
     case "heal":
       return heal(world);
@@ -220,6 +228,7 @@ function onWritten(world: World, host: Host): void {
   const write = host.writes.shift();
   if (write === undefined) return;
   const outcome = carryThrough(world, host, write);
+  if (outcome.type === "written" && outcome.slot !== null) failAtVote(world, host, outcome.slot);
   if (outcome.type === "written")
     return dispatch(world, host, { type: "written", purpose: write.purpose, slot: outcome.slot });
   if (outcome.type === "quota" && write.purpose.type === "submitted") {
@@ -232,13 +241,18 @@ function onWritten(world: World, host: Host): void {
 }
 
 const PASSAGES: Readonly<
-  Record<"restart" | "resume" | "arrive" | "leave" | "damage" | "seated", (world: World, host: Host) => void>
+  Record<
+    "restart" | "resume" | "arrive" | "leave" | "damage" | "seated" | "loseStore" | "quit",
+    (world: World, host: Host) => void
+  >
 > = {
   restart,
   resume,
   leave: (world, host) => (host.present ? leave(world, host) : undefined),
   damage: (world, host) => (world.healed ? undefined : damage(world, host)),
   seated: onSeated,
+  loseStore,
+  quit,
   arrive(world, host) {
     if (host.gone) return;
     host.present = true;
@@ -290,7 +304,7 @@ export function again(world: World, type: RepeatedFault, number: number): void {
 /** Ends the faults of the network, disks and hosts: hosts restart, links reconnect and writes succeed. */
 function heal(world: World): void {
   world.healed = true;
-  world.cut.clear();
+  mend(world);
   world.returning = null;
   for (const host of world.hosts) {
     host.failNext = false;

@@ -2,6 +2,7 @@
  * The state of a simulated network: virtual time, hosts, links and scheduled events. All of it is plain data, so a
  * world can be copied (copy.ts), and therefore rewound and forked. events.ts processes one event at a time.
  */
+
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { FaultName, ObserverFault } from "@/lib/lab/simulator/faults/faultNames";
@@ -12,6 +13,7 @@ import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import type { Motion } from "@/lib/protocol/chain/standing";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { ImmediateAct, Memory } from "@/lib/validator/faults/behaviour";
@@ -54,6 +56,7 @@ export interface World {
   /** The number of links created so far, which is also the epoch of the latest link. */
   epochs: number;
   readonly oracle: Oracle;
+  readonly operators: Operators;
   /** Counters for statistics, such as messages and blocks. */
   readonly counts: Map<string, number>;
   readonly faults: Map<FaultName, number>;
@@ -74,6 +77,19 @@ export interface World {
     /** The first height that the executor needs, or needed so recently that the host cannot have pruned it yet. */
     neededFrom(host: Host): number;
   };
+}
+
+/** What the operators in a run about amendments have agreed on, and what has happened to them (operators.ts). */
+export interface Operators {
+  /** `supporters` are hosts; null means all. */
+  readonly plans: { readonly motion: Motion; supporters: readonly number[] | null; isOver: boolean }[];
+  /** Whether the planned failure has begun, and how many stores were lost. */
+  hasFailed: boolean;
+  losses: number;
+  /** The time of the last write of a revival. */
+  revivedAtMs: number;
+  /** The epoch of the newest link when the host with the older release was upgraded; null before. */
+  upgradedEpoch: number | null;
 }
 
 export interface Host {
@@ -151,6 +167,9 @@ export interface Link {
   /** The time at which the link has transmitted all queued messages. */
   freeAtMs: number;
   cloggedUntilMs: number;
+  /** When the last message of the control lane arrives, and the standing that waits for the end of a partition. */
+  controlMs?: number;
+  heldStanding?: WireMessage | undefined;
 }
 
 export type SimEvent =
@@ -164,12 +183,21 @@ export type SimEvent =
   | IncarnationEvent
   | { readonly type: "linkUp"; readonly pair: string; readonly a: number; readonly b: number; readonly epoch: number }
   | { readonly type: "linkDown"; readonly host: number; readonly other: number; readonly epoch: number }
-  | { readonly type: "submit" | "crowd" | "attack" | "junk"; readonly number: number }
+  | { readonly type: "submit" | "crowd" | "attack" | "junk" | "operate"; readonly number: number }
   /** A client submits the envelope with this number, or a flood of this many (envelopeSenders.ts). */
   | { readonly type: "envelope" | "flood"; readonly number: number }
   | { readonly type: RepeatedFault; readonly number: number }
   | {
-      readonly type: "restart" | "resume" | "arrive" | "leave" | "damage" | "seated" | "reconnect";
+      readonly type:
+        | "restart"
+        | "resume"
+        | "arrive"
+        | "leave"
+        | "damage"
+        | "seated"
+        | "reconnect"
+        | "loseStore"
+        | "quit";
       readonly host: number;
     }
   /** Actions of users (people.ts). */
@@ -178,6 +206,8 @@ export type SimEvent =
   | { readonly type: "historyFault" | "windowFault" | "burst"; readonly number: number }
   /** The host crashes or pauses for a long time (windowFaults.ts). */
   | { readonly type: "away"; readonly host: number; readonly forMs: number }
+  /** The host is absent during a revival (lostStores.ts). */
+  | { readonly type: "vanish"; readonly host: number; readonly forMs: number | null }
   /** Only in a world with `executors`. */
   | { readonly type: "call"; readonly call: () => void }
   | { readonly type: "crashAll" }
@@ -211,6 +241,12 @@ export const mark = (world: World, what: Mark): void => {
  * Whether the host follows the protocol and has lost no stored state. The protocol's guarantees apply to these hosts.
  */
 export const isCorrect = ({ liar, damaged }: Host): boolean => !liar && !damaged;
+
+/** Whether the host has an older release now or, if `peer` is given, had it when that link opened. */
+export function isOlder({ dials, operators: { upgradedEpoch } }: World, host: number, peer?: PeerId): boolean {
+  if (dials.amendments?.older?.host !== host) return false;
+  return upgradedEpoch === null || (peer !== undefined && Number(peer.split("/")[1]) <= upgradedEpoch);
+}
 
 /** A twin counts as a liar, but runs the correct code. */
 export const isTwin = ({ dials }: World, { key }: Host): boolean =>

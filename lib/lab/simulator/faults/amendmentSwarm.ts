@@ -1,0 +1,110 @@
+/**
+ * Draws runs about amendments, readers and revivals (P40 to P43). Each is a run about the window (windowSwarm.ts) with operators
+ * (hosts/operators.ts), and has one of four stories.
+ */
+import type { AmendmentDials, Dials, LossDials, Topic } from "@/lib/lab/simulator/world/dials";
+import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
+import { quorum } from "@/lib/protocol/chain/quorum";
+import { withPeople } from "./seatingSwarm";
+import { windowDials } from "./windowSwarm";
+
+const STORIES = [amending, reviving, removing, reviving, amending, rotating, reviving] as const;
+const TOPICS: readonly Topic[] = ["timing", "sizes", "sealing", "submitters", "readers", "readers", "invalid"];
+const KIB = 1024;
+
+export function amendmentsOf(seed: number, seats?: number): Dials {
+  const random = randomStream(seed, "amendments");
+  const story = STORIES[seed % STORIES.length] ?? amending;
+  const size =
+    seats ?? pick(random, story === amending || story === reviving ? [3, 4, 4, 4, 4, 5, 7] : [4, 4, 5, 5, 7]);
+  const plain = windowDials(seed, size);
+  const { window, params, weak } = plain;
+  const topics = shuffled(random, TOPICS).slice(0, integer(random, 1, 3));
+  const amendments = { topics, motionEveryMs: pick(random, [1_000, 2_000, 4_000]) };
+  const dials: Dials = {
+    ...plain,
+    observers: 2,
+    params: { ...params, maxTxBytes: 4 * KIB, delegation: "fair" },
+    // A store that goes back in time would bring withdrawn requests back.
+    weak: weak.filter(({ kind }) => kind === "liar" || kind === "twin"),
+    // With fewer transactions and absences, the operators get more done.
+    ...(window && { window: { ...window, burstEveryMs: 600, faultEveryMs: 1_500 } }),
+    ...(topics.includes("sealing") && size >= 4 && { envelopes: ENVELOPES }),
+  };
+  return story(random, dials, { ...amendments, topics: topics.filter((it) => it !== "sealing" || dials.envelopes) });
+}
+
+const ENVELOPES = {
+  count: 8,
+  malformed: 0.2,
+  flood: 0,
+  lies: 0.5,
+  answerMs: 30,
+  crashAtAnswer: 0,
+  isFloodProbed: false,
+};
+
+/** Amendments among changes of the set, sometimes with a peer of an older release. */
+function amending(random: Random, plain: Dials, amendments: AmendmentDials): Dials {
+  const dials = chance(random, 0.4) ? withPeople(random, plain, 0) : plain;
+  const { seats, seating, chaosMs, weak } = dials;
+  const observer = seats + (seating?.newcomers ?? 0);
+  const older = pick(random, [
+    { host: observer, untilMs: null },
+    { host: 0, untilMs: integer(random, 0, chaosMs - 1) },
+  ]);
+  const hasOlder = chance(random, 0.3) && !weak.some(({ seat }) => seat === older.host);
+  return { ...dials, amendments: { ...amendments, ...(hasOlder && { older }) } };
+}
+
+/** A quorum removes the faulty validator, a dead one, or a healthy one. */
+function removing(random: Random, dials: Dials, amendments: AmendmentDials): Dials {
+  const weak = dials.weak.slice(0, 1);
+  const seat = weak[0]?.seat ?? integer(random, 0, dials.seats - 1);
+  const removal = {
+    seat,
+    atMs: integer(random, 0, dials.chaosMs >> 1),
+    isDead: weak.length === 0 && chance(random, 0.5),
+  };
+  return { ...dials, weak, amendments: { ...amendments, removal } };
+}
+
+/** One key is rotated, and other validators fail for good when the change is being decided. */
+function rotating(random: Random, dials: Dials, amendments: AmendmentDials): Dials {
+  const rotation = { seat: integer(random, 0, dials.seats - 1), lateMs: pick(random, [0, 10, 60]) };
+  return { ...joinable(dials, 0), weak: [], keyFiles: true, amendments: { ...amendments, topics: [], rotation } };
+}
+
+function reviving(random: Random, dials: Dials, amendments: AmendmentDials): Dials {
+  const loss = lossOf(random, dials);
+  const grown = chance(random, 0.2) && loss.after !== "calm" ? joinable(dials, 1) : dials;
+  const topics = loss.after === "calm" ? (["timing"] as const) : [...amendments.topics, "timing" as const];
+  return { ...grown, weak: [], keyFiles: true, amendments: { ...amendments, topics, loss } };
+}
+
+/** One newcomer, and no validator that leaves by chance. */
+function joinable(dials: Dials, moreSeats: number): Dials {
+  const staying = { departEveryMs: 0, absenceEveryMs: 0, absenceMs: 0, silent: 0 };
+  return { ...dials, seating: { newcomers: 1, clickEveryMs: 60, seatsMax: dials.seats + moreSeats, ...staying } };
+}
+
+/** More than n − q validators are lost or absent. Unless the loss waits for a calm moment, n − q + 1 participants survive. */
+function lossOf(random: Random, { seats, chaosMs }: Dials): LossDials {
+  const q = quorum(seats);
+  const after = pick(random, ["attest", "nullify", "finality", "finality", "finality", "change", "calm"] as const);
+  const count = after === "calm" ? integer(random, q, seats) : integer(random, seats - q + 1, Math.max(1, q - 1));
+  const doomed = shuffled(random, [...Array(seats).keys()]).slice(0, count);
+  const absent =
+    after !== "calm" && chance(random, 0.4) ? doomed.slice(0, integer(random, 1, 2)).slice(0, seats - q) : [];
+  return {
+    lost: doomed.filter((seat) => !absent.includes(seat)),
+    absent,
+    absentMs: pick(random, [null, 2_000, 6_000]),
+    atMs: integer(random, 500, chaosMs >> 1),
+    after,
+    isolates: chance(random, 0.7),
+    lateMs: pick(random, [0, 15, 150, 1_200, 2_500]),
+    crashes: pick(random, [0, 0.2, 0.5]),
+    again: after === "calm" ? 0 : pick(random, [0, 0.2, 0.5]),
+  };
+}

@@ -1,0 +1,96 @@
+/**
+ * S31: a correct validator signs an amendment or a removal only if its own operator and enough others have asked for it (P41).
+ * It keeps a stored request across restarts, and never announces a withdrawn one.
+ */
+import { indexOfPeer } from "@/lib/lab/simulator/network/network";
+import { keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
+import { type Host, isCorrect, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
+import type { TableChange } from "@/lib/protocol/chain/seatChange";
+import { type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
+import type { NodeInput } from "@/lib/validator/machine/state/effect";
+import { isFulfilled, paramsAfter } from "./ownAmendment";
+import { quorumOf } from "./ownCodec";
+import type { AskedMotion } from "./requestBook";
+import { setOf } from "./setBooks";
+import { fail, type SetBook } from "./state";
+
+function askedAt({ oracle: { requests } }: World, { index }: Pick<Host, "index">): Map<string, AskedMotion> {
+  const asked = requests.motions.get(index) ?? new Map<string, AskedMotion>();
+  requests.motions.set(index, asked);
+  return asked;
+}
+
+/** Call before the host handles the input. */
+export function noteRequest(world: World, host: Host, input: NodeInput): void {
+  if (input.type === "message" && input.message.type === "standing") {
+    const key = world.hosts[indexOfPeer(input.from)]?.key;
+    world.oracle.requests.told.set(`${host.index}<${key}`, input.message.motions.map(motionIdOf));
+  } else if (input.type === "wish" && input.wish.type !== "revive") {
+    const request = { motion: input.wish, from: setOf(world, host).from, isWithdrawn: false, isStored: false };
+    askedAt(world, host).set(motionIdOf(input.wish), request);
+  } else if (input.type === "retract") {
+    const held = askedAt(world, host).get(input.id);
+    if (held !== undefined) askedAt(world, host).set(input.id, { ...held, isWithdrawn: true, isStored: false });
+  }
+}
+
+/** The host has handled the end of a write of requests. An operator's command returns when no such write is left. */
+export function noteRequestsStored(world: World, host: Host): void {
+  if (host.writes.some(({ purpose }) => purpose.type === "requests")) return;
+  for (const [id, asked] of askedAt(world, host))
+    asked.isStored ||= asked.isWithdrawn || host.node?.seating.requests.motions.has(id) === true;
+}
+
+/** The host has restarted. */
+export function judgeKeptRequests(world: World, host: Host): void {
+  const own = setOf(world, host);
+  for (const [id, asked] of askedAt(world, host)) {
+    const isHeld = host.node?.seating.requests.motions.has(id) === true;
+    const since = world.oracle.sets.filter(({ from }) => from >= asked.from && from <= own.from);
+    const hasEnded = since.some((set) => isDone(set, asked.motion) || !set.keys.includes(host.key ?? -1));
+    if (!asked.isStored) askedAt(world, host).set(id, { ...asked, isWithdrawn: !isHeld });
+    else if (asked.isWithdrawn ? isHeld : !isHeld && !hasEnded)
+      fail("S31", `host ${host.index} restarts ${isHeld ? "with the withdrawn" : "without the stored"} request ${id}`);
+    else if (isHeld) mark(world, "a request survived a restart");
+  }
+}
+
+export const forgetRequests = (world: World, host: Host): void => {
+  for (const asked of askedAt(world, host).values()) asked.isStored = false;
+};
+
+export const isDone = ({ keys, params }: SetBook, motion: Motion): boolean =>
+  motion.type === "remove" ? !keys.includes(keyIndexOf(motion.key)) : isFulfilled(params, motion.amendment);
+
+export function judgeStanding(world: World, host: Host, { motions }: Standing): void {
+  for (const id of motions.map(motionIdOf))
+    if (askedAt(world, host).get(id)?.isWithdrawn !== false)
+      fail("S31", `host ${host.index} announces the motion ${id}, which its operator does not ask for`);
+}
+
+/** A correct validator is about to sign its approval of a motion. */
+export function judgeMotion(world: World, host: Host, change: TableChange): void {
+  const { oracle, hosts } = world;
+  const set = setOf(world, host);
+  const motion: Motion =
+    change.type === "amend"
+      ? { type: "amend", amendment: change.amendment }
+      : { type: "remove", key: signerOf(set.keys[change.seat] ?? 0).publicKey };
+  const id = motionIdOf(motion);
+  const refuse = (cause: string) =>
+    fail("S31", `host ${host.index} signs ${JSON.stringify(motion)}, although ${cause}`);
+  if (askedAt(world, host).get(id)?.isWithdrawn !== false) refuse("its operator does not ask for it");
+  const movers = set.keys.filter((key) => {
+    const other = hosts[key] as Host;
+    const hasTold = oracle.requests.told.get(`${host.index}<${key}`)?.includes(id);
+    return other === host || (hasTold && (!isCorrect(other) || hasTwin(world, key) || askedAt(world, other).has(id)));
+  });
+  if (movers.length < quorumOf(set.keys.length)) refuse(`only the operators of keys ${movers} ask for it`);
+  if (motion.type === "remove") return;
+  if (paramsAfter(set.params, set.keys.length, motion.amendment) === null) refuse("the amendment is invalid");
+  for (const [peer, { network, seat }] of host.node?.peers ?? [])
+    if (network === "ours" && seat !== null && isOlder(world, indexOfPeer(peer), peer))
+      refuse(`seat ${seat} has an older release`);
+}
+
+const hasTwin = ({ hosts }: World, key: number): boolean => hosts.filter((host) => host.key === key).length > 1;

@@ -1,0 +1,70 @@
+/**
+ * The oracle's own implementation of P40: the parameters after an amendment, and their stamp. Like ownCodec.ts, it shares no code
+ * with lib/protocol/chain. It leaves out the Ethereum chain, which no simulated operator amends.
+ */
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import type { Amendment } from "@/lib/protocol/chain/amendment";
+import type { Params } from "@/lib/protocol/chain/params";
+import { ascii, sha256 } from "@/lib/protocol/crypto/hash";
+import { bigEndian } from "./ownCodec";
+
+/** In the order of their encoding. */
+const LIMITS = ["roundMs", "clearingMs", "idleMs", "maxDriftMs", "maxTxBytes", "maxBlockBytes", "maxBlockTxs"] as const;
+const NUMBERS: readonly string[] = [...LIMITS, "awayMs", "sealedMax"];
+const DEFAULT_WINDOW = 2 ** 22;
+
+/** Null if a table with so many seats cannot take the amendment. */
+export function paramsAfter(before: Params, seats: number, amendment: Amendment): Params | null {
+  const after = applied(before, amendment);
+  const isValid =
+    amendment.values.every(({ name }) => NUMBERS.includes(name) || name === "readers" || name === "submitters") &&
+    after.maxTxBytes >= before.maxTxBytes &&
+    after.maxTxBytes <= after.maxBlockBytes &&
+    4 * (after.clearingMs + after.idleMs) <= 3 * after.roundMs &&
+    (after.sealedMax ? seats >= 4 : !before.sealedMax);
+  return isValid && !isFulfilled(before, amendment) ? after : null;
+}
+
+export const isFulfilled = (params: Params, amendment: Amendment): boolean =>
+  sameParams(params, applied(params, amendment));
+
+function applied(before: Params, { values, keys }: Amendment): Params {
+  let after = before;
+  for (const { name, value } of values)
+    if (name === "readers" || name === "submitters")
+      after = { ...after, [name]: value === 0 ? undefined : (after[name] ?? []) };
+    else after = { ...after, [name]: value };
+  for (const { list, key, isListed } of keys)
+    if (isListed) after = { ...after, [list]: [...new Set([...(after[list] ?? []), key])].sort() };
+    else after = { ...after, [list]: after[list]?.filter((other) => other !== key) };
+  return after;
+}
+
+export const sameParams = (a: Params, b: Params): boolean => a === b || toHex(paramsBytes(a)) === toHex(paramsBytes(b));
+
+function paramsBytes(params: Params): Bytes {
+  const { dedupWindow = DEFAULT_WINDOW, readers, sealedMax, submitters } = params;
+  const sized = (bytes: Bytes): Bytes => concatBytes(bigEndian(bytes.length, 4), bytes);
+  const listOf = (keys: readonly string[]): Bytes => concatBytes(bigEndian(keys.length, 4), ...keys.map(fromHex));
+  const named = Object.entries({
+    dedupWindow: dedupWindow !== DEFAULT_WINDOW && bigEndian(dedupWindow, 8),
+    readers: readers && listOf(readers),
+    sealedMax: sealedMax && bigEndian(sealedMax, 4),
+    submitters: submitters && listOf(submitters),
+  }).flatMap(([name, value]) => (value ? [concatBytes(sized(ascii(name)), sized(value))] : []));
+  return concatBytes(
+    ...LIMITS.map((name) => bigEndian(params[name], 4)),
+    Uint8Array.of(params.delegation === "fair" ? 0 : 1),
+    bigEndian(params.awayMs ?? 0, 4),
+    bigEndian(named.length, 4),
+    ...named,
+  );
+}
+
+/** The seed of a block that changes the set of an amended table. */
+export function stampOf(seed: string, params: Params): string {
+  const stem = fromHex(seed).slice(0, 12);
+  const mark = sha256(concatBytes(ascii("rt/stamped/v1"), stem));
+  const hash = sha256(concatBytes(ascii("rt/stamp/v1"), stem, paramsBytes(params)));
+  return toHex(concatBytes(stem, mark.slice(0, 8), hash.slice(0, 12)));
+}

@@ -1,0 +1,45 @@
+/** The oracle's records of what operators have asked for, and of lost stores (motions.ts, revivals.ts). */
+import type { Height, Round, TxId } from "@/lib/protocol/chain/ids";
+import type { Motion } from "@/lib/protocol/chain/standing";
+
+export interface RequestBook {
+  /** By host and by the motion's ID. */
+  readonly motions: Map<number, Map<string, AskedMotion>>;
+  /** "host<key" → the IDs of the motions in the last standing that the host has received from that key. */
+  readonly told: Map<string, readonly string[]>;
+  /** What clients have submitted to the answers' namespace before sealing was on. */
+  readonly reserved: Set<TxId>;
+  /** "key/tip/absent keys" of every revival that an operator has asked for. */
+  readonly revivals: Set<string>;
+  /** "height/seat/round/kind" of the slots that were filled in a store that is lost. */
+  readonly forgotten: Set<string>;
+  /** "height/round" of the rounds that an opened revival treats as nullified. */
+  readonly skipped: Set<string>;
+  /** By height: the round in which the newest opened revival continues. */
+  readonly continued: Map<Height, Round>;
+}
+
+export interface AskedMotion {
+  readonly motion: Motion;
+  /** The first height of the set that the host had when its operator asked. */
+  readonly from: Height;
+  readonly isWithdrawn: boolean;
+  /** Whether the validator has reported the request, or its withdrawal, as stored. */
+  isStored: boolean;
+}
+
+/** A revival ends with a change of the set, so it skips nothing at the first height of the new set. */
+export function endRevivals({ skipped, continued }: RequestBook, from: Height): void {
+  for (const round of skipped) if (round.startsWith(`${from}/`)) skipped.delete(round);
+  continued.delete(from);
+}
+
+export const createRequestBook = (): RequestBook => ({
+  motions: new Map(),
+  told: new Map(),
+  reserved: new Set(),
+  revivals: new Set(),
+  forgotten: new Set(),
+  skipped: new Set(),
+  continued: new Map(),
+});
