@@ -18,7 +18,7 @@ export function vitalsAfter(facts: readonly TraceFact[], changes: Partial<View> 
 /** Cleo and Dan have lost their stores. */
 export const STUCK: Vitals = {
   ...vitalsAfter([
-    { type: "agenda", agenda: { ...EMPTY_AGENDA, stuck: { lost: [2, 3], absent: [], isCertain: true } } },
+    { type: "agenda", agenda: { ...EMPTY_AGENDA, stuck: { lost: [2, 3], apart: [], absent: [], isCertain: true } } },
   ]),
   stuckMs: 6_000,
 };
