@@ -2,44 +2,13 @@
  * The SDK and the commands of an older release against today's server, gateway and validator. ROUNDTABLE_RELEASE names the
  * folder of a checkout of that release with its packages installed. No browser takes part, and no build is needed.
  */
-import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { test as base, expect } from "@playwright/test";
-import { programArgs } from "@/lib/cli/tools";
-import { startSite, type TestSite } from "@/lib/gateway/testing/testSite";
+import { expect } from "@playwright/test";
+import type { TestSite } from "@/lib/gateway/testing/testSite";
 import { createClient } from "@/lib/sdk/client";
+import { olderVersion, RUN_MS, runOlder, test } from "./olderRelease";
 
-const older = process.env.ROUNDTABLE_RELEASE ?? "";
-const olderVersion: unknown = older && JSON.parse(readFileSync(join(older, "package.json"), "utf8")).version;
-const RUN_MS = 60_000;
 const WAITING_MS = 15_000;
-
-const test = base.extend<{ site: TestSite }>({
-  // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the fixtures a fixture needs off its parameter.
-  async site({}, use, testInfo) {
-    testInfo.skip(older === "", "ROUNDTABLE_RELEASE names no checkout of an older release");
-    const site = await startSite();
-    await use(site);
-    await site.close();
-  },
-});
-
-/**
- * Runs a command of the older release, whose `submit` and `follow` use its SDK. A command that hangs has no exit code.
- * @param last the command is stopped when it has printed this text
- */
-function runOlder(command: string, args: readonly string[], input = "", timeout = RUN_MS, last?: string) {
-  return new Promise<{ readonly code: number | null; readonly said: string }>((resolve) => {
-    const all = [...programArgs(`lib/cli/commands/${command}.ts`, older), ...args];
-    const options = { cwd: older, timeout, killSignal: "SIGKILL" } as const;
-    const child = execFile(process.execPath, all, options, (_, out, err) => {
-      resolve({ code: child.exitCode, said: out + err });
-    });
-    child.stdout?.on("data", (text: string) => last !== undefined && text.includes(last) && child.kill());
-    child.stdin?.end(input);
-  });
-}
 
 /** A running table of one seat with a final transaction. */
 async function openTable(site: TestSite, about: object) {

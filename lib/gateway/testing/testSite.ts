@@ -37,6 +37,8 @@ export interface TestSite {
   validator(code: string, name?: string): Promise<Headless>;
   /** The server restarts without any of its rooms. */
   loseRooms(): void;
+  /** The web server stops for good. Gateways and validators keep running. */
+  stopServer(): void;
   close(): Promise<void>;
 }
 
@@ -104,6 +106,7 @@ export async function startSite(): Promise<TestSite> {
       hub.gateway = door;
       web.closeAllConnections();
     },
+    stopServer: () => web.close().closeAllConnections(),
     async close() {
       await Promise.all(Array.from(running, (part) => part.close()));
       clearInterval(sweeping);

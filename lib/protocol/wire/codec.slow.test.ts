@@ -117,6 +117,7 @@ const KINDS: Readonly<Record<Kind, (draw: Draw, n: number) => WireMessage>> = {
   headers: (draw) => ({ type: "headers", from: 7, headers: [sampleHeader(draw)], prunedBelow: draw(9) }),
   executor: (draw) => ({ type: "executor", bytes: sampleBytes(draw, 64) }),
   level: (draw) => ({ type: "level", level: draw(9) }),
+  upgrade: () => ({ type: "upgrade" }),
 };
 
 /** Two proposals, or a nullify and a finality vote. */
@@ -152,6 +153,12 @@ describe.each(kinds)("P26: a message of kind %s", (kind) => {
 test("P26: a level has the bytes of an empty range from height 0, which older releases drop", () => {
   const range = { type: "range", from: 0, blocks: [], prunedBelow: 1 } as const;
   expect(wire.encode({ type: "level", level: 1 })).toEqual(wire.encode(range));
+});
+
+test("P40: without its special meaning, as in release 1.1.0, an `upgrade` is refused with a request to upgrade", () => {
+  expect(wire.decode(Uint8Array.of(...wire.encode({ type: "upgrade" }), 0))).toMatchObject({
+    error: { detail: expect.stringContaining('"amended: upgrade Roundtable": this table needs a later release') },
+  });
 });
 
 describe("P26: hostile bytes", () => {

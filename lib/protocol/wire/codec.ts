@@ -1,7 +1,7 @@
 /** Encodes and decodes messages: a version byte, then the message. Everything else is refused. */
 
-import type { Bytes } from "@/lib/base/bytes";
-import { err, type Result } from "@/lib/base/result";
+import { type Bytes, equalBytes } from "@/lib/base/bytes";
+import { err, ok, type Result } from "@/lib/base/result";
 import { type CertificateParts, certificateParts } from "@/lib/protocol/chain/certificate";
 import {
   bytesUpTo,
@@ -51,9 +51,11 @@ import type {
   LobbyMessage,
   RangeBlock,
   TransactionMessage,
+  UpgradeNotice,
   WireMessage,
 } from "./message";
 import { transactionsPart } from "./transactions";
+import { UPGRADE_NOTICE } from "./upgradeNotice";
 
 export const WIRE_VERSION = 1;
 
@@ -90,10 +92,14 @@ export function createWire(n: number): Wire {
   });
   const versioned = codec("message", struct<{ version: number; message: Encoded }>({ version: versionPart, message }));
   return {
-    encode: (message) => versioned.encode({ version: WIRE_VERSION, message: toEncoded(message) }),
+    encode: (message) =>
+      message.type === "upgrade"
+        ? UPGRADE_NOTICE.slice()
+        : versioned.encode({ version: WIRE_VERSION, message: toEncoded(message) }),
     decode(bytes) {
       if (bytes.length > MESSAGE_BYTES_MAX)
         return err(reject("oversize", `got ${bytes.length} bytes, want at most ${MESSAGE_BYTES_MAX}`));
+      if (equalBytes(bytes, UPGRADE_NOTICE)) return ok({ type: "upgrade" });
       const decoded = versioned.decode(bytes);
       return decoded.ok ? { ok: true, value: fromEncoded(decoded.value.message) } : decoded;
     },
@@ -104,9 +110,9 @@ export function createWire(n: number): Wire {
  * A `level` has the encoding of an empty range from height 0. Older releases drop a range that they have not requested, but
  * treat an unknown tag as a fault.
  */
-type Encoded = Exclude<WireMessage, Level>;
+type Encoded = Exclude<WireMessage, Level | UpgradeNotice>;
 
-const toEncoded = (message: WireMessage): Encoded =>
+const toEncoded = (message: Exclude<WireMessage, UpgradeNotice>): Encoded =>
   message.type === "level" ? { type: "range", from: 0, blocks: [], prunedBelow: message.level } : message;
 
 const fromEncoded = (message: Encoded): WireMessage =>

@@ -20,6 +20,7 @@ export type WireMessage =
   | ConsensusMessage
   | LobbyMessage
   | Level
+  | UpgradeNotice
   | TransactionMessage
   | BlockMessage
   | SeatMessage
@@ -42,6 +43,11 @@ export type LobbyMessage = { readonly type: "hello"; readonly sealed: SignedGene
 export interface Level {
   readonly type: "level";
   readonly level: number;
+}
+
+/** P40: makes release 1.1.0 print that it must be upgraded, and close the link. Later releases ignore it. */
+export interface UpgradeNotice {
+  readonly type: "upgrade";
 }
 
 export type TransactionMessage =
@@ -152,6 +158,7 @@ export function priorityOf(message: WireMessage): Priority {
   switch (message.type) {
     case "hello":
     case "level":
+    case "upgrade":
     case "submitter":
     case "standing":
       return "control";

@@ -14,6 +14,7 @@ import { announceOwn, greet } from "@/lib/validator/machine/mempool/spreading";
 import { proveSubmitter } from "@/lib/validator/machine/mempool/submitters";
 import { type Context, feed, sendTo } from "@/lib/validator/machine/state/context";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
+import { isOutdated, needsUpgrade } from "@/lib/validator/machine/state/readers";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 
 export function onPeerUp(context: Context, input: Extract<NodeInput, { type: "peerUp" }>): void {
@@ -85,6 +86,17 @@ function introduce(context: Context, to: PeerId): void {
   sendTo(context, [to], { type: "level", level: WIRE_LEVEL.own });
 }
 
+/** P40: these peers get no further block if their release cannot apply an amendment, so they must learn why. */
+export function tellOutdated(context: Context, ids: readonly PeerId[]): void {
+  const { node } = context;
+  const isTold = (peer: Neighbour | undefined): boolean => peer !== undefined && isOutdated(node, peer);
+  sendTo(
+    context,
+    ids.filter((id) => isTold(node.peers.get(id))),
+    { type: "upgrade" },
+  );
+}
+
 export function onLevel(context: Context, from: PeerId, level: number): void {
   const peer = context.node.peers.get(from);
   if (peer === undefined) return;
@@ -94,7 +106,7 @@ export function onLevel(context: Context, from: PeerId, level: number): void {
   if (!isLate) return;
   context.node.seating.requests.isStirred = true;
   tellStanding(context, [from]);
-  if (context.node.table.isAmended) feed(context, { type: "tellHeight" });
+  if (needsUpgrade(context.node)) feed(context, { type: "tellHeight" });
 }
 
 export function heardStatus({ node, now }: Context, from: PeerId, { height }: Status): void {
@@ -124,6 +136,7 @@ export function onHello(context: Context, from: PeerId): void {
   if (peer?.keepsOrder) introduce(context, from);
   proveSubmitter(context, from);
   tellStanding(context, [from]);
+  tellOutdated(context, [from]);
   if (peer === undefined || peer.network === "ours") return;
   peer.network = "ours";
   if (peer.seat !== null) context.node.seating.requests.isStirred = true;

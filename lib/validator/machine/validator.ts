@@ -79,7 +79,7 @@ import type {
 } from "@/lib/validator/machine/state/effect";
 import { latenessAfter } from "@/lib/validator/machine/state/gatherTime";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
-import { withheld } from "@/lib/validator/machine/state/readers";
+import { needsUpgrade, withheld } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import { onRangeLookedUp, onRangeVerified, pumpSync, syncLastBlock } from "@/lib/validator/machine/sync/catchUp";
@@ -91,12 +91,13 @@ import { pumpJoin } from "@/lib/validator/machine/sync/join";
 import { onSyncMessage } from "@/lib/validator/machine/sync/messages";
 import { keepOnlyWindow, onExecuted, pumpPruning } from "@/lib/validator/machine/sync/prune";
 import { drive, driveSealing } from "./drive";
-import { heardClaim, heardStatus, onHello, onLevel, onNear, onPeerDown, onPeerUp } from "./peers";
+import { heardClaim, heardStatus, onHello, onLevel, onNear, onPeerDown, onPeerUp, tellOutdated } from "./peers";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
   const context: Context = { node, now, out: [], queue: [] };
   const { height } = node.core.tip;
   const { table } = node;
+  const neededUpgrade = needsUpgrade(node);
   stayAwake(node, now.monotonicMs);
   apply(context, input);
   drive(context);
@@ -127,6 +128,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   scheduleRetry(context);
   scheduleRemind(context);
   if (node.isExpiredChanged && node.writing === null) scheduleFlush(context, FORWARD_DELAY_MS);
+  if (!neededUpgrade && needsUpgrade(node)) tellOutdated(context, neighbours(context));
   return withheld(node, context.out);
 }
 
@@ -207,6 +209,8 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       return message.sealed === null ? onGreeting(context, from) : onHello(context, from);
     case "level":
       return onLevel(context, from, message.level);
+    case "upgrade":
+      return; // The sender has not yet heard this node's level.
     case "executor":
       return; // The runtime passes it to the executor.
     case "announce":

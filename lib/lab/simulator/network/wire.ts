@@ -104,6 +104,7 @@ export function byteSizeOf(message: WireMessage): number {
     case "wantAnchor":
     case "wantHeaders":
     case "level":
+    case "upgrade":
       return SIGNED_BYTES;
   }
 }

@@ -7,8 +7,12 @@ import type { NodeEffect } from "./effect";
 import { vouchedKeys } from "./requestState";
 import type { Neighbour, NodeState } from "./state";
 
-export const isOutdated = ({ table }: NodeState, peer: Neighbour): boolean =>
-  table.isAmended === true && peer.level < WIRE_LEVEL.amendments;
+/** Also while the first amendment is being decided, because release 1.1.0 crashes if it sees that block become final. */
+export const needsUpgrade = ({ table, amendingAt, core }: NodeState): boolean =>
+  table.isAmended === true || amendingAt > core.tip.height;
+
+export const isOutdated = (node: NodeState, peer: Neighbour): boolean =>
+  needsUpgrade(node) && peer.level < WIRE_LEVEL.amendments;
 
 export function mayRead(node: NodeState, peer: Neighbour | undefined): boolean {
   const { readers, submitters = [] } = node.table.params;
@@ -29,6 +33,7 @@ export const vouchedByAny = ({ seating, peers }: NodeState): PublicKey[] => [
 const FOR_ANY_PEER: readonly WireMessage["type"][] = [
   "hello",
   "level",
+  "upgrade",
   "submitter",
   "want",
   "wantBlock",
@@ -39,7 +44,7 @@ const FOR_ANY_PEER: readonly WireMessage["type"][] = [
 
 /** The effects of one input, without what they would reveal to a peer that may not read. */
 export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
-  if (!node.table.isAmended && node.table.params.readers === undefined) return effects;
+  if (!needsUpgrade(node) && node.table.params.readers === undefined) return effects;
   const isReader = (peer: PeerId): boolean => mayRead(node, node.peers.get(peer));
   return effects.flatMap((effect): NodeEffect[] => {
     if (effect.type === "send" && !FOR_ANY_PEER.includes(effect.message.type)) {

@@ -147,6 +147,8 @@ export interface NodeState {
    * A bounded cache that says whether the signatures of each validator set change are valid, by transaction ID (P29).
    */
   readonly changes: Map<TxId, "checking" | "valid" | "invalid">;
+  /** P40: the last height for which this node has seen an amendment with valid approvals; 0 if there is none. */
+  amendingAt: Height;
   readonly seating: SeatingState;
   readonly answering: Answering;
   /** Present on a table with state certificates. */
@@ -325,6 +327,7 @@ export function createNodeState(
     latenessMs: 0,
     gathering: null,
     changes: new Map(),
+    amendingAt: 0,
     seating: createSeatingState(nowMs),
     answering: createAnswering(),
     ...(hasStateCertificates(about.table.params.evm) && { execution: createExecution(core, nowMs) }),
