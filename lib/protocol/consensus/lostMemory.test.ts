@@ -29,6 +29,16 @@ describe("P17: lost memory", () => {
   const standsAt = (height: number) =>
     status({ height: height + 1, tipId: at(height).blockId, tipCertificate: height === 0 ? null : at(height) });
 
+  test("the height of a seat that is recovering too does not count, and a recovering seat says that it is", () => {
+    const seat = createTestSeat({ seat: 1 });
+    const told = seat.hear(2, forgotten).flatMap((effect) => (effect.type === "broadcast" ? [effect.message] : []));
+    expect(told).toMatchObject([{ type: "status", status: { voteFloor: Number.MAX_SAFE_INTEGER } }]);
+    for (const peer of [0, 2]) seat.hear(peer, standsAt(0));
+    const raises = (effects: readonly Effect[]) => effects.some(({ type }) => type === "raiseFloor");
+    expect(raises(seat.hear(3, status({ height: 1, voteFloor: 4 })))).toBe(false);
+    expect(raises(seat.hear(3, standsAt(0)))).toBe(true);
+  });
+
   test.each<readonly [string, (seat: TestSeat) => readonly Effect[]]>([
     ["a peer shows it its own vote", (seat) => seat.hear(2, forgotten)],
     [

@@ -1,4 +1,7 @@
 /** The records without which a validator cannot start: a correction counts only if a hash or a signature confirms it. */
+
+import { unboundedParams } from "@/lib/protocol/chain/params";
+import { stamped } from "@/lib/protocol/chain/stamp";
 import "fake-indexeddb/auto";
 import { openDB } from "idb";
 import { describe, expect, test } from "vitest";
@@ -31,9 +34,14 @@ const signedGenesis = {
   attempt: 0,
   acknowledgements: [await signer.sign(acknowledgementBytes(networkId, 0))],
 };
-const set = { from: 2, seats: [{ ...ada, name: "ben" }] };
+const set = { from: 2, seats: [{ ...ada, name: "ben" }], params: unboundedParams(genesis.params) };
 const empty = sampleBlock(null, []);
-const header = { ...empty.header, ...extensionOf(config, [], []), seatsAfter: setHashOf(networkId, set) };
+const header = {
+  ...empty.header,
+  ...extensionOf(config, [], []),
+  seatsAfter: setHashOf(networkId, set),
+  seedAfter: stamped(empty.header.seedAfter, set.params),
+};
 const vote = { type: "finality", height: 1, round: 0, blockId: blockIdOf(header) } as const;
 const signatures = [await signer.sign(signedBytes(networkId, { ...vote, seat: 0 }))];
 const certificate = { ...vote, signers: [0], signatures };
@@ -65,11 +73,14 @@ describe.each([
     expect(image).toMatchObject({ intact: true, signedGenesis, sets: [set], tip: block });
   });
 
-  test.each([20, -40])("is an error where damage at byte %i only looks like one bit to the checksum", async (at) => {
-    const booted = bootWith(`heavy ${at}`, (guarded) => {
-      const bytes = guarded.slice(0, -4);
-      return flipped(guard(`${table}/${key}`, flipped(bytes, at < 0 ? bytes.length + at : at)), 0);
-    });
-    await expect(booted).rejects.toMatchObject({ code: "failed" });
-  });
+  test.each([20, -30, -40])(
+    "is an error where damage at byte %i only looks like one bit to the checksum",
+    async (at) => {
+      const booted = bootWith(`heavy ${at}`, (guarded) => {
+        const bytes = guarded.slice(0, -4);
+        return flipped(guard(`${table}/${key}`, flipped(bytes, at < 0 ? bytes.length + at : at)), 0);
+      });
+      await expect(booted).rejects.toMatchObject({ code: "failed" });
+    },
+  );
 });

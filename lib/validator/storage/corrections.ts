@@ -2,12 +2,14 @@
  * Corrects one flipped bit in a record. Its checksum could mistake heavier damage for one bit (checksum.ts), so the result
  * counts only if hashes or signatures confirm it. Votes and their marks are never corrected: their loss is safe (P17).
  */
+
 import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { votesIn } from "@/lib/protocol/chain/certificate";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { openSignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { provesParams } from "@/lib/protocol/chain/stamp";
 import { type Transaction, txIdsOf } from "@/lib/protocol/chain/transaction";
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { signedBytes } from "@/lib/protocol/chain/votes";
@@ -21,6 +23,7 @@ import { idsRecord, unpackIds } from "./idsRecord";
 import { EVERYTHING, numberKey, numberOf, SETS, tileRecordKey, within } from "./keys";
 import { readSets, readSignedGenesis } from "./readSet";
 import { blockRecord, open, openBody, plainRecord, poolRecord, put, setRecord, signedGenesisRecord } from "./records";
+import { stepKey } from "./steps";
 import { StorageError } from "./store";
 
 /** The record as it was written; undefined if that is not certain. */
@@ -95,9 +98,16 @@ async function isNamedSet(reader: Reader, bytes: Bytes): Promise<boolean> {
   const [set, signedGenesis] = [setRecord.decode(bytes), await readSignedGenesis(reader)];
   if (!set.ok || signedGenesis === null) return false;
   const hash = setHashOf(networkIdOf(signedGenesis.genesis), set.value);
-  for (const key of [numberKey(set.value.from - 1), (await reader.lastKey("blocks", EVERYTHING)) ?? ""]) {
-    const block = open("blocks", key, blockRecord, await reader.get("blocks", key));
-    if (typeof block === "object" && block.header.seatsAfter === hash) return true;
+  const { from, params } = set.value;
+  for (const [table, key] of [
+    ["blocks", numberKey(from - 1)],
+    ["marks", stepKey(from - 1)],
+    ["blocks", (await reader.lastKey("blocks", EVERYTHING)) ?? ""],
+  ] as const) {
+    const block = open(table, key, blockRecord, await reader.get(table, key));
+    // P40: the hash leaves the parameters out. Only the block that changes the set stamps them.
+    if (typeof block === "object" && block.header.seatsAfter === hash && provesParams(block.header.seedAfter, params))
+      return true;
   }
   return false;
 }

@@ -20,7 +20,7 @@ export const stepBlock = ({ header, certificate }: SeatStep): FinalBlock => ({
   body: null,
 });
 
-const stepKey = (height: Height): string => `step/${numberKey(height)}`;
+export const stepKey = (height: Height): string => `step/${numberKey(height)}`;
 
 export function putStep(step: SeatStep): Change[] {
   const from = step.header.height + 1;

@@ -1,0 +1,34 @@
+/** P40, P41, P43: the records that a store got with amendments, as release 1.2.0 writes them. Later releases must read them. */
+import "fake-indexeddb/auto";
+import { openDB } from "idb";
+import { expect, test } from "vitest";
+import { fromHex } from "@/lib/base/bytes";
+import { SAMPLE_PARAMS, SAMPLE_PROMISE, SAMPLE_REQUESTS } from "./contract/requests";
+import { sampleIdentity, samplePublicKey } from "./contract/samples";
+import { flipBits } from "./contract/subjects";
+import { createSeat, openSeat, seatName } from "./seats";
+import MARKS from "./storedRequests.json";
+
+async function bootWithMarks(name: string, damaged?: string) {
+  const [identity, publicKey] = [sampleIdentity(name), samplePublicKey(name)];
+  (await createSeat(identity, publicKey)).close();
+  const seat = seatName(identity.roomCode, publicKey);
+  const database = await openDB(seat);
+  for (const [key, hex] of Object.entries(MARKS)) await database.put("marks", fromHex(hex), key);
+  database.close();
+  if (damaged !== undefined) await flipBits(seat, "marks", damaged);
+  const store = await openSeat(seat);
+  return store.boot().finally(store.close);
+}
+
+test("stored requests, a promised revival and an amended set open whole", async () => {
+  const { intact, requests, revival, sets } = await bootWithMarks("whole");
+  expect([intact, requests, revival]).toEqual([true, SAMPLE_REQUESTS, SAMPLE_PROMISE]);
+  expect(sets).toEqual([{ from: 7, seats: [expect.objectContaining({ name: "ada" })], params: SAMPLE_PARAMS }]);
+});
+
+test("a damaged promise counts as lost memory, and damaged requests are only dropped", async () => {
+  expect(await bootWithMarks("promise", "revival")).toMatchObject({ intact: false, requests: SAMPLE_REQUESTS });
+  const { intact, requests } = await bootWithMarks("requests", "requests");
+  expect([intact, requests]).toEqual([true, undefined]);
+});
