@@ -34,7 +34,7 @@ export const ALL_SUMMARIES = {
   fuzz: "Feeds mutated messages, proofs, JSON and HTTP requests to every decoder and verifier.",
   sim: "Runs validators in a deterministic simulation with network faults, crashes and Byzantine validators.",
   "sim:mutants": "Plants known bugs in a copy of the sources and counts the seeds needed to find each bug.",
-  "sim:model": "Checks every reachable state of a small model of the voting rules.",
+  "sim:model": "Checks every reachable state of small models of the voting rules, set changes and the revival.",
   sdk: "Builds the roundtable-sdk package.",
   wasm: "Compiles the WebAssembly modules for VRF proofs, signatures and the EVM. Requires Rust.",
   layers: "Generates the import rules in tools/layers/layers.biome.json from tools/layers/layers.ts.",

@@ -1,12 +1,14 @@
 /**
  * `npm run sim:model`: visits every state of the model of the voting rules (lib/lab/simulator/model/model.ts), of the
- * model of validator set changes (seatModel.ts), and of variants with a broken rule. Exit codes: 0 success, 2 an
+ * model of validator set changes (seatModel.ts) and of the revival (revivalModel.ts), and of variants with a broken rule. Exit codes: 0 success, 2 an
  * invariant is violated, 4 a broken variant was not detected, 64 invalid arguments.
  */
+
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { MODEL_BUGS, type Model, ROUNDS_MAX } from "@/lib/lab/simulator/model/model";
 import { type Exploration, explore } from "@/lib/lab/simulator/model/modelSearch";
+import { exploreRevivals, REVIVAL_BUGS, type RevivalModel } from "@/lib/lab/simulator/model/revivalModel";
 import { exploreSeats, HEIGHTS_MAX, SEAT_BUGS, type SeatModel } from "@/lib/lab/simulator/model/seatModel";
 import { runWith } from "@/tools/help";
 import { EXIT } from "@/tools/sim/report";
@@ -20,15 +22,23 @@ const OPTIONS = { json: { type: "flag", what: "print the results as JSON" } } as
   OptionSpec
 >;
 
+/** Two rounds and two revivals at once have too many states for this search. A broken variant ends it early. */
+const REVIVAL_MODELS: readonly RevivalModel[] = [
+  { rounds: 2, revivals: 1, bug: null },
+  { rounds: 1, revivals: 2, bug: null },
+  ...REVIVAL_BUGS.map((bug) => ({ rounds: 2, revivals: 2, bug })),
+];
+
 process.exitCode = await runWith("sim:model", OPTIONS, simModel);
 
 function simModel({ json }: Options<typeof OPTIONS>): number {
   const holds = Array.from({ length: ROUNDS_MAX }, (_, i) => timed({ rounds: i + 1, bug: null }, json));
   const bugs = MODEL_BUGS.map((bug) => timed({ rounds: ROUNDS_MAX, bug }, json));
   const changes = [null, ...SEAT_BUGS].map((bug) => timedSeats({ heights: HEIGHTS_MAX, bug }, json));
-  if (json) console.log(JSON.stringify({ seats: 4, liars: 1, blocks: 2, holds, bugs, changes }, null, 1));
-  const right = [...holds, ...changes.filter(({ bug }) => bug === null)];
-  const wrong = [...bugs, ...changes.filter(({ bug }) => bug !== null)];
+  const revivals = REVIVAL_MODELS.map((model) => timedRevivals(model, json));
+  if (json) console.log(JSON.stringify({ seats: 4, liars: 1, blocks: 2, holds, bugs, changes, revivals }, null, 1));
+  const right = [...holds, ...[...changes, ...revivals].filter(({ bug }) => bug === null)];
+  const wrong = [...bugs, ...[...changes, ...revivals].filter(({ bug }) => bug !== null)];
   if (right.some(({ broken }) => broken !== null)) return EXIT.safety;
   return wrong.some(({ broken }) => broken === null) ? EXIT.assertion : EXIT.ok;
 }
@@ -38,6 +48,14 @@ function timedSeats(model: SeatModel, json: boolean) {
   const found = exploreSeats(model);
   const explored = { ...model, ...found, seconds: secondsSince(startedMs) };
   if (!json) console.log(lineOf(model.bug ?? `validator set changes, ${countOf(model.heights, "height")}`, explored));
+  return explored;
+}
+
+function timedRevivals(model: RevivalModel, json: boolean) {
+  const startedMs = performance.now();
+  const explored = { ...model, ...exploreRevivals(model), seconds: secondsSince(startedMs) };
+  const size = `${countOf(model.revivals, "revival")}, votes in ${countOf(model.rounds, "round")}`;
+  if (!json) console.log(lineOf(model.bug ?? size, explored));
   return explored;
 }
 

@@ -1,13 +1,25 @@
 /** The model of validator set changes with two heights. `npm run sim:model` searches three. */
 import { expect, test } from "vitest";
-import { exploreSeats, SEAT_BUGS } from "./seatModel";
+import { exploreSeats, type SeatBug } from "./seatModel";
 
 test("two heights: one block of each is final, and liars never get as many seats as could fork", () => {
-  expect(exploreSeats({ heights: 2, bug: null })).toEqual({ states: 66_806, broken: null });
+  expect(exploreSeats({ heights: 2, bug: null })).toEqual({ states: 176_339, broken: null });
 });
 
-test.each(SEAT_BUGS)("%s: the promise breaks, and a shortest way there is told", (bug) => {
+test.each<readonly [SeatBug, string, string]>([
+  ["nobody needs to vouch", "liars could fork height 2", "gives seat 0 to the lying newcomer"],
+  [
+    "the next height is decided by the old set too",
+    "two blocks of height 2 are final",
+    "gives seat 0 to the honest newcomer",
+  ],
+  [
+    "an amendment applies one height early",
+    "the final block of height 1 breaks its parameters",
+    "amends the parameters",
+  ],
+  ["an approval counts under a later set", "an amendment takes effect again after height 2", "amends the parameters"],
+])("%s: the promise breaks, and a shortest way there is told", (bug, promise, change) => {
   const { broken } = exploreSeats({ heights: 2, bug });
-  expect(broken?.promise).toMatch(/^two blocks of height 2 are final$|^liars could fork height 2$/);
-  expect(broken?.steps[0]).toMatch(/^A of height 1 gives seat 0 to the (honest|lying) newcomer$/);
+  expect([broken?.promise, broken?.steps[0]]).toEqual([promise, `A of height 1 ${change}`]);
 });

@@ -1,5 +1,5 @@
 /**
- * A model of validator set changes for exhaustive search (P2, P28 – P31): four founders of which one is faulty, an
+ * A model of validator set changes for exhaustive search (P2, P28 – P31, P40, P41): four founders of which one is faulty, an
  * honest newcomer, a faulty newcomer, and a few heights. It is written from the rules and not from the code. model.ts
  * covers the rounds of one height. Here a correct validator signs one block per height, and a quorum of the height's
  * validator set makes a block final.
@@ -8,8 +8,9 @@
  * - Delivery. A validator may learn of a final block at any later time, or never.
  * - The state of faulty validators. They sign and approve everything, and vouch for every newcomer.
  * - The intentions of users. Every correct validator approves every change as soon as it has entered the set that would
- * change. It vouches only for the honest newcomer.
- * - More blocks. Each height has one block, A, that may change the set, and one block, B, that does not.
+ * change. It vouches only for the honest newcomer. Its operator asks for the amendment once.
+ * - More blocks. Each height has one block, A, that may change the set, and one block, B, that does not. A third
+ * block, C, is valid only under the amended parameters.
  */
 import { bitsIn, quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { createVisited, NO_PARENT } from "./visited";
@@ -20,7 +21,12 @@ export interface SeatModel {
 }
 
 /** Violations of the rules, each of which the search must find. */
-export const SEAT_BUGS = ["nobody needs to vouch", "the next height is decided by the old set too"] as const;
+export const SEAT_BUGS = [
+  "nobody needs to vouch",
+  "the next height is decided by the old set too",
+  "an amendment applies one height early",
+  "an approval counts under a later set",
+] as const;
 export type SeatBug = (typeof SEAT_BUGS)[number];
 
 export const HEIGHTS_MAX = 3;
@@ -38,6 +44,7 @@ interface Change {
   readonly says: string;
   readonly leaves: number;
   readonly enters: number;
+  readonly amends?: true;
 }
 
 /** The changes that block A can make, indexed by their number in a state. 0 means that A is not proposed yet. */
@@ -50,11 +57,12 @@ const CHANGES: readonly Change[] = [
   { says: "adds the honest newcomer", leaves: 0, enters: HONEST_NEWCOMER },
   { says: "adds the lying newcomer", leaves: 0, enters: LYING_NEWCOMER },
   { says: "removes seat 0", leaves: 0b0001, enters: 0 },
+  { says: "amends the parameters", leaves: 0, enters: 0, amends: true },
 ];
 
 /**
- * `heights`: for each height, the change that A makes (3 bits) above the votes of the correct validators (2 bits each,
- * for A and B). `at`: the height that each correct validator has reached.
+ * `heights`: for each height, the change that A makes (4 bits) above the votes of the correct validators (2 bits each,
+ * for A, B and C). `at`: the height that each correct validator has reached.
  */
 interface SeatState {
   readonly heights: readonly number[];
@@ -62,9 +70,10 @@ interface SeatState {
 }
 
 const VOTE_BITS = 2 * CORRECT.length;
-const HEIGHT_BASE = 2 ** (VOTE_BITS + 3);
+const HEIGHT_BASE = 2 ** (VOTE_BITS + 4);
 const A = 1;
 const B = 2;
+const C = 3;
 
 const changeIn = (height: number): Change => CHANGES[height >> VOTE_BITS] as Change;
 
@@ -82,6 +91,8 @@ interface Decided {
   /** The validator set of each height whose predecessors are final, and the height at which that set began. */
   readonly sets: readonly number[];
   readonly from: readonly number[];
+  /** The first height under the amended parameters; infinite if there is none. */
+  readonly amendedFrom: number;
   readonly broken: string | null;
 }
 
@@ -89,31 +100,38 @@ interface Decided {
 function follow({ bug }: SeatModel, { heights }: SeatState): Decided {
   const sets = [FOUNDERS];
   const from = [0];
+  let amendedFrom = Number.POSITIVE_INFINITY;
+  const decided = (broken: string | null): Decided => ({ sets, from, amendedFrom, broken });
   for (const [h, height] of heights.entries()) {
     const set = sets[h] as number;
     const n = bitsIn(set);
-    if (bitsIn(set & LIARS) >= 2 * quorumOf(n) - n) return { sets, from, broken: `liars could fork height ${h + 1}` };
+    if (bitsIn(set & LIARS) >= 2 * quorumOf(n) - n) return decided(`liars could fork height ${h + 1}`);
     const deciding =
       bug === "the next height is decided by the old set too" && h > 0 ? [set, sets[h - 1] as number] : [set];
-    const [isA, isB] = [A, B].map((block) => deciding.some((by) => certifies(by, height, block)));
-    if (isA && isB) return { sets, from, broken: `two blocks of height ${h + 1} are final` };
-    if (!isA && !isB) break;
-    const { leaves, enters } = isA ? changeIn(height) : (CHANGES[1] as Change);
+    const [final, other] = [A, B, C].filter((block) => deciding.some((by) => certifies(by, height, block)));
+    if (other !== undefined) return decided(`two blocks of height ${h + 1} are final`);
+    if (final === undefined) break;
+    if (final === C && h < amendedFrom) return decided(`the final block of height ${h + 1} breaks its parameters`);
+    const { leaves, enters, amends } = final === A ? changeIn(height) : (CHANGES[1] as Change);
+    if (amends && h >= amendedFrom) return decided(`an amendment takes effect again after height ${h + 1}`);
+    if (amends) amendedFrom = h + 1;
     sets.push((set & ~leaves) | enters);
-    from.push(leaves === 0 && enters === 0 ? (from[h] as number) : h + 1);
+    from.push(leaves === 0 && enters === 0 && !amends ? (from[h] as number) : h + 1);
   }
-  return { sets, from, broken: null };
+  return decided(null);
 }
 
-/** P29, P31: whether the change may take effect, with all approvals that can exist. */
-function isApproved({ bug }: SeatModel, { at }: SeatState, set: number, from: number, change: Change): boolean {
-  const { leaves, enters } = change;
-  if (leaves === 0 && enters === 0) return true;
+/** P29, P31, P41: whether the change may take effect at the first open height, with all approvals that can exist. */
+function isApproved({ bug }: SeatModel, { at }: SeatState, decided: Decided, change: Change): boolean {
+  const { leaves, enters, amends } = change;
+  const [set, from] = [decided.sets.at(-1) as number, decided.from.at(-1) as number];
+  if (leaves === 0 && enters === 0 && !amends) return true;
   if ((leaves & ~set) !== 0 || (enters & set) !== 0) return false;
   const n = bitsIn(set);
   const q = quorumOf(n);
-  // A seat is removed only if that lowers the quorum.
-  if (enters === 0 && quorumOf(n - 1) >= q) return false;
+  // The operators' requests end with the amendment, so its approvals exist only for the sets before it.
+  const isFulfilled = amends && from >= decided.amendedFrom;
+  if (isFulfilled) return bug === "an approval counts under a later set";
   let approving = LIARS;
   for (const [i, who] of CORRECT.entries()) if ((at[i] as number) >= from) approving |= who;
   const vouching = bug === "nobody needs to vouch" || enters !== LYING_NEWCOMER ? approving : LIARS;
@@ -125,7 +143,8 @@ interface SeatStep {
   readonly to: SeatState;
 }
 
-function stepsFrom(model: SeatModel, state: SeatState, { sets, from }: Decided): SeatStep[] {
+function stepsFrom(model: SeatModel, state: SeatState, decided: Decided): SeatStep[] {
+  const { sets, amendedFrom } = decided;
   const { heights, at } = state;
   const steps: SeatStep[] = [];
   const withHeight = (h: number, height: number): SeatState => ({ heights: heights.with(h, height), at });
@@ -133,7 +152,7 @@ function stepsFrom(model: SeatModel, state: SeatState, { sets, from }: Decided):
   const latest = heights[open];
   if (latest !== undefined && latest >> VOTE_BITS === 0)
     for (const [number, change] of CHANGES.entries())
-      if (number > 0 && isApproved(model, state, sets[open] as number, from[open] as number, change))
+      if (number > 0 && isApproved(model, state, decided, change))
         steps.push({
           says: `A of height ${open + 1} ${change.says}`,
           to: withHeight(open, latest | (number << VOTE_BITS)),
@@ -150,6 +169,8 @@ function stepsFrom(model: SeatModel, state: SeatState, { sets, from }: Decided):
     if (height >> VOTE_BITS !== 0)
       steps.push({ says: `${NAMES[i]} signs A of ${h + 1}`, to: withHeight(h, height | (A << (2 * i))) });
     steps.push({ says: `${NAMES[i]} signs B of ${h + 1}`, to: withHeight(h, height | (B << (2 * i))) });
+    if (h >= amendedFrom || (model.bug === "an amendment applies one height early" && changeIn(height).amends))
+      steps.push({ says: `${NAMES[i]} signs C of ${h + 1}`, to: withHeight(h, height | (C << (2 * i))) });
   }
   return steps;
 }
@@ -172,7 +193,7 @@ function stateOf(key: number, count: number): SeatState {
 
 export interface SeatExploration {
   readonly states: number;
-  /** Null if no state has two final blocks at one height, and faulty validators never get enough seats to fork. */
+  /** Null if no state has two final blocks at one height or a misapplied amendment, and liars never get enough seats to fork. */
   readonly broken: { readonly promise: string; readonly steps: readonly string[] } | null;
 }
 
