@@ -90,6 +90,7 @@ test.each([
   failure("swarm"),
   failure("swarm", 7),
   failure("changes"),
+  failure("amendment"),
   failure("envelope"),
   failure("envelope", 7),
   failure("state"),

@@ -7,4 +7,20 @@ export const KEY_FILE_MUTANTS: readonly Mutant[] = [
     edits: [edit("validator/machine/boot", "node.seating.mayHaveVoted = true", "node.seating.mayHaveVoted = false")],
     hunt: "changes",
   },
+  {
+    name: "key file: a newcomer clears its mark without proof",
+    edits: [
+      edit(
+        "validator/machine/membership/standIn",
+        ".length < table.q) return false;",
+        ".length < 0 * table.q) return false;",
+      ),
+    ],
+    hunt: "changes",
+  },
+  {
+    name: "key file: a newcomer skips heights although it has proof",
+    edits: [edit("validator/machine/membership/standIn", "  seating.mayHaveVoted = false;\n", "")],
+    hunt: "amendment",
+  },
 ];

@@ -4,6 +4,7 @@
  */
 
 import { ADMISSION_MUTANTS } from "./admissionMutants";
+import { AMENDMENT_MUTANTS } from "./amendmentMutants";
 import { ENVELOPE_MUTANTS } from "./envelopeMutants";
 import { FORGERY_MUTANTS } from "./forgeryMutants";
 import { HISTORY_MUTANTS } from "./historyMutants";
@@ -288,4 +289,5 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...ENVELOPE_MUTANTS,
   ...ADMISSION_MUTANTS,
   ...STATE_MUTANTS,
+  ...AMENDMENT_MUTANTS,
 ];

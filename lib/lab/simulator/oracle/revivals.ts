@@ -16,11 +16,13 @@ import { fail, heightBook } from "./state";
 
 /** The host's store is about to be replaced by an empty one. */
 export function noteLoss(world: World, host: Host): void {
-  const { heights, requests, log } = world.oracle;
+  const { heights, requests, log, submitted } = world.oracle;
   for (const [height, { slots }] of heights)
     for (const slot of slots.keys())
       if (slot.startsWith(`${seatAt(world, height, host)}/`)) requests.forgotten.add(`${height}/${slot}`);
   host.lostHeight = Math.max(host.lostHeight ?? 0, host.disk.blocks.length + 1);
+  // S16: the new store knows nothing of what its clients submitted before.
+  for (const client of submitted.keys()) if (client.startsWith(`${host.index}/`)) submitted.delete(client);
   log.anchored.delete(host.index);
   forgetRequests(world, host);
   releasePromises(world, host);

@@ -1,0 +1,93 @@
+/** Planted bugs in amendments, requests, readers and the revival (P40 to P43), for mutantList.ts. */
+import { edit, type Mutant } from "./mutant";
+
+const inMachine = (file: string, find: string, replace = "") => edit(`validator/machine/${file}`, find, replace);
+const inProtocol = (file: string, find: string, replace = "") => edit(`protocol/${file}`, find, replace);
+const inReviving = (find: string, replace = "") => inMachine("membership/reviving", find, replace);
+
+const bug = (name: string, ...edits: Mutant["edits"]): Mutant => ({ name, edits, hunt: "amendment" });
+
+export const AMENDMENT_MUTANTS: readonly Mutant[] = [
+  bug(
+    "amendment: applied one height early",
+    inMachine(
+      "blocks/blocks",
+      "  const grown = growLog(node.log, txIds);\n  const header: Header",
+      "  if (set?.params) node.table = { ...node.table, params: set.params };\n  const grown = growLog(node.log, txIds);\n  const header: Header",
+    ),
+  ),
+  bug(
+    "amendment: an approval is replayed under a later set",
+    inProtocol(
+      "chain/seatChange",
+      "if (change.before !== setHash)",
+      'if (change.type !== "amend" && change.before !== setHash)',
+    ),
+  ),
+  bug("amendment: hidden in an anchor", inProtocol("chain/seatStep", " && provesParams(header.seedAfter, set.params)")),
+  bug(
+    "amendment: a false stamp is attested",
+    inMachine("blocks/blocks", "provesParams(seedAfter, judged.change.set.params)", 'seedAfter !== ""'),
+  ),
+  bug(
+    "amendment: a later change forgets the parameters",
+    inProtocol(
+      "chain/seatChange",
+      "...(isAmended && { params })",
+      "...(isAmended && { params: table.genesis.params })",
+    ),
+  ),
+  bug(
+    "amendment: signed beside a validator of an older release",
+    inMachine("membership/motions", "outdated.length > 0", "outdated.length > 64"),
+  ),
+  bug(
+    "request: signed before a quorum has asked",
+    inMachine("membership/motions", ".length >= node.table.q;", ".length >= node.table.q - 1;"),
+  ),
+  bug(
+    "request: lost in a restart",
+    inMachine("boot", "restoreRequests(node, image.requests)", "restoreRequests(node, { setFrom: 1, items: [] })"),
+  ),
+  bug(
+    "readers: ranges are not checked",
+    inMachine(
+      "state/readers",
+      "if (isReader(effect.to)) return [effect];",
+      'if (effect.type === "serveRange" || isReader(effect.to)) return [effect];',
+    ),
+  ),
+  bug("readers: any proven key may read", inMachine("state/readers", "listed === provenKey", "provenKey !== null")),
+  bug(
+    "revival: forgets a block that one survivor voted to finalize",
+    inReviving(
+      "vote: votes.sort((a, b) => b.round - a.round)[0] ?? null",
+      "vote: votes.sort((a, b) => b.round - a.round)[1] ?? null",
+    ),
+  ),
+  bug(
+    "revival: ignores height h + 1",
+    inProtocol("consensus/revival", " || (height === revival.height + 1 && revival.finalRound !== null)"),
+  ),
+  bug(
+    "revival: continues in a round with forgotten votes",
+    inReviving("({ round }) => round)) + 2", "({ round }) => round)) + 0"),
+  ),
+  bug("revival: a report leaves out the promised round", inReviving("Math.max(round, earlier?.round ?? 0)", "round")),
+  bug(
+    "revival: needs no request of a silent validator",
+    inReviving(
+      "[...participantsOf(node, own).values()];",
+      "[...participantsOf(node, own).values()].filter((each) => each !== null);",
+    ),
+  ),
+  bug(
+    "revival: no second recovery after a change of the set",
+    inProtocol("consensus/memory", "(isRevived || (voteFloor", "((isRevived && false) || (voteFloor"),
+  ),
+  bug("revival: an unfinished one is not reported as stuck", inReviving("lost.length + apart.length", "lost.length")),
+  bug(
+    "revival: lost validators count each other's heights",
+    inProtocol("consensus/memory", " && voteFloor <= height", " && voteFloor >= 0"),
+  ),
+];
