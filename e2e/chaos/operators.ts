@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { must, openShell } from "@/e2e/package/people";
 import { VERSION } from "@/lib/base/version";
-import { ROOT } from "@/lib/cli/tools";
+import { programArgs, ROOT } from "@/lib/cli/tools";
 import { eventsOf } from "@/tools/harness/peers";
 import { type Started, textOf } from "@/tools/harness/process";
 import { openWorkspace } from "@/tools/harness/workspace";
@@ -12,7 +12,15 @@ import { openWorkspace } from "@/tools/harness/workspace";
 type Variables = Readonly<Record<string, string>>;
 export type Installation = Awaited<ReturnType<typeof install>>;
 
-export interface Service {
+export interface Commands {
+  /** Runs a command to its end. */
+  run(args: readonly string[], variables?: Variables): Promise<{ code: number | null; out: string; err: string }>;
+  /** Starts a validator or a gateway. Every line of its standard output must be JSON. */
+  start(args: readonly string[], variables?: Variables): Service;
+}
+
+export interface Service extends Pick<Started, "until"> {
+  said(): string;
   readonly of: ReturnType<typeof eventsOf>["of"];
   modes(): readonly string[];
   warnings(): readonly string[];
@@ -39,20 +47,29 @@ export async function install() {
     cwd: home,
     env: { FORCE_COLOR: undefined, ROUNDTABLE_PASSPHRASE: "correct horse", ...variables },
   });
+  function commandsOf(file: string, argsOf: (args: readonly string[]) => readonly string[]): Commands {
+    return {
+      async run(args, variables = {}) {
+        const { ended, out, err } = start(file, argsOf(args), { ...options(variables), stderr: "keep" });
+        return { code: await ended, out: textOf(out), err: textOf(err) };
+      },
+      start(args, variables = {}) {
+        const launch = { ...options({ LOG_FORMAT: "json", ...variables }), group: true };
+        return watch(start(file, argsOf([...args, "--server", server.origin]), launch));
+      },
+    };
+  }
   return {
     home,
     server,
     createClient: sdk.createClient,
-    /** Runs a command to its end. */
-    async run(args: readonly string[], variables: Variables = {}) {
-      const { ended, out, err } = start(program, args, { ...options(variables), stderr: "keep" });
-      return { code: await ended, out: textOf(out), err: textOf(err) };
-    },
-    /** Starts a validator or a gateway. Every line of its standard output must be JSON. */
-    start(args: readonly string[], variables: Variables = {}): Service {
-      const launch = { ...options({ LOG_FORMAT: "json", ...variables }), group: true };
-      return watch(start(program, [...args, "--server", server.origin], launch));
-    },
+    ...commandsOf(program, (args) => args),
+    /** The commands of an older release, from its checkout, in the same folder. */
+    release: (checkout: string) =>
+      commandsOf(process.execPath, ([name, ...args]) => [
+        ...programArgs(`lib/cli/commands/${name}.ts`, checkout),
+        ...args,
+      ]),
     remove: () => server.stop().then(close),
   };
 }
@@ -61,6 +78,8 @@ function watch(started: Started): Service {
   const { of } = eventsOf(started);
   return {
     of,
+    until: started.until,
+    said: () => textOf(started.out),
     modes: () => of("mode").map(({ mode }) => mode),
     warnings: () => of("warning").map(({ code }) => code),
     submit: started.say,

@@ -86,6 +86,7 @@ const TOLD: readonly HeadlessEvent["event"][] = [
   "joined",
   "sealed",
   "validators",
+  "amended",
   "online",
   "offline",
   "snapshot",

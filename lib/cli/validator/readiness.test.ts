@@ -4,7 +4,7 @@ import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_SEAT } from "@/lib/trace/view";
 import { missingWords } from "@/lib/validator/headless/attendance";
 import { clockAheadMs, missingIn, NO_VITALS, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
-import { DUTIES, executing, vitalsAfter } from "./testing";
+import { DUTIES, executing, STUCK, vitalsAfter } from "./testing";
 
 const WELL = vitalsAfter([]);
 const { params } = tableOf();
@@ -26,6 +26,7 @@ test.each<[string, Vitals]>([
   ["a validator beside one wrong clock", withClocks(null, 3_600_000, 5, -5)],
   ["a validator whose executor trails by a second", lagging(1_000)],
   ["a validator whose peers sign no states", executing({ certified: null })],
+  ["a validator that has seemed stuck only while its links opened", { ...STUCK, stuckMs: 1_000 }],
   ["an observer with one link", { ...observer("asked"), roundMs: 60_000, heightMs: 60_000 }],
   ["a newcomer that waits for a seat", observer("standing-in")],
 ])("%s is ready", (_, vitals) => expect(whyNotReady(vitals)).toEqual([]));
@@ -43,6 +44,7 @@ test.each<[string, Vitals, string]>([
   ["waits for its disk", inMode({ type: "stopped", code: "storage-quota", detail: "full" }), "stopped"],
   ["has halted", inMode({ type: "halted" }), "fork"],
   ["had halted before its restart", { ...WELL, forkFile: "ada/halted" }, "fork"],
+  ["sits at a stuck table", STUCK, "stuck"],
   ["was replaced", observer("replaced"), "seat-lost"],
   [
     "was replaced before it lost its folder",
@@ -97,4 +99,9 @@ test.each([
   [[null, -4_000, 5_000, null], 0],
 ])("with the other clocks ahead by %j, this clock is ahead by %s", (offsMs, aheadMs) => {
   expect(clockAheadMs(withClocks(...offsMs).view)).toBe(aheadMs);
+});
+
+test("P43: a restored validator that has too few links for a revival lacks a quorum, and is not stuck", () => {
+  const agenda = { ...STUCK.view.agenda, stuck: { lost: [0], absent: [1, 2, 3], isCertain: false } };
+  expect(reasonsOf({ ...STUCK, view: { ...STUCK.view, agenda, peers: [] } })).toEqual(["no-quorum"]);
 });

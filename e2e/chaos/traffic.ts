@@ -1,0 +1,85 @@
+/** Steady load for a table whose processes come and go: batches and Ethereum payments through a gateway, and lines at validators. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect } from "@playwright/test";
+import type { Rpc } from "@/e2e/ethereumNodes";
+import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
+import type { Installation, Service } from "./operators";
+
+export const PAYEE = `0x${"77".repeat(20)}` as const;
+const TICK_MS = 250;
+
+export type Traffic = ReturnType<typeof startTraffic>;
+
+export function startTraffic(
+  client: ReturnType<Installation["createClient"]>,
+  rpc: Rpc,
+  validators: () => readonly Service[],
+) {
+  const accepted: string[] = [];
+  let [batch, payments, isRunning, isAbandoned] = [10, 0, true, false];
+
+  async function submit(tick: number): Promise<void> {
+    for (const [at, validator] of validators().entries()) validator.submit(`line ${tick} of validator ${at}`);
+    const results = await client.submitBatch(Array.from({ length: batch }, (_, at) => `batch ${tick}, entry ${at}`));
+    expect(results.filter((result) => !("id" in result))).toEqual([]);
+    accepted.push(...results.flatMap((result) => ("id" in result ? result.id : [])));
+  }
+
+  /** Pays one wei. A payment is sent until the gateway accepts it, and never again, so a lost one stops all later ones. */
+  async function pay(nonce: number): Promise<void> {
+    const { signer, address } = ACCOUNTS[0];
+    const chainId = Number(await persist(() => rpc("eth_chainId")));
+    const fees = { gas: 21_000n, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 0n };
+    const raw = await signer.signTransaction({ chainId, to: PAYEE, nonce, value: 1n, ...fees });
+    const isPaid = async (tag: string) => Number(await rpc("eth_getTransactionCount", [address, tag])) > nonce;
+    await persist(async () => (await isPaid("pending")) || rpc("eth_sendRawTransaction", [raw]));
+    await persist(() => isPaid("latest"));
+    payments++;
+  }
+
+  async function persist(attempt: () => Promise<unknown>): Promise<unknown> {
+    for (; !isAbandoned; await sleep(TICK_MS)) {
+      const result = await attempt().catch(() => null);
+      if (result) return result;
+    }
+    throw new Error("the test has ended");
+  }
+
+  const loops = [submit, pay].map(async (step) => {
+    for (let count = 0; isRunning; count++) await Promise.all([step(count), sleep(TICK_MS)]);
+  });
+  const ended = Promise.all(loops);
+  // `stop` reports a failure.
+  ended.catch(() => undefined);
+  return {
+    client,
+    payments: () => payments,
+    /** Waits for a payment that was signed after this call. */
+    async paid() {
+      const goal = payments + 2;
+      await expect.poll(() => payments, { timeout: 120_000 }).toBeGreaterThanOrEqual(goal);
+    },
+    hurry() {
+      batch = 100;
+    },
+    /** Resolves to the IDs of the batches' transactions, when the last payment is executed. */
+    async stop(): Promise<readonly string[]> {
+      isRunning = false;
+      await ended;
+      return accepted;
+    },
+    abandon() {
+      [isRunning, isAbandoned] = [false, true];
+    },
+  };
+}
+
+export const rpcOf =
+  (url: string): Rpc =>
+  async (method, params = []) => {
+    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+    const response = await fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body });
+    const { result, error } = await response.json();
+    if (result === undefined) throw Object.assign(new Error(`${method} has failed`), error);
+    return result;
+  };
