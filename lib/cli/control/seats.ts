@@ -147,7 +147,8 @@ async function withdraw(given: string, validator: Controlled): Promise<SeatsStat
 /** The session's view lags by some milliseconds, in which a request may be stored or take effect. */
 async function presentVitals({ session, vitals }: Controlled): Promise<Vitals> {
   const { view } = await session.node().ask({ type: "view" });
-  return { ...vitals(), view };
+  const lagging = vitals();
+  return { ...lagging, view, stuckMs: view.tip.id === lagging.view.tip.id ? lagging.stuckMs : 0 };
 }
 
 async function standIn({ api, hasKeyFile }: Controlled, { self }: SeatsState): Promise<void> {
