@@ -10,11 +10,7 @@ const bug = (name: string, ...edits: Mutant["edits"]): Mutant => ({ name, edits,
 export const AMENDMENT_MUTANTS: readonly Mutant[] = [
   bug(
     "amendment: applied one height early",
-    inMachine(
-      "blocks/blocks",
-      "  const grown = growLog(node.log, txIds);\n  const header: Header",
-      "  if (set?.params) node.table = { ...node.table, params: set.params };\n  const grown = growLog(node.log, txIds);\n  const header: Header",
-    ),
+    inProtocol("chain/seatChange", "return { from, seats: validators,", "return { from: height, seats: validators,"),
   ),
   bug(
     "amendment: an approval is replayed under a later set",

@@ -16,7 +16,7 @@ export const KEY_FILE_MUTANTS: readonly Mutant[] = [
         ".length < 0 * table.q) return false;",
       ),
     ],
-    hunt: "changes",
+    hunt: "amendment",
   },
   {
     name: "key file: a newcomer skips heights although it has proof",

@@ -69,10 +69,12 @@ function removing(random: Random, dials: Dials, amendments: AmendmentDials): Dia
   return { ...dials, weak, amendments: { ...amendments, removal } };
 }
 
-/** One key is rotated, and other validators fail for good when the change is being decided. */
+/** One key is rotated, and other validators fail for good when the change is being decided, or the new key loses its store. */
 function rotating(random: Random, dials: Dials, amendments: AmendmentDials): Dials {
-  const rotation = { seat: integer(random, 0, dials.seats - 1), lateMs: pick(random, [0, 10, 60]) };
-  return { ...joinable(dials, 0), weak: [], keyFiles: true, amendments: { ...amendments, topics: [], rotation } };
+  const fails = pick(random, ["others", "others", "newcomer"] as const);
+  const rotation = { seat: integer(random, 0, dials.seats - 1), lateMs: pick(random, [0, 10, 60]), fails };
+  const topics: readonly Topic[] = fails === "others" ? [] : ["timing"];
+  return { ...joinable(dials, 0), weak: [], keyFiles: true, amendments: { ...amendments, topics, rotation } };
 }
 
 function reviving(random: Random, dials: Dials, amendments: AmendmentDials): Dials {

@@ -29,7 +29,11 @@ export function failAtVote(world: World, host: Host, vote: SlotMessage): void {
   const header = vote.type === "finality" ? host.node?.core.current.blocks.get(vote.blockId)?.header : null;
   const isChange = !!header && header.seatsAfter !== host.node?.table.setHash;
   const { loss, rotation } = amendments;
-  if (rotation !== undefined && isChange) failBeside(world, rotation.seat, rotation.lateMs);
+  if (rotation?.fails === "others" && isChange) failBeside(world, rotation.seat, rotation.lateMs);
+  if (rotation?.fails === "newcomer" && host.role === "newcomer") {
+    operators.hasFailed = true;
+    put(world.heap, world.nowMs + rotation.lateMs, { type: "loseStore", host: host.index });
+  }
   if (loss === undefined || world.nowMs < loss.atMs) return;
   if (loss.after === "change" ? isChange : loss.after === vote.type) startLoss(world, loss);
 }
@@ -76,7 +80,7 @@ export function loseStore(world: World, host: Host): void {
   noteLoss(world, host);
   host.disk = markedDisk(world);
   world.operators.losses++;
-  const downMs = integer(streamOf(world, `crash ${host.index}`), 1, DOWN_MS_MAX);
+  const downMs = integer(streamOf(world, `crash ${host.index}`), 1, host.role === "newcomer" ? SOON.ms : DOWN_MS_MAX);
   put(world.heap, world.nowMs + downMs, { type: "restart", host: host.index });
 }
 

@@ -8,7 +8,7 @@ import { AssertionError, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { atWindowEdge } from "@/lib/lab/simulator/faults/edgeProposals";
 import { withEnvelopeLies } from "@/lib/lab/simulator/faults/envelopeLies";
-import { crashAndReturn, crashAroundWrite, stop } from "@/lib/lab/simulator/faults/failures";
+import { crashAndReturn, crashAroundWrite, restartNode, stop } from "@/lib/lab/simulator/faults/failures";
 import { falsifiedAnchor } from "@/lib/lab/simulator/faults/falseAnchors";
 import { withFalseStamp } from "@/lib/lab/simulator/faults/falseStamps";
 import { forgedResponse } from "@/lib/lab/simulator/faults/forger";
@@ -39,6 +39,7 @@ import { type Tampering, takeDone, tamper } from "@/lib/validator/faults/tamper"
 import { bootNode } from "@/lib/validator/machine/boot";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { openLog, tilesToOpen } from "@/lib/validator/machine/state/log";
+import { hasRecoverableSeat } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { handle } from "@/lib/validator/machine/validator";
 import { bootImageOf, tileIn } from "@/lib/validator/storage/tables";
@@ -254,7 +255,11 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
     case "findUnanswered":
       return answer(answeringMs(world, host, effect), answerEnvelopes(world, host, effect));
     case "trace":
-      return recordNote(world, host, effect.note);
+      recordNote(world, host, effect.note);
+      // P36: as the worker does, restart a validator that has lost memory once its table is large enough for a recovery.
+      if (effect.note.type === "seated" && host.node?.core.hasLostSeat && hasRecoverableSeat(host.node))
+        restartNode(world, host);
+      return;
     case "blame": {
       const { peer, rejection } = effect;
       const seat = host.node?.peers.get(peer)?.seat ?? null;

@@ -52,8 +52,10 @@ function sendInOrder(world: World, from: Host, to: number, link: Link, sent: Wir
   const own = sent.type === "level" && isOlder(world, from.index) ? { ...sent, level: 1 } : sent;
   const message = throughWire(world, from, own);
   if (message === null) return;
-  link.controlMs = Math.max(world.nowMs + delayMs(world, link.random), link.cloggedUntilMs, link.controlMs ?? 0);
-  if (message.type === "hello") link.cloggedUntilMs = link.controlMs;
+  // Healing ends a clog, and no later message may overtake this one.
+  const cloggedMs = Math.min(link.cloggedUntilMs, world.dials.chaosMs);
+  link.controlMs = Math.max(world.nowMs + delayMs(world, link.random), cloggedMs, link.controlMs ?? 0);
+  if (message.type === "hello") link.cloggedUntilMs = Math.max(link.cloggedUntilMs, link.controlMs);
   put(world.heap, link.controlMs, { type: "deliver", from: from.index, to, epoch: link.epoch, message });
 }
 

@@ -45,6 +45,7 @@ function heightIn(message: WireMessage): Height | null {
   switch (message.type) {
     case "hello":
     case "level":
+    case "upgrade":
     case "submitter":
     case "want":
     case "wantBlock":

@@ -7,6 +7,7 @@ import type { PeerId } from "@/lib/base/peer";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Status } from "@/lib/protocol/chain/status";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
+import { needsUpgrade } from "@/lib/validator/machine/state/readers";
 import { setOf } from "./setBooks";
 import { fail, hostBook } from "./state";
 
@@ -28,7 +29,7 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   if (peer === undefined) return null;
   // P40, P42: access.ts checks what the other peers get.
   const set = setOf(world, host);
-  const isExempt = (peer.seat === null && set.params.readers !== undefined) || (set.isAmended && peer.level < 2);
+  const isExempt = (peer.seat === null && set.params.readers !== undefined) || (needsUpgrade(node) && peer.level < 2);
   if (message.type === "hello")
     return { greeted: isExempt || message.sealed === null || peer.network === "ours", answers: false };
   if (message.type !== "status" || message.status.height > node.core.current.height) return null;

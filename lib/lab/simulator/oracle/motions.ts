@@ -83,7 +83,7 @@ export function judgeMotion(world: World, host: Host, change: TableChange): void
   const movers = set.keys.filter((key) => {
     const other = hosts[key] as Host;
     const hasTold = oracle.requests.told.get(`${host.index}<${key}`)?.includes(id);
-    return other === host || (hasTold && (!isCorrect(other) || hasTwin(world, key) || askedAt(world, other).has(id)));
+    return other === host || hasTwin(world, key) || (hasTold && (!isCorrect(other) || askedAt(world, other).has(id)));
   });
   if (movers.length < quorumOf(set.keys.length)) refuse(`only the operators of keys ${movers} ask for it`);
   if (motion.type === "remove") return;

@@ -158,8 +158,11 @@ export interface AmendmentDials {
   readonly motionEveryMs: number;
   /** From this time on, the operators ask for the removal of a founder, which fails for good first if `isDead`. */
   readonly removal?: { readonly seat: Seat; readonly atMs: number; readonly isDead: boolean };
-  /** A founder hands its seat over. Other validators fail for good this long after the first finality vote for the change. */
-  readonly rotation?: { readonly seat: Seat; readonly lateMs: number };
+  /**
+   * A founder hands its seat over. Either other validators fail for good `lateMs` after the first finality vote for the change, or
+   * the newcomer loses its store that long after its first vote.
+   */
+  readonly rotation?: { readonly seat: Seat; readonly lateMs: number; readonly fails: "others" | "newcomer" };
   /** This host announces level 1 until it is upgraded; for ever if `untilMs` is null. */
   readonly older?: { readonly host: number; readonly untilMs: number | null };
   readonly loss?: LossDials;
