@@ -5,7 +5,7 @@ import { LISTED_MS, type PendingEntry, type PendingList } from "./archive/pendin
 export interface Accepted {
   /** Resolves when other gateways can see the transactions, or after {@link LIST_MS} if the database is slow or fails. */
   add(networkId: NetworkId, ids: readonly TxId[]): Promise<void>;
-  /** Call when transactions are final or have expired. */
+  /** Call when transactions are final, have expired or can no longer be sent. */
   forget(ids: readonly TxId[]): void;
   /** Forgets all transactions, and stops renewing the list until the next {@link add}. */
   close(): void;

@@ -1,10 +1,12 @@
 /** Whether a gateway does every job for a table, at the table's newest block. `/ready` and the metrics use this one list. */
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { View } from "@/lib/trace/view";
+import { stuckWords } from "@/lib/validator/session/requestWords";
 import type { TableArchive } from "./archive/archive";
 import { connectedIn } from "./newest";
 import { CATCH_UP_MS } from "./pace";
 import { type ApiRefusal, refuse } from "./problems";
+import { isKeyUnlisted } from "./submitterKey";
 import type { GatewayTable } from "./table";
 
 export interface Unready {
@@ -36,17 +38,17 @@ const OF_ARCHIVE = {
 } as const satisfies Checks;
 
 const OF_OTHER_JOBS = {
-  "no-blocks": whyNoBlocks,
+  "no-blocks"(facts) {
+    const [{ stuck }, why] = [facts.view.agenda, whyNoBlocks(facts)];
+    if (stuck === null || (why === false && !stuck.isCertain)) return why;
+    return `is stuck until every operator has run \`roundtable revive\`: ${stuckWords(facts.archive.config, stuck)}`;
+  },
   "disk-full": ({ table, view }) =>
     (view.storageFull || !table.observer.isDurable()) && "takes no transactions, because the gateway cannot store them",
   "log-full": ({ archive }) =>
     ["full", "closed"].includes(logLevel(archive.config, archive.tip.logSize)) &&
     "takes no transactions, because its log is full",
-  // A gateway without a key is meant only to read such a table.
-  "not-submitter": ({ table: { submitter }, archive }) =>
-    submitter !== undefined &&
-    archive.config.params.submitters?.includes(submitter) === false &&
-    "does not list the gateway's key among its submitters",
+  "not-submitter": ({ table }) => isKeyUnlisted(table) && "does not list the gateway's key among its submitters",
   ethereum({ table }) {
     const fault = table.evm.fault();
     return fault !== null && `has no JSON-RPC: ${fault}`;

@@ -24,6 +24,7 @@ import { type Newest, type NewestDeps, trackNewest } from "./newest";
 import type { Observer } from "./observer";
 import { createPace, type Pace } from "./pace";
 import type { GivenTransaction } from "./submissions";
+import { createKeyWarnings } from "./submitterKey";
 import { createSubmit, type Outcome, type Submission } from "./tableSubmit";
 
 export interface GatewayTable {
@@ -153,7 +154,8 @@ export function createTable(deps: TableDeps): GatewayTable {
   const evm = createEvmHost(table, deps.evm, (detail) => warn("evm", detail));
   const submitRequest = createSubmit(table, () => isUnbounded);
   table.grown.add(({ txIds }) => accepted?.forget(txIds));
-  observer.on("expired", ({ ids }) => accepted?.forget(ids));
+  table.grown.add(createKeyWarnings(table, table.pace.isCurrent, warn));
+  for (const type of ["expired", "unsendable"] as const) observer.on(type, ({ ids }) => accepted?.forget(ids));
   observer.on("final", ({ block }) => {
     isCutOff = false;
     onFinal(archiving, block);

@@ -87,6 +87,7 @@ const TOLD: readonly HeadlessEvent["event"][] = [
   "sealed",
   "validators",
   "amended",
+  "unsendable",
   "online",
   "offline",
   "snapshot",

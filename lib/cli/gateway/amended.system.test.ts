@@ -1,0 +1,138 @@
+/** P40, P43: a gateway process and one SDK client through the amendments and the revival of a table of real validators. */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, test, vi } from "vitest";
+import { assert } from "@/lib/base/assert";
+import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { freePorts } from "@/lib/network/testing/freePorts";
+import { networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { createClient } from "@/lib/sdk/client";
+import { verifyReceipt } from "@/lib/sdk/receipt";
+import { codeOf } from "@/lib/sdk/testing/calls";
+import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
+import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
+import { createServerFetch } from "@/lib/validator/headless/serverFetch";
+import type { AmendmentInput } from "@/lib/validator/session/amendments";
+import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
+import { openWorkspace } from "@/tools/harness/workspace";
+import { isWebRtcInstalled } from "./keepGateway";
+
+const PATIENCE = { timeout: 60_000, interval: 100 };
+/** A second attempt would find the folders of the first. */
+const LONG = { timeout: 5 * PATIENCE.timeout, retry: 0 };
+const until = <T>(check: () => T) => vi.waitFor(check, PATIENCE);
+const authorization = `Basic ${btoa("ada:lemons")}`;
+const workspace = openWorkspace("amended-gateway");
+const server = await serveSignaling(authorization);
+const [port] = await freePorts(1);
+const url = `http://127.0.0.1:${port}`;
+
+async function keyFile(name: string) {
+  const path = join(workspace.folder, `${name}.key`);
+  const created = await createKeyFile(path, null);
+  assert(created.ok, "the key file is written");
+  return { name, path, identity: created.value };
+}
+
+const founders = await Promise.all(["ada", "ben", "cai", "dee"].map(keyFile));
+const ofGateway = await keyFile("gateway");
+const genesis = {
+  version: UNBOUNDED_LOG_VERSION,
+  roomCode: "7QK4MZ2X",
+  name: "Amended",
+  params: unboundedParams({ ...PRESETS.fast, idleMs: 50, submitters: [] }),
+  genesisTimeMs: Date.now(),
+  validators: founders.map(({ name, identity: { signingKey, vrfKey } }) => ({ name, signingKey, vrfKey })),
+};
+const [{ roomCode }, networkId] = [genesis, networkIdOf(genesis)];
+
+let validators: readonly Headless[] = [];
+const stopValidators = () => Promise.all(validators.map(({ close }) => close()));
+afterAll(async () => {
+  await stopValidators();
+  server.stop();
+  await workspace.close();
+});
+
+async function startValidators(): Promise<void> {
+  const fetch = createServerFetch({ origin: server.url, authorization });
+  const table = { roomCode, networkId, genesis: { genesis, api: false }, origin: server.url, fetch, watch: false };
+  validators = await Promise.all(
+    founders.map(async ({ name, identity }) => {
+      const opened = await openHeadless({ ...table, name, identity, folder: join(workspace.folder, name) });
+      assert(opened.ok, "the folder opens");
+      void opened.value.session.start();
+      return opened.value;
+    }),
+  );
+  await until(() => expect(validators.map(({ api }) => api.view().tip.height)).not.toContain(0));
+}
+
+function startGateway() {
+  const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}#${networkId}`;
+  const launch = { env: { ...UNSUPERVISED, GATEWAY_PORT: String(port) }, stderr: "keep" } as const;
+  return startPeer(workspace, "gateway", "gateway", ["--room", link, "--key", ofGateway.path], launch);
+}
+
+async function amend(changes: AmendmentInput): Promise<void> {
+  const from = () => Math.min(...validators.map(({ api }) => api.view().seatedFrom));
+  const before = from();
+  await Promise.all(validators.map(({ api }) => api.seats.amend(changes)));
+  await until(() => expect(from()).toBeGreaterThan(before));
+}
+
+const ask = async (path: string) => (await fetch(`${url}/api/v1${path}`)).json();
+const untilReadiness = (want: object) => until(async () => expect(await ask("/ready")).toMatchObject(want));
+
+test.skipIf(!isWebRtcInstalled())("a gateway follows its table's life", LONG, async () => {
+  const key = ofGateway.identity.signingKey;
+  const client = createClient({ url, table: networkId });
+  const final = async (text: string) => client.waitForReceipt(await client.submit(text));
+  await startValidators();
+  let gateway = startGateway();
+  await gateway.line(new RegExp(`not-submitter: .*${key}`));
+  expect(await codeOf(client.submit("too early"))).toBe("not-submitter");
+
+  await amend({ addSubmitters: [key], params: { maxTxBytes: 100_000, sealedMax: 8 } });
+  await gateway.line(/may submit now/);
+  await untilReadiness({ ready: true });
+  const params = { submitters: [key], maxTxBytes: 100_000, sealedMax: 8 };
+  expect(await ask(`/tables/${roomCode}`)).toMatchObject({ params });
+  const opening = await client.waitForOpening(await client.submitSealed("secret"));
+  expect(opening.type).toBe("opened");
+  const receipts = [opening.receipt, await final("x".repeat(90_000))];
+
+  // The key is revoked while the gateway is down with a transaction that no validator has.
+  await stopValidators();
+  const { id } = await client.submit("stranded");
+  await gateway.end("SIGKILL");
+  await startValidators();
+  await amend({ revokeSubmitters: [key] });
+  gateway = startGateway();
+  await gateway.line(new RegExp(`may no longer submit.*${id}`));
+  await untilReadiness({ detail: expect.stringContaining("submitters") });
+  expect(await codeOf(client.waitForReceipt({ id }))).toBe("not-submitter");
+  await amend({ addSubmitters: [key] });
+  await untilReadiness({ ready: true });
+  receipts.push(await client.waitForReceipt({ id }));
+
+  // Every validator loses its store, so the gateway alone has the chain.
+  await stopValidators();
+  for (const { name } of founders) rmSync(join(workspace.folder, name), { recursive: true });
+  const waiting = await client.submit("during the outage");
+  await startValidators();
+  await untilReadiness({ detail: expect.stringContaining("roundtable revive") });
+  const { header, blockId } = await client.getHead();
+  for (const { api } of validators) {
+    await until(() =>
+      expect(api.view()).toMatchObject({ tip: { id: blockId }, agenda: { stuck: { isCertain: true } } }),
+    );
+    await api.seats.revive();
+  }
+  receipts.push(await client.waitForReceipt(waiting));
+  expect((await client.getBlock({ height: header.height + 1 })).header.round).toBeGreaterThan(0);
+  await untilReadiness({ ready: true });
+  for (const { text } of receipts) await verifyReceipt(text, { networkId });
+  expect((await client.waitForOpening(await client.submitSealed("revived"))).type).toBe("opened");
+});
