@@ -102,6 +102,6 @@ test.each([
 });
 
 test("P43: a restored validator that has too few links for a revival lacks a quorum, and is not stuck", () => {
-  const agenda = { ...STUCK.view.agenda, stuck: { lost: [0], absent: [1, 2, 3], isCertain: false } };
+  const agenda = { ...STUCK.view.agenda, stuck: { lost: [0], apart: [], absent: [1, 2, 3], isCertain: false } };
   expect(reasonsOf({ ...STUCK, view: { ...STUCK.view, agenda, peers: [] } })).toEqual(["no-quorum"]);
 });
