@@ -54,6 +54,8 @@ interface Wanted extends Control {
 
 /** How long a validator that has just started may need to open its links and find the table stuck. */
 const SETTLE_MS = 30_000;
+/** A script may run this command directly after it has started the validator. */
+const START_MS = 10_000;
 
 process.exitCode = await runCommand({ usage: USAGE, read, run });
 
@@ -96,9 +98,10 @@ async function settle(control: Control): Promise<void> {
   let [height, sinceMs, isTold] = [-1, performance.now(), false];
   for (; performance.now() - sinceMs < SETTLE_MS; await sleep(POLL_MS)) {
     const state = await send(control, { action: "list" });
-    if ("error" in state ? state.error.code !== "not-started" : state.stuck !== null || isRunning(state)) return;
+    const starting = performance.now() - sinceMs < START_MS ? ["not-started", "not-running"] : ["not-started"];
+    if ("error" in state ? !starting.includes(state.error.code) : state.stuck !== null || isRunning(state)) return;
     if ("height" in state && state.height !== height) [height, sinceMs] = [state.height ?? 0, performance.now()];
-    if (!isTold) say(control, "Waiting for the validator to hear from the others.");
+    if (!isTold) say(control, "Waiting for the validator to start and to hear from the others.");
     isTold = true;
   }
 }
