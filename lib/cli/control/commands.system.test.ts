@@ -63,7 +63,7 @@ test("operators amend a table, remove a dead member, and admit a newcomer that m
 
 test.each([
   { names: ["gus", "hal", "ida", "jo"], lost: ["ida"], absent: ["jo"], isSafe: true },
-  { names: ["kim", "lev", "max"], lost: ["lev", "max"], absent: [], isSafe: true },
+  { names: ["kim", "lev", "max"], lost: ["kim", "lev"], absent: [], isSafe: true },
   { names: ["ned"], lost: ["ned"], absent: [], isSafe: false },
 ])("$names are revived after $lost lost their stores, without $absent", LONG, async (table) => {
   const { names, lost, absent, isSafe } = table;
