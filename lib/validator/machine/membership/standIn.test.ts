@@ -89,6 +89,7 @@ test.each([
   ["two validators have reported", [2, 2], false],
   ["a reported height is still undecided here", [2, 2, 3], false],
   ["q validators have reported heights that are final here", [1, 2, 2], true],
+  ["a fourth validator has reported a false height", [1, 2, 2, 1e9], true],
 ])("P36: a key file's newcomer clears its mark and asks only if it is proven new: %s", (_, heights, isProven) => {
   const node = newcomer();
   node.seating.mayHaveVoted = true;

@@ -1,0 +1,11 @@
+/** P40 to P43: short runs keep S30 to S34 and L15 to L17. */
+import { expect, test } from "vitest";
+import { runPart } from "@/lib/lab/simulator/campaigns/campaign";
+
+test("a few runs amend a table, remove a member and revive the table without a violation", async () => {
+  const { failures, marks } = await runPart({ kind: "amendment", from: 1, count: 2, seats: 4 });
+  expect(failures).toEqual([]);
+  expect(Object.keys(marks)).toEqual(
+    expect.arrayContaining(["a table was amended", "a quorum removed a member", "a table was revived"]),
+  );
+});

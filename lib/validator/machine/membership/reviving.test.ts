@@ -1,0 +1,111 @@
+/** P43: one survivor in seat 1, and what it answers to the standings of the other three. */
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import type { RevivalReport, Standing } from "@/lib/protocol/chain/standing";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { attested, nullifyVote, status } from "@/lib/protocol/consensus/testing/testMessages";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import { createTestNode, effectsOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { stuckOf } from "./reviving";
+
+const OTHERS = [0, 2, 3];
+const BLANK: Standing = {
+  type: "standing",
+  release: "1.2.0",
+  lostUntil: 0,
+  vouched: [],
+  motions: [],
+  revival: null,
+  bound: null,
+};
+
+function linked(): TestNode {
+  const survivor = createTestNode();
+  for (const seat of OTHERS) {
+    survivor.link(seat);
+    survivor.hear(seat, { type: "level", level: WIRE_LEVEL.own });
+  }
+  return survivor;
+}
+
+/** Seats 2 and 3 have lost memory. */
+function report(survivor: TestNode, seat: number, change: Partial<RevivalReport> = {}, promised: string | null = null) {
+  const isLost = seat > 1;
+  const own = { nonce: 1, tipId: survivor.node.core.tip.id, without: [], round: 0, vote: null, isLost, ...change };
+  const effects = survivor.hear(seat, { ...BLANK, lostUntil: isLost ? 4 : 0, revival: { report: own, promised } });
+  return [...effects, ...survivor.settle(effects)];
+}
+
+/** The survivor has promised the plan for round 2. */
+function promising(): TestNode {
+  const survivor = linked();
+  for (const seat of OTHERS) report(survivor, seat);
+  survivor.settle(
+    survivor.dispatch({ type: "wish", wish: { type: "revive", tipId: survivor.node.core.tip.id, without: [] } }),
+  );
+  return survivor;
+}
+
+const ownOf = ({ tables }: TestNode) => {
+  const request = tables.requests?.items.find(({ request }) => request.type === "revive")?.request;
+  return present(request?.type === "revive" ? request : null, "a stored revival");
+};
+
+test("a promise and its report share one write, and the peers learn of the promise only afterwards", () => {
+  const survivor = linked();
+  for (const seat of OTHERS) report(survivor, seat);
+  const effects = survivor.dispatch({
+    type: "wish",
+    wish: { type: "revive", tipId: survivor.node.core.tip.id, without: [] },
+  });
+  expect(effectsOf(effects, "write").map(({ batch }) => Object.keys(batch))).toEqual([["revival", "requests"]]);
+  expect(sentTo(effects, 0)).toMatchObject([{ revival: { promised: null } }]);
+  expect(sentTo(survivor.settle(effects), 0).at(-1)).toMatchObject({ revival: { promised: ownOf(survivor).promised } });
+});
+
+test("a changed report gets a new promise, and only a changed request gets a new report", () => {
+  const survivor = promising();
+  report(survivor, 0, { round: 1 });
+  expect([ownOf(survivor).report.round, survivor.tables.revival?.round]).toEqual([0, 3]);
+  report(survivor, 2, { nonce: 2 });
+  expect([ownOf(survivor).report.round, survivor.tables.revival?.round]).toEqual([3, 5]);
+});
+
+test("a participant votes in the plan's round only after it has opened the plan", () => {
+  const survivor = promising();
+  const certificate = attested(hashOf("block"), OTHERS, { round: 2 });
+  const early = [
+    ...survivor.hear(0, { type: "certificate", certificate }),
+    ...[0, 2].flatMap((seat) => survivor.hear(seat, { type: "vote", vote: nullifyVote(seat, { round: 2 }) })),
+  ];
+  expect(effectsOf(early, "write").filter(({ vote }) => vote !== null)).toEqual([]);
+  const { promised } = ownOf(survivor);
+  const opened = OTHERS.flatMap((seat) => report(survivor, seat, {}, promised));
+  expect(effectsOf(opened, "write").flatMap(({ vote }) => vote ?? [])).toMatchObject([{ type: "nullify", round: 2 }]);
+});
+
+test("a certificate of a skipped round does not hide that of the carried block from a peer", () => {
+  const survivor = linked();
+  const [carried, skipped] = [0, 1].map((round) => attested(hashOf(`block ${round}`), OTHERS, { round }));
+  for (const certificate of [carried, skipped]) if (certificate) survivor.hear(0, { type: "certificate", certificate });
+  const revival = { height: 1, round: 3, finalRound: 0, isOpen: true, wasLost: false };
+  survivor.node.core = { ...survivor.node.core, revival };
+  const sent = sentTo(survivor.hear(2, { type: "status", status: status() }), 2);
+  expect(sent.filter(({ type }) => type === "certificate")).toEqual([{ type: "certificate", certificate: carried }]);
+});
+
+test("a table is stuck if a promise and a revival that left a validator out split it, but not by one liar", () => {
+  const survivor = linked();
+  const bound = { height: 1, round: 2, finalRound: null, isOpen: true, wasLost: false };
+  survivor.hear(0, { ...BLANK, bound });
+  expect(stuckOf(survivor.node)).toBeNull();
+  survivor.hear(2, { ...BLANK, bound });
+  survivor.hear(3, { ...BLANK, bound: { ...bound, isOpen: false } });
+  expect(stuckOf(survivor.node)).toEqual({ lost: [], apart: [1, 3], absent: [], isCertain: true });
+});
+
+test("P41: a peer whose level arrives after its hello gets the standing then", () => {
+  const validator = createTestNode();
+  expect(sentTo(validator.link(0), 0).map(({ type }) => type)).not.toContain("standing");
+  expect(sentTo(validator.hear(0, { type: "level", level: WIRE_LEVEL.own }), 0)).toMatchObject([{ type: "standing" }]);
+});
