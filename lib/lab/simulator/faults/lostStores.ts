@@ -2,7 +2,9 @@
  * Failures at chosen moments of a run about amendments: validators lose their stores until the table is stuck (P43), fail again
  * during the revival, or fail for good while another key is rotated (P36).
  */
+
 import { markedDisk } from "@/lib/lab/simulator/hosts/disk";
+import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { noteLoss } from "@/lib/lab/simulator/oracle/revivals";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import type { LossDials } from "@/lib/lab/simulator/world/dials";
@@ -26,16 +28,28 @@ export function failAtVote(world: World, host: Host, vote: SlotMessage): void {
   const { amendments } = world.dials;
   const { operators } = world;
   if (amendments === undefined || operators.hasFailed || world.healed || vote.type === "propose") return;
-  const header = vote.type === "finality" ? host.node?.core.current.blocks.get(vote.blockId)?.header : null;
+  const header = vote.type === "nullify" ? null : host.node?.core.current.blocks.get(vote.blockId)?.header;
   const isChange = !!header && header.seatsAfter !== host.node?.table.setHash;
   const { loss, rotation } = amendments;
-  if (rotation?.fails === "others" && isChange) failBeside(world, rotation.seat, rotation.lateMs);
+  if (rotation?.fails === "others" && isChange && vote.type === "finality")
+    failBeside(world, rotation.seat, rotation.lateMs);
   if (rotation?.fails === "newcomer" && host.role === "newcomer") {
     operators.hasFailed = true;
     put(world.heap, world.nowMs + rotation.lateMs, { type: "loseStore", host: host.index });
   }
   if (loss === undefined || world.nowMs < loss.atMs) return;
-  if (loss.after === "change" ? isChange : loss.after === vote.type) startLoss(world, loss);
+  const kind = loss.after === "change" ? isChange && "finality" : loss.after;
+  if (kind === vote.type) startLoss(world, loss);
+  // The survivors that a quorum does not need hear no attestation, so they do not vote for finality.
+  else if (kind === "finality" && vote.type === "attest" && loss.isolates)
+    cutOff(world, survivorsOf(world, loss).slice(quorumOf(world.dials.seats) - loss.lost.length - loss.absent.length));
+}
+
+const survivorsOf = ({ hosts }: World, { lost, absent }: LossDials): Host[] =>
+  hosts.filter(({ role, index }) => role === "seat" && !lost.includes(index) && !absent.includes(index));
+
+function cutOff({ hosts, cut }: World, deaf: readonly Host[]): void {
+  for (const to of deaf) for (const from of hosts) cut.add(`${from.index}>${to.index}`);
 }
 
 /** As many other validators fail for good as the table tolerates. */
@@ -57,14 +71,13 @@ export function loseWhenCalm(world: World): void {
   for (const seat of loss.lost) loseStore(world, hosts[seat] as Host);
 }
 
-function startLoss(world: World, { lost, absent, lateMs, isolates, absentMs }: LossDials): void {
+function startLoss(world: World, loss: LossDials): void {
+  const { lost, absent, lateMs, isolates, absentMs } = loss;
   const { hosts, heap, nowMs } = world;
   world.operators.hasFailed = true;
-  const doomed = [...lost, ...absent];
   // The survivors hear nothing more, so only the other hosts can finalize the block and vote at the next height.
   if (isolates && injectFault(world, "survivors cut off", "")) {
-    for (const { index: to, role } of hosts)
-      if (role === "seat" && !doomed.includes(to)) for (const { index } of hosts) world.cut.add(`${index}>${to}`);
+    cutOff(world, survivorsOf(world, loss));
     put(heap, nowMs + lateMs + 1, { type: "join", cuts: ++world.cuts });
     for (const { index: host, role } of hosts)
       if (role !== "seat") put(heap, nowMs + lateMs, { type: "vanish", host, forMs: absentMs ?? world.dials.chaosMs });

@@ -160,6 +160,7 @@ export const MARKS = [
   "a table was revived without an absent validator",
   "a table was revived twice at one height",
   "a revival kept a final block that no running node had",
+  "a revival kept a final block for which only one survivor had voted",
   "a revival kept a block that changes the set",
   "a revival had forgotten votes at the next height",
   "a revived validator voted",

@@ -60,6 +60,11 @@ export function judgeRevival(world: World, host: Host, { height, round, finalRou
   mark(world, absent.length === 0 ? "a table was revived" : "a table was revived without an absent validator");
   if (oracle.chain.has(height) && world.hosts.every(({ disk, node }) => node === null || disk.blocks.length < height))
     mark(world, "a revival kept a final block that no running node had");
+  const votes =
+    heightBook(oracle, height).votes.get(`finality/${finalRound}/${oracle.chain.get(height)?.blockId}`) ?? 0;
+  const isSurvivor = (key: number): boolean => world.hosts[key]?.lostHeight === null && !absent.includes(key);
+  if (keys.filter((key, seat) => (votes >> seat) & 1 && isSurvivor(key)).length === 1)
+    mark(world, "a revival kept a final block for which only one survivor had voted");
   if (changesSet) mark(world, "a revival kept a block that changes the set");
   if ([...oracle.requests.forgotten].some((slot) => slot.startsWith(`${height + 1}/`)))
     mark(world, "a revival had forgotten votes at the next height");
