@@ -1,4 +1,5 @@
 /** P41: signs a motion once a quorum of operators has asked for it, and submits the approved change. */
+import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { quorum } from "@/lib/protocol/chain/quorum";
@@ -64,7 +65,7 @@ function renewBallot({ table, core: { tip } }: NodeState, moved: Moved): Ballot 
   const held = moved.ballot?.change;
   if (held?.before === table.setHash && held.until === untilOf(tip.height)) return moved.ballot;
   const change = changeOf(table, moved.motion, tip.height);
-  const progress = { approvals: new Map(), isSigning: false, txId: null, submissions: 0 };
+  const progress = { approvals: new Map(), isSigning: false, txId: null };
   moved.ballot = change && { id: changeIdOf(table.networkId, change), change, ...progress };
   return moved.ballot;
 }
@@ -78,7 +79,7 @@ export function motionFault(node: NodeState, motion: Motion): string | undefined
   const fault = changeFault(table, change, core.tip.height + 1);
   if (fault !== undefined) return fault;
   const approvals = Array<Approval>(table.q).fill({ seat: 0, vouched: true, signature: NO_CONSENT });
-  const bytes = encodedTxBytes(changeTransaction({ change, consent: NO_CONSENT, approvals }, Uint8Array.of(0)));
+  const bytes = encodedTxBytes(changeTransaction({ change, consent: NO_CONSENT, approvals }, saltOf(node)));
   if (bytes > table.params.maxTxBytes)
     return `got a change of ${bytes} bytes, want at most maxTxBytes ${table.params.maxTxBytes}; split it`;
   const outdated = [...peers.values()].flatMap(({ seat, network, level }) =>
@@ -109,12 +110,17 @@ export function submitBallot(context: Context, ballot: Ballot): void {
   if (vouched.length < table.q || ballot.change.before !== table.setHash) return;
   if (ballot.txId !== null && pooledTx(pool, ballot.txId) !== undefined) return;
   const approvals = vouched.sort((a, b) => a.seat - b.seat).slice(0, table.q);
-  const salt = Uint8Array.of(ballot.submissions & 0xff);
-  const tx = changeTransaction({ change: ballot.change, consent: NO_CONSENT, approvals }, salt);
+  const tx = changeTransaction({ change: ballot.change, consent: NO_CONSENT, approvals }, saltOf(node));
   if (isChangePooled(node, tx)) return;
-  ballot.submissions++;
   ballot.txId = txIdOf(table.networkId, tx);
   submitChange(context, ballot.txId, tx);
 }
+
+/**
+ * The mempool takes the change without a lookup, and a transaction that is final already would make every proposal of this
+ * validator invalid. No final block can contain the tip's ID.
+ */
+const saltOf = ({ core }: NodeState): Bytes => fromHex(core.tip.id).slice(0, SALT_BYTES);
+const SALT_BYTES = 16;
 
 export const motionIdsOf = (motions: readonly Motion[]): string[] => motions.map(motionIdOf);

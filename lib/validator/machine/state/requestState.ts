@@ -44,7 +44,6 @@ export interface Ballot {
   readonly approvals: Map<Seat, Approval>;
   isSigning: boolean;
   txId: TxId | null;
-  submissions: number;
 }
 
 export const createRequests = (release: string): Requests => ({
