@@ -39,7 +39,8 @@ export function failAtVote(world: World, host: Host, vote: SlotMessage): void {
   }
   if (loss === undefined || world.nowMs < loss.atMs) return;
   const kind = loss.after === "change" ? isChange && "finality" : loss.after;
-  if (kind === vote.type) startLoss(world, loss);
+  const isAwaited = kind === vote.type && (!loss.isolates || survivorsOf(world, loss).includes(host));
+  if (isAwaited) startLoss(world, loss);
   // The survivors that a quorum does not need hear no attestation, so they do not vote for finality.
   else if (kind === "finality" && vote.type === "attest" && loss.isolates)
     cutOff(world, survivorsOf(world, loss).slice(quorumOf(world.dials.seats) - loss.lost.length - loss.absent.length));

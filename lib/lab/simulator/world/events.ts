@@ -115,6 +115,8 @@ const hostAt = (world: World, index: number): Host => world.hosts[index] as Host
 function onDeliver(world: World, event: Extract<SimEvent, { type: "deliver" }>): void {
   const host = hostAt(world, event.to);
   if (host.links.get(event.from)?.epoch !== event.epoch) return;
+  // Survivors that are cut off at a vote must not get the votes that are on their way (lostStores.ts).
+  if (world.operators.hasFailed && event.message.type === "vote" && world.cut.has(`${event.from}>${event.to}`)) return;
   if (!isFree(world, host, event)) return;
   attend(world, host, event);
 }
