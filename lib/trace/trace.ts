@@ -5,7 +5,7 @@
  */
 import type { TraceEvent, TraceFact } from "./traceEvents";
 
-export type { AgendaView, MotionView, RequestView, StuckView } from "./agenda";
+export type { AgendaView, RequestView, StuckView } from "./agenda";
 export type { RoundFact, TraceEvent, TraceFact } from "./traceEvents";
 export type {
   AwayView,

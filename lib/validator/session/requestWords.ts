@@ -12,7 +12,7 @@ export const namesOf = ({ validators }: Pick<TableView, "validators">, seats: re
   seats.map((seat) => validators[seat]?.name ?? `seat ${seat}`).join(", ");
 
 /** True if the table tolerates fewer faulty validators after it has lost a seat. */
-export const lowersTolerance = ({ n }: Pick<TableView, "n">): boolean => n > 1 && faultsMax(n - 1) < faultsMax(n);
+const lowersTolerance = ({ n }: Pick<TableView, "n">): boolean => n > 1 && faultsMax(n - 1) < faultsMax(n);
 
 /** All that the removal of this seat does, in sentences. */
 export function removalEffect(table: TableView, seat: Seat): string {
