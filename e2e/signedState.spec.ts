@@ -2,9 +2,10 @@
 import { expect } from "@playwright/test";
 import { storeName, type ToEthereum } from "@/lib/evm/browser/messages";
 import { secondRules, testGenesis } from "@/lib/evm/chain/testing/testChain";
+import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Actor, expectRole, JOIN_MS, openView, test } from "./actors";
 import { expectAccessible } from "./axe";
-import { headOf, paymentsOn, rpcOf } from "./ethereumNodes";
+import { EVM, headOf, paymentsOn, rpcOf } from "./ethereumNodes";
 import { fillWindows, firstBlockError, keepRecentOnly, WINDOW } from "./pruning";
 
 /** Without idle blocks, so that the heads of two tabs can be compared. */
@@ -100,6 +101,30 @@ test("a late tab loads a snapshot, and the history on demand; a tab without room
   });
   await page.evaluate(() => window.dispatchEvent(new Event("release")));
   await expect(alarm(cai, "This tab cannot run the Ethereum chain")).toBeVisible(PATIENT);
+});
+
+test("E20: tabs change to the second rules without a reload, prune, and let a late tab join", async ({ network }) => {
+  const params = { evm: { ...EVM.evm, faucet: false }, dedupWindow: WINDOW };
+  const [ada] = (await network.open(1, { params })) as [Actor];
+  await openView(ada.page, "Ethereum");
+  const payments = await paymentsOn(ada);
+  await payments.send(rpcOf(ada), 0);
+  await payments.expectExecuted([rpcOf(ada)]);
+  const changes = { "evm.rules": 2, "evm.idleSeconds": 0, "evm.gasLimit": 50_000_000, "evm.faucet": true };
+  await ada.page.evaluate((given) => (window.roundtable as RoundtableApi).seats.amend({ params: given }), changes);
+  await expect(ada.page.getByRole("heading", { name: "certified up to block 2" })).toBeVisible(PATIENT);
+  await rpcOf(ada)("roundtable_requestFunds", [`0x${"5a".repeat(20)}`]);
+
+  await keepRecentOnly(ada);
+  await fillWindows(ada, 2);
+  await expect.poll(() => firstBlockError(ada), PATIENT).toMatchObject({ code: "pruned" });
+  await ada.reload();
+  const ben = await network.tab((await ada.status()).room, WATCH);
+  await payments.expectExecuted([ada, ben].map(rpcOf));
+  await payments.send(rpcOf(ben), 0);
+  await payments.expectExecuted([ada, ben].map(rpcOf));
+  expect(await rpcOf(ben)("eth_getBlockByNumber", ["latest", false])).toMatchObject({ gasLimit: "0x2faf080" });
+  await expectHeadCertified(ben);
 });
 
 test("a tab with a wrong state loads the certified one, and a seat with a wrong state is named", async ({
