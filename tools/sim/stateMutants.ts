@@ -1,4 +1,4 @@
-/** Planted bugs in signed states and snapshots (E16 to E19), for mutantList.ts. */
+/** Planted bugs in signed states and snapshots (E16 to E20), for mutantList.ts. */
 import { edit, type Mutant } from "./mutant";
 
 const bug = (name: string, file: string, find: string, replace = ""): Mutant => ({
@@ -38,6 +38,19 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     "accept(wanted, value)) continue;",
   ),
   bug("a certificate is not stored durably", "evm/chain/chain", "...changes], true)", "...changes])"),
+  bug(
+    "a restart forgets an amendment",
+    "evm/chain/storedTip",
+    "after.amended !== before.amended",
+    "before.amended === null",
+  ),
+  bug("a snapshot lacks the amendments", "evm/snapshot/remainder", "    ...tip,", "...tip, amended: null,"),
+  bug(
+    "an amendment applies one table block early",
+    "evm/chain/rules",
+    "const { rules } = draft.params;",
+    "const { rules } = draft.params; draft.params = source.amended ?? draft.params;",
+  ),
   bug("a newcomer never becomes ready", "evm/executor/status", "node.hasCaughtUp || "),
   bug("the certified state is pruned", "evm/chain/pruning", ", retention.pinnedFrom"),
   bug("the validator prunes regardless of its executor", "validator/machine/sync/prune", "execution?.keepFrom ?? "),

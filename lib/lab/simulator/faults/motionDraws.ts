@@ -39,6 +39,14 @@ const CHOICES: Readonly<Record<Topic, (present: Params, genesis: Params) => read
     setting({ submitters: present.submitters && !genesis.submitters ? 0 : 1 }),
   ],
   readers: (present) => [toggling(present, "readers", READER_KEY), setting({ readers: present.readers ? 0 : 1 })],
+  chain: ({ evm }) => [
+    setting({
+      "evm.gasLimit": evm?.gasLimit === 30_000_000 ? 16_000_000 : 30_000_000,
+      "evm.faucet": evm?.faucet ? 0 : 1,
+    }),
+    setting({ "evm.rules": 2, "evm.workPerSecond": 10_000_000, "evm.idleSeconds": 3 }),
+    setting({ "evm.rules": 2, "evm.workPerSecond": 12_000_000, "evm.idleSeconds": 0 }),
+  ],
   invalid: ({ maxTxBytes }) => [
     setting({ maxTxBytes: maxTxBytes - 1 }),
     setting({ sealedMax: 0 }),

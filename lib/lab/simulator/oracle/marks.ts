@@ -137,6 +137,7 @@ export const MARKS = [
   "a diverged node recovered from a snapshot",
   "a node loaded a snapshot",
   "a snapshot had queued transactions",
+  "a node loaded a snapshot after the change of the rules",
   "a node loaded a state with fewer votes than a quorum",
   "a node with a snapshot skipped a transaction that was opened before",
   "a seat that signed another state was named",

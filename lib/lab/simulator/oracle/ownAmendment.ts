@@ -1,9 +1,10 @@
 /**
  * The oracle's own implementation of P40: the parameters after an amendment, and their stamp. Like ownCodec.ts, it shares no code
- * with lib/protocol/chain. It leaves out the Ethereum chain, which no simulated operator amends.
+ * with lib/protocol/chain. It knows only the amendments of an Ethereum chain that motionDraws.ts draws.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { Amendment } from "@/lib/protocol/chain/amendment";
+import type { EvmParams, EvmRules } from "@/lib/protocol/chain/evmParams";
 import type { Params } from "@/lib/protocol/chain/params";
 import { ascii, sha256 } from "@/lib/protocol/crypto/hash";
 import { bigEndian } from "./ownCodec";
@@ -17,7 +18,9 @@ const DEFAULT_WINDOW = 2 ** 22;
 export function paramsAfter(before: Params, seats: number, amendment: Amendment): Params | null {
   const after = applied(before, amendment);
   const isValid =
-    amendment.values.every(({ name }) => NUMBERS.includes(name) || name === "readers" || name === "submitters") &&
+    amendment.values.every(
+      ({ name }) => NUMBERS.includes(name) || name.startsWith("evm.") || name === "readers" || name === "submitters",
+    ) &&
     after.maxTxBytes >= before.maxTxBytes &&
     after.maxTxBytes <= after.maxBlockBytes &&
     4 * (after.clearingMs + after.idleMs) <= 3 * after.roundMs &&
@@ -33,6 +36,8 @@ function applied(before: Params, { values, keys }: Amendment): Params {
   for (const { name, value } of values)
     if (name === "readers" || name === "submitters")
       after = { ...after, [name]: value === 0 ? undefined : (after[name] ?? []) };
+    else if (after.evm && name.startsWith("evm."))
+      after = { ...after, evm: withEvmValue(after.evm, name.slice(4), value) };
     else after = { ...after, [name]: value };
   for (const { list, key, isListed } of keys)
     if (isListed) after = { ...after, [list]: [...new Set([...(after[list] ?? []), key])].sort() };
@@ -40,14 +45,23 @@ function applied(before: Params, { values, keys }: Amendment): Params {
   return after;
 }
 
+function withEvmValue(evm: EvmParams, name: string, value: number): EvmParams {
+  if (name === "gasLimit") return { ...evm, gasLimit: value };
+  if (name === "faucet") return { ...evm, faucet: value === 1 };
+  const defaults = { chainId: 0, workPerSecond: 25_000_000, idleSeconds: 10, keyless: evm.faucet, development: false };
+  return { ...evm, rules: { ...(evm.rules ?? defaults), ...(name !== "rules" && { [name]: value }) } };
+}
+
 export const sameParams = (a: Params, b: Params): boolean => a === b || toHex(paramsBytes(a)) === toHex(paramsBytes(b));
 
 function paramsBytes(params: Params): Bytes {
-  const { dedupWindow = DEFAULT_WINDOW, readers, sealedMax, submitters } = params;
+  const { dedupWindow = DEFAULT_WINDOW, evm, readers, sealedMax, submitters } = params;
   const sized = (bytes: Bytes): Bytes => concatBytes(bigEndian(bytes.length, 4), bytes);
   const listOf = (keys: readonly string[]): Bytes => concatBytes(bigEndian(keys.length, 4), ...keys.map(fromHex));
   const named = Object.entries({
     dedupWindow: dedupWindow !== DEFAULT_WINDOW && bigEndian(dedupWindow, 8),
+    evm: evm && evmBytes(evm),
+    evmRules: evm?.rules && rulesBytes(evm.rules),
     readers: readers && listOf(readers),
     sealedMax: sealedMax && bigEndian(sealedMax, 4),
     submitters: submitters && listOf(submitters),
@@ -60,6 +74,22 @@ function paramsBytes(params: Params): Bytes {
     ...named,
   );
 }
+
+const evmBytes = ({ namespace, gasLimit, blockSeconds, faucet, accounts }: EvmParams): Bytes =>
+  concatBytes(
+    bigEndian(namespace, 4),
+    Uint8Array.of(0, ...bigEndian(gasLimit, 4), blockSeconds, Number(faucet)),
+    bigEndian(accounts.length, 4),
+    ...accounts.map(({ address, balance }) =>
+      fromHex(address.slice(2) + BigInt(balance).toString(16).padStart(32, "0")),
+    ),
+  );
+
+const rulesBytes = ({ chainId, workPerSecond, idleSeconds, keyless, development }: EvmRules): Bytes =>
+  concatBytes(
+    ...[chainId, workPerSecond, idleSeconds].map((value) => bigEndian(value, 4)),
+    Uint8Array.of(Number(keyless), Number(development), 0, 0, 0, 0),
+  );
 
 /** The seed of a block that changes the set of an amended table. */
 export function stampOf(seed: string, params: Params): string {

@@ -1,9 +1,9 @@
-/** Draws a run about signed states (E16 to E19): a run about the window, on a table with an Ethereum chain. */
+/** Draws a run about signed states (E16 to E20): a run about the window, on a table with an Ethereum chain. */
 import { present } from "@/lib/base/assert";
 import { withPeople } from "@/lib/lab/simulator/faults/seatingSwarm";
 import { windowDials } from "@/lib/lab/simulator/faults/windowSwarm";
 import { calmDials, type Dials } from "@/lib/lab/simulator/world/dials";
-import { chance, pick, randomStream } from "@/lib/lab/simulator/world/random";
+import { chance, pick, type Random, randomStream } from "@/lib/lab/simulator/world/random";
 import { SEALED_MAX_DEFAULT, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { evmParamsOf } from "./traffic";
 
@@ -33,5 +33,22 @@ export function statesOf(seed: number, seats?: number): Dials {
     ...(isSealed && { envelopes: ENVELOPES }),
   };
   // A lying executor's validator follows the protocol, so the table can also lose another validator.
-  return { ...(chance(random, 0.6) ? withPeople(random, dials, 0) : dials), weak: [] };
+  const plain = { ...(chance(random, 0.6) ? withPeople(random, dials, 0) : dials), weak: [] };
+  return chance(random, 0.4) ? withAmendments(random, plain) : plain;
+}
+
+/** Operators amend the chain, which often begins with the first rules and without sealing. */
+function withAmendments(random: Random, dials: Dials): Dials {
+  const { sealedMax, evm: given, ...params } = dials.params;
+  const { rules, ...first } = present(given, "the parameter of an Ethereum chain");
+  const evm = chance(random, 0.7) ? first : { ...first, rules };
+  const isSealedLater = sealedMax !== undefined && chance(random, 0.7);
+  return {
+    ...dials,
+    params: { ...params, evm, ...(sealedMax !== undefined && !isSealedLater && { sealedMax }) },
+    amendments: {
+      topics: isSealedLater ? ["chain", "chain", "sealing"] : ["chain"],
+      motionEveryMs: pick(random, [1_000, 3_000]),
+    },
+  };
 }

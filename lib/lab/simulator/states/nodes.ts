@@ -41,7 +41,9 @@ export function tend(run: StateRun, node: EvmNode): void {
   withWorker(run, node, (worker) => {
     const { executor, signer } = worker;
     const { signingKey, ...facts } = tableFactsOf(validator);
-    executor.setFacts(run.world.seed % 2 === 0 ? facts : { ...facts, tip: { ...facts.tip, logSize: OLD_LOG_SIZE } });
+    // As lib/validator/runtime/executorPort.ts, a validator is silent until its table has the second rules.
+    if (validator.execution !== undefined)
+      executor.setFacts(run.world.seed % 2 === 0 ? facts : { ...facts, tip: { ...facts.tip, logSize: OLD_LOG_SIZE } });
     worker.height = facts.tip.height + 1;
     if (signingKey !== worker.boundKey)
       executor.setBindings(signingKey === null ? [] : [run.keys.bind(host.index, signer.address)]);
@@ -64,12 +66,14 @@ export function withWorker(run: StateRun, node: EvmNode, input: (worker: Worker)
   const { world } = run;
   const { host } = node;
   replay(run);
+  // A headless validator executes nothing under the first rules.
+  if (node.policy.history === "none" && node.worker === null && host.node?.execution === undefined) return;
   try {
     node.worker ??= start(run, node);
     const { worker } = node;
     input(worker);
     const { keepFrom, isReady } = work(run, node, worker);
-    const report = [host.incarnation, keepFrom, isReady].join();
+    const report = [host.incarnation, host.node?.execution === undefined, keepFrom, isReady].join();
     if (report === worker.reported) return;
     worker.reported = report;
     node.reports.push({ atMs: world.nowMs, keepFrom });
@@ -158,7 +162,7 @@ function blocksAfter({ world, genesis }: StateRun, { host, random }: EvmNode, af
       break;
     }
     const next = setAt(world.oracle, height + 1);
-    const nextSet = () => ({ ...sealTableOf(world, next), from: next.from, params: world.table.params });
+    const nextSet = () => ({ ...sealTableOf(world, next), from: next.from, params: next.params });
     blocks.push(tableBlockOf({ ...block, body: block.body }, genesis.params.namespace, nextSet));
   }
   return blocks;

@@ -13,7 +13,7 @@ import { hasEnvelopeTag } from "@/lib/lab/simulator/oracle/envelopes";
 import { faultyMax, quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import type { Demand } from "@/lib/lab/simulator/oracle/progress";
 import { payloadOf } from "@/lib/lab/simulator/oracle/readers";
-import { latestSet, setAt } from "@/lib/lab/simulator/oracle/setBooks";
+import { latestSet, paramsAt, setAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { fail, type SetBook } from "@/lib/lab/simulator/oracle/state";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { count, mark } from "@/lib/lab/simulator/world/world";
@@ -27,12 +27,18 @@ export function replay({ world, reference, heads, exposed, genesis }: StateRun):
     const transactions = txIds.flatMap((id, at) => {
       const tx = present(body?.[at], "a final transaction");
       if (tx.namespace !== genesis.params.namespace) return [];
-      if (!hasEnvelopeTag(tx)) return [{ id, payload: tx.payload }];
+      if (!hasEnvelopeTag(tx) || !paramsAt(world, height).sealedMax) return [{ id, payload: tx.payload }];
       const payload = payloadOf(world, height, id);
       if (payload !== null) exposed.push(payload);
       return payload === null ? [] : [{ id, payload, isOpened: true as const }];
     });
-    reference.append([{ height, blockId, timestampMs, seed, isEmpty: txIds.length === 0, transactions }]);
+    const next = setAt(world.oracle, height + 1);
+    const amended = next.from > height && next.isAmended ? next.params.evm : undefined;
+    const source = { height, blockId, timestampMs, seed, isEmpty: txIds.length === 0, transactions, amended };
+    // The reference shares the derivation with the nodes, so the oracle checks by itself when an amendment applies.
+    for (const { gasUsed, gasLimit } of reference.append([source]).blocks)
+      if (gasUsed > 0 && gasLimit !== paramsAt(world, height).evm?.gasLimit)
+        fail("S27", `table block ${height} makes a block with the gas limit ${gasLimit} of another height`);
     heads.push(reference.head());
   }
 }
@@ -58,6 +64,7 @@ export function judgeOpened(run: StateRun, node: EvmNode, chain: EvmChain): void
   if (!worker.isLoading) return;
   node.hasLoaded = true;
   mark(world, "a node loaded a snapshot");
+  if (run.genesis.params.rules === undefined) mark(world, "a node loaded a snapshot after the change of the rules");
   if (chain.settledHeight() < chain.tableHeight()) mark(world, "a snapshot had queued transactions");
   if (certificate.votes.length < quorumOf(setAt(world.oracle, worker.height).keys.length))
     mark(world, "a node loaded a state with fewer votes than a quorum");
@@ -121,7 +128,8 @@ export function judgeStatus(run: StateRun, node: EvmNode, worker: Worker, status
       fail("S29", `host ${index} names the honest host ${named?.host.index} as differing at ${tableHeight}`);
     mark(run.world, "a seat that signed another state was named");
   }
-  if (role === "newcomer" && validator?.seating.own && !node.wasReady)
+  const askedUnder = run.world.oracle.sets.find(({ hash }) => hash === validator?.seating.own?.before);
+  if (role === "newcomer" && askedUnder?.params.evm?.rules && !node.wasReady)
     fail("S28", `host ${index} asks for a seat before its executor is ready`);
   node.wasReady ||= status.isReady;
   const certificate = worker.executor.certificate();
@@ -177,8 +185,9 @@ export function* progressDemands(run: StateRun): Generator<Demand> {
     describe: () =>
       `host ${honest().find(isLate)?.host.index} has ${what} past height ${goal}; seats ${seats()}; ${nodes.map(lineOf).join("; ")}`,
   });
-  const canJoin = () => signers() > faultyMax(seats().length);
-  const canCertify = () => signers() >= quorumOf(seats().length);
+  const hasCertificates = () => latestSet(world.oracle).params.evm?.rules !== undefined;
+  const canJoin = () => hasCertificates() && signers() > faultyMax(seats().length);
+  const canCertify = () => hasCertificates() && signers() >= quorumOf(seats().length);
   yield demand("L14", "no right chain", ({ worker, health }) =>
     health === "wrong" ? canCertify() : canJoin() && (worker?.chain?.tableHeight() ?? 0) <= goal,
   );

@@ -6,6 +6,7 @@ import { getPublicKey, sign } from "ox/Secp256k1";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
 import { present } from "@/lib/base/assert";
 import { type Bytes, fromHex } from "@/lib/base/bytes";
+import { remember } from "@/lib/base/recent";
 import { faucetRequest } from "@/lib/evm/chain/faucet";
 import { noise, wellFormed } from "@/lib/lab/simulator/faults/envelopeMakers";
 import { submitTo } from "@/lib/lab/simulator/hosts/load";
@@ -49,18 +50,20 @@ export function sendTraffic({ world, reference, engine, genesis, exposed }: Stat
   const { nonce } = engine.account(state, sender.address);
   // E13: with too high a nonce, the transaction is opened and skipped. Clients then repeat it without an envelope.
   if (host.node?.table.params.sealedMax && chance(random, 0.2))
-    submit(signed(sender, nonce + pick(random, [0, 1, 4]), 1), true);
-  for (let i = 0, count = integer(random, 1, 3); i < count; i++) submit(signed(sender, nonce + i, 0));
+    submit(signed(reference.chainId, sender, nonce + pick(random, [0, 1, 4]), 1), true);
+  for (let i = 0, count = integer(random, 1, 3); i < count; i++)
+    submit(signed(reference.chainId, sender, nonce + i, 0));
   if (exposed.length > 0) submit(pick(random, exposed));
   if (chance(random, 0.2)) submit(faucetRequest(addressOf(integer(random, 0, 7))));
 }
 
-/** Signing is slow, so all runs draw from the same few hundred transactions. */
+/** Signing is slow, so all runs with one chain ID draw from the same few hundred transactions. */
 const transactions = new Map<string, Bytes>();
+const TRANSACTIONS_MAX = 10_000;
 
-function signed({ privateKey, address }: Sender, nonce: number, variant: number): Bytes {
+function signed(chainId: number, { privateKey, address }: Sender, nonce: number, variant: number): Bytes {
   const id = `${address} ${nonce} ${variant}`;
-  const known = transactions.get(id);
+  const known = transactions.get(`${chainId} ${id}`);
   if (known !== undefined) return known;
   const random = randomStream(0, id);
   const create = { data: CREATION };
@@ -72,10 +75,10 @@ function signed({ privateKey, address }: Sender, nonce: number, variant: number)
   // The opcode INVALID uses up the allowance of work, so later transactions wait in the queue.
   const burn = { data: "0xfe", gas: 15_000_000n } as const;
   const call = nonce === 0 ? create : pick(random, [create, store, store, store, store, store, pay, pay, pay, burn]);
-  const terms = { chainId: CHAIN_ID, nonce: BigInt(nonce), maxFeePerGas: 10n ** 15n + BigInt(variant), gas: 200_000n };
+  const terms = { chainId, nonce: BigInt(nonce), maxFeePerGas: 10n ** 15n + BigInt(variant), gas: 200_000n };
   const envelope = { ...terms, ...call, type: "eip1559" } as const;
   const signature = sign({ payload: getSignPayload(envelope), privateKey, extraEntropy: false });
   const raw = fromHex(serialize(envelope, { signature }).slice(2));
-  transactions.set(id, raw);
+  remember(transactions, `${chainId} ${id}`, raw, TRANSACTIONS_MAX);
   return raw;
 }

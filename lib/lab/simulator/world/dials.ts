@@ -150,7 +150,7 @@ export interface EnvelopeDials {
   readonly late?: { readonly seats: readonly Seat[]; readonly untilMs: number };
 }
 
-export type Topic = "timing" | "sizes" | "sealing" | "submitters" | "readers" | "invalid";
+export type Topic = "timing" | "sizes" | "sealing" | "submitters" | "readers" | "invalid" | "chain";
 
 export interface AmendmentDials {
   /** What the amendments are about, and the mean time between two. */
