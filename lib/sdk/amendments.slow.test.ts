@@ -1,6 +1,7 @@
 /** P40: a client uses the parameters of each height, and takes no gateway's word for them. */
 import { afterAll, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
 import { receiptToText, stepsJson } from "@/lib/protocol/lightClient/receipt";
 import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
@@ -21,6 +22,15 @@ function serve(chain: GrowingChain, table: string = chain.table.networkId) {
   return { gateway, client: createClient({ url: "http://127.0.0.1:1", table, timeoutMs: 1_000 }) };
 }
 afterAll(() => vi.unstubAllGlobals());
+
+test("E20: the Ethereum chain keeps its ID when it changes to the second rules", async () => {
+  const { rules: _second, ...evm } = defaultEvm();
+  const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], evm }, Date.now());
+  const evmOf = async () => (await serve(chain).client.getTable()).evm;
+  const before = await evmOf();
+  await chain.amend({ "evm.rules": 2 });
+  expect(await evmOf()).toEqual({ ...before, rules: 2 });
+});
 
 test("a connected client submits what an amendment has made possible, in the order of its calls", async () => {
   const chain = await unsealed();

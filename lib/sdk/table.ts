@@ -99,6 +99,8 @@ export function tableView({ lineage, first }: OpenTable): Table {
   const sealedFrom = sets.tables.find((set) => set.params.sealedMax)?.from ?? 1;
   const { roomCode, name, genesisTimeMs, validators } = genesis;
   const { maxTxBytes, sealedMax, evm } = params;
+  // E20: a chain keeps its ID when its rules change.
+  const chainId = chainIdOf(networkId, genesis.params.evm ?? {});
   return {
     networkId,
     roomCode,
@@ -109,6 +111,6 @@ export function tableView({ lineage, first }: OpenTable): Table {
     first,
     ...(sealedMax ? { sealedMax } : {}),
     ...(sealedFrom > 1 && { sealedFrom }),
-    ...(evm && { evm: { namespace: evm.namespace, rules: evm.rules ? 2 : 1, chainId: chainIdOf(networkId, evm) } }),
+    ...(evm && { evm: { namespace: evm.namespace, rules: evm.rules ? 2 : 1, chainId } }),
   };
 }
