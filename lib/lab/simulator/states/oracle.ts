@@ -129,7 +129,7 @@ export function judgeStatus(run: StateRun, node: EvmNode, worker: Worker, status
     mark(run.world, "a seat that signed another state was named");
   }
   const askedUnder = run.world.oracle.sets.find(({ hash }) => hash === validator?.seating.own?.before);
-  if (role === "newcomer" && askedUnder?.params.evm?.rules && !node.wasReady)
+  if (role === "newcomer" && validator?.core.seat === null && askedUnder?.params.evm?.rules && !node.wasReady)
     fail("S28", `host ${index} asks for a seat before its executor is ready`);
   node.wasReady ||= status.isReady;
   const certificate = worker.executor.certificate();
