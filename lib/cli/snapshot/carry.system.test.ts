@@ -15,7 +15,8 @@ import { openWorkspace } from "@/tools/harness/workspace";
 import { verifySnapshot } from "./verify";
 
 const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
-const CHAIN_ID = 31_337;
+/** The sample's chain began with the first rules, so its ID is above 2³¹. */
+const CHAIN_ID = 2_866_378_047;
 const PATIENCE = { timeout: 90_000, interval: 250 };
 const account = privateKeyToAccount(DEVELOPMENT_ACCOUNTS[0].privateKey);
 const to: Hex = `0x${"77".repeat(20)}`;
@@ -35,7 +36,7 @@ test("a chain is carried over twice, and keeps its ID, block numbers and nonces"
       const keys = await createKeyFile(pathOf(`${name}.key`), null);
       return `--validator=${name}=${identityLine(keys.ok ? keys.value : expect.fail(keys.error))}`;
     });
-    const options = [...(await Promise.all(founders)), "--from", snapshot, "--preset=fast", "--param=sealedMax=0"];
+    const options = [...(await Promise.all(founders)), "--from", snapshot];
     expect(await run("genesis", pathOf(file), ...options)).toBe(0);
     const { roomCode, params } = JSON.parse(readFileSync(pathOf(file), "utf8"));
     const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;

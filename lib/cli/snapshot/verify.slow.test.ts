@@ -12,8 +12,9 @@ import { encodeHead, readHead, SnapshotError, type SnapshotHead } from "./file";
 import { restoreSnapshot } from "./restore";
 import { verifySnapshot } from "./verify";
 
+/** Of a chain that release 1.1.0 founded, and that an amendment has given the second rules. */
 const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
-const NETWORK = "3f1088ad4522ec7e4d7455e66a5412c92f8811d5cd2f00aa9c996fb7bcd336ee";
+const NETWORK = "aad9753f5c9c58b8b8374e140a5e7a80fc17003ba09c3401048846cd0c68e80d";
 const bytes = new Uint8Array(readFileSync(SAMPLE));
 const folder = mkdtempSync(join(tmpdir(), "roundtable-snapshot-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -35,8 +36,8 @@ const withCertificate = (change: (certificate: Certificate) => Partial<Certifica
 
 test("E18: a snapshot file of version 1 verifies", async () => {
   expect(await verifySnapshot(SAMPLE, readIdentity(NETWORK))).toMatchObject({
-    certificate: { state: { blockHash: "0x57ce06787583834c042dd62718bf04d4885852ad7a1848321eb9c0939bc260dc" } },
-    progress: { pieces: 35, missing: 0 },
+    certificate: { state: { blockHash: "0x5c13d56daa5f2646a54edac430986db7a65fc3dddd939f65e917470dcd2fc724" } },
+    progress: { pieces: 31, missing: 0 },
   });
 });
 
@@ -49,7 +50,7 @@ test.each([
   ["has two votes", withCertificate(({ votes }) => ({ votes: votes.slice(2) })), "got 2 votes"],
   ["repeats votes", withCertificate(({ votes }) => ({ votes: [...votes.slice(2), ...votes.slice(2)] })), "got 2 votes"],
   ["has another log", withHead(({ header }) => ({ header: { ...header, logSize: 0 } })), "its header is not"],
-  ["has another state", withCertificate(({ state }) => ({ state: { ...state, blockNumber: 2 } })), "does not verify"],
+  ["has another state", withCertificate(({ state }) => ({ state: { ...state, blockNumber: 3 } })), "does not verify"],
 ])("a file that %s is refused", (_, content, message) =>
   expect(verifySnapshot(saved(content), null)).rejects.toThrow(message),
 );
