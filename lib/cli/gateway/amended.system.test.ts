@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
-import { assert } from "@/lib/base/assert";
+import { assert, present } from "@/lib/base/assert";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
@@ -101,6 +101,10 @@ test.skipIf(!isWebRtcInstalled())("a gateway follows its table's life", LONG, as
   expect(await ask(`/tables/${roomCode}`)).toMatchObject({ params });
   const opening = await client.waitForOpening(await client.submitSealed("secret"));
   expect(opening.type).toBe("opened");
+  const { api } = present(validators[0], "a validator");
+  expect(await api.opening((await api.submitSealed("from a seat")).id)).toMatchObject({ state: "opened" });
+  const ofValidator = await verifyReceipt((await api.receipt(opening.id)) ?? "", { networkId });
+  expect(ofValidator.opened).toEqual(new TextEncoder().encode("secret"));
   const receipts = [opening.receipt, await final("x".repeat(90_000))];
 
   // The key is revoked while the gateway is down with a transaction that no validator has.

@@ -1,5 +1,6 @@
 /** Following a table of four through two changes of its validators, with real signatures. */
 import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { type ChainConfig, withSet } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
@@ -10,8 +11,11 @@ import { type VrfKey, vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { EMPTY_ROOT } from "@/lib/protocol/merkle/hasher";
+import { verifyBlock } from "./block";
 import { followSeats } from "./seatSteps";
-import { certify, headerAfter, type RealTable, realTable } from "./testing/realChain";
+import { afterStep, firstSet, setAt } from "./sets";
+import { growingChain } from "./testing/growingChain";
+import { certify, headerAfter, type RealTable, realTable, txOf } from "./testing/realChain";
 
 const verifier = createVerifier();
 const first = await realTable();
@@ -56,4 +60,22 @@ describe("P30: a chain whose validators change", () => {
     expect(await follow(first.table, [{ ...one.step, seats: two.step.seats }])).toEqual(refused);
     expect(await follow(first.table, [one.step, one.step])).toEqual(refused);
   });
+});
+
+test("P40: each block of an amended table is valid by the parameters of its own height", async () => {
+  const chain = await growingChain({ dedupWindow: 1_024 });
+  await chain.add([txOf("a"), txOf("b")]);
+  await chain.amend({ maxBlockTxs: 1, maxTxBytes: 100_000 });
+  await chain.add([txOf("c".repeat(70_000))]);
+  const known = await afterStep(firstSet(chain.table), present(chain.steps[0], "the amendment"), verifier);
+  if (!known.ok) throw new Error(known.error);
+  const areValid = (heightOf: (own: number) => number) =>
+    Promise.all(
+      chain.blocks.map((block, at) =>
+        verifyBlock(block, setAt(known.value, heightOf(at + 1)), verifier, Date.now, () => {}),
+      ),
+    );
+  expect(await areValid((own) => own)).toEqual([true, true, true]);
+  expect(await areValid(() => 1)).toEqual([true, true, false]);
+  expect(await areValid(() => 3)).toEqual([false, false, true]);
 });
