@@ -14,6 +14,8 @@ export interface RoomOptions {
   readonly seats?: number;
   readonly preset?: "fast" | "live" | "lecture" | "whitepaper";
   readonly params?: Record<string, unknown>;
+  /** Of the genesis. Default: the oldest that has the parameters. */
+  readonly version?: 2 | 3;
   /** Open to programs over HTTP. */
   readonly api?: boolean;
 }

@@ -1,9 +1,9 @@
 "use client";
 /**
- * The content of a transaction in a final block: its payload, the state of a sealed transaction, or the label of a
+ * The content of a transaction in a final block: its payload, the state of a sealed transaction, an amendment, or the label of a
  * validator's answer. An opened payload is untrusted like any other, and is displayed as text.
  */
-import { KeyRound, Lock, LockOpen } from "lucide-react";
+import { KeyRound, Lock, LockOpen, ScrollText } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { KIND_WORDS, Payload } from "@/components/inspect/payload";
 import { Badge } from "@/components/ui/badge";
@@ -55,6 +55,7 @@ export function ContentDetails({ id, tx, height, fileName }: ContentProps & { re
           <span className="min-w-0">{detailWords(content)}</span>
         </p>
       )}
+      {content.type === "amendment" && <AmendmentLines lines={content.lines} />}
       {payload !== null && <Payload key={id} payload={payload} {...(fileName === undefined ? {} : { fileName })} />}
       {content.type !== "plain" && (
         <details className="mt-2 text-sm">
@@ -66,15 +67,20 @@ export function ContentDetails({ id, tx, height, fileName }: ContentProps & { re
   );
 }
 
-/** Null for an answer, and for an envelope that is not opened. */
+export const AmendmentLines = ({ lines }: { readonly lines: readonly string[] }) => (
+  <p className="whitespace-pre-line font-mono text-sm [overflow-wrap:anywhere]">{lines.join("\n")}</p>
+);
+
+/** Null for an answer, an amendment, and for an envelope that is not opened. */
 function payloadOf(content: Content): ContentProps["tx"]["payload"] | null {
   if (content.type === "plain") return content.payload;
-  if (content.type === "answer" || content.status.type !== "resolved") return null;
+  if (content.type !== "envelope" || content.status.type !== "resolved") return null;
   return content.status.opening.state === "opened" ? content.status.opening.payload : null;
 }
 
 const BADGES = {
   answer: { tone: "plain", sign: <KeyRound aria-hidden /> },
+  amendment: { tone: "plain", sign: <ScrollText aria-hidden /> },
   sealed: { tone: "wait", sign: <Lock aria-hidden /> },
   opened: { tone: "final", sign: <LockOpen aria-hidden /> },
   void: { tone: "warn", sign: <Lock aria-hidden /> },
@@ -82,7 +88,7 @@ const BADGES = {
 
 function ContentBadge({ content }: { readonly content: Content }): ReactNode {
   if (content.type === "plain") return null;
-  const name = content.type === "answer" ? "answer" : stateOf(content);
+  const name = content.type === "envelope" ? stateOf(content) : content.type;
   return (
     <Badge tone={BADGES[name].tone}>
       {BADGES[name].sign}
@@ -95,6 +101,7 @@ const stateOf = ({ status }: Extract<Content, { type: "envelope" }>) =>
   status.type === "resolved" ? status.opening.state : "sealed";
 
 function lineWords(content: Content): string {
+  if (content.type === "amendment") return content.lines.join(", ");
   if (content.type !== "envelope") return content.type === "answer" ? content.words : "";
   const { status, fault } = content;
   if (fault !== null) return "this tab cannot open it";
@@ -103,6 +110,8 @@ function lineWords(content: Content): string {
 }
 
 function detailWords(content: Exclude<Content, { type: "plain" }>): string {
+  if (content.type === "amendment")
+    return "An amendment takes effect only as the first transaction of a block, with a quorum's approvals. The block's page says if it did.";
   if (content.type === "answer")
     return `The ${content.words}, which open sealed transactions. A reader uses them only if the seat's signature is valid.`;
   const { status, fault } = content;

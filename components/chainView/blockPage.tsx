@@ -1,6 +1,7 @@
 "use client";
 /** The page of one block: its content, its rounds, its certificate, and its verification in this tab. */
 import { useState } from "react";
+import { AmendmentLines } from "@/components/chain/content";
 import { Hash } from "@/components/glyphs/hash";
 import { DrawWords } from "@/components/inspect/drawWords";
 import { Missing } from "@/components/inspect/missing";
@@ -11,6 +12,7 @@ import { Moment } from "@/components/ui/moment";
 import { Skeleton } from "@/components/ui/skeleton";
 import { Tabs } from "@/components/ui/tabs";
 import { countOf } from "@/lib/base/words";
+import { amendedBy } from "@/lib/page/selectors/amendmentWords";
 import { type BlockFacts, factsOf } from "@/lib/page/selectors/blockFacts";
 import { isOnItsWay } from "@/lib/page/selectors/catchUp";
 import { prunedBlockWords } from "@/lib/page/selectors/pruned";
@@ -122,6 +124,7 @@ function Loaded({ detail, table, onTransaction }: LoadedProps) {
 
 const Story = ({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) => (
   <div className="flex flex-col gap-6 p-4 [&>section]:mt-0">
+    <Amendment detail={detail} />
     <BlockRounds detail={detail} />
     <Draw detail={detail} facts={facts} />
     <CertificateRow detail={detail} facts={facts} />
@@ -132,6 +135,16 @@ const Story = ({ detail, facts }: { readonly detail: BlockDetail; readonly facts
     <Header detail={detail} facts={facts} />
   </div>
 );
+
+function Amendment({ detail }: { readonly detail: BlockDetail }) {
+  const lines = amendedBy(detail);
+  if (lines === null) return null;
+  return (
+    <Section title={`This block amends the table from block ${detail.header.height + 1}`}>
+      <AmendmentLines lines={lines} />
+    </Section>
+  );
+}
 
 function EthereumBlocks({ height }: { readonly height: number }) {
   return useEthereum() === null ? null : <DerivedBlocks height={height} />;

@@ -17,13 +17,16 @@ export function WaitingList() {
   );
   const isChanging = useLiveView(({ table }) => canChange(table));
   const standIns = useLiveView((view) => view.standIns);
+  const hasReaders = useLiveView(({ table }) => table?.params.readers !== undefined);
   if (!isChanging || isSandbox) return null;
   return (
     <div className="px-4">
       <Section title="Waiting for a seat">
         {standIns.length === 0 && (
           <p className="max-w-prose text-muted text-sm">
-            No one is waiting. Anyone with the table's link can stand in for a validator that leaves.
+            {hasReaders
+              ? "A newcomer appears here once it may read the table."
+              : "No one is waiting. Anyone with the table's link can stand in for a validator that leaves."}
           </p>
         )}
         <ul className="flex flex-col gap-3">

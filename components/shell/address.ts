@@ -3,7 +3,7 @@
  * The state that is stored in the address: the view, and the selected object. `/r/<room>?v=live&sel=v3` shows everybody
  * the same.
  */
-import { createParser, useQueryState } from "nuqs";
+import { createParser, parseAsStringLiteral, useQueryState } from "nuqs";
 import { useCallback } from "react";
 import { formatSelection, parseSelection, type Selection, sameSelection } from "@/lib/page/state/display/selection";
 import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
@@ -32,6 +32,23 @@ export function useViewId(): readonly [ViewId, (id: ViewId) => void] {
       },
       [id, set],
     ),
+  ];
+}
+
+const VALIDATORS_TABS = ["roster", "links", "amendments"] as const;
+const validatorsTab = parseAsStringLiteral(VALIDATORS_TABS).withDefault("roster");
+type ValidatorsTab = (typeof VALIDATORS_TABS)[number];
+
+/** The tab of the Validators view. Choosing a tab also opens that view. */
+export function useValidatorsTab(): readonly [ValidatorsTab, (tab: ValidatorsTab) => void] {
+  const [tab, set] = useQueryState("tab", validatorsTab);
+  const [, go] = useViewId();
+  return [
+    tab,
+    (next) => {
+      go("validators");
+      void set(next);
+    },
   ];
 }
 

@@ -4,9 +4,11 @@
  */
 import { Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
+import { ReviveDialog } from "@/components/amendments/reviveDialog";
 import { ReplayBar } from "@/components/replay/replayBar";
 import { SeatNewsBar } from "@/components/seats/seatNewsBar";
 import { Button } from "@/components/ui/button";
+import { CopyButton } from "@/components/ui/copyButton";
 import { useEscape } from "@/components/ui/useEscape";
 import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
@@ -15,7 +17,7 @@ import { noticesOf } from "@/lib/page/state/notices/notices";
 import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { Mode } from "@/lib/trace/trace";
 import { keptOut } from "@/lib/validator/session/userError";
-import { useViewId } from "./address";
+import { useValidatorsTab } from "./address";
 import { Bar } from "./bar";
 import { exportTrace } from "./exportTrace";
 import { FaultChips } from "./faultChips";
@@ -33,7 +35,7 @@ export function Bars() {
 
 function TableBars() {
   const { isSandbox } = useTab();
-  const { isArmed } = useShell();
+  const { isArmed, dialog, open } = useShell();
   const isHeld = useDisplayed(({ held }) => held);
   const [dismissed, setDismissed] = useState<readonly NoticeKind[]>([]);
   // An error that keeps this tab from joining fills the page below, and is not repeated here.
@@ -54,6 +56,7 @@ function TableBars() {
       <FaultChips />
       <AbsenceBar />
       <Leaving />
+      {dialog === "revive" && <ReviveDialog onClose={() => open(null)} />}
     </section>
   );
 }
@@ -141,9 +144,16 @@ function NoticeBar({ notice, onDismiss }: { readonly notice: Notice; readonly on
 export function ActionButton({ action }: { readonly action: Exclude<NoticeAction, "dismiss"> }) {
   const tab = useTab();
   const { open } = useShell();
-  const [, go] = useViewId();
+  const [, show] = useValidatorsTab();
+  const key = useTabState(({ unlisted }) => unlisted?.key ?? "");
   const { session, roomCode } = tab;
   if (action === "none") return null;
+  if (action === "copyKey")
+    return (
+      <CopyButton size="sm" text={key} label="Copy the key">
+        Copy the key
+      </CopyButton>
+    );
   const acts: Readonly<Record<typeof action, readonly [string, () => void]>> = {
     resume: ["Resume", session.resume],
     rejoin: ["Rejoin", () => void session.rejoin()],
@@ -152,9 +162,12 @@ export function ActionButton({ action }: { readonly action: Exclude<NoticeAction
     watch: ["Watch", () => window.location.assign(`/r/${roomCode}?watch${window.location.hash}`)],
     home: ["To the start page", () => window.location.assign("/")],
     standIn: ["Stand in", () => void session.seats.standIn()],
+    askAccess: ["Ask for access", () => void session.seats.standIn()],
+    revive: ["Revive", () => open("revive")],
+    requests: ["Show the request", () => show("amendments")],
     sandbox: ["Open the sandbox", () => window.location.assign("/sandbox")],
     share: ["Share the link", () => open("share")],
-    links: ["Show the links", () => go("validators")],
+    links: ["Show the links", () => show("links")],
     export: ["Export the evidence", () => void exportTrace(tab)],
   };
   const [label, act] = acts[action];

@@ -5,7 +5,7 @@ import { present } from "@/lib/base/assert";
 import type { RoundPlace } from "@/lib/page/state/history/looks";
 import type { Person } from "@/lib/page/state/history/sight";
 
-export type DialogName = "palette" | "help" | "share" | "moment" | "display" | "more" | "submit" | "leave";
+export type DialogName = "palette" | "help" | "share" | "moment" | "display" | "more" | "submit" | "leave" | "revive";
 
 export interface ShellState {
   /** True while this page presents a lesson. */

@@ -20,6 +20,12 @@ export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
   { id: "name", name: "Name", isName: true, sort: ({ name }) => name, cell: (row) => <Name row={row} /> },
   { id: "where", name: "Where", sort: ({ where }) => where, cell: ({ where }) => <Where where={where} /> },
   { id: "status", name: "Status", sort: ({ status }) => status, cell: (row) => <Status row={row} /> },
+  {
+    id: "release",
+    name: "Release",
+    sort: ({ release }) => release ?? "",
+    cell: ({ release }) => (release === null ? <Unknown /> : <span className="font-mono">{release}</span>),
+  },
   { id: "role", name: "This round", sort: ({ role }) => role, cell: ({ role }) => role },
   { id: "head", name: "Head", sort: ({ head }) => head ?? -1, cell: (row) => <Head row={row} /> },
   {

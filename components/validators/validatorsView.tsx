@@ -1,14 +1,16 @@
 "use client";
-/** The Validators view: the health of the table, its validators, their proposal delays and turns, and the links. */
-import { useMemo, useState } from "react";
+/** The Validators view: the health of the table, its validators, their proposal delays and turns, the links, and amendments. */
+import { useMemo } from "react";
+import { AmendmentsPanel } from "@/components/amendments/amendmentsPanel";
+import { AccessRequests } from "@/components/seats/accessRequests";
 import { WaitingList } from "@/components/seats/waitingList";
-import { useSelection } from "@/components/shell/address";
+import { useSelection, useValidatorsTab } from "@/components/shell/address";
 import { DataTable } from "@/components/table/dataTable";
 import { Tabs } from "@/components/ui/tabs";
 import { healthOf, rosterOf, type SeatRow } from "@/lib/page/selectors/roster";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import { useSessionsHere } from "@/lib/page/state/joining/useSessionsHere";
-import { useTabState } from "@/lib/page/state/useTab";
+import { useLiveView, useTabState } from "@/lib/page/state/useTab";
 import { Fairness } from "./fairness";
 import { HealthLine } from "./healthLine";
 import { LinkMatrix } from "./linkMatrix";
@@ -22,7 +24,8 @@ export function ValidatorsView() {
   const serverPresence = useTabState(({ members, online }) => ({ members, online }));
   const local = useSessionsHere();
   const [selection] = useSelection();
-  const [tab, setTab] = useState<"roster" | "links">("roster");
+  const [tab, setTab] = useValidatorsTab();
+  const pending = useLiveView(({ agenda }) => agenda.motions.length);
   const rows = useMemo(() => rosterOf(view, serverPresence, local), [view, serverPresence, local]);
   return (
     <section aria-label="Validators" className="flex min-h-0 flex-1 flex-col overflow-y-auto">
@@ -52,6 +55,7 @@ export function ValidatorsView() {
                     Withheld: turns in which the validator sent nothing.
                   </p>
                 </div>
+                <AccessRequests />
                 <WaitingList />
                 <ProposalDelays view={view} rows={rows} />
                 <Fairness rows={rows} delegation={view.table?.params.delegation ?? "fair"} />
@@ -59,6 +63,11 @@ export function ValidatorsView() {
             ),
           },
           { value: "links", label: "Links", panel: <LinkMatrix view={view} rows={rows} /> },
+          {
+            value: "amendments",
+            label: pending === 0 ? "Amendments" : `Amendments (${pending})`,
+            panel: <AmendmentsPanel />,
+          },
         ]}
       />
     </section>

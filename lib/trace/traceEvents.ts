@@ -191,6 +191,8 @@ const VALIDATOR_EVENTS = {
     peers: list(record<PeerSeat>({ peer: text, seat: orNull(seat) })),
     /** The parameters from that height on. Present once the table has been amended (P40). */
     params: maybe(params),
+    /** Present if this change is an amendment. */
+    paramsBefore: maybe(params),
   },
   /** Who would take over a seat, and who is silent (P31). */
   standIns: { standIns, away },
@@ -262,9 +264,12 @@ export const EVENT_TYPES: readonly string[] = Object.keys(EVENTS);
 
 export type RoundFact = UnionOf<typeof ROUND_EVENTS>;
 /** An event without its number, time and cause. */
-export type TraceFact = Exclude<Declared, Seated> | (Omit<Seated, "params"> & { readonly params?: Params });
+export type TraceFact =
+  | Exclude<Declared, Seated>
+  | (Omit<Seated, Optional> & Readonly<Partial<Record<Optional, Params>>>);
 /** `UnionOf` cannot express an optional field. */
 type Declared = UnionOf<typeof EVENTS>;
+type Optional = "params" | "paramsBefore";
 type Seated = Extract<Declared, { type: "seated" }>;
 export type TraceEvent = TraceBase & TraceFact;
 

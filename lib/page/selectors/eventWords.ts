@@ -1,7 +1,9 @@
 /** The text of an event of the trace: one line, the same in every list. */
 import { countOf } from "@/lib/base/words";
+import { changesBetween } from "@/lib/trace/paramChanges";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import { changeLine } from "./amendmentWords";
 import { faultWords, HEALED_WORDS } from "./faultWords";
 import { shortHash } from "./hashes";
 import { calledIn } from "./names";
@@ -150,13 +152,17 @@ function otherWords(event: Other, name: (seat: number | null) => string): string
     case "sets":
       return `The current validator set applies from height ${event.from}`;
     case "seated":
-      return `Validator set from height ${event.from}: ${event.validators.map((each) => each.name).join(", ")}`;
+      return event.paramsBefore && event.params
+        ? `Amendment from height ${event.from}: ${changesBetween(event.paramsBefore, event.params).map(changeLine).join(", ")}`
+        : `Validator set from height ${event.from}: ${event.validators.map((each) => each.name).join(", ")}`;
     case "standIns":
       return event.standIns.length === 0
         ? "No candidate is waiting for a seat"
         : `Waiting for a seat: ${event.standIns.map((each) => each.name).join(", ")}`;
     case "agenda":
-      return "The releases or requests of the validators have changed";
+      return event.agenda.stuck === null
+        ? `Requests and releases: ${countOf(event.agenda.motions.length, "amendment or removal", "amendments or removals")} pending`
+        : `The table is stuck: ${countOf(event.agenda.revivers.length, "operator has", "operators have")} asked to revive it`;
     case "mode":
       return `Mode: ${event.mode.type}`;
     case "storage":

@@ -14,6 +14,8 @@ export interface SeatRow {
   readonly where: Where;
   readonly status: string;
   readonly role: string;
+  /** Null without a link. */
+  readonly release: string | null;
   /** The highest final block it has, known from its vote at the next height. */
   readonly head: number | null;
   /** Blocks behind this tab's tip; 0 if level or ahead. */
@@ -47,6 +49,7 @@ export function rosterOf(
       where: whereOf(view, summary, local),
       status: summary.link === "self" ? SELF_WORDS[view.mode.type] : LINK_WORDS[summary.link],
       role: roleOf(view, summary),
+      release: view.agenda.releases[seat]?.replace(/^older$/, "before 1.2.0") ?? null,
       head,
       lag: head === null ? null : Math.max(0, view.tip.height - head),
       recent: counted?.recent ?? [],

@@ -1,10 +1,11 @@
-/** What a page says of seats that change hands, the most urgent first (P31). */
+/** What a page says of amendments and of seats that change hands, the most urgent first (P31, P41). */
 import { countOf } from "@/lib/base/words";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import type { View } from "@/lib/trace/view";
 import { nameParts } from "./names";
-import { seatName } from "./rounds";
+import { accessSeekers, isListedReader } from "./readers";
+import { listWords, seatName } from "./rounds";
 import { isHere, linkOf, type ServerPresence } from "./seatSummary";
 
 export interface SeatNews {
@@ -14,6 +15,8 @@ export interface SeatNews {
   readonly text: string;
   /** Somebody for whom this person could vouch, and the seat that they could get by it. */
   readonly newcomer: { readonly signingKey: PublicKey; readonly name: string; readonly seat: Seat | null } | null;
+  /** The tab of the Validators view that has the details. */
+  readonly tab?: "roster" | "amendments";
 }
 
 type StandIn = View["standIns"][number];
@@ -23,10 +26,30 @@ const TOLD_BLOCKS = 60;
 
 export function seatNews(view: View, presence: ServerPresence, nowMs: number): readonly SeatNews[] {
   if (view.table?.params.awayMs === undefined) return [];
-  return [...awayNews(view, nowMs), ...newcomerNews(view), ...changeNews(view), ...spareNews(view, presence)];
+  return [
+    ...motionNews(view),
+    ...awayNews(view, nowMs),
+    ...newcomerNews(view),
+    ...accessNews(view, presence),
+    ...changeNews(view),
+    ...spareNews(view, presence),
+  ];
 }
 
 const shortName = ({ name }: { readonly name: string }): string => nameParts(name).short;
+
+/** P41: the motions that wait for this operator. */
+function motionNews(view: View): readonly SeatNews[] {
+  const { agenda, table } = view;
+  const open = agenda.motions.filter(({ id }) => agenda.seat !== null && !agenda.requests.some((it) => it.id === id));
+  return open.map(({ id, motion, seats }) => {
+    const leaver = table?.validators.find((it) => motion.type === "remove" && it.signingKey === motion.key);
+    const what = motion.type === "amend" ? "an amendment" : `to remove ${leaver ? shortName(leaver) : "a validator"}`;
+    const title = `${listWords(seats.map((seat) => seatName(view, seat)))} ${seats.length === 1 ? "proposes" : "propose"} ${what}`;
+    const text = `It has ${seats.length} of the ${table?.q} approvals that it needs.`;
+    return { id: `motion ${id}`, title, text, newcomer: null, tab: "amendments" };
+  });
+}
 
 function awayNews(view: View, nowMs: number): readonly SeatNews[] {
   return view.away.map(({ seat, sinceMs }) => {
@@ -64,11 +87,11 @@ function takeoverWords({ table }: View, standIn: StandIn, silentMs: number): str
 const vouches = ({ vouched }: { readonly vouched: boolean }): boolean => vouched;
 
 /** To validators only: nobody else can vouch. */
-const newcomerNews = ({ standIns, seat, away }: View): readonly SeatNews[] =>
+const newcomerNews = ({ standIns, seat, away, table }: View): readonly SeatNews[] =>
   seat === null || away.length > 0
     ? []
     : standIns
-        .filter(({ isVouched }) => !isVouched)
+        .filter(({ isVouched, signingKey }) => !isVouched && !isListedReader({ table }, signingKey))
         .map((standIn) => {
           const { signingKey } = standIn;
           const name = shortName(standIn);
@@ -81,6 +104,14 @@ const newcomerNews = ({ standIns, seat, away }: View): readonly SeatNews[] =>
           };
         });
 
+/** P42: anyone can ask, so all requests share one piece of news. */
+function accessNews(view: View, presence: ServerPresence): readonly SeatNews[] {
+  const [first, ...more] = view.seat === null ? [] : accessSeekers({ ...presence, view });
+  if (first === undefined) return [];
+  const title = more.length === 0 ? `${first.name} asks for access` : `${more.length + 1} peers ask for access`;
+  return [{ id: "access", title, text: "", newcomer: null, tab: "roster" }];
+}
+
 /** "Eve has seat 1 from #101; it was Ben's". */
 function changeNews({ table, past, seatedFrom, tip }: View): readonly SeatNews[] {
   const before = past.at(-1)?.validators;
@@ -89,12 +120,18 @@ function changeNews({ table, past, seatedFrom, tip }: View): readonly SeatNews[]
   const seat = validators.findIndex(({ signingKey }, i) => signingKey !== before[i]?.signingKey);
   const [owner, former] = [validators[seat], before[seat]];
   const from = `from #${seatedFrom}`;
-  const title =
-    owner === undefined
-      ? `${countOf(validators.length, "seat")} ${from}: ${shortName(before.at(-1) ?? { name: "" })} gave one up`
-      : `${shortName(owner)} has seat ${seat} ${from}`;
-  const text = owner === undefined || former === undefined ? "" : `It was ${shortName(former)}'s.`;
-  return [{ id: `change ${seatedFrom}`, title, text, newcomer: null }];
+  const about = { id: `change ${seatedFrom}`, text: "", newcomer: null };
+  const leaver = before.find((it) => validators.every(({ signingKey }) => signingKey !== it.signingKey));
+  if (leaver !== undefined && validators.length < before.length)
+    return [
+      {
+        ...about,
+        title: `${countOf(validators.length, "seat")} ${from}: ${shortName(leaver)} is no longer a validator`,
+      },
+    ];
+  if (owner === undefined) return [{ ...about, title: `The table is amended ${from}`, tab: "amendments" }];
+  const text = former === undefined ? "" : `It was ${shortName(former)}'s.`;
+  return [{ ...about, title: `${shortName(owner)} has seat ${seat} ${from}`, text }];
 }
 
 /** Somebody is missing, and nobody else may leave. */

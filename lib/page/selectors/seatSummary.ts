@@ -116,7 +116,7 @@ export function isSilent(view: View, seat: number): boolean {
 const LINKING_MS = 5_000;
 
 /** Whether a seat without a link is not to be called absent yet. An observer links with a few seats only. */
-const isLinking = ({ seat, beganAt, at }: View): boolean =>
+export const isLinking = ({ seat, beganAt, at }: View): boolean =>
   seat !== null && beganAt !== null && at - beganAt < LINKING_MS;
 
 /**

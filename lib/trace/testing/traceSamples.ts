@@ -46,6 +46,7 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
       validators: tableOf().validators,
       peers: [],
       params: { ...tableOf().params, maxBlockTxs: 77 },
+      paramsBefore: tableOf().params,
     },
   ],
   standIns: [

@@ -6,6 +6,7 @@ import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { tipOf } from "@/lib/protocol/chain/validity";
 import type { Slot } from "@/lib/protocol/chain/votes";
@@ -58,6 +59,7 @@ export function factOf(node: NodeState, note: Exclude<NodeNote, { type: "pooled"
         validators: node.table.validators.map(validatorViewOf),
         peers: [...node.peers].map(([peer, { seat }]) => ({ peer, seat })),
         ...(node.table.isAmended && { params: node.table.params }),
+        ...amendedFrom(node),
       };
     case "standIns":
       return {
@@ -87,6 +89,14 @@ const standInsOf = ({ seating }: NodeState): readonly StandInView[] =>
     };
     return [{ name, signingKey, seat: change.seat, approvals: given, ...own }];
   });
+
+/** Only an amendment keeps every seat. */
+function amendedFrom({ sets, table }: NodeState): { readonly paramsBefore?: Params } {
+  const { seats = [], params = table.genesis.params } = sets.at(-2) ?? {};
+  const isKept =
+    seats.length === table.n && seats.every((it, seat) => it.signingKey === table.validators[seat]?.signingKey);
+  return isKept ? { paramsBefore: params } : {};
+}
 
 export function agendaViewOf(node: NodeState): AgendaView {
   const { isStored: _, requests, ...agenda } = agendaOf(node);

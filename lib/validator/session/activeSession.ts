@@ -167,7 +167,7 @@ function submitterProof(secretKey: Bytes, sessionKey: Bytes): SubmitterProof {
 function isStandIn(store: TabStore, wish: Wish, { signingKey, signedGenesis }: Opened): boolean {
   const record = store.getState().record ?? signedGenesis;
   const isFounder = record?.genesis.validators.some((validator) => validator.signingKey === signingKey);
-  const isReturning = wish.type === "return" && isFounder === false;
+  const isReturning = (wish.type === "return" || signedGenesis !== null) && isFounder === false;
   return signingKey !== null && (wish.type === "standIn" || isReturning);
 }
 

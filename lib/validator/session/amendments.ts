@@ -14,8 +14,10 @@ import {
   sortedAmendment,
 } from "@/lib/protocol/chain/amendment";
 import { readSigningKey } from "@/lib/protocol/chain/identityLine";
-import type { Params } from "@/lib/protocol/chain/params";
+import { amendableValues, changesBetween, type ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
+
+export { amendableValues, changesBetween, type ParamChange };
 
 /** The argument of `seats.amend`. A key is a public identity or a signing key. */
 export interface AmendmentInput {
@@ -91,13 +93,6 @@ export function readAssignments(texts: readonly string[]): Result<Record<string,
   return ok(Object.fromEntries(params));
 }
 
-/** One parameter, or one key of a list, whose `name` is then `submitter <key>` or `reader <key>`. */
-export interface ParamChange {
-  readonly name: string;
-  readonly before: string;
-  readonly after: string;
-}
-
 /** All that the amendment changes, with the values that it implies. Empty if the table has these values already. */
 export function changesOf(
   { params, n }: Pick<TableView, "params" | "n">,
@@ -112,27 +107,4 @@ export function changesOf(
     : err(`got a key to revoke, but the table has no list of ${vain.list}: add the keys that stay instead`);
 }
 
-export function changesBetween(before: Params, after: Params): readonly ParamChange[] {
-  const [old, next] = [amendableValues(before), amendableValues(after)];
-  const values = AMENDABLE.map((name) => ({ name, before: old[name] ?? "none", after: next[name] ?? "none" }));
-  const keys = KEY_LISTS.flatMap((list) =>
-    [...new Set(after[list] && [...(before[list] ?? []), ...after[list]])].map((key) => {
-      const state = (params: Params) => (params[list]?.includes(key) ? "listed" : "not listed");
-      return { name: `${list.slice(0, -1)} ${key}`, before: state(before), after: state(after) };
-    }),
-  );
-  return [...values, ...keys].filter((change) => change.before !== change.after);
-}
-
 export const changeWords = ({ name, before, after }: ParamChange): string => `${name}: ${before} -> ${after}`;
-
-/** The present value of each parameter that can be amended, as an operator would type it. */
-export function amendableValues({ evm, ...params }: Params): Partial<Record<Amendable, string>> {
-  const ofChain = evm && { ...evm, ...evm.rules, rules: evm.rules === undefined ? 1 : 2 };
-  const all = new Map<string, unknown>([
-    ...Object.entries({ ...params, sealedMax: params.sealedMax ?? 0 }),
-    ...KEY_LISTS.map((list) => [list, params[list] === undefined ? "any" : "listed"] as const),
-    ...Object.entries(ofChain ?? {}).map(([name, value]) => [`evm.${name}`, value] as const),
-  ]);
-  return Object.fromEntries(AMENDABLE.filter((name) => all.has(name)).map((name) => [name, String(all.get(name))]));
-}

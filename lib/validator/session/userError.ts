@@ -143,8 +143,12 @@ const WORDS: Readonly<Record<string, Words>> = {
   ],
   paused: ["Your validator is paused", "It accepts transactions again when you resume it.", "none"],
   left: ["This tab has left the table", "Rejoin it to submit.", "none"],
-  oversize: ["That is too large for one transaction", "The size limit was fixed when the table started.", "none"],
-  "sealing-off": ["This table has no sealed transactions", "Submit without sealing, or start a new table.", "none"],
+  oversize: ["That is too large for one transaction", "The table's parameter maxTxBytes is the limit.", "none"],
+  "sealing-off": [
+    "This table has no sealed transactions",
+    "Submit without sealing, or ask the validators for an amendment.",
+    "none",
+  ],
   stale: [
     "This tab's newest block may be too old for sealing",
     "Nothing was sent, because the validators may have changed. Wait for a new block, or check this device's clock.",
@@ -168,7 +172,7 @@ const WORDS: Readonly<Record<string, Words>> = {
   ],
   "not-submitter": [
     "This tab may not submit to this table",
-    "The table takes transactions only from its validators and from the submitters that its genesis lists.",
+    "The table takes transactions only from its validators and from its listed submitters.",
     "none",
   ],
   busy: ["Your validator is busy with other requests", "Try again in a moment.", "retry"],

@@ -97,6 +97,7 @@ async function openChosen(wish: Wish, opening: Opening): Promise<Opened> {
     case "join":
       return (
         (await openFree(isSeated, opening)) ??
+        (await openFree(isReader, opening)) ??
         (await openFree(lacksGenesis, opening)) ??
         (wish.lobbyOpen ? createNew("seat", opening) : watch("no-seat", opening))
       );
@@ -123,6 +124,14 @@ const isSeated = ({ image, ...opened }: Opened): boolean => {
 /** A store that has asked for a seat at this table before, and never had one. */
 const isWaiting = ({ image, ...opened }: Opened): boolean =>
   image.identity.purpose === "seat" && image.signedGenesis !== null && !hadSeat(image, publicKeysOf(opened).signingKey);
+
+/** P42: a store whose key the table lists, and without which the tab would be turned away. */
+function isReader(opened: Opened): boolean {
+  const { sets, signedGenesis } = opened.image;
+  const { readers, submitters = [] } = sets.at(-1)?.params ?? signedGenesis?.genesis.params ?? {};
+  const { signingKey } = publicKeysOf(opened);
+  return readers !== undefined && isWaiting(opened) && [...readers, ...submitters].some((key) => key === signingKey);
+}
 
 /** The validators of every set that this store knows of, the present one last. */
 const setsOf = ({ signedGenesis, sets }: BootImage): readonly (readonly Validator[])[] =>

@@ -127,19 +127,22 @@ const REPLACED_WITH_REFUSED = [
   "This tab cannot send some of the transactions that you submitted. The Pool view lists them.",
 ] as const;
 
+const REMOVED_TITLE = "Your seat has been removed";
+
 function observingNotice(
-  { table, transactions }: View,
+  { table, transactions, past }: View,
   why: Extract<Mode, { type: "observing" }>["why"],
 ): Notice | null {
   const canStandIn = table?.params.awayMs !== undefined && (why === "no-seat" || why === "replaced");
   const hasRefused = why === "replaced" && transactions.some(({ status }) => status.type === "refused");
   const words = hasRefused ? REPLACED_WITH_REFUSED : canStandIn && why === "no-seat" ? ALL_TAKEN : OBSERVING[why];
+  const isRemoved = why === "replaced" && (past.at(-1)?.validators.length ?? 0) > (table?.n ?? 0);
   return words === null
     ? null
     : {
         kind: "observing",
         tone: CALM.has(why) ? "plain" : "warn",
-        title: words[0],
+        title: isRemoved ? REMOVED_TITLE : words[0],
         text: words[1],
         action: canStandIn ? "standIn" : why === "no-seat" ? "home" : "none",
       };

@@ -9,6 +9,10 @@ export type NoticeAction =
   | "resume"
   | "rejoin"
   | "standIn"
+  | "askAccess"
+  | "copyKey"
+  | "revive"
+  | "requests"
   | "share"
   | "links"
   | "export"
@@ -24,6 +28,8 @@ export interface Notice {
 
 export type NoticeKind =
   | "left"
+  | "unlisted"
+  | "stuck"
   | "halted"
   | "stopped"
   | "trouble"

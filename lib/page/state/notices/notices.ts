@@ -6,6 +6,7 @@
 import { countOf } from "@/lib/base/words";
 import { aboutWords, catchUpLeftMs } from "@/lib/page/selectors/catchUp";
 import { nameParts } from "@/lib/page/selectors/names";
+import { isListedReader } from "@/lib/page/selectors/readers";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import { isHere, isShort, linkOf, onlineOf, type SeatLink } from "@/lib/page/selectors/seatSummary";
 import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
@@ -17,11 +18,14 @@ import { lateNotice } from "./lateNotice";
 import { pendingLoss } from "./leaving";
 import { modeNotices } from "./modeNotices";
 import type { Notice } from "./notice";
+import { stuckNotice, unlistedNotice } from "./tableNotices";
 
 /** @param inSandbox true in a sandbox, where there are no other people to invite back */
 export const noticesOf = (state: TabState, inSandbox = false): readonly Notice[] =>
   [
     leftNotice(state),
+    // They explain why a validator waits, and the notices of its mode would not.
+    ...(AT_WORK.includes(state.view.mode.type) ? [unlistedNotice(state), stuckNotice(state)] : []),
     ...(state.left ? [] : modes(state).filter((notice) => !isIdle(notice))),
     errorNotice(state),
     lobbyNotice(state),
@@ -32,7 +36,14 @@ export const noticesOf = (state: TabState, inSandbox = false): readonly Notice[]
     ...smallNotices(state),
   ].filter((notice) => notice !== null);
 
-const modes = ({ view }: TabState): readonly Notice[] => modeNotices(view).filter((notice) => notice !== null);
+const AT_WORK: readonly View["mode"]["type"][] = ["listening", "validating", "observing", "amnesiac"];
+
+function modes({ view, self }: TabState): readonly Notice[] {
+  // P42: a tab has a key only as a newcomer, although a reader may want no seat.
+  const isReader =
+    view.mode.type === "observing" && view.mode.why === "standing-in" && isListedReader(view, self?.signingKey);
+  return isReader ? [] : modeNotices(view).filter((notice) => notice !== null);
+}
 
 /** The notice that a tab is only watching ranks below problems of the table. */
 const isIdle = ({ kind, tone }: Notice): boolean => kind === "observing" && tone === "plain";

@@ -16,8 +16,8 @@ export function sealRefusal({ table }: View): string | null {
   if (table === null) return "Sealing is available after the table has begun.";
   if (table.params.sealedMax) return null;
   return table.n < SEALED_SEATS_MIN
-    ? `Sealing needs a table that began with at least ${SEALED_SEATS_MIN} seats.`
-    : "This table was created without sealed transactions.";
+    ? `Sealing needs a table with at least ${SEALED_SEATS_MIN} seats.`
+    : `This table has no sealed transactions.${table.params.dedupWindow ? " An amendment can turn them on." : ""}`;
 }
 
 /** True if a lobby that asked for sealing would start without it, with this many seats. */

@@ -3,12 +3,15 @@ import { useEffect, useState } from "react";
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
 import type { Bytes } from "@/lib/base/bytes";
+import { amendmentLines } from "@/lib/page/selectors/amendmentWords";
 import { ANSWER_LABEL, answerWords } from "@/lib/page/selectors/envelopeWords";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { EnvelopeStatus } from "@/lib/port/envelopes";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
+import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { NodeError } from "@/lib/validator/session/node";
 import { type OwnEnvelope, ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
 import { openingOf, sealRefusal } from "./sealing";
 
@@ -57,6 +60,8 @@ export type Content =
   | { readonly type: "plain"; readonly payload: Bytes }
   /** `fault` says why this tab cannot open the envelope. */
   | { readonly type: "envelope"; readonly status: EnvelopeStatus; readonly fault: string | null }
+  /** P40: what a transaction in the form of an amendment asks for. Its block shows whether it took effect. */
+  | { readonly type: "amendment"; readonly lines: readonly string[] }
   /** P38. `words` repeat what the answer claims. Only the opener checks its signature. */
   | { readonly type: "answer"; readonly words: string };
 
@@ -67,10 +72,12 @@ export function useContent(id: TxId, tx: Transaction, height: Height): Content {
     if (isEnvelope(table.params, tx)) return "envelope";
     return isAnswer(table.params, tx) ? "answer" : "plain";
   });
-  const { status: newest, fault } = useFollowed(type === "envelope" ? id : null, height);
+  const { status: newest, fault, isPlain } = useFollowed(type === "envelope" ? id : null, height);
   const status = useDisplayedStatus(newest);
   const words = useAnswerWords(type === "answer" ? tx : null);
-  if (type === "envelope") return { type, status, fault };
+  const change = changeIn(tx)?.change;
+  if (change?.type === "amend") return { type: "amendment", lines: amendmentLines(change.amendment) };
+  if (type === "envelope" && !isPlain) return { type, status, fault };
   return type === "answer" && words !== null ? { type, words } : { type: "plain", payload: tx.payload };
 }
 
@@ -86,6 +93,8 @@ function useDisplayedStatus(status: EnvelopeStatus): EnvelopeStatus {
 }
 
 interface Followed {
+  /** P40: the transaction has an envelope's tag, but its block is from before the table turned sealing on. */
+  readonly isPlain?: boolean;
   readonly status: EnvelopeStatus;
   readonly fault: string | null;
 }
@@ -99,8 +108,9 @@ function useFollowed(id: TxId | null, height: Height): Followed {
     const { signal } = unmounted;
     openingOf(session, id, (status) => setKnown({ id, status, fault: null }), { height, signal }).catch(
       (fault: unknown) => {
+        const isPlain = fault instanceof NodeError && fault.code === "not-sealed";
         if (!signal.aborted)
-          setKnown({ id, status: PENDING, fault: fault instanceof Error ? fault.message : String(fault) });
+          setKnown({ id, isPlain, status: PENDING, fault: fault instanceof Error ? fault.message : String(fault) });
       },
     );
     return () => unmounted.abort();

@@ -1,0 +1,67 @@
+"use client";
+/** P43: shows from which block a stuck table would continue, and asks for confirmation, as `roundtable revive` does. */
+import { useEffect, useState } from "react";
+import { Dialog } from "@/components/ui/dialog";
+import { countOf } from "@/lib/base/words";
+import { seatName } from "@/lib/page/selectors/rounds";
+import { practiceBesides, requestAt, useAsking } from "@/lib/page/state/amending/requests";
+import { useLiveView, useTab } from "@/lib/page/state/useTab";
+import { revivalOutlook } from "@/lib/validator/session/requestWords";
+import { Choice, Confirm, Notes, Refusal, toggled } from "./parts";
+
+export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {
+  const tab = useTab();
+  const view = useLiveView((live) => live);
+  const { table, tip, agenda } = view;
+  const [leftOut, leaveOut] = useState<readonly string[]>([]);
+  const { refusal, ask } = useAsking();
+  const isOver = agenda.stuck === null;
+  useEffect(() => (isOver ? onClose() : undefined), [isOver, onClose]);
+  if (table === null || isOver) return null;
+  const absent = table.validators.flatMap(({ signingKey }, seat) =>
+    agenda.stuck?.absent.includes(seat) && table.n > table.q ? [{ signingKey, name: seatName(view, seat) }] : [],
+  );
+  const without = absent.flatMap(({ signingKey }) => (leftOut.includes(signingKey) ? [signingKey] : [])).toSorted();
+  const { effect, warning } = revivalOutlook(table, view, without);
+  const practice = practiceBesides(tab, []);
+  async function revive(): Promise<void> {
+    const request = { type: "revive", tipId: tip.id, without } as const;
+    if (await ask(() => requestAt([tab.session, ...practice], request))) onClose();
+  }
+  return (
+    <Dialog
+      open
+      onOpenChange={onClose}
+      title="Revive the table?"
+      description="The table keeps its network ID and its log. Every operator must ask for the same revival."
+    >
+      <div className="flex flex-col gap-4">
+        {absent.length > 0 && (
+          <fieldset className="min-w-0">
+            <legend className="mb-1 font-medium text-sm">{`Leave out at most ${countOf(table.n - table.q, "absent validator")}`}</legend>
+            {absent.map(({ signingKey, name }) => (
+              <Choice
+                key={signingKey}
+                type="checkbox"
+                isChosen={without.includes(signingKey)}
+                onChange={() => leaveOut(toggled(without, signingKey))}
+              >
+                {`Continue without ${name}`}
+              </Choice>
+            ))}
+          </fieldset>
+        )}
+        <div className="flex flex-col gap-2">
+          <Notes
+            notes={[...effect.split(/(?<=\.) (?=If a |Lost |Surviving )/), ...(warning === null ? [] : [warning])]}
+          />
+        </div>
+        {practice.length > 0 && <Notes notes={["The practice validators of this page ask for it too."]} />}
+        <Refusal title="Refused" cause={refusal} />
+        <Confirm variant={warning === null ? "primary" : "danger"} onClick={() => void revive()} onCancel={onClose}>
+          {`Revive from block ${tip.height}`}
+        </Confirm>
+      </div>
+    </Dialog>
+  );
+}

@@ -1,0 +1,96 @@
+import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { amendedBy } from "@/lib/page/selectors/amendmentWords";
+import { eventLine } from "@/lib/page/selectors/eventWords";
+import { seatNews } from "@/lib/page/selectors/seatNews";
+import { noticesOf } from "@/lib/page/state/notices/notices";
+import type { Header } from "@/lib/protocol/chain/header";
+import type { PublicKey, Seed, SetHash } from "@/lib/protocol/chain/ids";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { changeTransaction, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
+import { stamped } from "@/lib/protocol/chain/stamp";
+import type { Motion } from "@/lib/protocol/chain/standing";
+import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
+import type { AgendaView, TraceEvent, TraceFact } from "@/lib/trace/trace";
+import { EMPTY_AGENDA, type View } from "@/lib/trace/view";
+import { initialState } from "@/lib/validator/session/state";
+import { draftOf, EMPTY_FORM } from "./amendForm";
+import { motionCards } from "./motions";
+
+const PARAMS = unboundedParams(PRESETS.fast);
+const KEY = hexId(77) as PublicKey;
+const amend = (name: string, value: number) =>
+  ({ type: "amend", amendment: { values: [{ name, value }], keys: [] } }) as const;
+
+function viewWith(agenda: Partial<AgendaView> = {}, facts: readonly TraceFact[] = []): View {
+  const view = viewOf([peerUp(1), peerUp(2), peerUp(3), entered(), ...facts]);
+  const table = { ...present(view.table, "a table"), params: PARAMS };
+  return { ...view, table, agenda: { ...EMPTY_AGENDA, seat: 0, ...agenda } };
+}
+const table = present(viewWith().table, "a table");
+const pending = (motion: Motion) => viewWith({ motions: [{ id: hexId(1), motion, seats: [1], obstacle: null }] });
+
+describe("the form of an amendment", () => {
+  test("asks only for the values that differ, so that it agrees with the command", () => {
+    const draft = draftOf(table, { ...EMPTY_FORM, values: { roundMs: " 2000 ", idleMs: `${PARAMS.idleMs}` } });
+    expect(draft).toMatchObject({ value: { amendment: amend("roundMs", 2_000).amendment } });
+  });
+
+  test("takes a key on each line, also from Windows", () => {
+    const added = { readers: `\r\n${KEY.toUpperCase()}\r\n`, submitters: "" };
+    const changes = [{ name: "readers", after: "listed" }, { name: `reader ${KEY}` }];
+    expect(draftOf(table, { ...EMPTY_FORM, added })).toMatchObject({ value: { changes } });
+  });
+
+  test.each(["", "soon", "-1", "1.5", "1"])("says what is wrong with a round of %j", (roundMs) => {
+    expect(draftOf(table, { ...EMPTY_FORM, values: { roundMs } })).toEqual({
+      ok: false,
+      error: expect.stringMatching(/got .*want /),
+    });
+  });
+});
+
+test("a peer's invalid amendment has no changes, and its text cannot disguise itself", () => {
+  const [card] = motionCards(pending(amend("round\u202eMs", 1)));
+  expect(card).toMatchObject({ changes: [], obstacle: expect.stringContaining('"round\\u202eMs"') });
+});
+
+test("a pending removal warns that f falls", () => {
+  const key = present(table.validators[2], "a seat").signingKey;
+  expect(motionCards(pending({ type: "remove", key }))[0]?.notes.join()).toContain("Warning: f falls from 1 to 0.");
+});
+
+test("the news and the events tell an amendment from a removal", () => {
+  const params = { ...PARAMS, roundMs: 2_000 };
+  const seated = { type: "seated", from: 5, seat: 0, peers: [], params } as const;
+  const amended = { ...seated, validators: table.validators, paramsBefore: PARAMS };
+  const removed = { ...seated, validators: table.validators.toSpliced(1, 1) };
+  const told = (fact: TraceFact) => [
+    seatNews(viewWith({}, [fact]), { members: [], online: null }, 0)[0]?.title,
+    eventLine({ ...fact, seq: 1, at: 0, causeSeq: null } as TraceEvent, table).text,
+  ];
+  expect(told(amended)).toEqual(["The table is amended from #5", "Amendment from height 5: roundMs: 1000 → 2000"]);
+  expect(told(removed)).toEqual([
+    expect.stringMatching(/^3 seats from #5: .* is no longer/),
+    expect.stringMatching(/^Validator set/),
+  ]);
+});
+
+test("a block that only contains an amendment is not said to amend the table", () => {
+  const change = { ...amend("roundMs", 2_000), before: hexId(2) as SetHash, until: 9 };
+  const body = [changeTransaction({ change, consent: NO_CONSENT, approvals: [] })];
+  const withSeed = (seedAfter: Seed) => amendedBy({ header: { seedAfter } as Header, body });
+  expect(withSeed(hexId(3) as Seed)).toBeNull();
+  expect(withSeed(stamped(hexId(3) as Seed, PARAMS))).toEqual(["roundMs = 2000"]);
+});
+
+test.each([
+  ["a validator", 0, true, "revive"],
+  ["an observer", null, true, "none"],
+  ["an observer that may only lack links", null, false, undefined],
+])("P43: the notice of a stuck table for %s", (_, seat, isCertain, action) => {
+  const view = viewWith({ seat, stuck: { lost: isCertain ? [1, 2] : [1], apart: [], absent: [3], isCertain } });
+  const notices = noticesOf({ ...initialState("7QK4MZ2X", "Ada", null), online: true, view });
+  expect(notices.find(({ kind }) => kind === "stuck")?.action).toBe(action);
+});

@@ -1,0 +1,84 @@
+/** P40, P41: pending amendments and removals, and the operator's other requests, as the page shows them. */
+import { countOf } from "@/lib/base/words";
+import { lineOf } from "@/lib/page/selectors/payload";
+import { listWords, seatName } from "@/lib/page/selectors/rounds";
+import type { Seat } from "@/lib/protocol/chain/ids";
+import type { Motion } from "@/lib/protocol/chain/standing";
+import type { TableView } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
+import { changesOf, type ParamChange } from "@/lib/validator/session/amendments";
+import { removalEffect, requestWords } from "@/lib/validator/session/requestWords";
+
+export interface MotionCard {
+  readonly id: string;
+  readonly motion: Motion;
+  readonly title: string;
+  readonly changes: readonly ParamChange[];
+  /** What an operator must know before approving, in sentences. */
+  readonly notes: readonly string[];
+  readonly seats: readonly Seat[];
+  /** "Approved by Ada and Ben: 2 of the 3 needed". */
+  readonly tally: string;
+  /** Why this validator cannot approve or sign it now. */
+  readonly obstacle: string | null;
+  /** When this operator's approval ends; null if it has not approved. */
+  readonly expiresAtMs: number | null;
+}
+
+/** An obstacle may quote a parameter name that a peer has made up. */
+const OBSTACLE_CHARS_MAX = 400;
+
+/** In the order of their IDs, so that a button does not move under the pointer when another validator approves. */
+export function motionCards(view: View): readonly MotionCard[] {
+  const { table, agenda } = view;
+  if (table === null) return [];
+  return agenda.motions
+    .map(({ id, motion, seats, obstacle }): MotionCard => {
+      const changes = motion.type === "amend" ? changesOf(table, motion.amendment) : null;
+      const fault = changes?.ok === false ? changes.error : obstacle;
+      const listed = changes?.ok ? changes.value : [];
+      const leaver = table.validators.findIndex((it) => motion.type === "remove" && it.signingKey === motion.key);
+      const approvers = listWords(seats.map((seat) => seatName(view, seat)));
+      return {
+        id,
+        motion,
+        title: motion.type === "amend" ? "Amendment" : `Removal of ${leaver < 0 ? "a key" : seatName(view, leaver)}`,
+        changes: listed,
+        notes: leaver < 0 ? amendmentNotes(view, listed) : [removalEffect(table, leaver)],
+        seats,
+        tally: `Approved by ${approvers}: ${seats.length} of the ${table.q} needed`,
+        obstacle: fault === null ? null : lineOf(fault, OBSTACLE_CHARS_MAX),
+        expiresAtMs: agenda.requests.find((own) => own.id === id)?.expiresAtMs ?? null,
+      };
+    })
+    .toSorted((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+/** The consequences that the old and new values do not show. */
+export function amendmentNotes({ agenda }: Pick<View, "agenda">, changes: readonly ParamChange[]): readonly string[] {
+  const has = (name: string, before: string) => changes.some((it) => it.name === name && it.before === before);
+  return [
+    has("readers", "any") &&
+      "Only validators and listed keys can read afterwards. All other tabs and gateways lose their links.",
+    has("submitters", "any") && "Only validators and listed keys can submit afterwards.",
+    has("sealedMax", "0") && "Sealing cannot be turned off again.",
+    changes.some(({ name }) => name === "maxTxBytes") && "The size of a transaction cannot be lowered again.",
+    changes.length > 0 &&
+      agenda.olderObservers > 0 &&
+      `${countOf(agenda.olderObservers, "linked observer has", "linked observers have")} an older release, and must be upgraded to follow an amended table.`,
+  ].filter((note) => note !== false);
+}
+
+/** This operator's vouches, handover and revival. */
+export const otherRequests = ({ table, agenda }: View) =>
+  agenda.requests.flatMap(({ id, request, expiresAtMs }) =>
+    table === null || request.type === "motion"
+      ? []
+      : [{ id, expiresAtMs, words: requestWords(table, request).replace(/^./, (first) => first.toUpperCase()) }],
+  );
+
+/** Why the table cannot be amended, or null. */
+export const amendRefusal = ({ params }: TableView): string | null =>
+  params.dedupWindow === undefined
+    ? "The parameters of this table are fixed, because its genesis is older than version 3."
+    : null;

@@ -1,0 +1,42 @@
+/** Notices for a tab that the table's readers do not include (P42), and for a table that is stuck (P43). */
+import { listWords, seatName } from "@/lib/page/selectors/rounds";
+import { isLinking } from "@/lib/page/selectors/seatSummary";
+import { revivalOutlook, stuckWords, withoutWords } from "@/lib/validator/session/requestWords";
+import type { TabState } from "@/lib/validator/session/state";
+import type { Notice } from "./notice";
+
+export function unlistedNotice({ unlisted, left, view }: TabState): Notice | null {
+  if (unlisted === null || left) return null;
+  const about = { kind: "unlisted", tone: "warn", title: "Only listed readers can follow this table" } as const;
+  // P32: the key of a former validator is erased, so listing it would not last.
+  if (unlisted.key === null || (view.mode.type === "observing" && view.mode.why === "replaced"))
+    return {
+      ...about,
+      text: "This tab has no seat, and gets no new blocks. Ask for access to use a key that the validators can list or vouch for.",
+      action: "askAccess",
+    };
+  const text = `This tab connects by itself when a validator vouches for its key, or a quorum lists it: ${unlisted.key}`;
+  return { ...about, text, action: "copyKey" };
+}
+
+export function stuckNotice({ view, left }: TabState): Notice | null {
+  const { table, agenda, tip } = view;
+  // Absent validators may only lack their links so far, and an observer links with few of them.
+  const isKnown = agenda.stuck?.isCertain || (agenda.seat !== null && !isLinking(view));
+  if (table === null || agenda.stuck === null || left || !isKnown) return null;
+  const names = { validators: table.validators.map((it, seat) => ({ ...it, name: seatName(view, seat) })) };
+  const cause = `${stuckWords(names, agenda.stuck)}.`;
+  const about = { kind: "stuck", tone: "fail", title: `The table is stuck after block ${tip.height}` } as const;
+  const own = agenda.revivers.find(({ seat }) => seat === agenda.seat);
+  if (own === undefined) {
+    const [first] = agenda.revivers;
+    const asked =
+      first && ` ${seatName(view, first.seat)} has asked to revive it${withoutWords(table, first.without)}.`;
+    const text = `${cause}${asked ?? " Its operators can revive it."}`;
+    return { ...about, text, action: agenda.seat === null ? "none" : "revive" };
+  }
+  const waitingFor = revivalOutlook(table, view, own.without).waitingFor.map((seat) => seatName(view, seat));
+  const progress = waitingFor.length === 0 ? "All operators have." : `Waiting for ${listWords(waitingFor)}.`;
+  const text = `You have asked to revive it${withoutWords(table, own.without)}. ${progress}`;
+  return { ...about, tone: "warn", text, action: "requests" };
+}
