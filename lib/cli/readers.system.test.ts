@@ -2,6 +2,9 @@
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
 import { assert, present } from "@/lib/base/assert";
+import { streamId } from "@/lib/network/server/testing/serverFixtures";
+import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
+import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { type Headless, type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
 import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
@@ -89,10 +92,21 @@ test.skipIf(!isWebRtcInstalled())("only readers have links", { timeout: 6 * PATI
   await agree(validators, (seats) => seats.amend({ revokeReaders: [ofGateway.key] }));
   await until(() => expect(guests()).toEqual([]));
 
-  // Without the server, nodes with empty stores join by a listed key, and by one operator's vouch.
-  server.stop();
+  // Strangers fill the server's room. A reader that knows a validator's address links all the same.
+  for (let at = 0; at < ROOM_OBSERVERS_MAX; at++)
+    await server.join(
+      roomCode,
+      streamId(1),
+      await (await createPerson("stranger")).presence(roomCode, { role: "observer", issuedAtMs: Date.now() }),
+    );
   const [host = "", port] = present(validators[1]?.address, "a TCP address").split(":");
   const where = { networkId: stateOf(ada).networkId, addresses: { peers: [{ host, port: Number(port) }] } };
+  const crowded = await start("crowded", { ...where, watch: true, identity: ofReader.keys });
+  await until(() => expect(heightOf(crowded)).toBeGreaterThan(listedAt));
+  expect(stateOf(crowded).room).toBeNull();
+
+  // Without the server, nodes with empty stores join by a listed key, and by one operator's vouch.
+  server.stop();
   const reader = await start("reader", { ...where, watch: true, identity: ofReader.keys });
   const fay = await start("fay", { ...where, standIn: true });
   await until(() => expect(stateOf(fay).unlisted?.key).toBeTruthy());

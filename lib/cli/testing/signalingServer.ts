@@ -13,7 +13,7 @@ import { readIceServers } from "@/lib/network/signaling/ice";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { freePorts } from "@/lib/network/testing/freePorts";
 
-export interface SignalingServer extends Pick<ApiClient, "room"> {
+export interface SignalingServer extends Pick<ApiClient, "room" | "join"> {
   readonly url: string;
   stop(): void;
 }
@@ -54,6 +54,7 @@ export async function serveSignaling(authorization: string): Promise<SignalingSe
   return {
     url: `http://127.0.0.1:${port}`,
     room: clientOf(routes).room,
+    join: clientOf(routes).join,
     stop() {
       server.close();
       server.closeAllConnections();
