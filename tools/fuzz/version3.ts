@@ -76,12 +76,14 @@ function message(draw: Draw): WireMessage {
       lostUntil: logSize(draw),
       vouched: keys(draw),
       motions: Array.from({ length: draw(2) }, () => motion(draw)),
-      revival: pick([null, revivalStanding(draw)], draw),
-      bound: pick([null, revival(draw)], draw),
+      revival: orNull(revivalStanding(draw), draw),
+      bound: orNull(revival(draw), draw),
     }),
   ];
   return pick(kinds, draw)();
 }
+
+const orNull = <T>(value: T, draw: Draw): T | null => (draw(1) === 0 ? null : value);
 
 const keys = (draw: Draw): PublicKey[] => Array.from({ length: draw(2) }, () => sampleHash<PublicKey>(draw));
 
@@ -97,16 +99,16 @@ const motion = (draw: Draw): Motion =>
 const revival = (draw: Draw): Revival => ({
   height: logSize(draw),
   round: draw(99),
-  finalRound: pick([null, draw(9)], draw),
+  finalRound: orNull(draw(9), draw),
   isOpen: draw(1) === 0,
   wasLost: draw(1) === 0,
 });
 
 function revivalStanding(draw: Draw): RevivalStanding {
-  const vote = pick([null, { round: draw(9), blockId: sampleHash<BlockId>(draw), hasBlock: draw(1) === 0 }], draw);
+  const vote = orNull({ round: draw(9), blockId: sampleHash<BlockId>(draw), hasBlock: draw(1) === 0 }, draw);
   const about = { nonce: logSize(draw), tipId: sampleHash<BlockId>(draw), without: keys(draw) };
   const report = { ...about, round: draw(9), vote, isLost: draw(1) === 0 };
-  return { report, promised: pick([null, sampleHash(draw)], draw) };
+  return { report, promised: orNull(sampleHash(draw), draw) };
 }
 
 function requests(draw: Draw): StoredRequests {
@@ -128,7 +130,7 @@ const amendedSet = (draw: Draw): ValidatorSet => ({
 
 /** Any client can submit a change, so every validator applies a mutated amendment before it looks at a signature. */
 const AMENDMENT: Target = {
-  name: "amendment",
+  name: "apply an amendment",
   every: 1,
   attack(draw) {
     const table = sampleTable(SEATS, { dedupWindow: DEDUP_WINDOW });
@@ -148,7 +150,7 @@ export const VERSION_3_DECODERS: readonly Target[] = [
   decoding("genesis of version 3", genesisCodec, genesis),
   decoding("header of version 3", headerCodec, header),
   decoding("message of version 3", createWire(SEATS), message),
-  decoding("stored requests", requestsRecord, requests),
+  decoding("list of stored requests", requestsRecord, requests),
   decoding("stored revival", revivalRecord, revival),
   decoding("stored set", setRecord, amendedSet),
   AMENDMENT,
