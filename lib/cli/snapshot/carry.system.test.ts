@@ -10,6 +10,7 @@ import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
+import type { Peer } from "@/tools/harness/peers";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
 import { verifySnapshot } from "./verify";
@@ -53,12 +54,17 @@ test("a chain is carried over twice, and keeps its ID, block numbers and nonces"
         pathOf(`${name}.key`),
         ...more,
       );
+    /** A gateway exits if no founder has opened the room yet. */
+    async function gatewayAfter(founder: Peer) {
+      await founder.until("the room", () => founder.of("joined").length);
+      return processes.gateway(port, link, "--no-webrtc");
+    }
     async function pay() {
       await expect.poll(() => client.getBlockNumber().catch(String), PATIENCE).toBeTypeOf("bigint");
       const hash = await createWalletClient({ account, transport }).sendTransaction({ chain: null, to, value: 1n });
       return client.getTransaction({ hash: (await client.waitForTransactionReceipt({ hash })).transactionHash });
     }
-    return { link, client, validator, pay, evm: params.evm };
+    return { link, client, validator, gatewayAfter, pay, evm: params.evm };
   }
 
   const sample = await verifySnapshot(SAMPLE, null);
@@ -68,8 +74,8 @@ test("a chain is carried over twice, and keeps its ID, block numbers and nonces"
   writeFileSync(pathOf("cut"), readFileSync(SAMPLE).subarray(0, -1));
   const refused = second.validator("ada", "--from", pathOf("cut"));
   expect(await refused.ended).toBe(1);
-  const peers = [second.validator("ada", "--from", SAMPLE), second.validator("ben")];
-  peers.push(processes.gateway(port, second.link, "--no-webrtc"));
+  const [ada, ben] = [second.validator("ada", "--from", SAMPLE), second.validator("ben")];
+  const peers = [ada, ben, await second.gatewayAfter(ben)];
   const first = await second.pay();
   const { blockNumber, blockHash } = sample.certificate.state;
   expect(await second.client.getBlock({ blockNumber: BigInt(blockNumber + 1) })).toMatchObject({
@@ -91,7 +97,7 @@ test("a chain is carried over twice, and keeps its ID, block numbers and nonces"
   expect([await restore(SAMPLE), await restore(pathOf("second.snapshot"))]).toEqual([1, 0]);
   // Cy gets the state from the gateway.
   const cy = third.validator("cy");
-  processes.gateway(port, third.link, "--no-webrtc");
+  await third.gatewayAfter(cy);
   expect(await third.pay()).toMatchObject({ chainId: CHAIN_ID, nonce: first.nonce + 1 });
   expect(await third.client.getBalance({ address: to })).toBe(2n);
   await cy.until("the snapshot's event", () => cy.of("snapshot-loaded").length);

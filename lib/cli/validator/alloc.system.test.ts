@@ -46,6 +46,7 @@ test("a chain starts with the code and the storage of a geth genesis", { timeout
   const [ada, ben] = [validator("ada"), validator("ben")];
   // More than the deduplication window, which must neither keep a piece out of the log nor let one in twice.
   for (let line = 0; line < LINES; line++) ada.say(`line ${line}`);
+  await ada.until("the room", () => ada.of("joined").length);
   const gateway = processes.gateway(port, link, "--no-webrtc");
   const url = `http://127.0.0.1:${port}/api/v1/tables/${roomCode}/rpc`;
   const client = createPublicClient({ transport: http(url, { retryCount: 0 }) });
