@@ -10,7 +10,7 @@ import { latestSet, setOf } from "./setBooks";
 import { fail, type SetBook } from "./state";
 
 /** Whether the parameters of this set let the host read, without any vouch. */
-export function isReader(world: World, { keys, params }: SetBook, host: Host): boolean {
+function isReader(world: World, { keys, params }: SetBook, host: Host): boolean {
   if (params.readers === undefined || keys.includes(host.key ?? -1)) return true;
   const key = provenKeyOf(world, host);
   return key !== null && [...params.readers, ...(params.submitters ?? [])].includes(signerOf(key).publicKey);
