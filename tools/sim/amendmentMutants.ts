@@ -84,6 +84,6 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
   bug("revival: an unfinished one is not reported as stuck", inReviving("lost.length + apart.length", "lost.length")),
   bug(
     "revival: lost validators count each other's heights",
-    inProtocol("consensus/memory", " && voteFloor <= height", " && voteFloor >= 0"),
+    inProtocol("consensus/memory", "=> voteFloor > height;", "=> voteFloor < 0 && height > 0;"),
   ),
 ];

@@ -78,13 +78,15 @@ export function enterAmnesia(context: StepContext): void {
   broadcastStatus(context);
 }
 
+/** P17, P36: a validator that has lost memory may be far behind its forgotten votes, so its height proves nothing. */
+export const isRecovering = ({ height, voteFloor }: Status): boolean => voteFloor > height;
+
 /** The Status of a seat: counts towards the end of listening, or towards the recovery from lost memory. */
-export function noteFinalHeight(context: StepContext, seat: Seat, { height, voteFloor }: Status): void {
+export function noteFinalHeight(context: StepContext, seat: Seat, status: Status): void {
   const { mode } = context.state;
   if (mode.type === "listening") countListened(context, new Set(mode.heard).add(seat));
-  // A seat that has lost memory itself may be far behind its forgotten votes, so its height proves nothing.
-  else if (mode.type === "amnesiac" && !mode.raising && voteFloor <= height) {
-    const highest = Math.max(height - 1, mode.heights.get(seat) ?? 0);
+  else if (mode.type === "amnesiac" && !mode.raising && !isRecovering(status)) {
+    const highest = Math.max(status.height - 1, mode.heights.get(seat) ?? 0);
     collectFinalHeight(context, new Map(mode.heights).set(seat, highest));
   }
 }

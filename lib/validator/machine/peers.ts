@@ -3,6 +3,7 @@ import { fullBucket } from "@/lib/base/tokenBucket";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Status } from "@/lib/protocol/chain/status";
+import { isRecovering } from "@/lib/protocol/consensus/memory";
 import { forgetHolder } from "@/lib/protocol/gossip/fetcher";
 import { freeGuestLane } from "@/lib/protocol/mempool/pool";
 import { forgetPeer } from "@/lib/protocol/sync/anchoring";
@@ -109,14 +110,14 @@ export function onLevel(context: Context, from: PeerId, level: number): void {
   if (needsUpgrade(context.node)) feed(context, { type: "tellHeight" });
 }
 
-export function heardStatus({ node, now }: Context, from: PeerId, { height }: Status): void {
+export function heardStatus({ node, now }: Context, from: PeerId, status: Status): void {
   const peer = node.peers.get(from);
   if (peer === undefined) return;
-  peer.height = height;
+  peer.height = status.height;
   if (peer.seat === null) return;
   hear(node, peer.seat, now.monotonicMs);
   const { mayHaveVoted, reported } = node.seating;
-  if (mayHaveVoted && !reported.has(peer.seat)) reported.set(peer.seat, height);
+  if (mayHaveVoted && !isRecovering(status) && !reported.has(peer.seat)) reported.set(peer.seat, status.height);
 }
 
 /** P33: the peer claims that this height is final, and the node cannot verify that yet. */

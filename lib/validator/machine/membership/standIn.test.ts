@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
+import { peerOf, status } from "@/lib/protocol/consensus/testing/testMessages";
 import { noteClaim, noteHead } from "@/lib/protocol/sync/sync";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
@@ -98,6 +98,16 @@ test.each([
   pursue({ node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out, queue: [] });
   expect(out).toMatchObject(isProven ? [{ batch: { forgot: false } }, { type: "signSeating" }] : []);
   expect(node.seating.mayHaveVoted).toBe(!isProven);
+});
+
+test("P36: the height of a validator that has lost memory itself does not prove a newcomer's key new", () => {
+  const { node, link, hear } = createTestNode({ seat: null, params: { awayMs: 0 } });
+  node.seating.mayHaveVoted = true;
+  for (const [seat, voteFloor] of [Number.MAX_SAFE_INTEGER, 4, 1].entries()) {
+    link(seat);
+    hear(seat, { type: "status", status: status({ height: 1, voteFloor }) });
+  }
+  expect([...node.seating.reported.keys()]).toEqual([2]);
 });
 
 /** Creates the state of a newcomer at a table that has finalized two blocks. */
