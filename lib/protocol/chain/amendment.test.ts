@@ -9,6 +9,7 @@ import {
   NO_CHANGE,
   sortedAmendment,
 } from "./amendment";
+import { defaultEvm, EVM_MAX_TX_BYTES } from "./evmParams";
 import { withSet } from "./genesis";
 import type { PublicKey, SetHash } from "./ids";
 import { pack, unpack } from "./packing";
@@ -55,6 +56,14 @@ describe("P40: an amendment", () => {
     [{ dedupWindow: undefined }, setting({ roundMs: 9_000 }), "want version 3"],
   ])("is refused with the cause (%#)", (before, amendment, cause) => {
     expect(amended(before, amendment)).toContain(cause);
+  });
+
+  test("starts the second rules with fixed values, whatever the defaults of new tables are", () => {
+    const { rules: _, ...evm } = defaultEvm();
+    const after = amended({ evm, maxTxBytes: EVM_MAX_TX_BYTES }, setting({ "evm.faucet": 0, "evm.rules": 2 }));
+    expect(after).toMatchObject({
+      evm: { rules: { chainId: 0, workPerSecond: 25_000_000, idleSeconds: 10, keyless: false, development: false } },
+    });
   });
 
   test("cannot turn sealing on for three seats", () => {

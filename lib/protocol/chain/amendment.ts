@@ -2,7 +2,7 @@
 import { equalBytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { flag, listUpTo, mapped, refine, struct, textUpTo, u8, u64 } from "./codec";
-import { defaultRules, type EvmParams } from "./evmParams";
+import type { EvmParams } from "./evmParams";
 import { type PublicKey, publicKeyPart } from "./ids";
 import { pack } from "./packing";
 import { DEDUP_WINDOW, type Params, paramsFault } from "./params";
@@ -79,11 +79,14 @@ function withValue(params: Params, name: Amendable, value: number): Result<Param
   return evm.ok ? ok({ ...params, evm: evm.value }) : evm;
 }
 
+/** Every node derives the stamped parameters from these values, so they cannot follow the defaults of new tables. */
+const INITIAL_RULES = { chainId: 0, workPerSecond: 25_000_000, idleSeconds: 10, development: false } as const;
+
 function withEvmValue(evm: EvmParams, name: Amendable, value: number): Result<EvmParams, string> {
   const field = { [name.slice("evm.".length)]: SWITCHES.includes(name) ? value === 1 : value };
   if (name === "evm.rules")
     return value === 2
-      ? ok({ ...evm, rules: evm.rules ?? { ...defaultRules(), keyless: evm.faucet } })
+      ? ok({ ...evm, rules: evm.rules ?? { ...INITIAL_RULES, keyless: evm.faucet } })
       : err(`got evm.rules ${value}, want 2`);
   if (!OF_RULES.some((ofRules) => ofRules === name)) return ok({ ...evm, ...field });
   return evm.rules === undefined
