@@ -43,7 +43,7 @@ export interface MotionView {
 }
 
 export interface StuckView {
-  /** The validators that have lost memory, and may not vote at the next height. */
+  /** The validators that have lost memory of the next height, including those that a revival lets vote there. */
   readonly lost: readonly Seat[];
   /** The other validators that cannot vote with the rest: they have not finished a revival, or took no part in it. */
   readonly apart: readonly Seat[];

@@ -104,6 +104,33 @@ test("a table is stuck if a promise and a revival that left a validator out spli
   expect(stuckOf(survivor.node)).toEqual({ lost: [], apart: [1, 3], absent: [], isCertain: true });
 });
 
+/** All four have opened the plan for round 2, and have then nullified that round. */
+function afterFailedRound(vote: RevivalReport["vote"]): TestNode {
+  const survivor = promising();
+  report(survivor, 0, { vote });
+  const { promised } = ownOf(survivor);
+  for (const seat of OTHERS) report(survivor, seat, seat === 0 ? { vote } : {}, promised);
+  const bound = present(survivor.tables.revival, "an opened plan");
+  for (const seat of OTHERS) survivor.hear(seat, { ...BLANK, bound: { ...bound, wasLost: seat > 1 } });
+  expect(stuckOf(survivor.node)).toBeNull();
+  for (const seat of OTHERS) survivor.hear(seat, { type: "vote", vote: nullifyVote(seat, { round: 2 }) });
+  return survivor;
+}
+
+test("a table is stuck again if no validator supplies the block that its revival must keep", () => {
+  expect(stuckOf(afterFailedRound(null).node)).toBeNull();
+  const { node } = afterFailedRound({ round: 0, blockId: hashOf("block"), hasBlock: true });
+  expect(stuckOf(node)).toEqual({ lost: [2, 3], apart: [0, 1], absent: [], isCertain: true });
+});
+
+test("a validator that has voted again after a revival is no survivor of the next one at that height", () => {
+  const survivor = afterFailedRound(null);
+  survivor.hear(0, { ...BLANK, lostUntil: Number.MAX_SAFE_INTEGER });
+  expect(stuckOf(survivor.node)).toBeNull();
+  survivor.dispatch({ type: "forgot" });
+  expect(stuckOf(survivor.node)?.lost).toEqual([0, 1, 2, 3]);
+});
+
 test("P41: a peer whose level arrives after its hello gets the standing then", () => {
   const validator = createTestNode();
   expect(sentTo(validator.link(0), 0).map(({ type }) => type)).not.toContain("standing");

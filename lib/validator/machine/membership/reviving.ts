@@ -38,7 +38,7 @@ export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =
   revival !== undefined && tip.height <= revival.height + 1 ? revival : null;
 
 export interface Stuck {
-  /** The validators that have lost memory, and may not vote at the next height. */
+  /** The validators that have lost memory of the next height, including those that a revival lets vote there. */
   readonly lost: readonly Seat[];
   /** The other validators that cannot vote with the rest: they have not finished a revival, or took no part in it. */
   readonly apart: readonly Seat[];
@@ -62,15 +62,31 @@ export function stuckOf(node: NodeState): Stuck | null {
   const absent = seats.filter((seat) => !linked.has(seat));
   const others = seats.filter((seat) => linked.has(seat) && !lost.includes(seat));
   // Validators vote together only if they start this height in the same round.
+  const revivalOf = (seat: Seat) => revivalAt({ revival: linked.get(seat)?.bound ?? undefined }, core.current.height);
   const starts = others.map((seat) => {
-    const revival = revivalAt({ revival: linked.get(seat)?.bound ?? undefined }, core.current.height);
-    return revival === undefined ? 0 : revival.isOpen ? revival.round : null;
+    const revival = revivalOf(seat);
+    return revival === undefined ? 0 : revival.isOpen && !lacksKeptBlock(node) ? revival.round : null;
   });
   const sizeOf = (start: Round): number => starts.filter((each) => each === start).length;
   const [common] = starts.filter((start) => start !== null).sort((a, b) => sizeOf(b) - sizeOf(a) || b - a);
   const apart = others.filter((_, at) => starts[at] !== common);
   const [unable, spare] = [lost.length + apart.length, table.n - table.q];
-  return unable > 0 && unable + absent.length > spare ? { lost, apart, absent, isCertain: unable > spare } : null;
+  if (unable === 0 || unable + absent.length <= spare) return null;
+  // A revived validator may vote again, but it is no survivor of the next revival at this height.
+  const isLost = (seat: Seat): boolean => lost.includes(seat) || revivalOf(seat)?.wasLost === true;
+  return {
+    lost: seats.filter(isLost),
+    apart: apart.filter((seat) => !isLost(seat)),
+    absent,
+    isCertain: unable > spare,
+  };
+}
+
+/** The plan's finality vote was false, or its voter has gone. Without that vote's certificate and block, no round can succeed. */
+function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
+  if (revival?.height !== current.height || revival.finalRound === null || current.round <= revival.round) return false;
+  const kept = current.rounds.get(revival.finalRound)?.attested;
+  return !kept || current.blocks.get(kept.blockId)?.verdict !== "valid";
 }
 
 /** Why this validator refuses its operator's request for a revival after this block, or undefined. */
