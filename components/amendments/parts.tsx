@@ -3,7 +3,7 @@ import { ArrowRight, TriangleAlert } from "lucide-react";
 import type { ReactNode } from "react";
 import { Button, type ButtonProps } from "@/components/ui/button";
 import { dateWords, utcWords } from "@/lib/page/selectors/clockWords";
-import type { ParamChange } from "@/lib/validator/session/amendments";
+import type { ParamChange } from "@/lib/trace/paramChanges";
 
 /** Old and new values. A key is shown whole, because operators compare it. */
 export const Changes = ({ changes }: { readonly changes: readonly ParamChange[] }) => (

@@ -1,5 +1,5 @@
 /** P40: the values that an amendment can set, and how two versions of the parameters differ. */
-import { AMENDABLE, type Amendable, KEY_LISTS } from "@/lib/protocol/chain/amendment";
+import { AMENDABLE, type Amendable, KEY_LISTS, SWITCHES } from "@/lib/protocol/chain/amendment";
 import type { Params } from "@/lib/protocol/chain/params";
 
 /** One parameter, or one key of a list, whose `name` is then `submitter <key>` or `reader <key>`. */
@@ -30,4 +30,10 @@ export function amendableValues({ evm, ...params }: Params): Partial<Record<Amen
     ...Object.entries(ofChain ?? {}).map(([name, value]) => [`evm.${name}`, value] as const),
   ]);
   return Object.fromEntries(AMENDABLE.filter((name) => all.has(name)).map((name) => [name, String(all.get(name))]));
+}
+
+/** The words for the values 0 and 1 of a parameter; null if the parameter is a number. */
+export function choicesOf(name: string): readonly string[] | null {
+  if (KEY_LISTS.some((list) => list === name)) return ["any", "listed"];
+  return SWITCHES.some((each) => each === name) ? ["false", "true"] : null;
 }

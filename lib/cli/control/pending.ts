@@ -2,8 +2,8 @@
 import { stuckDetail, stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
 import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Motion } from "@/lib/protocol/chain/standing";
+import { amendableValues } from "@/lib/trace/paramChanges";
 import type { RequestView, StuckView } from "@/lib/trace/trace";
-import { amendableValues } from "@/lib/validator/session/amendments";
 import { motionLines, requestWords, revivalOutlook } from "@/lib/validator/session/requestWords";
 import { tableOf } from "@/lib/validator/session/seatsApi";
 

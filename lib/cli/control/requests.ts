@@ -4,15 +4,10 @@ import { stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
 import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import type { ParamChange } from "@/lib/trace/paramChanges";
 import type { RequestView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import {
-  type AmendmentInput,
-  changesOf,
-  changeWords,
-  type ParamChange,
-  readAmendment,
-} from "@/lib/validator/session/amendments";
+import { type AmendmentInput, changesOf, changeWords, readAmendment } from "@/lib/validator/session/amendments";
 import { NodeError } from "@/lib/validator/session/node";
 import { namesOf, removalEffect, revivalOutlook } from "@/lib/validator/session/requestWords";
 import { tableOf, validatorKey } from "@/lib/validator/session/seatsApi";

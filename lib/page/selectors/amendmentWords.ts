@@ -4,7 +4,7 @@ import type { Header } from "@/lib/protocol/chain/header";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import { isStamped } from "@/lib/protocol/chain/stamp";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import type { ParamChange } from "@/lib/trace/paramChanges";
+import { choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
 import { lineOf } from "./payload";
 
 /** A change with its key shortened, for one line. */
@@ -13,10 +13,7 @@ export const changeLine = ({ name, before, after }: ParamChange): string =>
 
 /** What an amendment in a transaction asks for. The old values are not known there, and the text is untrusted. */
 export const amendmentLines = ({ values, keys }: Amendment): readonly string[] => [
-  ...values.map(({ name, value }) => {
-    const isList = name === "readers" || name === "submitters";
-    return `${lineOf(name, 32)} = ${isList ? (["any", "listed"][value] ?? value) : value}`;
-  }),
+  ...values.map(({ name, value }) => `${lineOf(name, 32)} = ${choicesOf(name)?.[value] ?? value}`),
   ...keys.map(({ list, key, isListed }) => `${isListed ? "add" : "revoke"} ${list.slice(0, -1)} ${key}`),
 ];
 

@@ -1,8 +1,8 @@
 /** Finds the amendments (P40) and the revivals (P43) of a table in a validator's trace. */
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
+import { changesBetween, type ParamChange } from "@/lib/trace/paramChanges";
 import type { AgendaView, TraceEvent } from "@/lib/trace/trace";
-import { changesBetween, type ParamChange } from "@/lib/validator/session/amendments";
 
 export type Milestone =
   /** Other parameters apply from height `from` on. */

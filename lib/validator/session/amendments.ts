@@ -10,14 +10,11 @@ import {
   KEY_LISTS,
   type KeyList,
   NO_CHANGE,
-  SWITCHES,
   sortedAmendment,
 } from "@/lib/protocol/chain/amendment";
 import { readSigningKey } from "@/lib/protocol/chain/identityLine";
-import { amendableValues, changesBetween, type ParamChange } from "@/lib/trace/paramChanges";
+import { changesBetween, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
-
-export { amendableValues, changesBetween, type ParamChange };
 
 /** The argument of `seats.amend`. A key is a public identity or a signing key. */
 export interface AmendmentInput {
@@ -73,7 +70,7 @@ export function readAmendment(input: AmendmentInput): Result<Amendment, string> 
 const isList = (name: string): name is KeyList => KEY_LISTS.some((list) => list === name);
 
 function readValue(name: Amendable, text: string): Result<number, string> {
-  const words = isList(name) ? ["any", "listed"] : SWITCHES.includes(name) ? ["false", "true"] : null;
+  const words = choicesOf(name);
   const word = text.trim().toLowerCase();
   const value = words?.includes(word) ? words.indexOf(word) : isList(name) ? null : numberIn(text);
   return value === null || (words !== null && value > 1)

@@ -1,10 +1,11 @@
 /** P40: the form for an amendment, and what it would change. The validator checks the amendment again. */
 import { err, ok, type Result } from "@/lib/base/result";
 import { PARAM_TEXTS } from "@/lib/page/state/joining/tableForm";
-import { AMENDABLE, type Amendable, type Amendment, type KeyList, SWITCHES } from "@/lib/protocol/chain/amendment";
+import { AMENDABLE, type Amendable, type Amendment, type KeyList } from "@/lib/protocol/chain/amendment";
 import type { Params } from "@/lib/protocol/chain/params";
+import { amendableValues, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
-import { amendableValues, changesOf, type ParamChange, readAmendment } from "@/lib/validator/session/amendments";
+import { changesOf, readAmendment } from "@/lib/validator/session/amendments";
 
 export interface AmendForm {
   /** As they were typed. */
@@ -49,8 +50,7 @@ export function paramRows(params: Params): readonly ParamRow[] {
   return AMENDABLE.flatMap((name) => {
     const value = values[name];
     const list = name === "readers" || name === "submitters" ? name : null;
-    const choices = list ? ["any", "listed"] : SWITCHES.includes(name) ? ["false", "true"] : null;
-    return value === undefined ? [] : [{ name, value, text: TEXTS[name] ?? "", list, choices }];
+    return value === undefined ? [] : [{ name, value, text: TEXTS[name] ?? "", list, choices: choicesOf(name) }];
   });
 }
 

@@ -4,9 +4,10 @@ import { lineOf } from "@/lib/page/selectors/payload";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Motion } from "@/lib/protocol/chain/standing";
+import type { ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
-import { changesOf, type ParamChange } from "@/lib/validator/session/amendments";
+import { changesOf } from "@/lib/validator/session/amendments";
 import { removalEffect, requestWords } from "@/lib/validator/session/requestWords";
 
 export interface MotionCard {
