@@ -52,6 +52,16 @@ test("E20: the second rules begin with a block that adds Multicall3, and keep th
   expect(restarted.head().hash).toBe("0xf932185541ac741fee133db3d4961e702a56160d392f5ce1036abfba12b8dcff");
 });
 
+test("E20: the base fee after a new gas limit follows the parent's target, as in EIP-1559", async () => {
+  const { chain, order } = await createTestChain({ gasLimit: 1_000_000 });
+  amend(chain, { gasLimit: 100_000_000 }, tableBlock(1, [await pay(0)]));
+  order([await pay(1)]);
+  order([await pay(2)]);
+  const fee = (number: number) => present(chain.block(number), "a block").baseFeePerGas;
+  const after = (before: bigint, target: bigint) => before - (before * (target - 21_000n)) / target / 8n;
+  expect([fee(2), fee(3)]).toEqual([after(fee(1), 500_000n), after(fee(2), 50_000_000n)]);
+});
+
 test("E20: a later amendment adds no block, and a lower rate cuts the allowance", async () => {
   const { chain, order } = await createTestChain(secondRules());
   amend(chain, secondRules({ workPerSecond: 10_000_000, idleSeconds: 0 }));

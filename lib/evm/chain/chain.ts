@@ -42,8 +42,8 @@ export const needsOrigin = (storage: Storage, { params }: EvmGenesis): boolean =
 
 /**
  * Continues the chain in `storage`, or starts it if the storage is empty. Only one open chain may append to a storage.
- * @param stateSeconds how long a replaced state stays readable
  * A chain that is carried over (E21) must be in the storage already.
+ * @param stateSeconds how long a replaced state stays readable
  * @param origin must be given if `needsOrigin`
  * @throws Damage if the storage belongs to another table, has another format version or is damaged; and what the storage throws
  */

@@ -1,3 +1,4 @@
+import { fromNumber, type Hex } from "ox/Hex";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { faucetRequest } from "@/lib/evm/chain/faucet";
@@ -12,6 +13,8 @@ import { createTestTable } from "./testing/testTable";
 const [alice, bob] = ACCOUNTS;
 const RULES = secondRules({ chainId: 7, idleSeconds: 0 });
 const pay = (nonce: number) => sign(alice, { chainId: 7, nonce, to: bob.address });
+const HISTORY = "0x0000f90827f1c53a10cb7a02335b175320002935";
+const BEACON_ROOTS = "0x000f3df6d732807ef1319fb7b8bb8522d0beac02";
 const SEATS = ["a", "b", "c", "d"];
 
 /** The old chain has executed one payment, and has opened and skipped the third. Its time is an hour ahead of the new table's. */
@@ -60,6 +63,24 @@ test("E21: the seats wait for the carried state, load it from one node without a
   // E13 still refuses the third payment.
   expect(holder.chain?.block(2)).toMatchObject({ parentHash: head?.hash, transactions: [{ raw: await pay(1) }] });
   expect(holder.chain?.head().timestamp).toBeGreaterThanOrEqual(head?.timestamp ?? Number.NaN);
+});
+
+test("E21: the contracts of EIP-2935 and EIP-4788 answer for the blocks of both tables", async () => {
+  const { table, seeded, head } = await carryOver();
+  const holder = table.start("holder", { storage: seeded });
+  table.order([await pay(1)], (block) => ({ ...block, timestampMs: GENESIS_TIME_MS + 120_000 }));
+  const chain = present(holder.chain, "the carried chain");
+  const state = present(chain.stateAt(2), "the new state");
+  const call = { from: alice.address, value: 0n, gas: 100_000, gasPrice: 0n };
+  function ask(to: Hex, key: number) {
+    const result = chain.engine.call(state, chain.head(), { ...call, to, data: fromNumber(key, { size: 32 }) });
+    return result.type === "success" ? result.output : result.type;
+  }
+  const blocks = [present(head, "the old head"), chain.head()];
+  expect([0, 1].map((number) => ask(HISTORY, number))).toEqual(blocks.map(({ parentHash }) => parentHash));
+  expect(blocks.map(({ timestamp }) => ask(BEACON_ROOTS, timestamp))).toEqual(
+    blocks.map(({ parentBeaconBlockRoot }) => parentBeaconBlockRoot),
+  );
 });
 
 test("E21: a gateway begins with the carried state while the seats keep it, and otherwise with a later one", async () => {
