@@ -2,7 +2,7 @@
 /** How many transactions of a block are in which namespace. */
 import { Section } from "@/components/inspect/rows";
 import { countOf } from "@/lib/base/words";
-import { isAnswersNamespace } from "@/lib/page/selectors/envelopeWords";
+import { isAnswersNamespace, sealingAt } from "@/lib/page/selectors/envelopeWords";
 import { namespacesOf } from "@/lib/page/selectors/namespaces";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useLiveView } from "@/lib/page/state/useTab";
@@ -10,8 +10,8 @@ import { useLiveView } from "@/lib/page/state/useTab";
 /** Namespaces that are listed; the rest is counted. */
 const LISTED_MAX = 12;
 
-export function Namespaces({ detail: { body, txIds } }: { readonly detail: BlockDetail }) {
-  const params = useLiveView(({ table }) => table?.params);
+export function Namespaces({ detail: { header, body, txIds } }: { readonly detail: BlockDetail }) {
+  const params = useLiveView((view) => sealingAt(view, header.height));
   if (body === null || body.length === 0) return null;
   const shares = namespacesOf(body);
   const rest = shares.length - LISTED_MAX;

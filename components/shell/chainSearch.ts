@@ -1,6 +1,7 @@
 "use client";
 /** Searches the chain for the page's search field, and returns results as they are found. */
 import { useEffect, useState } from "react";
+import { sealingAt } from "@/lib/page/selectors/envelopeWords";
 import type { SearchResult } from "@/lib/page/selectors/finds";
 import { type ChainSource, searchChain } from "@/lib/page/state/chain/chainSearch";
 import { type ChainTexts, createChainTexts } from "@/lib/page/state/chain/chainTexts";
@@ -93,7 +94,7 @@ function sourceOf(session: Session): ChainSource {
   return {
     tip: view.tip.height,
     firstKept: view.firstKept,
-    sealedMax: view.table?.params.sealedMax,
+    sealingAt: (height) => sealingAt(view, height),
     blocks: async (from, count) => (await node.ask({ type: "blocks", from, count })).blocks,
     status: async (txId) => (await node.ask({ type: "transaction", txId })).status,
     texts: textsOf(self ?? session),

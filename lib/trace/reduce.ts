@@ -88,7 +88,12 @@ function apply(view: View, event: TraceEvent): View {
     case "began":
       return onBegan(view, event);
     case "sets":
-      return { ...view, past: event.past, seatedFrom: event.from };
+      return {
+        ...view,
+        past: event.past,
+        seatedFrom: event.from,
+        ...(event.sealedFrom && { sealedFrom: event.sealedFrom }),
+      };
     case "kept":
       return { ...view, firstKept: event.height };
     case "checkpoint":

@@ -21,6 +21,7 @@ export function changeSeats(
     seats: validators.map(({ signingKey }) => before.get(signingKey) ?? EMPTY_SEAT),
     past: [...past, { from: seatedFrom, validators: table.validators }].slice(-PAST_SETS_MAX),
     seatedFrom: from,
+    ...(params?.sealedMax && !table.params.sealedMax && { sealedFrom: from }),
     standIns: [],
     away: [],
     peers: view.peers.map((it) => ({ ...it, seat: seatOf.get(it.peer) ?? null })),

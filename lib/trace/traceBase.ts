@@ -119,6 +119,7 @@ const VIEW = record<View>({
   seat: orNull(seat),
   past: pastSets,
   seatedFrom: whole,
+  sealedFrom: maybe(whole),
   checkpoint: maybe(record<NonNullable<View["checkpoint"]>>({ height: whole, blockId: hash })),
   firstKept: maybe(whole),
   standIns,

@@ -182,7 +182,7 @@ const VALIDATOR_EVENTS = {
     blocks: list(block),
   },
   /** After `began`, where the set has changed: earlier sets, and the first height that the present one decides. */
-  sets: { from: whole, past: pastSets },
+  sets: { from: whole, past: pastSets, sealedFrom: maybe(whole) },
   /** Other validators decide from height `from` on (P28). Seats are numbered anew: the own one and those of the links. */
   seated: {
     from: whole,
@@ -265,12 +265,14 @@ export const EVENT_TYPES: readonly string[] = Object.keys(EVENTS);
 export type RoundFact = UnionOf<typeof ROUND_EVENTS>;
 /** An event without its number, time and cause. */
 export type TraceFact =
-  | Exclude<Declared, Seated>
-  | (Omit<Seated, Optional> & Readonly<Partial<Record<Optional, Params>>>);
+  | Exclude<Declared, Seated | Sets>
+  | (Omit<Seated, Optional> & Readonly<Partial<Record<Optional, Params>>>)
+  | (Omit<Sets, "sealedFrom"> & { readonly sealedFrom?: number | undefined });
 /** `UnionOf` cannot express an optional field. */
 type Declared = UnionOf<typeof EVENTS>;
 type Optional = "params" | "paramsBefore";
 type Seated = Extract<Declared, { type: "seated" }>;
+type Sets = Extract<Declared, { type: "sets" }>;
 export type TraceEvent = TraceBase & TraceFact;
 
 const FACT = oneOf<TraceFact>(EVENTS);

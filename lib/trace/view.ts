@@ -18,6 +18,8 @@ export interface View {
   readonly past: readonly PastSetView[];
   /** The first height that the present set decides: 1 if it never changed. */
   readonly seatedFrom: Height;
+  /** The first height that may have sealed transactions. Present only if an amendment has turned sealing on (P40). */
+  readonly sealedFrom?: Height | undefined;
   /** The block that changed the validator set last (P34). Present only in genesis version 3, after a change. */
   readonly checkpoint?: { readonly height: Height; readonly blockId: BlockId } | undefined;
   /** The first height whose block this node still has (P22). Absent if the node has dropped no block. */

@@ -99,6 +99,10 @@ test.skipIf(!isWebRtcInstalled())("a gateway follows its table's life", LONG, as
   await untilReadiness({ ready: true });
   const params = { submitters: [key], maxTxBytes: 100_000, sealedMax: 8 };
   expect(await ask(`/tables/${roomCode}`)).toMatchObject({ params });
+  const { sealedFrom } = await client.getTable();
+  const expectSealedFrom = () =>
+    expect(validators.map(({ api }) => api.view().sealedFrom ?? 1)).toEqual(founders.map(() => sealedFrom));
+  expectSealedFrom();
   const opening = await client.waitForOpening(await client.submitSealed("secret"));
   expect(opening.type).toBe("opened");
   const { api } = present(validators[0], "a validator");
@@ -113,6 +117,7 @@ test.skipIf(!isWebRtcInstalled())("a gateway follows its table's life", LONG, as
   await gateway.end("SIGKILL");
   await startValidators();
   await amend({ revokeSubmitters: [key] });
+  expectSealedFrom();
   gateway = startGateway();
   await gateway.line(new RegExp(`may no longer submit.*${id}`));
   await untilReadiness({ detail: expect.stringContaining("submitters") });

@@ -35,7 +35,7 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
       blocks: [block(1), block(2, { signers: null, finalRound: null, txIds: [txId(3)] })],
     },
   ],
-  sets: [{ type: "sets", from: 9, past: [{ from: 1, validators: tableOf(7).validators }] }],
+  sets: [{ type: "sets", from: 9, past: [{ from: 1, validators: tableOf(7).validators }], sealedFrom: 9 }],
   seated: [
     { type: "seated", from: 9, seat: 1, validators: tableOf().validators, peers: [{ peer: "p", seat: null }] },
     { type: "seated", from: 12, seat: null, validators: tableOf(3).validators, peers: [{ peer: "p", seat: 2 }] },

@@ -15,7 +15,6 @@ import type {
   AgendaView,
   BlockSummary,
   MessageFact,
-  PastSetView,
   RequestView,
   StandInView,
   TableView,
@@ -208,9 +207,14 @@ function kindOf(message: WireMessage): { readonly of: string; readonly slot: Pic
 
 const validatorViewOf = ({ name, signingKey }: Validator): ValidatorView => ({ name, signingKey });
 
-/** The most recent former validator sets, up to the number that the view keeps. */
-export const pastSetsOf = (sets: readonly ValidatorSet[]): readonly PastSetView[] =>
-  sets.slice(-PAST_SETS_MAX - 1, -1).map(({ from, seats }) => ({ from, validators: seats.map(validatorViewOf) }));
+/** @param sets all validator sets up to that of `table`. The fact has as many former sets as the view keeps. */
+export function setsFact({ from, genesis }: ChainConfig, sets: readonly ValidatorSet[]): TraceFact {
+  const past = sets
+    .slice(-PAST_SETS_MAX - 1, -1)
+    .map(({ from, seats }) => ({ from, validators: seats.map(validatorViewOf) }));
+  const sealing = genesis.params.sealedMax ? undefined : sets.find(({ params }) => params?.sealedMax);
+  return { type: "sets", from, past, ...(sealing && { sealedFrom: sealing.from }) };
+}
 
 export const tableViewOf = ({ genesis, networkId, params, n, f, q, validators }: ChainConfig): TableView => ({
   networkId,

@@ -15,7 +15,7 @@ import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSENDABLE } from "@/lib/validator/machine/state/submitters";
-import { agendaViewOf, factOf, idsOf, messageFact, pastSetsOf } from "./describe";
+import { agendaViewOf, factOf, idsOf, messageFact, setsFact } from "./describe";
 import type { Watch } from "./watch";
 
 /** Events kept for export and for pages that ask for them again: about 10 MB. */
@@ -107,7 +107,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       const mode = modeAfter(node, note);
       if (mode !== null) record({ type: "mode", mode });
       // An anchor can skip several validator sets, and `seated` names only the newest.
-      if (note.type === "checkpoint") record({ type: "sets", from: node.table.from, past: pastSetsOf(node.sets) });
+      if (note.type === "checkpoint") record(setsFact(node.table, node.sets));
       if (gathered.startsWait(node, note)) record(poolFact(node));
       for (const fact of followed(node, note, tracer.details.has("tx"))) record(fact);
     },

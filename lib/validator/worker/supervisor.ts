@@ -14,7 +14,7 @@ import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { createFaultInjector, type FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { foundingSet, presentTable } from "@/lib/validator/machine/boot";
-import { haltedFact, historyOf, keptFacts, pastSetsOf, tableViewOf } from "@/lib/validator/recording/describe";
+import { haltedFact, historyOf, keptFacts, setsFact, tableViewOf } from "@/lib/validator/recording/describe";
 import type { Tracer } from "@/lib/validator/recording/tracer";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import type { Runner } from "@/lib/validator/runtime/runner";
@@ -166,8 +166,7 @@ async function run(
     logSize: image.tip?.header.logSize ?? 0,
     blocks,
   });
-  if (present.from > 1)
-    tracer.record({ type: "sets", from: present.from, past: pastSetsOf([foundingSet(table), ...image.sets]) });
+  if (present.from > 1) tracer.record(setsFact(present, [foundingSet(table), ...image.sets]));
   for (const fact of await keptFacts(store, image)) tracer.record(fact);
   const why = opened.why ?? (keys === null ? "no-seat" : hadSeat(image, signingKey) ? "replaced" : "standing-in");
   if (seat === null) tracer.record({ type: "mode", mode: { type: "observing", why } });

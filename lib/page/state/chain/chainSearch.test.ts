@@ -1,9 +1,11 @@
 import { describe, expect, test } from "vitest";
+import { sealingAt } from "@/lib/page/selectors/envelopeWords";
 import { heightIn, type SearchResult } from "@/lib/page/selectors/finds";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import { hexId, sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
+import { TABLE } from "@/lib/trace/testing/fixtures";
 import { searchChain } from "./chainSearch";
 import { createChainTexts } from "./chainTexts";
 
@@ -29,6 +31,7 @@ function chainOf(texts = createChainTexts()) {
   const source = {
     tip: TIP,
     texts,
+    sealingAt: () => ({}),
     async blocks(from: number, count: number) {
       const heights = Array.from({ length: count }, (_, i) => from + i);
       asked.push(...heights);
@@ -45,15 +48,19 @@ function chainOf(texts = createChainTexts()) {
 test("the bytes of an envelope are not searched, and a result names it as sealed", async () => {
   const body = [{ version: 1, namespace: 0, salt: new Uint8Array(0), payload: ENVELOPE_TAG }];
   const blocks = async () => [{ ...blockAt(1), body }];
-  async function linesFor(text: string, sealedMax: number) {
+  async function linesFor(text: string, sealedMax: number, sealedFrom = 1) {
+    const view = { table: { ...TABLE, params: { ...TABLE.params, sealedMax } }, sealedFrom };
+    const source = { ...chainOf().source, tip: 1, blocks, sealingAt: (height: number) => sealingAt(view, height) };
     const lines: (string | null)[] = [];
-    for await (const found of searchChain(text, { ...chainOf().source, tip: 1, blocks, sealedMax }, () => true))
+    for await (const found of searchChain(text, source, () => true))
       if (found.type === "transaction") lines.push(found.line);
     return lines;
   }
   expect(await linesFor("ff7274", 0)).toHaveLength(1);
   expect(await linesFor("ff7274", 256)).toEqual([]);
   expect(await linesFor("beef", 256)).toEqual(["sealed transaction"]);
+  // P40: the same bytes are an ordinary payload in a block from before sealing was turned on.
+  expect(await linesFor("ff7274", 256, 2)).toEqual(await linesFor("ff7274", 0));
 });
 
 async function search(text: string) {

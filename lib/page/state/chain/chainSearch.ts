@@ -7,6 +7,7 @@ import { ID_DIGITS, idIn, type SearchResult } from "@/lib/page/selectors/finds";
 import { payloadLine } from "@/lib/page/selectors/payload";
 import { foldedMatcherOf } from "@/lib/page/selectors/textMatch";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import type { TxStatus } from "@/lib/trace/trace";
 import { createReader, type Reader } from "./chainReader";
@@ -18,8 +19,8 @@ export interface ChainSource {
   readonly tip: number;
   /** The first height that is not pruned. Default: 1. */
   readonly firstKept?: number | undefined;
-  /** The table's parameter. With it, the bytes of envelopes and answers are not searched. */
-  readonly sealedMax?: number | undefined;
+  /** In a block with `sealedMax`, the bytes of envelopes and answers are not searched. */
+  sealingAt(height: number): Pick<Params, "sealedMax">;
   /** Returns up to `count` final blocks starting at `from`, and at least one if it exists. */
   blocks(from: number, count: number): Promise<readonly StoredBlock[]>;
   status(txId: TxId): Promise<TxStatus>;
@@ -72,7 +73,7 @@ async function readBlock(
 ): Promise<SearchedBlock | null> {
   const block = await read(height);
   if (block === null) return null;
-  const searched = await searchedBlock(block, source, slices);
+  const searched = await searchedBlock(block, source.sealingAt(height), slices);
   source.texts.add(height, searched);
   return searched;
 }
@@ -81,5 +82,5 @@ async function readBlock(
 async function lineOf(source: ChainSource, height: number, at: number): Promise<string | null> {
   const tx = (await source.blocks(height, 1))[0]?.body?.[at];
   if (tx === undefined) return null;
-  return sealingLabel(source, tx) ?? payloadLine(tx.payload, LINE_CHARS).text;
+  return sealingLabel(source.sealingAt(height), tx) ?? payloadLine(tx.payload, LINE_CHARS).text;
 }

@@ -4,14 +4,13 @@ import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
 import type { Bytes } from "@/lib/base/bytes";
 import { amendmentLines } from "@/lib/page/selectors/amendmentWords";
-import { ANSWER_LABEL, answerWords } from "@/lib/page/selectors/envelopeWords";
+import { ANSWER_LABEL, answerWords, sealingAt } from "@/lib/page/selectors/envelopeWords";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { EnvelopeStatus } from "@/lib/port/envelopes";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { NodeError } from "@/lib/validator/session/node";
 import { type OwnEnvelope, ownEnvelopesOf } from "@/lib/validator/session/ownEnvelopes";
 import { openingOf, sealRefusal } from "./sealing";
 
@@ -67,17 +66,17 @@ export type Content =
 
 /** What a transaction of the final block at `height` contains. An envelope is opened while the component is mounted. */
 export function useContent(id: TxId, tx: Transaction, height: Height): Content {
-  const type = useLiveView(({ table }) => {
-    if (table === null) return "plain";
-    if (isEnvelope(table.params, tx)) return "envelope";
-    return isAnswer(table.params, tx) ? "answer" : "plain";
+  const type = useLiveView((view) => {
+    const params = sealingAt(view, height);
+    if (isEnvelope(params, tx)) return "envelope";
+    return isAnswer(params, tx) ? "answer" : "plain";
   });
-  const { status: newest, fault, isPlain } = useFollowed(type === "envelope" ? id : null, height);
+  const { status: newest, fault } = useFollowed(type === "envelope" ? id : null, height);
   const status = useDisplayedStatus(newest);
   const words = useAnswerWords(type === "answer" ? tx : null);
   const change = changeIn(tx)?.change;
   if (change?.type === "amend") return { type: "amendment", lines: amendmentLines(change.amendment) };
-  if (type === "envelope" && !isPlain) return { type, status, fault };
+  if (type === "envelope") return { type, status, fault };
   return type === "answer" && words !== null ? { type, words } : { type: "plain", payload: tx.payload };
 }
 
@@ -93,8 +92,6 @@ function useDisplayedStatus(status: EnvelopeStatus): EnvelopeStatus {
 }
 
 interface Followed {
-  /** P40: the transaction has an envelope's tag, but its block is from before the table turned sealing on. */
-  readonly isPlain?: boolean;
   readonly status: EnvelopeStatus;
   readonly fault: string | null;
 }
@@ -108,9 +105,8 @@ function useFollowed(id: TxId | null, height: Height): Followed {
     const { signal } = unmounted;
     openingOf(session, id, (status) => setKnown({ id, status, fault: null }), { height, signal }).catch(
       (fault: unknown) => {
-        const isPlain = fault instanceof NodeError && fault.code === "not-sealed";
         if (!signal.aborted)
-          setKnown({ id, isPlain, status: PENDING, fault: fault instanceof Error ? fault.message : String(fault) });
+          setKnown({ id, status: PENDING, fault: fault instanceof Error ? fault.message : String(fault) });
       },
     );
     return () => unmounted.abort();
