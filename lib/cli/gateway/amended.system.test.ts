@@ -1,10 +1,14 @@
 /** P40, P43: a gateway process and one SDK client through the amendments and the revival of a table of real validators. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { createWalletClient, http, publicActions } from "viem";
+import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, expect, test, vi } from "vitest";
 import { assert, present } from "@/lib/base/assert";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { freePorts } from "@/lib/network/testing/freePorts";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { createClient } from "@/lib/sdk/client";
@@ -37,11 +41,14 @@ async function keyFile(name: string) {
 
 const founders = await Promise.all(["ada", "ben", "cai", "dee"].map(keyFile));
 const ofGateway = await keyFile("gateway");
+const account = privateKeyToAccount(DEVELOPMENT_ACCOUNTS[0].privateKey);
+const accounts = [{ address: `0x${account.address.slice(2).toLowerCase()}` as const, balance: String(10n ** 18n) }];
+const evm = { ...defaultEvm(), accounts };
 const genesis = {
   version: UNBOUNDED_LOG_VERSION,
   roomCode: "7QK4MZ2X",
   name: "Amended",
-  params: unboundedParams({ ...PRESETS.fast, idleMs: 50, submitters: [] }),
+  params: unboundedParams({ ...PRESETS.fast, idleMs: 50, submitters: [], evm }),
   genesisTimeMs: Date.now(),
   validators: founders.map(({ name, identity: { signingKey, vrfKey } }) => ({ name, signingKey, vrfKey })),
 };
@@ -89,14 +96,20 @@ test.skipIf(!isWebRtcInstalled())("a gateway follows its table's life", LONG, as
   const key = ofGateway.identity.signingKey;
   const client = createClient({ url, table: networkId });
   const final = async (text: string) => client.waitForReceipt(await client.submit(text));
+  const transport = http(`${url}/api/v1/tables/${roomCode}/rpc`, { retryCount: 0 });
+  const wallet = createWalletClient({ account, transport, pollingInterval: 100 }).extend(publicActions);
+  const pay = () => wallet.sendTransaction({ chain: null, to: account.address, value: 1n });
   await startValidators();
   let gateway = startGateway();
   await gateway.line(new RegExp(`not-submitter: .*${key}`));
   expect(await codeOf(client.submit("too early"))).toBe("not-submitter");
+  // A wallet would wait for ever for the receipt of a hash that the pool then drops.
+  await until(() => expect(pay()).rejects.toThrow("not-submitter"));
 
   await amend({ addSubmitters: [key], params: { maxTxBytes: 100_000, sealedMax: 8 } });
   await gateway.line(/may submit now/);
   await untilReadiness({ ready: true });
+  expect(await wallet.waitForTransactionReceipt({ hash: await pay() })).toMatchObject({ status: "success" });
   const params = { submitters: [key], maxTxBytes: 100_000, sealedMax: 8 };
   expect(await ask(`/tables/${roomCode}`)).toMatchObject({ params });
   const { sealedFrom } = await client.getTable();

@@ -12,6 +12,8 @@ export interface ClientDeps {
   tell(message: ToWorker): void;
   /** Resolves to null for each transaction that is durable, else to `<code>: <detail>`. Never rejects. */
   submit(txs: readonly Submitted[], withinMs: number, client: string): Promise<readonly (string | null)[]>;
+  /** Why the table would refuse every submission at present, in the same form; undefined if no reason is known. */
+  refusal?(): string | undefined;
   /** Resolves to the table's receipt as JSON, or to null. Never rejects. */
   receipt(tableId: string): Promise<unknown>;
   notify(text: string, socket: number): void;
@@ -101,7 +103,11 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
     status: () => status,
     waiting: () => status?.waiting ?? null,
     request: async (text, socket, isCurrent, client) =>
-      isClosed ? null : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent, client })),
+      isClosed
+        ? null
+        : requests.ask((id) =>
+            tell({ type: "request", id, socket, text, isCurrent, client, refusal: deps.refusal?.() }),
+          ),
     headsAt: async (numbers) => (height === null ? null : heads.ask((id) => tell({ type: "getHeads", id, numbers }))),
     stopFeeding: feed.close,
     close() {

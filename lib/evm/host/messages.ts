@@ -24,6 +24,8 @@ export type ToWorker =
       readonly isCurrent: boolean;
       /** A gateway's name for the sender of the request. The worker repeats it when it submits for that client. */
       readonly client?: string | undefined;
+      /** Present if the table would refuse every submission, so that the pool must accept no transaction. */
+      readonly refusal?: string | undefined;
     }
   | { readonly type: "facts"; readonly facts: Facts }
   | { readonly type: "bindings"; readonly bindings: readonly StateBinding[] }

@@ -27,12 +27,14 @@ export function createRequests(
   let open: { readonly chain: EvmChain; readonly rpc: Rpc } | null = null;
   let isCurrent = false;
   let client = "";
+  let refusal: string | undefined;
 
   const rpcOf = (chain: EvmChain): Rpc =>
     createRpc({
       ...deps,
       chain,
       client: () => client,
+      refusal: () => refusal,
       submit(list, sender) {
         const txs = list.map(({ payload, salt }) => ({ payload, salt, namespace: chain.genesis.params.namespace }));
         return submissions.ask((id) => say({ type: "submit", id, client: sender, txs }));
@@ -49,6 +51,7 @@ export function createRequests(
         if (open === null) return void withoutChain(message.text).then(respond);
         isCurrent = message.isCurrent;
         client = message.client ?? "";
+        refusal = message.refusal;
         if (socket !== null && !sockets.has(socket)) sockets.set(socket, deps.connect(open.rpc, socket));
         const handler = (socket !== null && sockets.get(socket)) || open.rpc;
         return void handler.handle(message.text).then(respond);

@@ -22,6 +22,8 @@ export interface PoolDeps {
   submit(txs: readonly { payload: Bytes; salt: Bytes }[], client: string): Promise<readonly (string | null)[]>;
   /** The host's name for the client whose request is being started. Clients take turns in the table's admission queue. */
   client?(): string;
+  /** Why the table would refuse every submission. The sender must learn that instead of a hash, which it would wait for. */
+  refusal?(): string | undefined;
 }
 
 interface PoolEvents {
@@ -115,6 +117,8 @@ function contentOf(held: Held): ReturnType<Pool["content"]> {
 
 function add(pool: PoolState, raw: Bytes): Promise<Hex> {
   const { chain } = pool.deps;
+  const refusal = pool.deps.refusal?.();
+  if (refusal !== undefined) throw refused(`the table refused the transaction: ${refusal}`);
   const { signed, fields } = admit(chain, raw);
   const entry = entryOf(signed, fields, Date.now());
   checkEntry(pool.held, entry, chain.nextBaseFee());

@@ -5,10 +5,12 @@ import type { ArchivableBlock, TableArchive } from "@/lib/gateway/archive/archiv
 import type { Observer } from "@/lib/gateway/observer";
 import type { ApiRefusal } from "@/lib/gateway/problems";
 import type { GivenTransaction } from "@/lib/gateway/submissions";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
 
 export interface HostedTable {
   readonly archive: TableArchive | null;
   readonly observer: Observer;
+  readonly submitter: PublicKey | undefined;
   /** Null while the height of the table's newest block is unknown. */
   newestHeight(): number | null;
   readonly grown: Listeners<ArchivableBlock>;

@@ -12,7 +12,7 @@ export const tableServices = (
   archive: TableArchive,
   genesis: EvmGenesis,
   warn: ThreadDeps["warn"],
-): Pick<ThreadDeps, "source" | "submit" | "receipt"> => ({
+): Pick<ThreadDeps, "source" | "submit" | "refusal" | "receipt"> => ({
   source: archiveSource({
     grown: table.grown,
     archive,
@@ -31,6 +31,10 @@ export const tableServices = (
       warn(fault);
       return txs.map(() => "not-ready: the gateway cannot submit at present");
     }
+  },
+  refusal() {
+    const isListed = archive.config.params.submitters?.some((key) => key === table.submitter) ?? true;
+    return isListed ? undefined : "not-submitter: this gateway has no key that the table lists among its submitters";
   },
   async receipt(tableId) {
     const found = await receiptOf(archive, tableId as TxId).catch(warn);

@@ -4,6 +4,7 @@ import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { after, createTestValidator } from "@/lib/page/state/testing/testValidator";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { TABLE } from "@/lib/trace/testing/fixtures";
 import { showStorageWarning } from "@/lib/validator/session/storageWarning";
 import { createTableLink } from "@/lib/validator/session/tableLink";
 import { openFullNode } from "./fullNode";
@@ -139,6 +140,22 @@ test("a node that has fallen far behind holds requests back again, except eth_sy
   show({ behindBy: 0 });
   await pass(0);
   expect(requests()[1]).toMatchObject({ text: expect.stringContaining("eth_getBalance"), isCurrent: true });
+});
+
+test("P19: a tab without a seat tells its pool to refuse transactions if the table has submitters", async () => {
+  const { provider, show, appended, requests } = open();
+  appended();
+  const restricted = { ...TABLE, params: { ...TABLE.params, submitters: [] } };
+  for (const [table, seat] of [
+    [TABLE, null],
+    [restricted, 0],
+    [restricted, null],
+  ] as const) {
+    show({ table, seat });
+    void provider.request({ method: "eth_sendRawTransaction" });
+    await pass(0);
+  }
+  expect(requests().map(({ refusal }) => refusal?.split(":")[0])).toEqual([undefined, undefined, "not-submitter"]);
 });
 
 test("a request fails if the node does not start, or stops first", async () => {

@@ -31,6 +31,7 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
     source: (wake) => supplierSource(deps, wake),
     tell: (message) => worker.postMessage(message),
     submit: (txs, withinMs) => submit(deps.session, txs, withinMs),
+    refusal: () => refusal(deps.session),
     receipt: (tableId) => receipt(deps.session, tableId),
   });
   worker.onmessage = ({ data }) => {
@@ -82,6 +83,13 @@ async function submit(session: RunDeps["session"], txs: readonly Submitted[], wi
   } catch (fault) {
     return txs.map(() => (fault instanceof NodeError ? `${fault.code}: ${fault.message}` : String(fault)));
   }
+}
+
+/** P19: a tab has no listed key, so it may submit to a table with `submitters` only while it has a seat. */
+function refusal(session: RunDeps["session"]): string | undefined {
+  const { table, seat } = session.store.getState().view;
+  const isExcluded = table?.params.submitters !== undefined && seat === null;
+  return isExcluded ? "not-submitter: a tab needs a seat to submit to this table" : undefined;
 }
 
 /** Null if the validator cannot make a receipt at present. */
