@@ -36,9 +36,13 @@ const FIRST_RULES = { ...PRUNABLE, evm: { ...defaultEvm(), rules: undefined } };
 
 test("--keep gets a warning on a table that needs every block", () => {
   const started = { event: "table", seat: 0, validators: [], logSize: 0 } as const;
-  for (const params of [PRESETS.live, FIRST_RULES])
-    expect(keepWarning(started, KEEP, params)).toMatchObject({ event: "warning", code: "keep-ignored" });
-  for (const params of [PRUNABLE, CERTIFIED]) expect(keepWarning(started, KEEP, params)).toBeNull();
+  const ready = { event: "readiness", reason: null, detail: "", missing: [] } as const;
+  expect(keepWarning(started, KEEP, PRESETS.live)).toMatchObject({ event: "warning", code: "keep-ignored" });
+  expect(keepWarning(ready, KEEP, FIRST_RULES)).toMatchObject({ event: "warning", code: "keep-ignored" });
+  // A restored validator starts with the parameters of the genesis, which may have been amended.
+  for (const early of [started, { ...ready, reason: "behind" }])
+    expect(keepWarning(early, KEEP, FIRST_RULES)).toBeNull();
+  for (const params of [PRUNABLE, CERTIFIED]) expect(keepWarning(ready, KEEP, params)).toBeNull();
   expect(keepWarning(started, undefined, PRESETS.live)).toBeNull();
 });
 

@@ -41,7 +41,10 @@ export function readKeep(entries: number, age: string): Result<Keep, string> {
 export function keepWarning(event: HeadlessEvent, keep: Keep, params: Params | undefined): HeadlessEvent | null {
   if (params === undefined) return null;
   const whyIgnored = whyKeepsAll(params);
-  if (event.event === "table" && keep !== undefined && whyIgnored !== null)
+  // Until it has caught up, a validator may not know of the amendment that gave the chain the second rules.
+  const isDue =
+    params.dedupWindow === undefined ? event.event === "table" : event.event === "readiness" && !event.reason;
+  if (isDue && keep !== undefined && whyIgnored !== null)
     return { event: "warning", code: "keep-ignored", detail: `this validator does not prune ${whyIgnored}` };
   if (event.event !== "history" || (keep !== undefined && whyIgnored === null)) return null;
   const detail = `this validator lacks the blocks before height ${event.first}: its peers had pruned them, or it has run with --keep`;
