@@ -100,6 +100,6 @@ export function revivalOutlook(
     warning:
       survivors.length >= survivorsNeeded
         ? null
-        : `Warning: only ${survivors.length} of the ${survivorsNeeded} stores that guarantee every final block ${survivors.length === 1 ? "is" : "are"} connected. Final blocks after block ${tip.height} may be lost. First connect every gateway and observer that has newer blocks.`,
+        : `Warning: only ${survivors.length} of the ${survivorsNeeded} stores that guarantee every final block ${survivors.length === 1 ? "takes" : "take"} part. Final blocks after block ${tip.height} may be lost. First connect every gateway and observer that has newer blocks.`,
   };
 }
