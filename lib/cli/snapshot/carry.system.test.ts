@@ -1,5 +1,5 @@
 /** E21 with real processes: the sample snapshot is carried over to a new table, and from there to a third. */
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPublicClient, createWalletClient, type Hex, http } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
@@ -9,10 +9,11 @@ import { programArgs } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
+import { readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
-import type { Peer } from "@/tools/harness/peers";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
+import { seedValidator } from "./restore";
 import { verifySnapshot } from "./verify";
 
 const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
@@ -39,7 +40,7 @@ test("a chain is carried over twice, and keeps its ID, block numbers and nonces"
     });
     const options = [...(await Promise.all(founders)), "--from", snapshot];
     expect(await run("genesis", pathOf(file), ...options)).toBe(0);
-    const { roomCode, params } = JSON.parse(readFileSync(pathOf(file), "utf8"));
+    const { roomCode, networkId, params } = JSON.parse(readFileSync(pathOf(file), "utf8"));
     const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;
     const transport = http(`http://127.0.0.1:${port}/api/v1/tables/${roomCode}/rpc`, { retryCount: 0 });
     const client = createPublicClient({ transport, cacheTime: 0, pollingInterval: 250 });
@@ -54,17 +55,13 @@ test("a chain is carried over twice, and keeps its ID, block numbers and nonces"
         pathOf(`${name}.key`),
         ...more,
       );
-    /** A gateway exits if no founder has opened the room yet. */
-    async function gatewayAfter(founder: Peer) {
-      await founder.until("the room", () => founder.of("joined").length);
-      return processes.gateway(port, link, "--no-webrtc");
-    }
+    const gateway = () => processes.gateway(port, `${link}#${networkId}`, "--no-webrtc");
     async function pay() {
       await expect.poll(() => client.getBlockNumber().catch(String), PATIENCE).toBeTypeOf("bigint");
       const hash = await createWalletClient({ account, transport }).sendTransaction({ chain: null, to, value: 1n });
       return client.getTransaction({ hash: (await client.waitForTransactionReceipt({ hash })).transactionHash });
     }
-    return { link, client, validator, gatewayAfter, pay, evm: params.evm };
+    return { link, client, validator, gateway, pay, evm: params.evm };
   }
 
   const sample = await verifySnapshot(SAMPLE, null);
@@ -74,8 +71,24 @@ test("a chain is carried over twice, and keeps its ID, block numbers and nonces"
   writeFileSync(pathOf("cut"), readFileSync(SAMPLE).subarray(0, -1));
   const refused = second.validator("ada", "--from", pathOf("cut"));
   expect(await refused.ended).toBe(1);
+  // An import lets the event loop turn, so that health checks and signals are handled. A cancelled one leaves no file.
+  const file = readGenesisFile(pathOf("second.json"));
+  let hasTurned = false;
+  const cancelled = seedValidator(
+    SAMPLE,
+    pathOf("cancelled"),
+    file.ok ? file.value.genesis : expect.fail(file.error),
+    () => {
+      if (hasTurned) throw new Error("cancelled");
+      setImmediate(() => {
+        hasTurned = true;
+      });
+    },
+  );
+  await expect(cancelled).rejects.toThrow("cancelled");
+  expect(readdirSync(pathOf("cancelled"))).toEqual([]);
   const [ada, ben] = [second.validator("ada", "--from", SAMPLE), second.validator("ben")];
-  const peers = [ada, ben, await second.gatewayAfter(ben)];
+  const peers = [ada, ben, second.gateway()];
   const first = await second.pay();
   const { blockNumber, blockHash } = sample.certificate.state;
   expect(await second.client.getBlock({ blockNumber: BigInt(blockNumber + 1) })).toMatchObject({
@@ -95,9 +108,10 @@ test("a chain is carried over twice, and keeps its ID, block numbers and nonces"
   const restore = (file: string) =>
     run("snapshot", "restore", file, "--genesis", pathOf("third.json"), "--data", pathOf("gateway"));
   expect([await restore(SAMPLE), await restore(pathOf("second.snapshot"))]).toEqual([1, 0]);
-  // Cy gets the state from the gateway.
+  // A gateway that knows the network ID waits for the founders. Cy gets the state from that gateway.
+  const early = third.gateway();
+  await early.until("the missing room", () => early.of("warning").some(({ code }) => code === "unknown-room"));
   const cy = third.validator("cy");
-  await third.gatewayAfter(cy);
   expect(await third.pay()).toMatchObject({ chainId: CHAIN_ID, nonce: first.nonce + 1 });
   expect(await third.client.getBalance({ address: to })).toBe(2n);
   await cy.until("the snapshot's event", () => cy.of("snapshot-loaded").length);

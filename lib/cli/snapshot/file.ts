@@ -3,6 +3,7 @@
  * it, so the reader checks the file as it goes, in little memory.
  */
 import { readSync } from "node:fs";
+import { setImmediate } from "node:timers/promises";
 import { type Bytes, concatBytes, equalBytes, toHex } from "@/lib/base/bytes";
 import { type Certificate, certificatePart } from "@/lib/evm/certificates/format";
 import { PIECE_BYTES_MAX, PIECE_KEY_BYTES_MAX, PIECES_PER_REQUEST_MAX, type Wanted } from "@/lib/evm/snapshot/pieces";
@@ -73,7 +74,11 @@ export function readHead(file: number): SnapshotHead {
  * @param take gets only checked pieces
  * @throws SnapshotError
  */
-export function readPieces(file: number, { state }: Certificate, take: (pieces: readonly Piece[]) => void): Walk {
+export async function readPieces(
+  file: number,
+  { state }: Certificate,
+  take: (pieces: readonly Piece[]) => void,
+): Promise<Walk> {
   const walk = createWalk(state);
   const named = new Map<string, Wanted>();
   while (walk.progress.missing > 0) {
@@ -87,6 +92,8 @@ export function readPieces(file: number, { state }: Certificate, take: (pieces: 
       named.delete(toHex(key));
     }
     take(pieces);
+    // A large file takes minutes, during which a validator must answer health checks and signals.
+    await setImmediate();
   }
   if (readUpTo(file, 1).length > 0) throw damaged("the file goes on after the last piece");
   return walk;

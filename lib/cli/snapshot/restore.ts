@@ -1,6 +1,7 @@
 /** Makes the chain file of a gateway or a validator from a snapshot file. The node continues with the table block after the snapshot. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import type { Bytes } from "@/lib/base/bytes";
 import { isEmpty } from "@/lib/evm/chain/storedTip";
 import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
@@ -36,16 +37,22 @@ export const restoreSnapshot = (path: string, network: LinkIdentity | null, data
 /**
  * E21: gives a validator the first state of its table. Reads the snapshot only if the validator has no chain yet.
  * @param folder the caller has its lock
+ * @param onStep called before each write; it may throw to cancel the import
  * @throws as {@link restoreSnapshot}
  */
-export async function seedValidator(path: string, folder: string, genesis: Genesis): Promise<Snapshot | null> {
+export async function seedValidator(
+  path: string,
+  folder: string,
+  genesis: Genesis,
+  onStep = (): void => {},
+): Promise<Snapshot | null> {
   const chainFile = chainFileIn(folder, networkIdOf(genesis));
   if (existsSync(chainFile) && !lacksChain(chainFile)) return null;
   return withSnapshot(path, null, (file, head) => {
     // The wrong snapshot must not cost the pieces that the validator has downloaded.
     firstStateOf(genesis, head);
     removeWithLog(chainFile);
-    return createChainFile(folder, file, head, genesis);
+    return createChainFile(folder, file, head, genesis, onStep);
   });
 }
 
@@ -64,7 +71,13 @@ function lacksChain(path: string): boolean {
   }
 }
 
-function createChainFile(folder: string, file: number, head: VerifiedHead, successor: Genesis | undefined) {
+function createChainFile(
+  folder: string,
+  file: number,
+  head: VerifiedHead,
+  successor: Genesis | undefined,
+  onStep = (): void => {},
+) {
   const { certificate, table } = head;
   const networkId = successor ? networkIdOf(successor) : table.networkId;
   const certifiedOf = successor
@@ -74,14 +87,16 @@ function createChainFile(folder: string, file: number, head: VerifiedHead, succe
     const database = openChainFile(partial);
     try {
       const storage = openSqlStorage(database, () => {});
-      const walk = readPieces(file, certificate, (pieces) =>
+      const walk = await readPieces(file, certificate, (pieces) => {
+        onStep();
         writePieces(
           storage,
           certificate.state.blockNumber,
           pieces.map(({ key, value }) => [key, value]),
-        ),
-      );
-      Array.from(install(storage, networkId, certifiedOf(walk.remainder()), false));
+        );
+      });
+      for (const _ of install(storage, networkId, certifiedOf(walk.remainder()), false))
+        await setImmediate().then(onStep);
       // Only the file is renamed, and `close` would not report a disk that is too full for its write-ahead log.
       database.exec("pragma wal_checkpoint(TRUNCATE)");
       return walk;

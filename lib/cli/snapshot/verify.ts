@@ -22,7 +22,7 @@ export type Snapshot = VerifiedHead & Pick<Walk, "progress" | "remainder">;
 
 /** @param network null to accept any network @throws SnapshotError, and the errors of the file system */
 export const verifySnapshot = (path: string, network: LinkIdentity | null): Promise<Snapshot> =>
-  withSnapshot(path, network, async (file, head) => readPieces(file, head.certificate, () => {}));
+  withSnapshot(path, network, (file, head) => readPieces(file, head.certificate, () => {}));
 
 /** Verifies the head, and then lets `read` take the pieces. */
 export async function withSnapshot(

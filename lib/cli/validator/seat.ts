@@ -90,7 +90,8 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
       console.error(opened.error);
       return 1;
     }
-    if (!(await seedIfWanted(wanted))) return opened.value.close().then(() => 1);
+    const unseeded = await seedIfWanted(wanted, ending, take);
+    if (unseeded !== null) return opened.value.close().then(() => unseeded);
     headless = opened.value;
     const { session, pending, close } = headless;
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
@@ -129,16 +130,27 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
   };
 }
 
-/** E21. Resolves to false after it has printed an error. */
-async function seedIfWanted({ from, folder, genesis }: Wanted): Promise<boolean> {
-  if (from === undefined || genesis === undefined) return true;
+/** E21. Resolves to null if the validator can start, or else to the exit code. */
+async function seedIfWanted(
+  { from, folder, genesis }: Wanted,
+  ending: Promise<number>,
+  tell: Tell,
+): Promise<number | null> {
+  if (from === undefined || genesis === undefined) return null;
+  const stopping = new AbortController();
+  void ending.then(() => stopping.abort());
+  let steps = 0;
   const { seedValidator } = await import("@/lib/cli/snapshot/restore");
   try {
-    await seedValidator(from, folder, genesis.genesis);
-    return true;
+    await seedValidator(from, folder, genesis.genesis, () => {
+      stopping.signal.throwIfAborted();
+      if (steps++ === 0) tell({ event: "waiting", what: "executor", detail: `the import of ${from}` });
+    });
+    return null;
   } catch (fault) {
+    if (stopping.signal.aborted) return ending;
     console.error(`Cannot start from the snapshot ${from}: ${fileFault(fault)}`);
-    return false;
+    return 1;
   }
 }
 
