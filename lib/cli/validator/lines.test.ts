@@ -4,7 +4,7 @@ import { lineOf } from "./lines";
 test("what newcomers run into is said in words, with the code to search for", () => {
   const detail = "room ZZZZZZZZ does not exist on this server";
   expect(lineOf({ event: "failed", code: "unknown-room", detail })).toBe(
-    `failed: the server has no table with this code (unknown-room: ${detail})`,
+    `failed: the server has no table with this code (unknown-room: ${detail}). To wait for the founders of a new table, pass --room CODE#NETWORK_ID.`,
   );
   expect(lineOf({ event: "warning", code: "room-sealed", detail: "got a seat" })).toBe(
     "warning: the table has started without this validator: joining as an observer (room-sealed: got a seat)",

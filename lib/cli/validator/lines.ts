@@ -46,7 +46,7 @@ export function lineOf(event: HeadlessEvent): string {
     case "warning":
       return `warning: ${whyOf(event)}`;
     case "failed":
-      return `failed: ${whyOf(event)}`;
+      return `failed: ${whyOf(event)}${event.code === "unknown-room" ? TO_WAIT : ""}`;
     case "online":
       return "the server is reachable";
     case "offline":
@@ -93,12 +93,16 @@ function setChangeLine({ from, validators, joined, left }: Extract<HeadlessEvent
   return `the validators from height ${from} are ${validators.map(({ name }) => name).join(", ")}: ${changes.join(", ")}`;
 }
 
+const TO_WAIT = ". To wait for the founders of a new table, pass --room CODE#NETWORK_ID.";
+
 /**
  * Plain explanations of the codes that new users often see. The code and detail follow, so that they can be searched.
  */
 const WORDS: Readonly<Record<string, string>> = {
   "unknown-room": "the server has no table with this code",
   "room-closed": "this table has closed: start another one",
+  "members-full":
+    "the server has no free place in this table's room; --peer connects to a validator without the server",
   "room-full": "all seats are taken: joining as an observer",
   "room-sealed": "the table has started without this validator: joining as an observer",
   "wrong-network": "this is not the table that the link or the genesis file refers to",
