@@ -17,6 +17,8 @@ const UPGRADE = /"amended: upgrade Roundtable": this table needs a later release
 const startSeats = (site: TestSite, room: string, count: number): Promise<Headless[]> =>
   Promise.all(Array.from({ length: count }, (_, at) => site.validator(room, `seat ${at}`)));
 
+const keyOf = ({ session }: Headless): string => present(session.store.getState().self?.signingKey, "a key");
+
 /** Runs the requests, and resolves to the first height of the next validator set. */
 async function untilChanged({ api }: Headless, request: () => Promise<unknown>): Promise<number> {
   const before = api.view().seatedFrom;
@@ -72,10 +74,10 @@ test("the older SDK and `verify` follow a table of version 2 that removes a seat
   const seats = await startSeats(site, room, 5);
   const { atGateway, final } = await openTable(site, room, seats);
   const [dead, ...living] = seats as [Headless, Headless, ...Headless[]];
-  const seat = present(dead.api.view().seat, "a seat");
+  const key = keyOf(dead);
   await dead.close();
   await expect(living[0].api.seats.amend({ params: { maxBlockTxs: 77 } })).rejects.toThrow(/want version 3/);
-  await untilChanged(living[0], () => Promise.all(living.map(({ api }) => api.seats.remove(seat))));
+  await untilChanged(living[0], () => Promise.all(living.map(({ api }) => api.seats.remove(key))));
   const { text } = await final("after");
   expect(await runOlder("submit", [...atGateway, "--wait"], "older\n")).toMatchObject({ code: 0 });
   expect((await runOlder("follow", [...atGateway, "--once"])).said).toMatch(/after\n.*older\n/);
@@ -182,7 +184,7 @@ test("validators of 1.1.0 and today's rotate keys and remove a seat together", a
   await old.end("SIGTERM");
 
   // The older validator follows a removal that it cannot ask for.
-  const removed = present(dan.api.view().seat, "a seat");
+  const removed = keyOf(dan);
   await untilChanged(ada, () => Promise.all(seats.map(({ api }) => api.seats.remove(removed))));
   await seats.pop()?.close();
 

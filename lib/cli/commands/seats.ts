@@ -8,7 +8,6 @@ import { type Control, commit, DRY_RUN, finish, isAtTerminal, move, refuse, send
 import { heldUpLines } from "@/lib/cli/control/heldUp";
 import { seatsLines } from "@/lib/cli/control/listing";
 import type { SeatsRequest } from "@/lib/cli/control/seats";
-import { readValidator } from "@/lib/cli/control/validatorArgument";
 import { helpText } from "@/lib/cli/help";
 import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 
@@ -17,7 +16,7 @@ const USAGE = helpText("seats", "ACTION --data FOLDER [options]", [
   ["stand-in", "make this observer a newcomer that waits for a seat"],
   ["vouch KEY", "declare that this validator trusts a newcomer, named by its public identity or signing key"],
   ["hand-over [KEY]", "give this validator's seat permanently to that newcomer (default: the only one that waits)"],
-  ["remove KEY", "ask to remove a validator without its consent, named by its public identity, signing key or seat"],
+  ["remove KEY", "ask to remove a validator without its consent, named by its public identity or signing key"],
   ["withdraw ID", "withdraw a vouch, handover, amendment, removal or revival, by the ID that list prints"],
   ["--data <text>", "data folder of the running validator (required)"],
   [
@@ -85,12 +84,10 @@ function requestOf(
     return ok({ action, dryRun, ...(remove && { successor: "remove" }) });
   if (given === undefined || keys.length > 1) return err(`got ${keys.length} arguments for ${action}, want one`);
   if (action === "withdraw") return dryRun ? err("got --dry-run with withdraw") : ok({ action, id: given });
-  if (action === "remove") {
-    const validator = readValidator(given);
-    return validator.ok ? ok({ action, dryRun, validator: validator.value }) : validator;
-  }
   const key = readSigningKey(given);
   if (!key.ok) return key;
+  // A seat's number would name another validator for an operator who comes after the quorum.
+  if (action === "remove") return ok({ action, dryRun, validator: key.value });
   if (action === "hand-over") return ok({ action, dryRun, successor: key.value });
   if (seat === undefined || seat === "any" || seat === "handover")
     return ok({ action, dryRun, signingKey: key.value, seat });

@@ -61,13 +61,11 @@ export async function move(
 ): Promise<number> {
   const first = await commit(control, request);
   if ("error" in first || first.motion === undefined || first.motion.isInEffect) return finish(control, first);
-  const { id, signingKey } = first.motion;
+  const { id } = first.motion;
   const progress = (state: SeatsState) => approvalLines(state, id);
   if (request.dryRun || !wait) return finish(control, first, ...progress(first), request.dryRun ? DRY_RUN : STORED);
   await follow(control, progress, ({ requests = [] }) => !requests.some((it) => it.id === id));
-  // A removal renumbers the seats.
-  const same = request.action === "remove" ? { ...request, validator: signingKey ?? "" } : request;
-  const last = await send(control, { ...same, dryRun: true });
+  const last = await send(control, { ...request, dryRun: true });
   if ("error" in last || last.motion?.isInEffect) return finish(control, last, "It has taken effect.");
   return finish(control, { error: { code: "ended", detail: "the request was withdrawn or has expired" } });
 }

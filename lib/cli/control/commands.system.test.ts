@@ -46,12 +46,14 @@ test("operators amend a table, remove a dead member, and admit a newcomer that m
   expect(at("ada").of("amended")[0]?.changes[0]).toEqual({ name: "maxBlockTxs", before: "10000", after: "77" });
   expect(await must(`${amend} --data ada`)).toContain("already has these values");
 
-  const waiting = must("seats remove 4 --wait --data ada");
+  const waiting = must(`seats remove ${identities.get("eve")} --wait --data ada`);
   for (const name of ["ben", "cleo", "dan"])
     expect(await must(`seats remove ${identities.get("eve")} --data ${name}`)).toContain("f stays 1");
   expect(await waiting).toContain("It has taken effect");
   expect(await must(`seats remove ${identities.get("eve")} --data ada`)).toContain("eve has no seat any more");
-  expect(await must("seats remove 3 --dry-run --data ada")).toContain("f falls from 1 to 0");
+  // A removal renumbers the seats, so a late operator's number would name another validator.
+  expect(await run("seats remove 3 --data ada")).toMatchObject({ code: 64 });
+  expect(await must(`seats remove ${identities.get("dan")} --dry-run --data ada`)).toContain("f falls from 1 to 0");
 
   await createKey("fay");
   const fay = await start("fay", "--stand-in");

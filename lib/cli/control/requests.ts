@@ -1,7 +1,6 @@
 /** The validator's side of `amend`, `seats remove`, `seats withdraw` and `revive`: what each request would do (P41, P43). */
 import { countOf } from "@/lib/base/words";
 import { stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
-import { readSigningKey } from "@/lib/protocol/chain/identityLine";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";
@@ -25,8 +24,6 @@ export interface Moved {
   readonly id: string;
   readonly isInEffect: boolean;
   readonly changes?: readonly ParamChange[];
-  /** The validator that a removal names. */
-  readonly signingKey?: PublicKey;
 }
 
 export function planAmendment(view: View, input: AmendmentInput): Plan {
@@ -66,19 +63,18 @@ function warningsOf(view: View, changes: readonly ParamChange[]): readonly strin
   ].flatMap((warning) => (warning ? [`Warning: ${warning}.`] : []));
 }
 
-export function planRemoval(view: View, validator: string): Plan {
+export function planRemoval(view: View, key: PublicKey): Plan {
   const table = tableOf(view);
-  const given = readSigningKey(validator);
   const among = ({ validators }: Pick<TableView, "validators">) =>
-    validators.find(({ signingKey }) => given.ok && signingKey === given.value);
+    validators.find(({ signingKey }) => signingKey === key);
   const former = among(table) === undefined ? view.past.map(among).findLast((found) => found) : undefined;
-  const key = former?.signingKey ?? validatorKey(table, validator);
+  if (former === undefined) validatorKey(table, key);
   const seat = table.validators.findIndex(({ signingKey }) => signingKey === key);
   const effect = former ? `${former.name} has no seat any more.` : removalEffect(table, seat);
-  return planOf({ type: "remove", key }, former !== undefined, effect, { signingKey: key });
+  return planOf({ type: "remove", key }, former !== undefined, effect);
 }
 
-const planOf = (motion: Motion, isInEffect: boolean, effect: string, more: Partial<Moved>): Plan => ({
+const planOf = (motion: Motion, isInEffect: boolean, effect: string, more?: Partial<Moved>): Plan => ({
   effect,
   request: isInEffect ? null : { type: "motion", motion },
   motion: { id: motionIdOf(motion), isInEffect, ...more },

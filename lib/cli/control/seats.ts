@@ -41,7 +41,7 @@ const requestSchema = z.discriminatedUnion("action", [
     }),
     ...review,
   }),
-  z.strictObject({ action: z.literal("remove"), validator: z.string(), ...review }),
+  z.strictObject({ action: z.literal("remove"), validator: keyField, ...review }),
   z.strictObject({ action: z.literal("revive"), without: z.array(z.string()), ...review }),
   z.strictObject({ action: z.literal("withdraw"), id: z.string() }),
 ]);

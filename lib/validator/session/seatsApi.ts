@@ -78,13 +78,13 @@ export interface Seats {
   /**
    * Asks for the removal of a validator, which needs a quorum of operators, but not that validator's consent.
    *
-   * @param validator The validator's signing key, public identity or seat.
+   * @param validator The validator's signing key or public identity.
    * @returns The request's `id`, when the request is stored.
    * @throws `unknown-key` if the table has no such validator.
    * @throws `refused` if the table cannot lose a seat.
    * @throws `no-seat` if this tab has no seat.
    */
-  remove(validator: string | number): Promise<{ readonly id: string }>;
+  remove(validator: string): Promise<{ readonly id: string }>;
   /**
    * Withdraws one of this validator's requests. An approval that the validator has already signed stays valid.
    *
@@ -146,7 +146,11 @@ export function createSeats({ store, seats }: Session): Seats {
       if (!checked.ok) throw new NodeError("refused", checked.error);
       return move({ type: "amend", amendment: amendment.value });
     },
-    remove: async (validator) => move({ type: "remove", key: validatorKey(tableOf(view()), validator) }),
+    async remove(validator) {
+      const key = readSigningKey(String(validator));
+      if (!key.ok) throw new WrongArgument(key.error);
+      return move({ type: "remove", key: validatorKey(tableOf(view()), key.value) });
+    },
     withdraw: async (id) => void (await seats.withdraw(String(id))),
     async revive(without = []) {
       const keys = [without].flat().map((validator) => validatorKey(tableOf(view()), validator));
