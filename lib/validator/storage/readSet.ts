@@ -9,9 +9,9 @@ import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
 import type { Span } from "@/lib/validator/records/blocks";
 import type { WriteBatch } from "@/lib/validator/records/writes";
-import type { Reader, TableName } from "./engine";
+import type { Change, Reader, TableName } from "./engine";
 import { readSetChanges, type SetChange } from "./keptMark";
-import { numberKey, numberOf, onwards, SETS, slotKey, within } from "./keys";
+import { numberKey, numberOf, only, onwards, SETS, slotKey, within } from "./keys";
 import { readMissing } from "./reads";
 import {
   attemptRecord,
@@ -20,6 +20,8 @@ import {
   openWhole,
   type PromisedNetwork,
   promisedNetworkRecord,
+  put,
+  revivalRecord,
   setRecord,
   signedGenesisRecord,
   slotRecord,
@@ -38,6 +40,8 @@ export interface ReadSet {
   readonly missing: Span | null;
   /** Read only for an anchor. */
   readonly setChanges: readonly SetChange[];
+  /** Replace the damaged promises of a genesis and of a revival. Read only for the mark of lost memory. */
+  readonly mends: readonly Change[];
 }
 
 /** Above every attempt: no genesis may start while it is unknown which attempt was promised. */
@@ -135,7 +139,18 @@ export async function loadReadSet(
     tipHeight: lastBlock === undefined ? decided : numberOf(lastBlock),
     missing,
     setChanges: isAnchored ? await readSetChanges(reader) : [],
+    mends: batches.some(({ forgot }) => forgot) ? await readMends(reader) : [],
   };
+}
+
+/** P17: the mark of lost memory takes over from these records, which would otherwise demand a recovery at every start. */
+async function readMends(reader: Reader): Promise<Change[]> {
+  const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));
+  const promise = await readPromise(reader);
+  return [
+    ...(revival === "damaged" ? [{ type: "remove", table: "marks", range: only("revival") } as const] : []),
+    ...(promise === "damaged" ? [put("marks", "promised", attemptRecord, DAMAGED_PROMISE + 1)] : []),
+  ];
 }
 
 const accusedAt = async (reader: Reader, seat: Seat): Promise<Height[]> => {

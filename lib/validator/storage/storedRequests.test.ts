@@ -3,13 +3,14 @@ import "fake-indexeddb/auto";
 import { openDB } from "idb";
 import { expect, test } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
+import type { WriteBatch } from "@/lib/validator/records/writes";
 import { SAMPLE_PARAMS, SAMPLE_PROMISE, SAMPLE_REQUESTS } from "./contract/requests";
 import { sampleIdentity, samplePublicKey } from "./contract/samples";
 import { flipBits } from "./contract/subjects";
 import { createSeat, openSeat, seatName } from "./seats";
 import MARKS from "./storedRequests.json";
 
-async function bootWithMarks(name: string, damaged?: string) {
+async function bootWithMarks(name: string, damaged?: string, ...writes: readonly WriteBatch[]) {
   const [identity, publicKey] = [sampleIdentity(name), samplePublicKey(name)];
   (await createSeat(identity, publicKey)).close();
   const seat = seatName(identity.roomCode, publicKey);
@@ -18,6 +19,7 @@ async function bootWithMarks(name: string, damaged?: string) {
   database.close();
   if (damaged !== undefined) await flipBits(seat, "marks", damaged);
   const store = await openSeat(seat);
+  for (const batch of writes) await store.write(batch);
   return store.boot().finally(store.close);
 }
 
@@ -31,4 +33,14 @@ test("a damaged promise counts as lost memory, and damaged requests are only dro
   expect(await bootWithMarks("promise", "revival")).toMatchObject({ intact: false, requests: SAMPLE_REQUESTS });
   const { intact, requests } = await bootWithMarks("requests", "requests");
   expect([intact, requests]).toEqual([true, undefined]);
+});
+
+test.each([
+  ["revival", { revival: undefined, promisedAttempt: -1 }],
+  ["promised", { revival: SAMPLE_PROMISE, promisedAttempt: Number.MAX_SAFE_INTEGER - 1 }],
+])("P17: the damaged mark %s counts as lost memory only until the validator has recovered", async (mark, kept) => {
+  expect((await bootWithMarks(`${mark} noted`, mark, { forgot: true })).intact).toBe(false);
+  const recovery = [{ forgot: true }, { voteFloor: 9, forgot: false }];
+  const { intact, revival, promisedAttempt } = await bootWithMarks(`${mark} recovered`, mark, ...recovery);
+  expect({ intact, revival, promisedAttempt }).toEqual({ intact: true, ...kept });
 });

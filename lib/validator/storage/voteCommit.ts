@@ -65,4 +65,5 @@ const NOTHING: ReadSet = {
   tipHeight: 0,
   missing: null,
   setChanges: [],
+  mends: [],
 };

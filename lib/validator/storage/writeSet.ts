@@ -68,7 +68,7 @@ export interface WriteSet {
 
 export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolWrites): WriteSet {
   const writes: OpenWriteSet = {
-    changes: [],
+    changes: [...reads.mends],
     logged: [],
     anchors: [],
     prunes: [],
