@@ -20,7 +20,16 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { StoredRequests } from "@/lib/validator/records/requests";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { motionFault, motionIdsOf, pumpMotions } from "./motions";
-import { boundOf, heldSeat, lostUntilOf, pumpRevival, requestRevival, retractRevival, revivalFault } from "./reviving";
+import {
+  boundOf,
+  extendReach,
+  heldSeat,
+  lostUntilOf,
+  pumpRevival,
+  requestRevival,
+  retractRevival,
+  revivalFault,
+} from "./reviving";
 import { lookAtAsks, tellStandIns } from "./seating";
 
 /** Why this node refuses its operator's wish, or undefined. */
@@ -105,9 +114,10 @@ export function restoreRequests(node: NodeState, { setFrom, items }: StoredReque
   for (const { request, expiresAtMs } of items) {
     seating.requests.expiries.set(requestIdOf(request), expiresAtMs);
     if (request.type === "leave") seating.leaving = { successor: request.successor };
-    else if (request.type === "revive")
+    else if (request.type === "revive") {
       seating.requests.revival = { report: request.report, promised: request.promised };
-    else if (request.type === "motion")
+      extendReach(node);
+    } else if (request.type === "motion")
       seating.requests.motions.set(requestIdOf(request), { motion: request.motion, ballot: null });
     else {
       const scope = scopeAfter(request.scope, before, table);

@@ -1,7 +1,9 @@
 /** P43: one survivor in seat 1, and what it answers to the standings of the other three. */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import type { RevivalReport, Standing } from "@/lib/protocol/chain/standing";
+import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attested, nullifyVote, status } from "@/lib/protocol/consensus/testing/testMessages";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
@@ -40,9 +42,7 @@ function report(survivor: TestNode, seat: number, change: Partial<RevivalReport>
 function promising(): TestNode {
   const survivor = linked();
   for (const seat of OTHERS) report(survivor, seat);
-  survivor.settle(
-    survivor.dispatch({ type: "wish", wish: { type: "revive", tipId: survivor.node.core.tip.id, without: [] } }),
-  );
+  revive(survivor);
   return survivor;
 }
 
@@ -107,6 +107,10 @@ test("a table is stuck if a promise and a revival that left a validator out spli
 /** All four have opened the plan for round 2, and have then nullified that round. */
 function afterFailedRound(vote: RevivalReport["vote"]): TestNode {
   const survivor = promising();
+  if (vote !== null)
+    survivor.settle(
+      survivor.hear(0, { type: "certificate", certificate: attested(vote.blockId, OTHERS, { round: 0 }) }),
+    );
   report(survivor, 0, { vote });
   const { promised } = ownOf(survivor);
   for (const seat of OTHERS) report(survivor, seat, seat === 0 ? { vote } : {}, promised);
@@ -135,4 +139,37 @@ test("P41: a peer whose level arrives after its hello gets the standing then", (
   const validator = createTestNode();
   expect(sentTo(validator.link(0), 0).map(({ type }) => type)).not.toContain("standing");
   expect(sentTo(validator.hear(0, { type: "level", level: WIRE_LEVEL.own }), 0)).toMatchObject([{ type: "standing" }]);
+});
+
+const revive = (survivor: TestNode, without: readonly PublicKey[] = []) =>
+  survivor.settle(
+    survivor.dispatch({ type: "wish", wish: { type: "revive", tipId: survivor.node.core.tip.id, without } }),
+  );
+
+test.each<readonly [string, (survivor: TestNode) => void]>([
+  ["reports the last round", (survivor) => report(survivor, 0, { nonce: 2, round: ROUNDS_MAX - 3 })],
+  [
+    "changes its request again and again",
+    (survivor) => {
+      for (let nonce = 2; nonce < ROUNDS_MAX / 16 + 4; nonce++) report(survivor, 0, { nonce });
+    },
+  ],
+])("after a participant %s, the others can still revive the table without it", (_, lie) => {
+  const survivor = promising();
+  lie(survivor);
+  const without = [present(survivor.table.validators[0], "the liar").signingKey];
+  revive(survivor, without);
+  for (const seat of [2, 3]) report(survivor, seat, { nonce: 2, without });
+  expect(ownOf(survivor).promised).not.toBeNull();
+  expect(survivor.tables.revival?.round).toBeLessThan(ROUNDS_MAX / 8);
+});
+
+test("a plan relies on a finality vote only after a certificate has shown that such a vote was possible", () => {
+  const survivor = linked();
+  const blockId = hashOf<BlockId>("block");
+  for (const seat of OTHERS) report(survivor, seat, seat === 0 ? { vote: { round: 0, blockId, hasBlock: true } } : {});
+  revive(survivor);
+  expect(survivor.tables.revival).toBeUndefined();
+  survivor.settle(survivor.hear(0, { type: "certificate", certificate: attested(blockId, OTHERS, { round: 0 }) }));
+  expect(survivor.tables.revival).toMatchObject({ finalRound: 0 });
 });

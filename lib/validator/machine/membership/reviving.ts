@@ -14,6 +14,7 @@ import {
 } from "@/lib/protocol/chain/standing";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { revivalAt } from "@/lib/protocol/consensus/revival";
+import { highestAttested } from "@/lib/protocol/consensus/state";
 import { assembled } from "@/lib/protocol/gossip/assembly";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import { hasWindow, isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
@@ -104,11 +105,22 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
   const { requests } = node.seating;
   const sorted = [...new Set(without)].sort();
   const held = requests.revival?.report;
+  extendReach(node);
   if (held?.without.join() === sorted.join() && !isOpened(node)) return;
   const nonce = Math.max(Math.floor(now.wallMs), (held?.nonce ?? 0) + 1);
   requests.revival = { report: reportOf(node, { nonce, without: sorted }), promised: null };
   requests.isPromising = false;
   noteRequests(node.seating, { type: "revive", ...requests.revival });
+}
+
+/**
+ * A promised round is never taken back, and a height has a last round. So each request allows only this many more, or a faulty
+ * participant could use them all up, and with them every later revival without it.
+ */
+const ROUNDS_PER_REQUEST = 256;
+
+export function extendReach({ core, seating: { requests } }: NodeState): void {
+  requests.reach = Math.max(requests.reach, revivalAt(core, core.current.height)?.round ?? 0) + ROUNDS_PER_REQUEST;
 }
 
 function reportOf(node: NodeState, { nonce, without }: Pick<RevivalReport, "nonce" | "without">): RevivalReport {
@@ -185,7 +197,7 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   );
   // Only a plan of other requests can have been opened. If every new plan changed the reports, they could change for ever.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
-  if (plan.round >= ROUNDS_MAX || standings.some((each) => hasOtherRequests(each, plan))) return;
+  if (!isPossible(node, plan) || standings.some((each) => hasOtherRequests(each, plan))) return;
   const isOpen = standings.every(({ promised }) => promised === plan.id);
   if (own.promised === plan.id && !isOpen) return;
   const { vote, isLost: wasLost } = own.report;
@@ -200,8 +212,14 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   return { revival, ...(block && { candidates: [block] }) };
 }
 
+/** A finality vote follows an attestation certificate, which its voter passes on. Without one, no block could follow the vote. */
+function isPossible({ core: { current }, seating }: NodeState, { round, vote }: Plan): boolean {
+  const isInReach = round < Math.min(ROUNDS_MAX, current.round + seating.requests.reach);
+  return isInReach && (vote === null || vote.round <= (highestAttested(current)?.round ?? -1));
+}
+
 export function retractRevival({ seating }: NodeState): undefined {
-  Object.assign(seating.requests, { revival: null, isPromising: false });
+  Object.assign(seating.requests, { revival: null, isPromising: false, reach: 0 });
   noteRequests(seating);
 }
 

@@ -12,6 +12,8 @@ export interface Requests {
   revival: RevivalStanding | null;
   /** True while the promise is being written. The peers must not learn of it yet. */
   isPromising: boolean;
+  /** How many rounds above its own this validator follows a plan. */
+  reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
   readonly expiries: Map<string, number>;
   /** True if the requests differ from those of the last write. */
@@ -51,6 +53,7 @@ export const createRequests = (release: string): Requests => ({
   motions: new Map(),
   revival: null,
   isPromising: false,
+  reach: 0,
   expiries: new Map(),
   isChanged: false,
   writes: 0,
