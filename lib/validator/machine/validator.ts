@@ -5,6 +5,7 @@
 
 import { unreachable } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import type { VerifiedMessage } from "@/lib/protocol/chain/messages";
 import type { Instant } from "@/lib/protocol/consensus/input";
 import { due, FETCH_RETRY_MS } from "@/lib/protocol/gossip/fetcher";
@@ -40,6 +41,7 @@ import {
 import { pursue, tellHeight } from "@/lib/validator/machine/membership/standIn";
 import {
   admitWaiting,
+  onChangeLookedUp,
   onNotWritten,
   onSubmit,
   onSubmitLookedUp,
@@ -331,6 +333,8 @@ function onLookedUp(
       return onDelivered(context, purpose, ids, withinWindow(context.node, places));
     case "announce":
       return onAnnouncedLookedUp(context, purpose.from, ids, withinWindow(context.node, places));
+    case "change":
+      return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
     case "answers":
       // No client resubmits an answer, so an entry below the window counts too.
       return onAnswersLookedUp(context, ids, places);

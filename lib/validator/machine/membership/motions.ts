@@ -1,5 +1,4 @@
 /** P41: signs a motion once a quorum of operators has asked for it, and submits the approved change. */
-import { type Bytes, fromHex } from "@/lib/base/bytes";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { quorum } from "@/lib/protocol/chain/quorum";
@@ -13,32 +12,32 @@ import {
   type TableChange,
 } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
-import { encodedTxBytes, txIdOf } from "@/lib/protocol/chain/transaction";
-import { pooledTx } from "@/lib/protocol/mempool/pool";
+import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
-import { submitChange } from "@/lib/validator/machine/mempool/admission";
-import { isChangePooled } from "@/lib/validator/machine/mempool/submitters";
-import type { Context } from "@/lib/validator/machine/state/context";
+import { isChangePending, submitChange } from "@/lib/validator/machine/mempool/admission";
+import { type Context, feed } from "@/lib/validator/machine/state/context";
+import { hasApprovedChange } from "@/lib/validator/machine/state/pooledChanges";
 import type { Ballot, Moved } from "@/lib/validator/machine/state/requestState";
 import { ASK_HEIGHTS_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { votingSeats } from "./absence";
 
-/** Call when a standing, a peer or the tip has changed. */
+/** Call when a standing, an approval, a peer or the tip has changed. */
 export function pumpMotions(context: Context): void {
   const { node, out } = context;
   const { seat, mode } = node.core;
   for (const [motionId, moved] of node.seating.requests.motions) {
     const ballot = renewBallot(node, moved);
     if (ballot === null || seat === null) continue;
-    const isDue = mode.type === "active" && moversOf(node, motionId).length >= node.table.q;
+    const movers = moversOf(node, motionId);
+    const isDue = mode.type === "active" && movers.length >= node.table.q;
     if (isDue && !ballot.isSigning && obstacleOf(node, moved.motion) === undefined) {
       ballot.isSigning = true;
       const unsigned = { seat, vouched: true };
       const purpose = { type: "approval", id: ballot.id, ...unsigned } as const;
       out.push({ type: "signSeating", bytes: approvalBytes(ballot.id, unsigned), purpose });
     }
-    submitBallot(context, ballot);
+    submitBallot(context, ballot, movers);
   }
 }
 
@@ -65,7 +64,7 @@ function renewBallot({ table, core: { tip } }: NodeState, moved: Moved): Ballot 
   const held = moved.ballot?.change;
   if (held?.before === table.setHash && held.until === untilOf(tip.height)) return moved.ballot;
   const change = changeOf(table, moved.motion, tip.height);
-  const progress = { approvals: new Map(), isSigning: false, txId: null };
+  const progress = { approvals: new Map(), isSigning: false, txId: null, lookedAt: null };
   moved.ballot = change && { id: changeIdOf(table.networkId, change), change, ...progress };
   return moved.ballot;
 }
@@ -79,7 +78,9 @@ export function motionFault(node: NodeState, motion: Motion): string | undefined
   const fault = changeFault(table, change, core.tip.height + 1);
   if (fault !== undefined) return fault;
   const approvals = Array<Approval>(table.q).fill({ seat: 0, vouched: true, signature: NO_CONSENT });
-  const bytes = encodedTxBytes(changeTransaction({ change, consent: NO_CONSENT, approvals }, saltOf(node)));
+  const bytes = encodedTxBytes(
+    changeTransaction({ change, consent: NO_CONSENT, approvals }, new Uint8Array(SALT_BYTES)),
+  );
   if (bytes > table.params.maxTxBytes)
     return `got a change of ${bytes} bytes, want at most maxTxBytes ${table.params.maxTxBytes}; split it`;
   const outdated = [...peers.values()].flatMap(({ seat, network, level }) =>
@@ -102,25 +103,25 @@ export function obstacleOf(node: NodeState, motion: Motion): string | undefined 
   );
 }
 
-/** A change that was final without taking effect is submitted again, with another salt. */
-export function submitBallot(context: Context, ballot: Ballot): void {
+/**
+ * The validators that have the motion take turns, one for each height, so that the log normally gets one copy of the change. A
+ * change that was final without taking effect is submitted again.
+ */
+function submitBallot(context: Context, ballot: Ballot, movers: readonly Seat[]): void {
   const { node } = context;
-  const { table, pool } = node;
-  const vouched = [...ballot.approvals.values()].filter((approval) => approval.vouched);
-  if (vouched.length < table.q || ballot.change.before !== table.setHash) return;
-  if (ballot.txId !== null && pooledTx(pool, ballot.txId) !== undefined) return;
-  const approvals = vouched.sort((a, b) => a.seat - b.seat).slice(0, table.q);
-  const tx = changeTransaction({ change: ballot.change, consent: NO_CONSENT, approvals }, saltOf(node));
-  if (isChangePooled(node, tx)) return;
-  ballot.txId = txIdOf(table.networkId, tx);
-  submitChange(context, ballot.txId, tx);
+  const { table, core } = node;
+  const { height } = core.tip;
+  if (ballot.approvals.size < table.q || ballot.lookedAt === height) return;
+  ballot.lookedAt = height;
+  // P14: an idle table would pass the turn on only once a minute.
+  feed(context, { type: "rouse" });
+  if (movers[height % movers.length] !== core.seat || isChangePending(node, ballot.txId)) return;
+  if (hasApprovedChange(node)) return;
+  const approvals = [...ballot.approvals.values()].sort((a, b) => a.seat - b.seat).slice(0, table.q);
+  ballot.txId = submitChange(context, { change: ballot.change, consent: NO_CONSENT, approvals }, SALT_BYTES);
 }
 
-/**
- * The mempool takes the change without a lookup, and a transaction that is final already would make every proposal of this
- * validator invalid. No final block can contain the tip's ID.
- */
-const saltOf = ({ core }: NodeState): Bytes => fromHex(core.tip.id).slice(0, SALT_BYTES);
+/** So many that a proposer who opposes a motion cannot make all its transactions final without effect. */
 const SALT_BYTES = 16;
 
 export const motionIdsOf = (motions: readonly Motion[]): string[] => motions.map(motionIdOf);

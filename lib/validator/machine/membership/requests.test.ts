@@ -1,15 +1,14 @@
 import { expect, test } from "vitest";
-import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
 import type { SetHash } from "@/lib/protocol/chain/ids";
 import { DEDUP_WINDOW } from "@/lib/protocol/chain/params";
-import { changeIdOf, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
+import { changeIdOf, changeTransaction, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import type { Transaction } from "@/lib/protocol/chain/transaction";
-import type { NodeEffect } from "@/lib/validator/machine/state/effect";
-import { chainOf, type TestBlock } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, firstOf } from "@/lib/validator/machine/testing/testNode";
-import { submitBallot } from "./motions";
+import { genesisTip } from "@/lib/protocol/chain/validity";
+import { ownSize } from "@/lib/protocol/mempool/pool";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
+import { nextBlock, txOf } from "@/lib/validator/machine/testing/testChain";
+import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 
 const DAY_MS = 86_400_000;
 
@@ -26,19 +25,25 @@ test("P41: a motion ends after 7 days, and a vouch for any seat after 365", () =
   expect([7 * DAY_MS - 1, 1, 358 * DAY_MS].map(storedAfter)).toEqual([["vouch", "motion"], ["vouch"], []]);
 });
 
-test("P41: the transaction of an approved motion names the tip, so that no final block has it", () => {
+test("P41: a proposer cannot block an amendment by making copies of the change final without effect", () => {
   const params = { dedupWindow: DEDUP_WINDOW };
-  function submittedAfter(chain: readonly TestBlock[]): Transaction {
-    const { node, table } = createTestNode({ params, chain });
-    const change = { type: "remove", before: table.setHash as SetHash, until: 256, seat: 3 } as const;
-    const approvals = new Map([0, 1, 2].map((seat) => [seat, { seat, vouched: true, signature: NO_CONSENT }]));
-    const out: NodeEffect[] = [];
-    const ballot = { id: changeIdOf(table.networkId, change), change, approvals, isSigning: true, txId: null };
-    submitBallot({ node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] }, ballot);
-    return present(firstOf(out, "write").batch.pool?.[0], "a submission").tx;
+  const { table } = createTestNode({ n: 5, params });
+  const motion = { type: "amend", amendment: { values: [{ name: "maxBlockTxs", value: 77 }], keys: [] } } as const;
+  const change = { ...motion, before: table.setHash as SetHash, until: 256 };
+  const approvals = [0, 2, 3, 4].map((seat) => ({ seat, vouched: true, signature: NO_CONSENT }));
+  const copies = Array.from({ length: 256 }, (_, salt) =>
+    changeTransaction({ change, consent: NO_CONSENT, approvals }, Uint8Array.of(salt)),
+  );
+  const block = nextBlock(table, { tip: genesisTip(table), log: EMPTY_LOG }, [txOf("first"), ...copies]);
+  const mover = createTestNode({ n: 5, params, chain: [block] });
+  const standing = { release: "", lostUntil: 0, vouched: [], motions: [motion], revival: null, bound: null };
+  for (const { seat } of approvals) {
+    mover.link(seat);
+    mover.hear(seat, { type: "level", level: WIRE_LEVEL.own });
+    mover.hear(seat, { type: "standing", ...standing });
   }
-  const table = createTestNode({ params }).table;
-  const chain = chainOf(table, [["a"], ["b"]]);
-  const salts = [1, 2].map((length) => toHex(submittedAfter(chain.slice(0, length)).salt));
-  expect(salts).toEqual(chain.map(({ tip }) => tip.id.slice(0, 32)));
+  mover.dispatch({ type: "wish", wish: motion });
+  const id = changeIdOf(table.networkId, change);
+  mover.settle(approvals.flatMap((approval) => mover.hear(approval.seat, { type: "approval", id, approval })));
+  expect(ownSize(mover.node.pool)).toBe(1);
 });

@@ -31,7 +31,6 @@ import { ASK_HEIGHTS_MAX, type Ask, LAG_MAX } from "@/lib/validator/machine/stat
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isAway, LOOK_MS, minds, silentSince, votingSeats, welcome } from "./absence";
 import { isAskedBy, keepAsk, keysOf } from "./asks";
-import { submitBallot } from "./motions";
 import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
 
 /**
@@ -94,7 +93,7 @@ function takeApproval(context: Context, from: PeerId | null, id: ChangeId, appro
   if (ballot !== undefined && approval.vouched && !ballot.approvals.has(approval.seat)) {
     ballot.approvals.set(approval.seat, approval);
     if (from === null) sendTo(context, seatedPeers(context), { type: "approval", id, approval });
-    submitBallot(context, ballot);
+    seating.requests.isStirred ||= ballot.approvals.size === context.node.table.q;
   }
   const held = ask?.approvals.get(approval.seat);
   // Keep one approval per validator, normally the first. Exception: a manual approval (`vouched`) replaces an automatic

@@ -1,14 +1,20 @@
 /** Tests when a newcomer requests a seat, and which seat it requests (P31). */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import type { SetHash } from "@/lib/protocol/chain/ids";
+import { changeIdOf, changeTransaction, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { genesisTip } from "@/lib/protocol/chain/validity";
 import { peerOf, status } from "@/lib/protocol/consensus/testing/testMessages";
+import { ownSize } from "@/lib/protocol/mempool/pool";
 import { noteClaim, noteHead } from "@/lib/protocol/sync/sync";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
-import { LAG_MAX } from "@/lib/validator/machine/state/seatingState";
+import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
+import { ASK_HEIGHTS_MAX, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { chainOf } from "@/lib/validator/machine/testing/testChain";
+import { chainOf, nextBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
 import { hear } from "./absence";
 import { consentedAsk, onInvite, pursue, TURN_MS } from "./standIn";
@@ -108,6 +114,25 @@ test("P36: the height of a validator that has lost memory itself does not prove 
     hear(seat, { type: "status", status: status({ height: 1, voteFloor }) });
   }
   expect([...node.seating.reported.keys()]).toEqual([2]);
+});
+
+test("P29: a leaving validator does not pool a change that a faulty proposer has already made final without effect", () => {
+  const params = { awayMs: 0 };
+  const { table } = createTestNode({ n: 5, params });
+  const change = { type: "remove", before: table.setHash as SetHash, until: 1 + ASK_HEIGHTS_MAX, seat: 1 } as const;
+  const approvals = [0, 2, 3, 4].map((seat) => ({ seat, vouched: true, signature: NO_CONSENT }));
+  const copyWith = (salt: number) => changeTransaction({ change, consent: NO_CONSENT, approvals }, Uint8Array.of(salt));
+  function pooledAfter(final: readonly Transaction[]): number {
+    const block = nextBlock(table, { tip: genesisTip(table), log: EMPTY_LOG }, [txOf("first"), ...final]);
+    const leaver = createTestNode({ n: 5, params, chain: [block] });
+    for (const { seat } of approvals) leaver.link(seat);
+    leaver.dispatch({ type: "leave", successor: null });
+    const id = changeIdOf(table.networkId, change);
+    const effects = approvals.flatMap((approval) => leaver.hear(approval.seat, { type: "approval", id, approval }));
+    leaver.settle([...effects, ...leaver.dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 })]);
+    return ownSize(leaver.node.pool);
+  }
+  expect([[], Array.from({ length: 256 }, (_, salt) => copyWith(salt))].map(pooledAfter)).toEqual([1, 0]);
 });
 
 /** Creates the state of a newcomer at a table that has finalized two blocks. */

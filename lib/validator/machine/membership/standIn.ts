@@ -11,16 +11,13 @@ import type { ChangeId, Seat } from "@/lib/protocol/chain/ids";
 import {
   type Approval,
   changeIdOf,
-  changeTransaction,
   consentBytes,
   NO_CONSENT,
   type SeatChange,
   type SeatMessage,
   vouchersNeeded,
 } from "@/lib/protocol/chain/seatChange";
-import { txIdOf } from "@/lib/protocol/chain/transaction";
-import { pooledTx } from "@/lib/protocol/mempool/pool";
-import { submitChange } from "@/lib/validator/machine/mempool/admission";
+import { isChangePending, submitChange } from "@/lib/validator/machine/mempool/admission";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import { isReadyForSeat } from "@/lib/validator/machine/state/executionState";
 import { ASK_HEIGHTS_MAX, ASK_RATE, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
@@ -86,7 +83,7 @@ export function pursue(context: Context): void {
   const { node, now, out } = context;
   const { seating, table, core } = node;
   const { own, bucket } = seating;
-  if (own?.id && own.txId !== null && pooledTx(node.pool, own.txId) === undefined) {
+  if (own?.id && own.txId !== null && !isChangePending(node, own.txId)) {
     const ask = seating.asks.get(own.id);
     if (ask !== undefined) gather(context, own.id, ask);
   }
@@ -104,7 +101,7 @@ export function pursue(context: Context): void {
     before: table.setHash as NonNullable<typeof table.setHash>,
     until: core.tip.height + ASK_HEIGHTS_MAX,
   };
-  seating.own = { ...about, seat, id: null, txId: null, submissions: 0 };
+  seating.own = { ...about, seat, id: null, txId: null };
   const newcomer = node.newcomer as NonNullable<typeof node.newcomer>;
   const change: SeatChange = { type: seat === table.n ? "add" : "replace", ...about, seat, newcomer };
   const bytes = consentBytes(changeIdOf(table.networkId, change));
@@ -119,7 +116,7 @@ export function pursue(context: Context): void {
 function wantedSeat(node: NodeState, nowMs: number): Seat {
   const { seating, table } = node;
   const own = seating.own?.before === table.setHash ? seating.own : null;
-  if (own !== null && own.txId !== null && pooledTx(node.pool, own.txId) !== undefined) return own.seat;
+  if (own !== null && isChangePending(node, own.txId)) return own.seat;
   const invited = [...seating.invitations.values()];
   const invitersOf = (seat: Seat): number => invited.filter((each) => each === seat).length;
   const [favourite] = invited.toSorted((a, b) => invitersOf(b) - invitersOf(a));
@@ -158,7 +155,7 @@ export function giveUp(node: NodeState, seat: Seat): AskMessage | null {
   if (setHash === null) return null;
   const about = { before: setHash, until: node.core.tip.height + ASK_HEIGHTS_MAX, seat };
   const change: SeatChange = { type: "remove", ...about };
-  node.seating.own = { ...about, id: changeIdOf(networkId, change), txId: null, submissions: 0 };
+  node.seating.own = { ...about, id: changeIdOf(networkId, change), txId: null };
   return { type: "ask", change, consent: NO_CONSENT };
 }
 
@@ -170,17 +167,12 @@ export function giveUp(node: NodeState, seat: Seat): AskMessage | null {
 export function gather(context: Context, id: ChangeId, { change, consent, approvals }: Ask): void {
   const { node } = context;
   const { own } = node.seating;
-  if (own?.id !== id || (own.txId !== null && pooledTx(node.pool, own.txId) !== undefined)) return;
+  if (own?.id !== id || isChangePending(node, own.txId)) return;
   const chosen = [...approvals.values()].sort(wordsFirst).slice(0, node.table.q);
   const words = chosen.filter(({ vouched }) => vouched).length;
   if (chosen.length < node.table.q || words < vouchersNeeded(node.table)) return;
   const bySeat = chosen.sort((a, b) => a.seat - b.seat);
-  // This node resubmits a change that was finalized without taking effect. Salt each submission with the submission
-  // count, so that it gets a new transaction ID and is not dropped as a duplicate.
-  const tx = changeTransaction({ change, consent, approvals: bySeat }, Uint8Array.of(own.submissions & 0xff));
-  own.submissions++;
-  own.txId = txIdOf(node.table.networkId, tx);
-  submitChange(context, own.txId, tx);
+  own.txId = submitChange(context, { change, consent, approvals: bySeat });
 }
 
 /**

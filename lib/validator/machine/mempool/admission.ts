@@ -5,9 +5,11 @@
  */
 
 import { present } from "@/lib/base/assert";
+import { fromHex } from "@/lib/base/bytes";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { submissionFault } from "@/lib/protocol/chain/reserved";
+import { type ApprovedChange, changeIn, changeTransaction } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { isOwn, LANE_LIMITS, ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
 import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
@@ -189,8 +191,31 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
   return null;
 }
 
-/** Submits a validator set change of this node. A change does not wait, and may use the end of the log (P29). */
-export function submitChange(context: Context, id: TxId, tx: Transaction): void {
+/**
+ * Submits a validator set change of this node, and returns the transaction's ID. A change that was final without taking effect
+ * needs another ID, so the salt comes from the tip.
+ * @param saltBytes from a node that may not submit, peers take only one (P19)
+ */
+export function submitChange({ node, out }: Context, approved: ApprovedChange, saltBytes = 1): TxId {
+  const { tip } = node.core;
+  const tx = changeTransaction(approved, fromHex(tip.id).slice(0, saltBytes));
+  const id = txIdOf(node.table.networkId, tx);
+  node.admission.changes.add(id);
+  out.push({ type: "lookUp", ids: [id], purpose: { type: "change", tx, tip: tip.height } });
+  return id;
+}
+
+export const isChangePending = ({ admission, pool }: NodeState, id: TxId | null): boolean =>
+  id !== null && (admission.changes.has(id) || pooledTx(pool, id) !== undefined);
+
+/**
+ * Anyone can put a copy of a change into a block, and a final transaction in the mempool would make every proposal of this
+ * validator invalid. A change does not wait in the queue, and may use the end of the log (P29).
+ */
+export function onChangeLookedUp(context: Context, id: TxId, tx: Transaction, isFinal: boolean): void {
+  const { node } = context;
+  node.admission.changes.delete(id);
+  if (isFinal || changeIn(tx)?.change.before !== node.table.setHash) return;
   const added = addSubmission(context.node, id, tx, true);
   if (typeof added === "string") write(context, [{ request: NO_REQUEST, at: 0, id, duplicate: added === "duplicate" }]);
   else answer(context, NO_REQUEST, 0, { ok: false, id, rejection: added });

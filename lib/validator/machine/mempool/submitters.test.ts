@@ -1,11 +1,11 @@
 /** Tests the parameter `submitters` on a single node (P19). The peers here send what a modified node would send. */
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
+import { fromHex, toHex } from "@/lib/base/bytes";
 import { checksOf } from "@/lib/protocol/chain/checks";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import { changeIdOf, changeTransaction, NO_CONSENT, type SeatChange } from "@/lib/protocol/chain/seatChange";
+import { changeIdOf, changeIn, changeTransaction, NO_CONSENT, type SeatChange } from "@/lib/protocol/chain/seatChange";
 import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submitter";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -152,10 +152,11 @@ describe("a change of the validator set", () => {
 
   test("is sent in full by a newcomer, whose announcements are ignored", () => {
     const node = linked({ seat: null });
-    const tx = txWith(GENUINE, 0);
+    node.node.table = table;
+    const tx = txWith(GENUINE, present(fromHex(node.node.core.tip.id)[0], "the salt"));
     const out: NodeEffect[] = [];
     const context = { node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] };
-    submitChange(context, idIn(table, tx), tx);
+    submitChange(context, present(changeIn(tx), "the change"));
     expect(sentTo(node.settle(out), 0)).toEqual([gossip(tx)]);
     expect(sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 0)).toEqual([gossip(tx)]);
   });

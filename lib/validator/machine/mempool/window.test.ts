@@ -1,7 +1,7 @@
 /** Tests the deduplication window on a single validator: block validity (P20) and exactly-once ordering (P19). */
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { changeTransaction, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
+import { NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { carrying, peerOf, proposal } from "@/lib/protocol/consensus/testing/testMessages";
 import { ownIds } from "@/lib/protocol/mempool/pool";
@@ -254,10 +254,8 @@ describe("at an anchor", () => {
     const out: NodeEffect[] = [];
     const context = { node: node.node, now: NOW, out, queue: [] };
     const { change } = present(giveUp(node.node, 2), "the request");
-    const tx = changeTransaction({ change, consent: NO_CONSENT, approvals: [] }, Uint8Array.of(0));
-    const id = idIn(table, tx);
+    const id = submitChange(context, { change, consent: NO_CONSENT, approvals: [] });
     present(node.node.seating.own, "the own change").txId = id;
-    submitChange(context, id, tx);
     node.settle(out);
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [id] }]);
   });

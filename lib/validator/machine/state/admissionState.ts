@@ -20,6 +20,8 @@ export interface Admission {
   readonly turns: Map<ClientId | null, RequestId[]>;
   /** The requests that are refused as soon as they would have to wait for room. */
   readonly withdrawn: Set<RequestId>;
+  /** This node's own changes of the validator set whose lookup is in progress. */
+  readonly changes: Set<TxId>;
   /** The size of the own user's requests. */
   readonly own: { txs: number; bytes: number };
   /** The lookups in progress. */
@@ -79,6 +81,7 @@ export const createAdmission = (): Admission => ({
   requests: new Map(),
   turns: new Map(),
   withdrawn: new Set(),
+  changes: new Set(),
   own: { txs: 0, bytes: 0 },
   lookUps: 0,
   awaited: 0,

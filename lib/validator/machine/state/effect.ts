@@ -145,6 +145,8 @@ export type LookUpPurpose =
       readonly signers?: readonly PublicKey[];
       readonly tip: Height;
     }
+  /** A change that this node submits itself (P29). */
+  | { readonly type: "change"; readonly tx: Transaction; readonly tip: Height }
   /** This validator's own answers to envelopes (P38). */
   | { readonly type: "answers"; readonly tip: Height }
   | { readonly type: "announce"; readonly from: PeerId }

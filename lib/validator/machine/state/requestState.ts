@@ -1,6 +1,6 @@
 /** P41, P43: the operator's motions and revival, and what all requests share: their expiry and their record in the store. */
 import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
-import type { ChangeId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { ChangeId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Approval, TableChange, VouchScope } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf, type RevivalStanding, type Standing } from "@/lib/protocol/chain/standing";
 import type { Request } from "@/lib/validator/records/requests";
@@ -46,6 +46,8 @@ export interface Ballot {
   readonly approvals: Map<Seat, Approval>;
   isSigning: boolean;
   txId: TxId | null;
+  /** The tip at which this validator last decided whether to submit the change. */
+  lookedAt: Height | null;
 }
 
 export const createRequests = (release: string): Requests => ({

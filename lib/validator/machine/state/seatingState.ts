@@ -64,7 +64,6 @@ export interface OwnAsk {
   id: ChangeId | null;
   /** The ID of the transaction that carries the approved change; null until that transaction is submitted. */
   txId: TxId | null;
-  submissions: number;
 }
 
 /** P23: the maximum number of seat requests that a node keeps at one time. */

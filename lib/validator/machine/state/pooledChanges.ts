@@ -1,0 +1,47 @@
+/** P29: finds the changes of the validator set in the mempool, and those among them whose approvals this node has verified. */
+import { equalBytes } from "@/lib/base/bytes";
+import type { Height } from "@/lib/protocol/chain/ids";
+import {
+  CHANGES_NAMESPACE,
+  changeIdOf,
+  changeIn,
+  isQuorum,
+  NO_CONSENT,
+  pendingChange,
+} from "@/lib/protocol/chain/seatChange";
+import { type Pooled, takeFromPool } from "@/lib/protocol/mempool/pool";
+import { ballotOf } from "./requestState";
+import type { NodeState } from "./state";
+
+/** True if the mempool has a change that can take effect in the next block, and whose approvals this validator has verified. */
+export function hasApprovedChange(node: NodeState): boolean {
+  const height = node.core.tip.height + 1;
+  return pooledChanges(node, height).some(
+    (pooled) => isApprovedHere(node, pooled) && pendingChange(node.table, height, pooled.tx) !== null,
+  );
+}
+
+const EVERYTHING = { txs: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };
+
+export const pooledChanges = ({ pool }: NodeState, height: Height): Pooled[] =>
+  changesAmong(takeFromPool(pool, EVERYTHING, height));
+
+export const hasOpenChanges = ({ seating }: NodeState): boolean =>
+  seating.asks.size + seating.requests.motions.size > 0;
+
+export const changesAmong = (pooled: readonly Pooled[]): Pooled[] =>
+  pooled.filter(({ tx }) => tx.namespace === CHANGES_NAMESPACE);
+
+/** True if this validator has already verified a quorum of the change's approvals (P31), which rules out a forgery. */
+export function isApprovedHere(node: NodeState, { tx }: Pooled): boolean {
+  const { table, seating } = node;
+  const approved = hasOpenChanges(node) ? changeIn(tx) : null;
+  if (approved === null || !isQuorum(table, approved.approvals)) return false;
+  const id = changeIdOf(table.networkId, approved.change);
+  const ask = ballotOf(seating, id) ?? seating.asks.get(id);
+  if (ask === undefined || !equalBytes("consent" in ask ? ask.consent : NO_CONSENT, approved.consent)) return false;
+  return approved.approvals.every(({ seat, vouched, signature }) => {
+    const held = ask.approvals.get(seat);
+    return held?.vouched === vouched && equalBytes(held.signature, signature);
+  });
+}
