@@ -3,6 +3,7 @@
  * the view up to date. Only the latest events are kept in memory.
  */
 
+import { fullBucket, spend } from "@/lib/base/tokenBucket";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { heightAt, type LogPart } from "@/lib/protocol/chain/logPart";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
@@ -59,7 +60,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
   let cause: number | null = null;
   const gathered = createGathered();
   const modeAfter = createFloorWatch();
-  const agendaNews = createAgendaWatch();
+  const agendaNews = createAgendaWatch(wallMs);
 
   function record(fact: TraceFact): void {
     const event: TraceEvent = { ...fact, seq: ++seq, at: wallMs(), causeSeq: fact.type === "message" ? null : cause };
@@ -147,15 +148,20 @@ function createFloorWatch(): (node: NodeState, note: NodeNote) => Mode | null {
   };
 }
 
+/** In characters of JSON. Traces are limited by their number of events, and a faulty validator can make an agenda 30 KB long. */
+const AGENDA_RATE = { burst: 1_000_000, perSecond: 4_000 };
+
 /** The returned function gives the agenda if it differs from the last one of the same state object. */
-function createAgendaWatch(): (node: NodeState | null) => TraceFact[] {
+function createAgendaWatch(wallMs: () => number): (node: NodeState | null) => TraceFact[] {
   const told = new WeakMap<NodeState, string>();
+  const budget = fullBucket();
   return (node) => {
-    if (node === null) return [];
+    if (node === null || spend(budget, AGENDA_RATE, 0, wallMs()) < 0) return [];
     const agenda = agendaViewOf(node);
     const text = JSON.stringify(agenda);
     if (text === told.get(node)) return [];
     told.set(node, text);
+    budget.tokens -= text.length;
     return [{ type: "agenda", agenda }];
   };
 }

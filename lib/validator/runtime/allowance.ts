@@ -16,6 +16,8 @@ export const MESSAGES_PER_SECOND = 400;
 /** The burst size. An honest peer sends many messages after a pause or a reconnection. */
 export const BURST_MAX = 2_000;
 const RATE: TokenRate = { burst: BURST_MAX, perSecond: MESSAGES_PER_SECOND };
+/** P41: a changed standing can cause a write, a trace event and messages to every peer. Honest standings change rarely. */
+export const STANDING_COST = 50;
 /** How long a peer waits after using up its allowance. Its messages are then processed in batches. */
 const WAIT_MS = 250;
 /**
@@ -38,6 +40,8 @@ export interface Allowances {
    * per peer may be pending.
    */
   take(peer: PeerId): Promise<void> | null;
+  /** Spends more of the allowance, for a message that has turned out to be costly. */
+  charge(peer: PeerId, messages: number): void;
   drop(peer: PeerId): void;
 }
 
@@ -96,6 +100,9 @@ export function createAllowances(clock: Clock, onLimited: (peer: PeerId) => void
       if (!allowance.isLimited) onLimited(peer);
       allowance.isLimited = true;
       return wait(allowance, WAIT_MS);
+    },
+    charge(peer, messages) {
+      refilled(peer).tokens -= messages;
     },
     drop: (peer) => void allowances.delete(peer),
   };

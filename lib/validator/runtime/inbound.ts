@@ -22,6 +22,7 @@ import {
   pastCertificate,
   WAITS,
 } from "@/lib/validator/machine/admit";
+import { STANDING_COST } from "./allowance";
 import { blame, compare, dispatch } from "./perform";
 import { halt, type Received, type ValidatorRuntime } from "./validatorRuntime";
 
@@ -169,9 +170,12 @@ function accept(
   bytes: number,
   verified: true | null,
 ): void {
-  const { watch } = runtime.deps;
+  const { watch, node } = runtime.deps;
   watch.message({ direction: "in", peer, message, bytes, verified });
   dispatch(runtime, { type: "message", from: peer, message });
+  // The state machine keeps a standing only if it has changed.
+  if (message.type === "standing" && node.peers.get(peer)?.standing === message)
+    runtime.allowances.charge(peer, STANDING_COST);
   watch.handled();
 }
 

@@ -3,7 +3,10 @@ import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import { MOTIONS_MAX, type Motion, motionIdOf, type RevivalReport } from "@/lib/protocol/chain/standing";
+import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
+import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { wireOf } from "@/lib/protocol/wire/codec";
 import { agendaOf } from "@/lib/validator/machine/membership/agenda";
 import { emptyTables } from "@/lib/validator/storage/tables";
 import { createTestNetwork, finalHeight, type TestHost, type TestNetwork } from "./testing/testNetwork";
@@ -29,6 +32,12 @@ const host = (seat: number): TestHost => present(network.hosts[seat], "a host");
 const keyOf = (seat: number) => toHex(host(seat).keys.signing.publicKey) as PublicKey;
 const agenda = (seat: number) => agendaOf(host(seat).runner.node);
 
+function restore(seat: number): void {
+  const { identity, signedGenesis } = host(seat).tables;
+  host(seat).tables = { ...emptyTables(identity), signedGenesis, forgot: true };
+  network.restart(seat);
+}
+
 test("P40, P41: an amendment needs q standing requests, which survive a restart and can be withdrawn", async () => {
   const hosts = await start(4);
   for (const seat of [0, 1]) expect(host(seat).runner.wish(SMALLER)).toBeUndefined();
@@ -45,6 +54,14 @@ test("P40, P41: an amendment needs q standing requests, which survive a restart 
   await advance(hosts);
   expect([host(1).runner.node.table.params.maxBlockTxs, agenda(0).requests]).toEqual([77, []]);
   expect(hosts.flatMap(({ blamed, stops }) => [...blamed, ...stops])).toEqual([]);
+});
+
+test("P41: the validators that have approved an amendment take turns, so the log has it once", async () => {
+  const hosts = await start(4);
+  for (const { runner } of hosts) runner.wish(SMALLER);
+  await network.until(() => hosts.every(({ runner }) => runner.node.sets.length === 2));
+  await advance(hosts);
+  expect(host(0).runner.node.core.tip.logSize).toBe(1);
 });
 
 test("P41: a quorum removes a dead member, and the table keeps its amended parameters", async () => {
@@ -67,11 +84,7 @@ test.each([
     const hosts = await start(seats);
     const present = hosts.filter(({ seat }) => !absent.includes(seat));
     for (const seat of [...lost, ...absent]) host(seat).runner.stop();
-    for (const seat of lost) {
-      const { identity, signedGenesis } = host(seat).tables;
-      host(seat).tables = { ...emptyTables(identity), signedGenesis, forgot: true };
-      network.restart(seat);
-    }
+    for (const seat of lost) restore(seat);
     for (const seat of absent) for (const other of present) network.cut(seat, other.seat);
     const tip = () => host(0).runner.node.core.tip;
     const isStuck = ({ seat, runner }: TestHost) => agenda(seat).stuck !== null && runner.node.core.tip.id === tip().id;
@@ -86,3 +99,42 @@ test.each([
     expect([agenda(0).stuck, agenda(0).requests]).toEqual([null, []]);
   },
 );
+
+test.each<readonly [string, Partial<RevivalReport>]>([
+  ["the last round", { round: ROUNDS_MAX - 3 }],
+  ["a finality vote that it never cast", { vote: { round: 2 ** 32 - 1, blockId: hashOf("none"), hasBlock: true } }],
+])("P43: a participant that reports %s does not keep the others from a revival without it", async (_, lie) => {
+  const hosts = await start(4);
+  const honest = hosts.slice(0, 3);
+  host(3).alter = (message) =>
+    message.type === "standing" && message.revival !== null
+      ? { ...message, revival: { ...message.revival, report: { ...message.revival.report, ...lie } } }
+      : message;
+  for (const seat of [2, 3]) host(seat).runner.stop();
+  for (const seat of [2, 3]) restore(seat);
+  const tipId = () => host(0).runner.node.core.tip.id;
+  const isStuck = ({ seat, runner }: TestHost) => agenda(seat).stuck !== null && runner.node.core.tip.id === tipId();
+  await expect.poll(() => hosts.every(isStuck)).toBe(true);
+  for (const { runner } of hosts) runner.wish({ type: "revive", tipId: tipId(), without: [] });
+  await expect.poll(() => honest.every(({ seat }) => agenda(seat).plan !== null)).toBe(true);
+  expect(honest.map(({ runner }) => runner.node.core.revival)).toEqual([undefined, undefined, undefined]);
+  for (const { runner } of honest) runner.wish({ type: "revive", tipId: tipId(), without: [keyOf(3)] });
+  await advance(honest);
+  expect(honest.flatMap(({ stops }) => stops)).toEqual([]);
+});
+
+test("P23, P41: a validator that changes its standing all the time gets little work out of its peer", async () => {
+  const { runner, tracer, notes } = present((await start(4))[0], "a host");
+  const [liar] = present([...runner.node.peers][0], "a peer");
+  const motions = Array.from({ length: MOTIONS_MAX }, (_, motion): Motion => {
+    const listed = Array.from({ length: 32 }, (_, at) => hashOf<PublicKey>(`${motion}/${at}`)).sort();
+    const keys = listed.map((key) => ({ list: "readers", key, isListed: true }) as const);
+    return { type: "amend", amendment: { values: [], keys } };
+  });
+  const about = { type: "standing", lostUntil: 0, vouched: [], motions, revival: null, bound: null } as const;
+  for (let count = 0; count < 200; count++)
+    runner.packet(liar, "control", wireOf(network.table).encode({ ...about, release: `1.${count}` }));
+  await network.until(() => tracer.events.some(({ type }) => type === "limited"));
+  expect(notes.filter(({ type }) => type === "standIns").length).toBeLessThan(200);
+  expect(JSON.stringify(tracer.events.filter(({ type }) => type === "agenda")).length).toBeLessThan(1_100_000);
+});

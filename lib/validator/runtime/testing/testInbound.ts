@@ -40,7 +40,14 @@ export function createTestInbound(options: TestNodeOptions = {}) {
       watch,
       onStop: (stop) => void failed.push(stop.type === "assertion" ? stop.error : stop),
     }),
-    allowances: { begin: ignored, served: ignored, rest: () => owed.shift() ?? null, take: () => early, drop: ignored },
+    allowances: {
+      begin: ignored,
+      served: ignored,
+      rest: () => owed.shift() ?? null,
+      take: () => early,
+      charge: ignored,
+      drop: ignored,
+    },
   };
   return {
     node,
