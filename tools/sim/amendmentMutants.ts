@@ -53,6 +53,11 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
       'if (effect.type === "serveRange" || isReader(effect.to)) return [effect];',
     ),
   ),
+  bug(
+    "amendment: an older release is shut out of a table that was never amended",
+    inMachine("state/readers", "needsUpgrade(node) && peer.level <", "peer.level <"),
+    inMachine("state/readers", "table.isAmended === true ||", "table.isAmended !== false ||"),
+  ),
   bug("readers: any proven key may read", inMachine("state/readers", "listed === provenKey", "provenKey !== null")),
   bug(
     "revival: forgets a block that one survivor voted to finalize",

@@ -7,7 +7,6 @@ import type { PeerId } from "@/lib/base/peer";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Status } from "@/lib/protocol/chain/status";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
-import { needsUpgrade } from "@/lib/validator/machine/state/readers";
 import { setOf } from "./setBooks";
 import { fail, hostBook } from "./state";
 
@@ -29,7 +28,10 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   if (peer === undefined) return null;
   // P40, P42: access.ts checks what the other peers get.
   const set = setOf(world, host);
-  const isExempt = (peer.seat === null && set.params.readers !== undefined) || (needsUpgrade(node) && peer.level < 2);
+  const { readers, submitters = [] } = set.params;
+  const isListed = readers === undefined || [...readers, ...submitters].some((key) => key === peer.provenKey);
+  const isAmending = set.isAmended || node.amendingAt > node.core.tip.height;
+  const isExempt = (peer.seat === null && !isListed) || (isAmending && peer.level < 2);
   if (message.type === "hello")
     return { greeted: isExempt || message.sealed === null || peer.network === "ours", answers: false };
   if (message.type !== "status" || message.status.height > node.core.current.height) return null;

@@ -22,7 +22,7 @@ function judgeResponse(world: World, host: Host, request: RequestId, response: S
     if (response.rejection.code === "not-submitter") return judgeExclusion(world, host);
     if (
       response.id !== null &&
-      !oracle.requests.reserved.has(response.id) &&
+      !(oracle.requests.reserved.has(response.id) && setOf(world, host).params.sealedMax) &&
       oracle.accepted.get(response.id) === host.index &&
       response.rejection.code !== "storage-full"
     )

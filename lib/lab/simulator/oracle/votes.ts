@@ -207,7 +207,7 @@ function judgeBasis({ disk }: Host, vote: SlotMessage): void {
     fail("S5", `seat ${seat} voted for finality in ${height}/${round} without its certificate durable`);
   const leads = ({ type, round: at }: (typeof certificates)[number]): boolean =>
     type === "nullify" ? at === round - 1 : type === "attest" && (at === round || at === round - 1);
-  const isRevived = round <= (disk.revival?.round ?? 0);
+  const isRevived = round === disk.revival?.round && height <= disk.revival.height + 1;
   if (round > 0 && !isRevived && !certificates.some(leads))
     fail("S5", `seat ${seat} voted in ${height}/${round} without what led there durable`);
 }

@@ -129,7 +129,8 @@ export function judgeStatus(run: StateRun, node: EvmNode, worker: Worker, status
     mark(run.world, "a seat that signed another state was named");
   }
   const askedUnder = run.world.oracle.sets.find(({ hash }) => hash === validator?.seating.own?.before);
-  if (role === "newcomer" && validator?.core.seat === null && askedUnder?.params.evm?.rules && !node.wasReady)
+  // A member of that set asks to leave it.
+  if (role === "newcomer" && askedUnder?.params.evm?.rules && !askedUnder.keys.includes(index) && !node.wasReady)
     fail("S28", `host ${index} asks for a seat before its executor is ready`);
   node.wasReady ||= status.isReady;
   const certificate = worker.executor.certificate();
@@ -186,7 +187,8 @@ export function* progressDemands(run: StateRun): Generator<Demand> {
       `host ${honest().find(isLate)?.host.index} has ${what} past height ${goal}; seats ${seats()}; ${nodes.map(lineOf).join("; ")}`,
   });
   const hasCertificates = () => latestSet(world.oracle).params.evm?.rules !== undefined;
-  const canJoin = () => hasCertificates() && signers() > faultyMax(seats().length);
+  // Under the first rules every node keeps and executes all blocks, so it needs no vote.
+  const canJoin = () => !hasCertificates() || signers() > faultyMax(seats().length);
   const canCertify = () => hasCertificates() && signers() >= quorumOf(seats().length);
   yield demand("L14", "no right chain", ({ worker, health }) =>
     health === "wrong" ? canCertify() : canJoin() && (worker?.chain?.tableHeight() ?? 0) <= goal,
