@@ -81,6 +81,13 @@ test.skipIf(!isWebRtcInstalled())("only readers have links", { timeout: 6 * PATI
   await stranger.line(/warning: not-reader: .*start it with --key FILE/);
   await gateway.line(new RegExp(`not-reader: .*add the key ${ofGateway.key} as a reader`));
   await until(() => expect(guests()).toEqual([]));
+  // The gateway could never pass a transaction on, so it accepts none.
+  const submission = { method: "POST", headers: { "content-type": "application/json" }, body: '{"text":"lost"}' };
+  const refusals = [await fetch(`${url}/transactions`, submission), await fetch(new URL("../ready", `${url}`))];
+  expect(await Promise.all(refusals.map((response) => response.json()))).toMatchObject([
+    { status: 503, detail: expect.stringContaining("do not accept this gateway's key") },
+    { status: 503, detail: expect.stringContaining("does not list the gateway's key") },
+  ]);
   const removedAt = await agree(validators, (seats) => seats.remove(eveKey));
   const listedAt = await agree(validators, (seats) => seats.amend({ addReaders: [ofGateway.key] }));
 

@@ -22,6 +22,7 @@ export interface Observer extends Pick<RoundtableApi, "status" | "view" | "on"> 
   isRunning(): boolean;
   /** False if its disk can't keep what is submitted over a restart. */
   isDurable(): boolean;
+  isTurnedAway(): boolean;
   /** Why its last session failed, until a new one works; else null. */
   fault(): string | null;
   /** Called whenever a session has started to follow the started table. */
@@ -99,6 +100,7 @@ export function keepObserver(deps: ObserverDeps): KeptObserver {
     isInRoom: () => state.isInRoom,
     isRunning: () => state.isRunning,
     isDurable: () => state.session?.isDurable() ?? true,
+    isTurnedAway: () => state.session?.isTurnedAway() ?? false,
     fault: () => state.fault,
     hasSeat: () => state.session?.hasSeat() ?? null,
     onGenesis: (run) => void state.genesisHandlers.push(run),

@@ -26,6 +26,8 @@ export interface ObserverSession extends Pick<RoundtableApi, "status" | "view" |
   /** Opens the store and joins the room. */
   start(): void;
   isDurable(): boolean;
+  /** P42: true while the validators refuse to link with this node. */
+  isTurnedAway(): boolean;
   /** Whether a validator is in the room or linked; null until the session has joined the room. */
   hasSeat(): boolean | null;
   close(): Promise<void>;
@@ -74,6 +76,10 @@ export async function openObserverSession(
     ask: async (question) => session.node().ask(question),
     start: () => void session.start().catch((fault) => tell({ event: "failed", code: "crash", detail: String(fault) })),
     isDurable: () => session.store.getState().self?.durable !== false,
+    isTurnedAway() {
+      const { unlisted, view } = session.store.getState();
+      return unlisted !== null && view.peers.every(({ seat }) => seat === null);
+    },
     hasSeat() {
       const { room, members, networkId, view } = session.store.getState();
       if (view.peers.some(({ seat }) => seat !== null)) return true;

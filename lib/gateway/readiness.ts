@@ -31,6 +31,7 @@ const OF_ARCHIVE = {
   archive: ({ table }) => table.faults().archive && "cannot be archived; the gateway's log says why",
   "not-connected"({ table, view }) {
     if (!table.observer.isInRoom()) return "has no validator online, or the gateway has no free observer";
+    if (table.observer.isTurnedAway()) return "does not list the gateway's key among its readers or submitters";
     return connectedIn(view) === 0 && "has no validator that the gateway is connected to";
   },
   pruned: ({ table }) => table.isCutOff() && "has only peers that have pruned the gateway's next block",

@@ -93,6 +93,7 @@ async function submitTo(
   const { observer } = table;
   const refusal = observerRefusal(table) ?? (observer.isDurable() ? undefined : NOT_KEPT);
   if (refusal !== undefined) return refuseAll(given, refusal);
+  if (observer.isTurnedAway()) return refuseAll(given, TURNED_AWAY);
   const { request, client, untilMs } = terms;
   const withinMs = Math.max(0, Math.floor(untilMs - performance.now()));
   try {
@@ -116,6 +117,11 @@ const refuseAll = (txs: readonly GivenTransaction[], refusal: ApiRefusal): reado
   txs.map(() => err(refusal));
 
 const NOT_KEPT = refuse("storage-full", "the gateway could not store the transaction on its disk");
+
+/** P42: such a gateway gets no blocks, so it may not know that its key was revoked. A validator that is behind may err. */
+const TURNED_AWAY = refuse("not-ready", "the validators do not accept this gateway's key; use another gateway", {
+  retryAfterMs: 5_000,
+});
 
 const CUT_OFF = refuse("not-ready", "all peers have pruned blocks that this gateway lacks; use another gateway", {
   retryAfterMs: 5_000,

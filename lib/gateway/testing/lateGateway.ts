@@ -157,6 +157,7 @@ function observerOf(chain: GrowingChain, observed: Observed, watchers: Watchers)
     isRunning: () => true,
     fault: () => null,
     isDurable: () => true,
+    isTurnedAway: () => false,
     onGenesis: () => undefined,
     close: async () => undefined,
   };

@@ -156,6 +156,7 @@ function observerOf({ signedGenesis }: TestNetwork, host: TestHost): Observer {
     isRunning: () => true,
     fault: () => null,
     isDurable: () => true,
+    isTurnedAway: () => false,
     onGenesis: (run) => queueMicrotask(() => run(signedGenesis)),
     close: async () => undefined,
   };
