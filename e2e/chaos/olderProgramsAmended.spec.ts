@@ -39,7 +39,7 @@ async function openTable(site: TestSite, room: string, seats: readonly Headless[
     link: `${site.origin}/r/${room}#${networkId}`,
     atGateway: ["--server", url, "--room", room],
     final: async (text: string) => client.waitForReceipt(await client.submit(text)),
-    amend: (params: Readonly<Record<string, number>>) =>
+    amend: (params: Readonly<Record<string, number | string>>) =>
       untilChanged(first, () => Promise.all(seats.map(({ api }) => api.seats.amend({ params })))),
   };
 }
@@ -141,6 +141,18 @@ test("peers of 1.1.0 stop at an amendment, say why, and catch up when upgraded",
   // Without this validator, the quorum needs the upgraded one.
   await seats[2]?.close();
   await final("with the upgraded validator");
+});
+
+test("an observer of 1.1.0 is told to upgrade on a table with readers too", async ({ site, workspace }, testInfo) => {
+  testInfo.skip(olderVersion === "1.0.0", "release 1.0.0 knows no version 3");
+  const room = await site.room({ version: 3, seats: 4 });
+  const { link, amend } = await openTable(site, room, await startSeats(site, room, 4));
+  await amend({ readers: "listed" });
+  const observer = startOlder(workspace, "validator", "observer", ["--room", link, "--json", "--watch"]);
+  await expect
+    .poll(() => JSON.stringify(observer.of("warning").map(({ detail }) => detail)))
+    .toContain("upgrade Roundtable");
+  expect(observer.of("block")).toEqual([]);
 });
 
 test("validators of 1.1.0 and today's rotate keys and remove a seat together", async ({

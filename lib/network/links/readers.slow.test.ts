@@ -64,6 +64,22 @@ test("a peer that is turned away dials each validator at most every ten seconds,
   expect(await table.whenReady(() => isFullMesh([...seats, eve]), TURNED_AWAY_MS + 2_000)).toBe(true);
 });
 
+test("strangers that ignore refusals, as release 1.1.0 does, get brief links, one at a time", async () => {
+  const { table, seats } = await startedTable(47);
+  const older = ["eve", "fay", "gus"].map((name) => come(table, name, "observer"));
+  Object.assign(table.server, { delayOf: ({ body }: { body: string }) => (body === "not-reader" ? 1e9 : 1) });
+  const linked = new Set<string>();
+  for (let second = 0; second < 120; second++) {
+    await elapse(table, 1_000);
+    for (const { links } of seats) {
+      expect(links.size).toBeLessThanOrEqual(seats.length);
+      for (const session of links.values()) linked.add(session);
+    }
+  }
+  expect(older.filter(({ session }) => !linked.has(session))).toEqual([]);
+  expect(story(seats[0] as Tab).length).toBeGreaterThan(seats.length + 1);
+});
+
 test("a proof that arrives after its dial counts, and a proof copied from another session does not", async () => {
   const { table, seats } = await startedTable(43, { listed: ["gateway"] });
   Object.assign(table.server, { delayOf: ({ body }: { body: string }) => (body.startsWith("key ") ? 300 : 1) });

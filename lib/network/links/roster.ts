@@ -19,6 +19,10 @@ export interface Member {
   readonly claimedKey: PublicKey | null;
   /** The key that an observer has proved in a notice (readers.ts). */
   provenKey: PublicKey | null;
+  /** When this node turned the peer away (readers.ts), or `understood` once the peer has confirmed a refusal. */
+  refusal: number | "understood" | null;
+  /** Whether this node has confirmed a refusal by the peer. */
+  hasConfirmed: boolean;
   /** Time of the session's first presence; later presences do not change it. */
   readonly sinceMs: number;
   readonly dialMessages: ReplayWindow;
@@ -49,7 +53,17 @@ export function admit(
   const dialMessages = known?.dialMessages ?? createReplayWindow();
   const member: Member = isSame
     ? known
-    : { session, seatKey, claimedKey, provenKey: null, sinceMs: issuedAtMs, dialMessages, isPresent: true };
+    : {
+        session,
+        seatKey,
+        claimedKey,
+        provenKey: null,
+        refusal: null,
+        hasConfirmed: false,
+        sinceMs: issuedAtMs,
+        dialMessages,
+        isPresent: true,
+      };
   member.seatKey = seatKey;
   member.isPresent = true;
   roster.members.delete(session);
