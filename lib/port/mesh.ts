@@ -54,7 +54,7 @@ export type NodeToMesh =
   | { readonly type: "fault"; readonly peer: PeerId; readonly code: string; readonly detail: string }
   /** The data channel that the worker was given has failed: the link is closed. */
   | { readonly type: "broken"; readonly peer: PeerId; readonly reason: LinkDownReason }
-  /** P42: sent when they change. Null if anybody may read. */
+  /** P42: sent when they change. Null if the table has no list of readers. */
   | { readonly type: "readers"; readonly readers: Readers | null }
   /**
    * Sent every PULSE_MS while the worker is alive; drives the heartbeats, timeouts and retries of the mesh.

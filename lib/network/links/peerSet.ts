@@ -89,7 +89,7 @@ export interface PeerSet {
   seats: ReadonlySet<PublicKey> | null;
   /** The keys of newcomers that a validator has vouched for (P31). */
   vouched: ReadonlySet<PublicKey>;
-  /** Null on a table that anybody may read. */
+  /** Null on a table without a list of readers. */
   readers: Readers | null;
   /** The dials of strangers that have not been refused yet, oldest first. */
   readonly knocks: Map<Member, { readonly sinceMs: number; readonly retry: () => void }>;
