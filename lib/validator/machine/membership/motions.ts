@@ -29,15 +29,14 @@ export function pumpMotions(context: Context): void {
   for (const [motionId, moved] of node.seating.requests.motions) {
     const ballot = renewBallot(node, moved);
     if (ballot === null || seat === null) continue;
-    const movers = moversOf(node, motionId);
-    const isDue = mode.type === "active" && movers.length >= node.table.q;
+    const isDue = mode.type === "active" && moversOf(node, motionId).length >= node.table.q;
     if (isDue && !ballot.isSigning && obstacleOf(node, moved.motion) === undefined) {
       ballot.isSigning = true;
       const unsigned = { seat, vouched: true };
       const purpose = { type: "approval", id: ballot.id, ...unsigned } as const;
       out.push({ type: "signSeating", bytes: approvalBytes(ballot.id, unsigned), purpose });
     }
-    submitBallot(context, ballot, movers);
+    submitBallot(context, ballot);
   }
 }
 
@@ -104,10 +103,10 @@ export function obstacleOf(node: NodeState, motion: Motion): string | undefined 
 }
 
 /**
- * The validators that have the motion take turns, one for each height, so that the log normally gets one copy of the change. A
- * change that was final without taking effect is submitted again.
+ * The seats take turns, one for each height, so that the log normally gets one copy of the change. The turns must not depend on
+ * standings, which faulty validators control. A change that was final without taking effect is submitted again.
  */
-function submitBallot(context: Context, ballot: Ballot, movers: readonly Seat[]): void {
+function submitBallot(context: Context, ballot: Ballot): void {
   const { node } = context;
   const { table, core } = node;
   const { height } = core.tip;
@@ -115,7 +114,7 @@ function submitBallot(context: Context, ballot: Ballot, movers: readonly Seat[])
   ballot.lookedAt = height;
   // P14: an idle table would pass the turn on only once a minute.
   feed(context, { type: "rouse" });
-  if (movers[height % movers.length] !== core.seat || isChangePending(node, ballot.txId)) return;
+  if (height % table.n !== core.seat || isChangePending(node, ballot.txId)) return;
   if (hasApprovedChange(node)) return;
   const approvals = [...ballot.approvals.values()].sort((a, b) => a.seat - b.seat).slice(0, table.q);
   ballot.txId = submitChange(context, { change: ballot.change, consent: NO_CONSENT, approvals }, SALT_BYTES);

@@ -25,7 +25,7 @@ test("P41: a motion ends after 7 days, and a vouch for any seat after 365", () =
   expect([7 * DAY_MS - 1, 1, 358 * DAY_MS].map(storedAfter)).toEqual([["vouch", "motion"], ["vouch"], []]);
 });
 
-test("P41: a proposer cannot block an amendment by making copies of the change final without effect", () => {
+test("P41: a proposer cannot block an amendment by making copies of it final without effect, or by shifting the turns", () => {
   const params = { dedupWindow: DEDUP_WINDOW };
   const { table } = createTestNode({ n: 5, params });
   const motion = { type: "amend", amendment: { values: [{ name: "maxBlockTxs", value: 77 }], keys: [] } } as const;
@@ -36,11 +36,11 @@ test("P41: a proposer cannot block an amendment by making copies of the change f
   );
   const block = nextBlock(table, { tip: genesisTip(table), log: EMPTY_LOG }, [txOf("first"), ...copies]);
   const mover = createTestNode({ n: 5, params, chain: [block] });
-  const standing = { release: "", lostUntil: 0, vouched: [], motions: [motion], revival: null, bound: null };
+  const standing = { release: "", lostUntil: 0, vouched: [], revival: null, bound: null };
   for (const { seat } of approvals) {
     mover.link(seat);
     mover.hear(seat, { type: "level", level: WIRE_LEVEL.own });
-    mover.hear(seat, { type: "standing", ...standing });
+    mover.hear(seat, { type: "standing", ...standing, motions: seat === 0 ? [] : [motion] });
   }
   mover.dispatch({ type: "wish", wish: motion });
   const id = changeIdOf(table.networkId, change);
