@@ -17,6 +17,8 @@ export interface RequestBook {
   readonly skipped: Set<string>;
   /** By height: the round in which the newest opened revival continues. */
   readonly continued: Map<Height, Round>;
+  /** `host/height/round`: the rounds that a host has entered by opening a revival. */
+  readonly opened: Set<string>;
 }
 
 export interface AskedMotion {
@@ -42,4 +44,5 @@ export const createRequestBook = (): RequestBook => ({
   forgotten: new Set(),
   skipped: new Set(),
   continued: new Map(),
+  opened: new Set(),
 });

@@ -53,7 +53,8 @@ export function judgeRevival(world: World, host: Host, { height, round, finalRou
   const changesSet = setAt(oracle, height + 1).from === height + 1;
   const hasNext = finalRound !== null && !changesSet;
   for (let skipped = 0; hasNext && skipped < round; skipped++) skip(world, height + 1, skipped);
-  const { continued } = oracle.requests;
+  const { continued, opened } = oracle.requests;
+  for (const at of finalRound === null ? [height] : [height, height + 1]) opened.add(`${host.index}/${at}/${round}`);
   if ((continued.get(height) ?? round) < round) mark(world, "a table was revived twice at one height");
   for (const at of hasNext ? [height, height + 1] : [height])
     continued.set(at, Math.max(round, continued.get(at) ?? 0));

@@ -184,7 +184,7 @@ export function judgeSent(world: World, host: Host, message: WireMessage): void 
   // The disk reports this slot as damaged (P17), so the vote was signed earlier and has come back from a peer.
   if (host.disk.damaged.has(slot)) return;
   if (host.disk.slots.get(slot)?.type !== vote.type) fail("S5", `seat ${seat} said ${where} before it was durable`);
-  judgeBasis(host, vote);
+  judgeBasis(world, host, vote);
 }
 
 /** Records any proposal that is sent, since others may attest it. */
@@ -195,7 +195,7 @@ export function onProposalSeen({ oracle, dials }: World, { proposal, header, txI
 }
 
 /** P16: the block and the certificates that justify a vote are stored durably with the vote. */
-function judgeBasis({ disk }: Host, vote: SlotMessage): void {
+function judgeBasis({ oracle }: World, { disk, index }: Host, vote: SlotMessage): void {
   const { height, round, seat } = vote;
   const certificates = [...disk.certificates.values()].filter((held) => held.height === height);
   if (vote.type === "propose" || vote.type === "attest") {
@@ -207,7 +207,8 @@ function judgeBasis({ disk }: Host, vote: SlotMessage): void {
     fail("S5", `seat ${seat} voted for finality in ${height}/${round} without its certificate durable`);
   const leads = ({ type, round: at }: (typeof certificates)[number]): boolean =>
     type === "nullify" ? at === round - 1 : type === "attest" && (at === round || at === round - 1);
-  const isRevived = round === disk.revival?.round && height <= disk.revival.height + 1;
+  // P43: a later promise replaces the stored revival, and the host may still repeat its vote.
+  const isRevived = oracle.requests.opened.has(`${index}/${height}/${round}`) && round <= (disk.revival?.round ?? 0);
   if (round > 0 && !isRevived && !certificates.some(leads))
     fail("S5", `seat ${seat} voted in ${height}/${round} without what led there durable`);
 }
