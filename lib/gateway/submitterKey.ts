@@ -3,7 +3,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { TableArchive } from "./archive/archive";
 import type { ArchivingDeps } from "./archiving";
 
-interface KeyedTable {
+export interface KeyedTable {
   readonly submitter: PublicKey | undefined;
   readonly archive: TableArchive | null;
 }

@@ -8,6 +8,7 @@ import { type ArchivedTable, BEHIND, createDuplicateCheck, type Found } from "./
 import type { Observer } from "./observer";
 import { type ApiRefusal, refuse } from "./problems";
 import type { GivenTransaction } from "./submissions";
+import { isKeyUnlisted, type KeyedTable } from "./submitterKey";
 import { type ObservedTable, observerRefusal, refusalOf, refusalWith } from "./tableRefusals";
 
 export interface Submitted {
@@ -23,7 +24,7 @@ export interface Submission {
   withdraw(): void;
 }
 
-type Table = ObservedTable & ArchivedTable & { isCutOff(): boolean };
+type Table = ObservedTable & ArchivedTable & KeyedTable & { isCutOff(): boolean };
 
 /** One request in the observer's admission queue. */
 interface Terms {
@@ -93,7 +94,7 @@ async function submitTo(
   const { observer } = table;
   const refusal = observerRefusal(table) ?? (observer.isDurable() ? undefined : NOT_KEPT);
   if (refusal !== undefined) return refuseAll(given, refusal);
-  if (observer.isTurnedAway()) return refuseAll(given, TURNED_AWAY);
+  if (observer.isTurnedAway() && !isKeyUnlisted(table)) return refuseAll(given, TURNED_AWAY);
   const { request, client, untilMs } = terms;
   const withinMs = Math.max(0, Math.floor(untilMs - performance.now()));
   try {

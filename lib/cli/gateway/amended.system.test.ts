@@ -157,4 +157,9 @@ test.skipIf(!isWebRtcInstalled())("a gateway follows its table's life", LONG, as
   await untilReadiness({ ready: true });
   for (const { text } of receipts) await verifyReceipt(text, { networkId });
   expect((await client.waitForOpening(await client.submitSealed("revived"))).type).toBe("opened");
+
+  // A gateway that has seen its revocation gives the same final refusal after it has lost its links.
+  await amend({ revokeSubmitters: [key], params: { readers: "listed" } });
+  await untilReadiness({ detail: expect.stringContaining("readers") });
+  expect(await codeOf(client.submit("too late"))).toBe("not-submitter");
 });
