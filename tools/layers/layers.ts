@@ -4,12 +4,15 @@
  * import rules in layers.biome.json.
  */
 
+import { BRIDGE_FORMAT_LAYERS, BRIDGE_NODE_LAYERS } from "./bridgeLayers";
+import { CHAIN_LAYERS } from "./chainLayers";
 import { type Layer, PROTOCOL_LAYERS } from "./protocolLayers";
 import { VALIDATOR_LAYERS } from "./validatorLayers";
 
 /** Keyed by folder, lowest first. */
 export const LAYERS = {
   ...PROTOCOL_LAYERS,
+  ...BRIDGE_FORMAT_LAYERS,
   "lib/evm/engine": {
     what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
     program: "worker",
@@ -93,34 +96,8 @@ export const LAYERS = {
     // Only the folder states, which no sandbox loads, uses lib/evm and ox.
     packages: ["ox"],
   },
-  "lib/evm/chain": {
-    what: "derives an Ethereum chain from one namespace of a table, and stores it",
-    program: "worker",
-    folders: ["base", "protocol/crypto", "protocol/chain", "protocol/envelope", "evm/engine"],
-    // viem signs transactions in the folder `testing`.
-    packages: ["ox", "viem"],
-  },
-  "lib/evm/snapshot": {
-    what: "a certified state as pieces that are checked one by one: reading, loading, and the file",
-    program: "worker",
-    folders: ["base", "protocol/crypto", "protocol/chain", "evm/engine", "evm/certificates", "evm/chain"],
-    packages: ["ox"],
-  },
-  "lib/evm/executor": {
-    what: "what a node decides about its Ethereum chain: executing, voting, serving and loading snapshots, pruning",
-    program: "worker",
-    folders: [
-      "base",
-      "protocol/crypto",
-      "protocol/chain",
-      "port",
-      "evm/engine",
-      "evm/certificates",
-      "evm/chain",
-      "evm/snapshot",
-    ],
-    packages: ["ox"],
-  },
+  ...CHAIN_LAYERS,
+  ...BRIDGE_NODE_LAYERS,
   "lib/lab/sandbox": {
     what: "a simulated table that a person runs, steps, rewinds and forks",
     program: "worker",
@@ -146,6 +123,7 @@ export const LAYERS = {
     what: "Ethereum's JSON-RPC methods on the derived chain, and the transactions that wait for a block",
     program: "worker",
     folders: [
+      "bridge/format",
       "base",
       "protocol/chain",
       "protocol/envelope",
@@ -198,6 +176,9 @@ export const LAYERS = {
     what: "runs a chain in a worker, for a gateway and for a tab: messages, loop, feed and storage in SQLite",
     program: "worker",
     folders: [
+      "bridge/format",
+      "bridge/chain",
+      "bridge/seat",
       "base",
       "protocol/chain",
       "trace",
@@ -221,6 +202,8 @@ export const LAYERS = {
     what: "tables over HTTP: an observer and an archive of each, and the server that answers from them",
     program: "page",
     folders: [
+      "bridge/format",
+      "bridge/l1",
       "base",
       "protocol/crypto",
       "protocol/merkle",

@@ -138,6 +138,14 @@ export const hexOf = <T extends string>(byteLength: number): Part<T> => ({
   },
 });
 
+/** As {@link hexOf}, with Ethereum's prefix. */
+export const prefixedHexOf = (byteLength: number): Part<`0x${string}`> =>
+  mapped(
+    hexOf<string>(byteLength),
+    (digits): `0x${string}` => `0x${digits}`,
+    (hex) => hex.slice(2),
+  );
+
 /** A 32-bit byte length, then UTF-8; ill-formed UTF-8 is refused. */
 export const textUpTo = (maxBytes: number): Part<string> =>
   mapped(

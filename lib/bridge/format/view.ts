@@ -1,0 +1,71 @@
+/** What the two chains tell about a bridge. Addresses and hashes are in lower case. This file imports no code, so every folder may use it. */
+import type { Hex } from "ox/Hex";
+import type { Deposit } from "./deposit";
+import type { Output } from "./output";
+
+/** The bridge as the L2 has derived it. Plain JSON, and the result of `roundtable_getBridge`. */
+export interface BridgeView {
+  readonly networkId: string;
+  readonly l1ChainId: number;
+  readonly deadlineSeconds: number;
+  readonly tableHeight: number;
+  /** Null until the first committee has formed. */
+  readonly portal: Hex | null;
+  /** The hash that the portal's constructor takes. */
+  readonly firstCommittee: Hex | null;
+  /** The members that sign the next output. The zero address stands for a seat without a binding. */
+  readonly committee: readonly Hex[];
+  readonly seats: readonly SeatView[];
+  /** How many deposits a quorum has reported, and how many of them the chain has executed. */
+  readonly accepted: number;
+  readonly executed: number;
+  /** The output that waits for votes. */
+  readonly open: { readonly output: Output; readonly signers: readonly Hex[] } | null;
+  /** Oldest first: the handovers that the L1 may still lack, and the newest certified output. */
+  readonly certified: readonly CertifiedView[];
+  /** The newest output that a quorum has seen on the L1; 0 if there is none. */
+  readonly l1OutputNumber: number;
+  /** Whether a quorum has seen the freeze. The chain has then ended. */
+  readonly isFrozen: boolean;
+  /** The first height of the newest validator set that needs no further handover. */
+  readonly settledFrom: number;
+}
+
+/** A current seat, and its newest report. */
+export interface SeatView {
+  readonly signingKey: string;
+  /** Of its bridge key; null until the seat has bound one. */
+  readonly address: Hex | null;
+  readonly outputNumber: number;
+  readonly isFrozen: boolean;
+  /** The transaction hashes of the deposits from the index `accepted` on. */
+  readonly deposits: readonly Hex[];
+}
+
+/** `output`, `members` and `signatures` are the arguments of the portal's `submit`. */
+export interface CertifiedView {
+  readonly output: Output;
+  readonly members: readonly Hex[];
+  readonly signers: readonly Hex[];
+  readonly signatures: Hex;
+}
+
+/** The portal at one block of the L1. */
+export interface PortalReading extends Pick<Output, "l2BlockNumber"> {
+  /** Of the newest output; 0 if there is none. */
+  readonly outputNumber: number;
+  readonly isFrozen: boolean;
+  /** The index of the first of `deposits`, which are consecutive. */
+  readonly first: number;
+  readonly deposits: readonly Deposit[];
+}
+
+/** Where a seat reads the L1. */
+export interface L1Endpoint {
+  readonly url: string;
+  /** How many blocks before the newest one the seat reads; null for the finalized block. */
+  readonly depth: number | null;
+}
+
+/** The L1 that a web server runs for tables that have no other. */
+export const PRACTICE_L1 = { chainId: 900, path: "/api/v1/l1" } as const;

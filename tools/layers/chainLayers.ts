@@ -1,0 +1,34 @@
+/** The rows of layers.ts for deriving, storing and running an Ethereum chain. */
+import type { Layer } from "./protocolLayers";
+
+export const CHAIN_LAYERS = {
+  "lib/evm/chain": {
+    what: "derives an Ethereum chain from one namespace of a table, and stores it",
+    program: "worker",
+    folders: ["base", "protocol/crypto", "protocol/chain", "protocol/envelope", "bridge/format", "evm/engine"],
+    // viem signs transactions in the folder `testing`.
+    packages: ["ox", "viem"],
+  },
+  "lib/evm/snapshot": {
+    what: "a certified state as pieces that are checked one by one: reading, loading, and the file",
+    program: "worker",
+    folders: ["base", "protocol/crypto", "protocol/chain", "evm/engine", "evm/certificates", "evm/chain"],
+    packages: ["ox"],
+  },
+  "lib/evm/executor": {
+    what: "what a node decides about its Ethereum chain: executing, voting, serving and loading snapshots, pruning",
+    program: "worker",
+    folders: [
+      "base",
+      "protocol/crypto",
+      "protocol/chain",
+      "port",
+      "bridge/format",
+      "evm/engine",
+      "evm/certificates",
+      "evm/chain",
+      "evm/snapshot",
+    ],
+    packages: ["ox"],
+  },
+} as const satisfies Readonly<Record<string, Layer>>;
