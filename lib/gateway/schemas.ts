@@ -175,6 +175,7 @@ export const tableSchema = z
               .object({ networkId: hash, height: count, logRoot: hash, blockNumber: count })
               .extend({ blockHash: hash, stateRoot: hash, remainderHash: hash })
               .optional(),
+            l1: z.object({ chainId: count, deadlineSeconds: count }).optional(),
           })
           .optional(),
       })

@@ -10,6 +10,7 @@ import {
   type EvmRules,
   type FundedAccount,
   isEvmAddress,
+  type L1Params,
 } from "@/lib/protocol/chain/evmParams";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, LogRoot, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
@@ -78,6 +79,7 @@ const evm = record<EvmParams>({
       ...{ blockNumber: whole, blockHash: text, stateRoot: text, remainderHash: text },
     }),
   ),
+  l1: maybe(record<L1Params>({ chainId: whole, deadlineSeconds: whole })),
 });
 
 export const params: Shape<Params> = record<Params>({

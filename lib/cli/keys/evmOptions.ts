@@ -7,7 +7,13 @@ import { countOf } from "@/lib/base/words";
 import { SECOND_RULES_CONTRACTS } from "@/lib/evm/chain/rules";
 import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
 import { type Alloc, supplyOf } from "@/lib/protocol/chain/evmAlloc";
-import { type CarriedFrom, type EvmParams, type FundedAccount, isEvmAddress } from "@/lib/protocol/chain/evmParams";
+import {
+  type CarriedFrom,
+  type EvmParams,
+  type FundedAccount,
+  isEvmAddress,
+  type L1Params,
+} from "@/lib/protocol/chain/evmParams";
 
 type Row = readonly [label: string, value: string];
 
@@ -45,13 +51,19 @@ export function readFunding(text: string): Result<FundedAccount, string> {
 }
 
 /** The rows of the summary that operators compare. */
-export const evmRows = ({ faucet, accounts, carriedFrom }: EvmParams, chainId: number): readonly Row[] => [
+export const evmRows = ({ faucet, accounts, carriedFrom, l1 }: EvmParams, chainId: number): readonly Row[] => [
   ["Chain ID", String(chainId)],
   ...(carriedFrom ? carriedRows(carriedFrom) : []),
+  ...(l1 ? l1Rows(l1) : []),
   ["Faucet", faucet ? "on" : "off"],
   ...accounts.map(
     ({ address, balance }) => ["Account", `${checksum(address)} ${formatEther(BigInt(balance))} ETH`] as const,
   ),
+];
+
+const l1Rows = ({ chainId, deadlineSeconds }: L1Params): readonly Row[] => [
+  ["Layer 1", `chain ${chainId}, through a committee bridge for test networks`],
+  ["Deadline", `the portal freezes if a deposit stays unexecuted for ${deadlineSeconds} s`],
 ];
 
 const carriedRows = (from: CarriedFrom): readonly Row[] => [

@@ -16,6 +16,9 @@ import { type GenesisFile, readParams } from "@/lib/validator/headless/keys/gene
 import { type Allocated, readAllocFile } from "./allocFile";
 import { EVM_PARAMETERS, readFunding, withEvmFields } from "./evmOptions";
 
+/** A freeze is permanent, so operators get a week to repair their table or its relayer. */
+const L1_DEADLINE_SECONDS = 7 * 86_400;
+
 export const USAGE = helpText("genesis", "FILE [options]", [
   ["FILE", "the genesis file to write; an existing file is never overwritten"],
   ["--validator <name=identity>", "a founder and its public identity; repeat for each seat, in seat order"],
@@ -34,6 +37,14 @@ export const USAGE = helpText("genesis", "FILE [options]", [
     "accounts with code and storage for the chain's start, from a genesis file of geth; at most 8 MiB",
   ],
   ["--no-faucet", "give the Ethereum chain no faucet, so that only the funded accounts have ether"],
+  [
+    "--l1-chain-id <id>",
+    "settle on this Layer 1 through a committee bridge for test networks; all ether then comes from deposits",
+  ],
+  [
+    "--l1-deadline <seconds>",
+    `how long a deposit may stay unexecuted before the portal freezes for good (default ${L1_DEADLINE_SECONDS}, a week)`,
+  ],
   [
     "--from <file>",
     "continue the Ethereum chain of this snapshot file; the old table's parameters and lists become the defaults",
@@ -64,6 +75,8 @@ const OPTIONS = {
   fund: { type: "string", multiple: true },
   alloc: { type: "string" },
   "no-faucet": { type: "boolean" },
+  "l1-chain-id": { type: "string" },
+  "l1-deadline": { type: "string" },
   api: { type: "boolean" },
   show: { type: "boolean" },
   json: { type: "boolean" },
@@ -171,10 +184,18 @@ function chainOf(
   allocated: Allocated | undefined,
   inherited: EvmParams | undefined,
 ): Result<object, string> {
-  const { evm = false, fund = [], "no-faucet": noFaucet = false } = values;
+  const { evm = false, fund = [], "l1-chain-id": l1ChainId, "l1-deadline": deadline } = values;
+  const noFaucet = values["no-faucet"] === true || l1ChainId !== undefined;
+  if (deadline !== undefined && l1ChainId === undefined) return err("--l1-deadline needs --l1-chain-id");
+  if (inherited?.l1 !== undefined)
+    return err("got --from with a chain that settles on a Layer 1, whose portal accepts no other table");
+  if (l1ChainId !== undefined && (inherited !== undefined || fund.length > 0 || allocated !== undefined))
+    return err(
+      "got --fund, --alloc or --from with --l1-chain-id, want none, because all ether must come from deposits",
+    );
   if (!evm && inherited === undefined)
     return fund.length > 0 || allocated !== undefined || noFaucet || given.length > 0
-      ? err("--fund, --alloc, --no-faucet and the parameters evm.* need --evm")
+      ? err("--fund, --alloc, --no-faucet, --l1-chain-id and the parameters evm.* need --evm")
       : ok({});
   const unknown = given.find(([name]) => !EVM_PARAMETERS.includes(name));
   if (unknown !== undefined)
@@ -183,7 +204,7 @@ function chainOf(
     const faucet = inherited.faucet && !noFaucet;
     return ok({ evm: withEvmFields({ ...inherited, faucet }, given) });
   }
-  if (noFaucet && fund.length === 0 && supplyOf(allocated?.alloc ?? []) === 0n)
+  if (noFaucet && l1ChainId === undefined && fund.length === 0 && supplyOf(allocated?.alloc ?? []) === 0n)
     return err("got --no-faucet without --fund, so no account would have ether");
   const accounts = readEach(fund, readFunding);
   if (!accounts.ok) return accounts;
@@ -193,7 +214,19 @@ function chainOf(
   if (twice !== undefined) return err(`got ${twice.address} in --fund and in --alloc, want it in one of them`);
   const rules = { ...defaultRules(), keyless: !noFaucet, ...(allocated && { alloc: allocated.hashes }) };
   const chosen = sortedEvm({ ...defaultEvm(), faucet: !noFaucet, accounts: accounts.value, rules });
-  return ok({ maxTxBytes: EVM_MAX_TX_BYTES, dedupWindow: EVM_DEDUP_WINDOW, evm: withEvmFields(chosen, given) });
+  const l1 = l1ChainId === undefined ? ok({}) : readL1(l1ChainId, deadline ?? String(L1_DEADLINE_SECONDS));
+  if (!l1.ok) return l1;
+  const chain = withEvmFields({ ...chosen, ...l1.value }, given);
+  return ok({ maxTxBytes: EVM_MAX_TX_BYTES, dedupWindow: EVM_DEDUP_WINDOW, evm: chain });
+}
+
+function readL1(chain: string, deadline: string): Result<Pick<EvmParams, "l1">, string> {
+  const [chainId, deadlineSeconds] = [numberIn(chain), numberIn(deadline)];
+  if (typeof chainId !== "number")
+    return err(`got --l1-chain-id ${chain.slice(0, 20)}, want a number such as 11155111`);
+  if (typeof deadlineSeconds !== "number")
+    return err(`got --l1-deadline ${deadline.slice(0, 20)}, want a number of seconds`);
+  return ok({ l1: { chainId, deadlineSeconds } });
 }
 
 function readParameter(text: string): Result<Parameter, string> {

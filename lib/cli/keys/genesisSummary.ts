@@ -9,7 +9,7 @@ import { allocRows, evmRows } from "./evmOptions";
 export function genesisSummary(pinned: GenesisFile): readonly string[] {
   const { networkId, roomCode, name, genesisTime, api, validators, params } = genesisJson(pinned);
   const { submitters, readers, evm, ...values } = params;
-  const { accounts: _accounts, faucet: _faucet, carriedFrom: _from, rules, ...evmValues } = evm ?? {};
+  const { accounts: _accounts, faucet: _faucet, carriedFrom: _from, l1: _l1, rules, ...evmValues } = evm ?? {};
   const { alloc: _hashes, ...ruleValues } = rules ?? {};
   const n = validators.length;
   const listed = (label: string, keys: readonly string[] | undefined, none: string) =>

@@ -46,6 +46,7 @@ const givenSchema = z.strictObject({
   accounts: z.readonly(z.array(accountSchema).check(z.maxLength(EVM_ACCOUNTS_MAX))),
   rules: z.optional(rulesSchema),
   carriedFrom: z.optional(carriedSchema),
+  l1: z.optional(z.strictObject({ chainId: z.int(), deadlineSeconds: z.int() })),
 });
 
 /** A codec, because the server also writes a room with this schema. */

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";
-import { defaultRules, type EvmParams, evmPart } from "./evmParams";
+import { amendedParams } from "./amendment";
+import { defaultRules, EVM_MAX_TX_BYTES, type EvmParams, evmPart } from "./evmParams";
 import { pack, unpack } from "./packing";
 import { PRESETS, paramsFault, unboundedParams } from "./params";
 import { unboundedParamsPart } from "./paramsCodec";
@@ -75,4 +76,33 @@ test("E21: a chain that is carried over may have an ID of 32 bits, and has no fi
   expect(faultWith({ rules: defaultRules() })).toContain("got evm.chainId 0");
   expect(faultWith({ rules: undefined })).toContain("only with evm.rules");
   expect(faultWith({ accounts: evm.accounts })).toContain("without first accounts");
+});
+
+const l1 = { chainId: 900, deadlineSeconds: 60 };
+const settling = { ...base, maxTxBytes: EVM_MAX_TX_BYTES, evm: { ...evm, accounts: [], rules: defaultRules(), l1 } };
+
+test("the Layer 1 is a named parameter of its own", () => {
+  const bytes = pack(unboundedParamsPart, settling);
+  expect(paramsFault(settling, 4)).toBeUndefined();
+  expect(toHex(bytes)).toContain(`${toHex(ascii("evmL1"))}0000000c00000000000003840000003c`);
+  expect(unpack(unboundedParamsPart, bytes)).toEqual(settling);
+});
+
+test.each<[Partial<EvmParams>, RegExp]>([
+  [{ l1: { ...l1, chainId: 1 } }, /mainnet/],
+  [{ l1: { ...l1, chainId: 0 } }, /l1.chainId 0/],
+  [{ l1: { ...l1, deadlineSeconds: 9 } }, /deadlineSeconds 9/],
+  [{ rules: undefined }, /only with evm.rules/],
+  [{ rules: { ...defaultRules(), chainId: 900 } }, /two IDs/],
+  [{ rules: { ...defaultRules(), alloc: ["5a".repeat(32)] } }, /from deposits/],
+  [{ accounts: evm.accounts }, /from deposits/],
+  [{ faucet: true }, /from deposits/],
+])("with a Layer 1, refuses %j", (change, fault) => {
+  expect(paramsFault({ ...settling, evm: { ...settling.evm, ...change } }, 4)).toMatch(fault);
+});
+
+test("an amendment keeps the Layer 1, and cannot add a faucet", () => {
+  const amended = (name: string, value: number) => amendedParams(settling, 4, { values: [{ name, value }], keys: [] });
+  expect(amended("evm.idleSeconds", 5)).toMatchObject({ value: { evm: { l1 } } });
+  expect(amended("evm.faucet", 1)).toMatchObject({ error: expect.stringContaining("from deposits") });
 });

@@ -17,7 +17,18 @@ export interface EvmParams {
   readonly rules?: EvmRules | undefined;
   /** If present, the chain continues that of another table (E21). */
   readonly carriedFrom?: CarriedFrom | undefined;
+  /** If present, the chain settles on a Layer 1 through a committee bridge for test networks. */
+  readonly l1?: L1Params | undefined;
 }
+
+export interface L1Params {
+  readonly chainId: number;
+  /** How long a deposit may stay unexecuted before the portal freezes. */
+  readonly deadlineSeconds: number;
+}
+
+/** Smallest and largest accepted values, both inclusive. */
+export const L1_RANGES = { chainId: [2, Number.MAX_SAFE_INTEGER], deadlineSeconds: [10, 30 * 86_400] } as const;
 
 /** All hashes are 64 hexadecimal digits without `0x`. */
 export interface CarriedFrom {
@@ -107,7 +118,7 @@ const isBalance = (text: string): boolean =>
 
 /** What is wrong with this parameter, or undefined. */
 export function evmFault(evm: EvmParams, maxTxBytes: number): string | undefined {
-  const { namespace, gasLimit, accounts, rules, carriedFrom } = evm;
+  const { namespace, gasLimit, accounts, rules, carriedFrom, l1 } = evm;
   if (!Number.isInteger(namespace) || namespace < 0 || namespace > NAMESPACE_MAX)
     return `got evm.namespace ${namespace}, want an integer from 0 to ${NAMESPACE_MAX}`;
   const [min, max] = GAS_LIMIT_RANGE;
@@ -124,7 +135,25 @@ export function evmFault(evm: EvmParams, maxTxBytes: number): string | undefined
   }
   if (rules?.alloc !== undefined && maxTxBytes < EVM_MAX_TX_BYTES)
     return `got maxTxBytes ${maxTxBytes}, want at least ${EVM_MAX_TX_BYTES} with evm.alloc`;
-  return carriedFrom === undefined ? rules && rulesFault(rules) : carriedFault(evm, carriedFrom);
+  return (
+    (l1 && l1Fault(evm, l1, maxTxBytes)) ??
+    (carriedFrom === undefined ? rules && rulesFault(rules) : carriedFault(evm, carriedFrom))
+  );
+}
+
+function l1Fault(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | undefined {
+  const { faucet, accounts, rules, carriedFrom } = evm;
+  if (l1.chainId === 1)
+    return "got evm.l1.chainId 1, which is Ethereum's mainnet; this is a committee bridge for test networks";
+  if (rules === undefined) return "got evm.l1, want it only with evm.rules";
+  const fault = rangeFault("evm.l1", L1_RANGES, l1);
+  if (fault !== undefined) return fault;
+  if (l1.chainId === rules.chainId) return `got ${l1.chainId} as evm.l1.chainId and as evm.chainId, want two IDs`;
+  if (faucet || accounts.length > 0 || rules.alloc !== undefined || carriedFrom !== undefined)
+    return "got evm.l1 with a faucet, first accounts or an earlier chain, want none, because all ether must come from deposits";
+  if (maxTxBytes < EVM_MAX_TX_BYTES)
+    return `got maxTxBytes ${maxTxBytes}, want at least ${EVM_MAX_TX_BYTES} with evm.l1`;
+  return undefined;
 }
 
 /** A chain that began with the first rules has an ID of 32 bits. */
@@ -138,12 +167,22 @@ function carriedFault({ accounts, rules }: EvmParams, { height, blockNumber }: C
   return rulesFault({ ...rules, chainId: 0 });
 }
 
-function rulesFault(rules: EvmRules): string | undefined {
-  for (const [name, [min, max]] of Object.entries(EVM_RULES_RANGES)) {
-    const value = rules[name as keyof typeof EVM_RULES_RANGES];
+function rangeFault<Name extends string>(
+  prefix: string,
+  ranges: Readonly<Record<Name, readonly [number, number]>>,
+  values: Readonly<Record<NoInfer<Name>, number>>,
+): string | undefined {
+  for (const name of Object.keys(ranges) as Name[]) {
+    const [[min, max], value] = [ranges[name], values[name]];
     if (!Number.isInteger(value) || value < min || value > max)
-      return `got evm.${name} ${value}, want an integer from ${min} to ${max}`;
+      return `got ${prefix}.${name} ${value}, want an integer from ${min} to ${max}`;
   }
+  return undefined;
+}
+
+function rulesFault(rules: EvmRules): string | undefined {
+  const fault = rangeFault("evm", EVM_RULES_RANGES, rules);
+  if (fault !== undefined) return fault;
   const pieces = rules.alloc?.length ?? 1;
   return pieces < 1 || pieces > ALLOC_PIECES_MAX
     ? `got ${pieces} hashes in evm.alloc, want 1 to ${ALLOC_PIECES_MAX}`
@@ -209,8 +248,10 @@ export const carriedFromPart = struct<CarriedFrom>({
   remainderHash: hash,
 });
 
-/** `rules` and `carriedFrom` are named parameters of their own, at which an earlier release stops and asks for an upgrade. */
-export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules" | "carriedFrom">>({
+export const l1Part = struct<L1Params>({ chainId: u64, deadlineSeconds: u32 });
+
+/** `rules`, `carriedFrom` and `l1` are named parameters of their own, at which an earlier release stops and asks for an upgrade. */
+export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules" | "carriedFrom" | "l1">>({
   namespace: u32,
   fork: choiceOf("evm.fork", ["osaka"]),
   gasLimit: u32,

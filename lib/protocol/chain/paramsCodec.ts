@@ -5,7 +5,15 @@
  */
 import { type Bytes, equalBytes } from "@/lib/base/bytes";
 import { bytesUpTo, codec, hexOf, listUpTo, mapped, type Part, refine, struct, textUpTo, u8, u32, u64 } from "./codec";
-import { type CarriedFrom, carriedFromPart, type EvmRules, evmPart, evmRulesPart } from "./evmParams";
+import {
+  type CarriedFrom,
+  carriedFromPart,
+  type EvmRules,
+  evmPart,
+  evmRulesPart,
+  type L1Params,
+  l1Part,
+} from "./evmParams";
 import type { PublicKey } from "./ids";
 import { pack, unpack } from "./packing";
 import { DEDUP_WINDOW, type Delegation, type Params, SUBMITTERS_MAX, UNBOUNDED_LOG_SIZE } from "./params";
@@ -42,6 +50,7 @@ export const paramsCodec = codec("parameters", paramsPart);
 
 type Named = Pick<Params, "dedupWindow" | "evm" | "readers" | "sealedMax" | "submitters"> & {
   readonly evmCarriedFrom?: CarriedFrom | undefined;
+  readonly evmL1?: L1Params | undefined;
   readonly evmRules?: EvmRules | undefined;
 };
 type Name = keyof Named;
@@ -52,6 +61,7 @@ const VALUES: { readonly [K in Name]: Part<Values[K]> } = {
   dedupWindow: u64,
   evm: evmPart,
   evmCarriedFrom: carriedFromPart,
+  evmL1: l1Part,
   evmRules: evmRulesPart,
   readers: listUpTo(SUBMITTERS_MAX, hexOf<PublicKey>(32)),
   sealedMax: refine(u32, (value) => (value === 0 ? "got the default of sealedMax, want it omitted" : undefined)),
@@ -88,7 +98,8 @@ function isDefault(name: Name, value: Bytes): boolean {
 const entriesOf = (named: Named): Entry[] =>
   NAMES.flatMap((name) => {
     if (name === "sealedMax" && named.sealedMax === 0) return [];
-    const value = encodeValue(name, { ...named, evmRules: named.evm?.rules, evmCarriedFrom: named.evm?.carriedFrom });
+    const { rules: evmRules, carriedFrom: evmCarriedFrom, l1: evmL1 } = named.evm ?? {};
+    const value = encodeValue(name, { ...named, evmRules, evmCarriedFrom, evmL1 });
     return value === null || isDefault(name, value) ? [] : [{ name, value }];
   });
 
@@ -108,12 +119,12 @@ function namedOf(entries: readonly Entry[]): Named {
     decodeInto(named, name, entry.value);
     previous = name;
   }
-  const { evmRules: rules, evmCarriedFrom: carriedFrom, ...others } = named;
-  if (rules === undefined && carriedFrom)
-    throw new RangeError("got the parameter evmCarriedFrom, want it only with evmRules");
+  const { evmRules: rules, evmCarriedFrom: carriedFrom, evmL1: l1, ...others } = named;
+  if (rules === undefined && (carriedFrom || l1))
+    throw new RangeError(`got the parameter ${l1 ? "evmL1" : "evmCarriedFrom"}, want it only with evmRules`);
   if (rules === undefined) return others;
   if (others.evm === undefined) throw new RangeError("got the parameter evmRules, want it only with evm");
-  return { ...others, evm: { ...others.evm, rules, ...(carriedFrom && { carriedFrom }) } };
+  return { ...others, evm: { ...others.evm, rules, ...(carriedFrom && { carriedFrom }), ...(l1 && { l1 }) } };
 }
 
 const namedPart = mapped(entriesPart, namedOf, entriesOf);
