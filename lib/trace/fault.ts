@@ -3,6 +3,7 @@
  * it (lib/validator/faults), the trace records it. A tab injects faults only into its own validators, and every fault
  * expires.
  */
+import { isEvmAddress } from "@/lib/protocol/chain/evmParams";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 
 export type Fault =
@@ -21,9 +22,10 @@ export type Fault =
   | { readonly type: "cut"; readonly seats: readonly Seat[] }
   /**
    * Dishonest behaviour, which only practice validators may have. Some lies need a false signature, or a second one in a
-   * slot. With `namespace`, `censor` omits that namespace instead of the transactions of other validators.
+   * slot. With `namespace`, `censor` omits that namespace instead of the transactions of other validators. With
+   * `address` too, it omits only the Ethereum transactions there that name this address.
    */
-  | { readonly type: "lie"; readonly how: Lie; readonly namespace?: number };
+  | { readonly type: "lie"; readonly how: Lie; readonly namespace?: number; readonly address?: string };
 
 export const WITHHELD = ["commitment", "proposal", "attestation", "finality"] as const;
 export type Withheld = (typeof WITHHELD)[number];
@@ -92,6 +94,8 @@ export function faultProblem(fault: Fault, seat: Seat, n: number): string | unde
         : `got seats ${fault.seats.join(", ")}, want others from 0 to ${n - 1}`;
     case "lie":
       if (!LIES.includes(fault.how)) return `got ${fault.how}, want one of ${LIES.join(", ")}`;
+      if (fault.address !== undefined && (fault.namespace === undefined || !isEvmAddress(fault.address)))
+        return "got an address to censor, want a namespace with it, and 0x and 40 lower-case hex digits";
       return fault.namespace === undefined || (fault.how === "censor" && isWithin(fault.namespace, 0, 2 ** 32 - 1))
         ? undefined
         : `got ${fault.how} with namespace ${fault.namespace}, want censor with 0 to ${2 ** 32 - 1}`;

@@ -319,6 +319,7 @@ const fault: Shape<Fault> = oneOf<Fault>({
       "propose late": true,
     }),
     namespace: maybe(whole),
+    address: maybe(text),
   },
 });
 

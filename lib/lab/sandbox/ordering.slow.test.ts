@@ -13,7 +13,7 @@ const LIAR = 0;
 const SWAPS = 30;
 
 describe.each([{}, { sealing: true }] as const)("with the settings %o", (settings) => {
-  /** Seat 1 submits swaps, and seat 2 submits texts in namespace 0. No round may fail. */
+  /** Seat 1 submits swaps, and seat 2 payloads of type 2 with twenty bytes 0x77 in namespace 0. No round may fail. */
   function run(...faults: readonly Fault[]) {
     const sandbox = createSandbox({ ...SETTINGS, ...settings, preset: "fast", delayMs: 10 });
     for (const fault of faults) perform(sandbox, { type: "inject", seat: LIAR, fault });
@@ -21,7 +21,7 @@ describe.each([{}, { sealing: true }] as const)("with the settings %o", (setting
       advance(sandbox, 1_000 + 130 * number);
       const text = swapText({ market: "m", trader: `t${number}`, direction: "buy", amount: 100 });
       perform(sandbox, { type: "submit", seat: 1, text, namespace: MARKET_NAMESPACE });
-      perform(sandbox, { type: "submit", seat: 2, text: `text ${number}` });
+      perform(sandbox, { type: "submit", seat: 2, text: `\u0002${"w".repeat(20)} ${number}` });
     }
     advance(sandbox, sandbox.world.nowMs + 3_000);
     expect(sandbox.views.flatMap(({ failed }) => failed)).toEqual([]);
@@ -50,5 +50,11 @@ describe.each([{}, { sealing: true }] as const)("with the settings %o", (setting
   test("censor omits the transactions of other validators, or one namespace", () => {
     expect(run({ type: "lie", how: "censor" }).namespaces).toEqual(new Set());
     expect(run({ type: "lie", how: "censor", namespace: MARKET_NAMESPACE }).namespaces).toEqual(new Set([0]));
+  });
+
+  test("censor with an address omits only the Ethereum transactions that name it", () => {
+    const left = (byte: string) => run({ type: "lie", how: "censor", namespace: 0, address: `0x${byte.repeat(20)}` });
+    expect(left("77").namespaces).toEqual(new Set([MARKET_NAMESPACE]));
+    expect(left("88").namespaces).toEqual(new Set([0, MARKET_NAMESPACE]));
   });
 });

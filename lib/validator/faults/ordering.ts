@@ -3,6 +3,7 @@
  * block per round, so no evidence exists against them. Each discards the block that the wrapped validator is about to
  * sign, and makes the validator build another.
  */
+import { toHex } from "@/lib/base/bytes";
 import { MARKET_NAMESPACE, type Swap, swapIn, swapPayload } from "@/lib/market/market";
 import { sandwichAround } from "@/lib/market/sandwich";
 import { TRANSACTION_VERSION, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
@@ -57,12 +58,19 @@ export const frontRun = choosing("puts its own swaps before and after each swap 
 const attackerName = (seat: number): string => `seat-${seat}`;
 
 /** Omits the transactions of one namespace or, without a namespace, all that were submitted to other nodes. */
-export const censoring = (namespace?: number): Behaviour =>
+export const censoring = (namespace?: number, address?: string): Behaviour =>
   choosing("omits the transactions of other validators", ({ txIds, body }, { node: { pool } }) => {
-    if (namespace !== undefined) return body.filter((tx) => tx.namespace !== namespace);
+    if (namespace !== undefined)
+      return body.filter((tx) => tx.namespace !== namespace || (address !== undefined && !names(tx, address)));
     const foreign = txIds.map((id) => pool.laneOf.has(id) && !isOwn(pool, id));
     return body.filter((_, index) => !foreign[index]);
   });
+
+/** EIP-2718: an Ethereum transaction begins with a small type, or is an RLP list. A bridge's messages are neither. */
+function names({ payload }: Transaction, address: string): boolean {
+  const first = payload[0] ?? 0;
+  return (first <= 4 || first >= 0xc0) && toHex(payload).includes(address.slice(2));
+}
 
 function choosing(what: string, choose: (block: Assembled, liar: Liar) => readonly Transaction[]): Behaviour {
   return {

@@ -79,8 +79,8 @@ export function tamper(tampering: Tampering, effect: NodeEffect, liar: Liar): re
   if (effect.type === "standDown" && tampering.hasLied) return keepSeat(liar);
   if (isWithheld(tampering, effect)) return omitted(effect);
   let acts: readonly Act[] = [effect];
-  for (const { how, namespace } of faultsOf(tampering, "lie")) {
-    const { alter }: Behaviour = how === "censor" ? censoring(namespace) : BEHAVIOURS[how];
+  for (const { how, namespace, address } of faultsOf(tampering, "lie")) {
+    const { alter }: Behaviour = how === "censor" ? censoring(namespace, address) : BEHAVIOURS[how];
     acts = acts.flatMap((act) =>
       act.type === "forge" || act.type === "later" ? [act] : exposed(act, alter(act, liar)),
     );
