@@ -13,6 +13,7 @@ import { createAttendance, OBSERVERS_MAX } from "./attendance";
 import { type Catalog, type CatalogDeps, createCatalog } from "./catalog";
 import { type Directory, directoryAt } from "./directory";
 import { createCapacity } from "./evm/capacity";
+import { createL1Service } from "./l1/service";
 import { createMetrics } from "./metrics";
 import { openObserverSession } from "./observerSession";
 import { createLimits } from "./server/limits";
@@ -93,7 +94,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   });
   const limits = createLimits(settings, () => performance.now());
   const metrics = createMetrics(tables, () => limits.open, settings.restarts);
-  const server = await listen({ tables, settings, limits, metrics, report }).catch(async (fault) => {
+  const l1 = directory === null ? undefined : createL1Service({ folder, settings, report });
+  const server = await listen({ tables, l1, settings, limits, metrics, report }).catch(async (fault) => {
     await closeArchives();
     throw fault;
   });
@@ -112,7 +114,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     async close() {
       clearInterval(looking);
       server.close();
-      await tables.close();
+      await Promise.all([tables.close(), l1?.close()]);
       const isUnused = directory !== null && (await holdsNothing(folder, archive));
       await closeArchives();
       if (isUnused) removeIfPossible(folder, settings.databaseUrl === undefined);

@@ -25,6 +25,8 @@ export interface Settings {
   readonly evmStateSeconds: number | undefined;
   /** Set by a devnet, whose gateway is a development node: how it logs each Ethereum transaction. */
   readonly devnet: (typeof DEVNET_LOGS)[number] | undefined;
+  /** The JSON-RPC endpoint from which tabs read the Layer 1; undefined for the practice L1. It may hold a secret. */
+  readonly l1Url: string | undefined;
   /** A Postgres database in place of the SQLite file. */
   readonly databaseUrl: string | undefined;
 }
@@ -60,6 +62,9 @@ export function readSettings(env: Environment, portDefault: number): Result<Sett
   if (!evmDiskMib.ok) return evmDiskMib;
   const evmStateSeconds = readStateSeconds(env.GATEWAY_EVM_STATE_SECONDS);
   if (!evmStateSeconds.ok) return evmStateSeconds;
+  const l1Url = env.L1_URL?.trim() || undefined;
+  if (l1Url !== undefined && !(URL.canParse(l1Url) && /^https?:/.test(l1Url)))
+    return err("L1_URL must be a URL that begins with http:// or https://");
   const databaseUrl = env.DATABASE_URL || undefined;
   const target = databaseUrl === undefined ? undefined : readTarget(databaseUrl, env);
   if (target?.ok === false) return target;
@@ -77,6 +82,7 @@ export function readSettings(env: Environment, portDefault: number): Result<Sett
     evmDiskMib: evmDiskMib.value,
     evmStateSeconds: evmStateSeconds.value,
     devnet: DEVNET_LOGS.find((log) => log === env.ROUNDTABLE_DEVNET),
+    l1Url,
     databaseUrl,
   });
 }

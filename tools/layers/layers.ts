@@ -192,6 +192,12 @@ export const LAYERS = {
     ],
     packages: ["ox"],
   },
+  "lib/bridge/practice": {
+    what: "the practice Layer 1: an Ethereum chain that orders each transaction at once",
+    program: "worker",
+    folders: ["base", "protocol/chain", "bridge/format", "evm/chain", "evm/rpc", "evm/development", "evm/host"],
+    packages: [],
+  },
   "lib/evm/browser": {
     what: "the Web Worker of a tab's Ethereum node, and its stores",
     program: "worker",
@@ -229,6 +235,7 @@ export const LAYERS = {
       "evm/development",
       "evm/executor",
       "evm/host",
+      "bridge/practice",
     ],
     packages: ["hono", "@hono/node-server", "@hono/zod-openapi", "kysely", "libsql", "prom-client", "ws", "node:*"],
     tests: ["network/server", "network/testing", "evm/browser"],

@@ -40,6 +40,7 @@ const USAGE = helpText(
     ["HOSTNAME", "address to listen on (default: all interfaces)"],
     ["TRUST_PROXY", "set to 1 behind a proxy that sets X-Forwarded-For, -Host and -Proto"],
     ["HSTS", "value of the Strict-Transport-Security header (default: not sent)"],
+    ["L1_URL", "JSON-RPC endpoint from which tabs read the Layer 1 (default: a practice L1)"],
     ["ICE_SERVERS", 'STUN and TURN servers as JSON: [{"urls":"turn:…","username":"…","credential":"…"}]'],
     ["DATABASE_URL", "postgres://… URL; servers that use the same database share their tables"],
     ["STUN_PORT", "UDP port of the built-in STUN server, which runs unless ICE_SERVERS is set (default 3478)"],

@@ -127,6 +127,7 @@ export function readEnvironment(env: NodeJS.ProcessEnv): Result<Environment, str
     GATEWAY_PORT: "0",
     // A devnet must not write into a database that the shell names for another purpose.
     DATABASE_URL: "",
+    L1_URL: "",
     // The printed curl line has no API key.
     API_WRITE: "",
     ROUNDTABLE_DEVNET: transactionLogOf(env),

@@ -14,6 +14,8 @@ export interface WorkerPlan extends Partial<Pick<Settings, "devnet">> {
   readonly fileBytesMax: number;
   /** Whether the worker sets the file aside and starts with a new one. */
   readonly isDamaged: boolean;
+  /** Whether the chain has no table, and the worker orders the transactions itself. */
+  readonly isPracticeL1?: true;
 }
 
 export interface WorkerData extends WorkerPlan {

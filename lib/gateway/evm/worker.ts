@@ -23,7 +23,7 @@ const port = present(parentPort, "the port of a worker thread");
 const say = (message: FromThread): void => port.postMessage(message);
 // A thread without a plan is the second thread of another worker.
 if (workerData === null) await serveRecovery(await loadEngine(), port);
-const { genesis, file, fileBytesMax, isDamaged, interlock, policy, devnet }: WorkerData = workerData;
+const { genesis, file, fileBytesMax, isDamaged, interlock, policy, devnet, isPracticeL1 }: WorkerData = workerData;
 if (policy.history === "none") yieldToVotes();
 
 const { engine, prepare } = createRecovery(await loadEngine(), () => spawnWorker({ workerData: null }));
@@ -34,6 +34,7 @@ const extend =
   (await import("@/lib/evm/development/development")).developmentNode(devnet, (text) =>
     process.stdout.write(`${text}\n`),
   );
+const serve = isPracticeL1 ? (await import("@/lib/bridge/practice/serve")).servePracticeL1 : serveChain;
 const inLibsql = <T>(call: () => T): T => uninterrupted(interlock, call);
 const rescued = isDamaged ? inLibsql(() => setAside(file, engine)) : [];
 checkLength(file);
@@ -48,7 +49,7 @@ const storage: Storage = {
 if (rescued.length > 0) storage.write(rescued, true);
 exitIfFull();
 const notifier = createNotifier(say);
-const served = serveChain({
+const served = serve({
   engine,
   storage,
   genesis,

@@ -1,5 +1,6 @@
 /** The rules that come before and after every endpoint: which requests are admitted, and how a fault is answered. */
 import { err, type Result } from "@/lib/base/result";
+import type { L1Service } from "@/lib/gateway/l1/types";
 import type { Metrics } from "@/lib/gateway/metrics";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { databaseRefusal } from "@/lib/gateway/responses";
@@ -12,6 +13,8 @@ import { siteRefusal } from "./sites";
 
 export interface AppDeps {
   readonly tables: Tables;
+  /** Absent on a standalone gateway, which has no tabs. */
+  readonly l1?: L1Service | undefined;
   readonly settings: Settings;
   readonly limits: Limits;
   readonly metrics: Metrics;

@@ -15,7 +15,7 @@ import { addFinalRoutes } from "./finalRoutes";
 import { headOf } from "./limits";
 import { connectionOf } from "./memory";
 import { reachTable } from "./reach";
-import { describeRpcRoute, RPC_PATH } from "./rpcRoute";
+import { describeRpcRoute, L1_PATH, RPC_PATH } from "./rpcRoute";
 import { addServiceRoutes } from "./serviceRoutes";
 import { PREFLIGHT_HEADERS, siteHeaders, siteRefusal } from "./sites";
 import { addLiveRoutes, addStreamRoutes } from "./streamRoutes";
@@ -26,7 +26,7 @@ export function createApp(deps: AppDeps): OpenAPIHono {
   const { tables, settings, limits, metrics } = deps;
   const api = new OpenAPIHono();
   // First, because a GET would otherwise take `batch` for the ID of a transaction.
-  for (const path of [...SUBMIT_PATHS, RPC_PATH])
+  for (const path of [...SUBMIT_PATHS, RPC_PATH, L1_PATH])
     api.use(path, async (context, next) => (context.req.method === "POST" ? next() : otherMethod(context, ["POST"])));
   api.use("/tables/:table/*", reachTable(tables));
   addFinalRoutes(api, tables, limits);

@@ -1,4 +1,4 @@
-/** The JSON-RPC endpoint of a table with the parameter `evm`. Like submissions, it is served without the router. */
+/** The JSON-RPC endpoints of tables with the parameter `evm`, and of the Layer 1. Like submissions, they are served without the router. */
 import type { IncomingMessage } from "node:http";
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -18,6 +18,7 @@ import { parametersIn, tableParam } from "./parameters";
 import { type Exchange, receiveBody } from "./uploads";
 
 export const RPC_PATH = "/tables/:table/rpc";
+export const L1_PATH = "/l1";
 
 const parameters = z.strictObject({
   table: tableParam,
@@ -33,6 +34,15 @@ export function describeRpcRoute(app: OpenAPIHono): void {
     path: "/tables/{table}/rpc",
     what: "Executes an Ethereum JSON-RPC request or batch, if the table has the parameter `evm`. The path also takes WebSocket connections.",
     takes: parameters.shape,
+    body: { "application/json": { schema: messages } },
+    response: messages,
+  });
+  describeEndpoint(app, {
+    id: "callL1",
+    method: "post",
+    path: L1_PATH,
+    what: "Executes an Ethereum JSON-RPC request or batch on the practice Layer 1, or passes reads on to the operator's `L1_URL`.",
+    takes: { key: parameters.shape.key },
     body: { "application/json": { schema: messages } },
     response: messages,
   });
@@ -73,11 +83,31 @@ function hold(exchange: Exchange, bytes: number): boolean {
 export async function replyToRpc(deps: AppDeps, exchange: Exchange): Promise<Reply> {
   const reached = await reachRpc(deps, exchange.request);
   if (!reached.ok) return problemReply(reached.error);
-  exchange.client = clientOf(reached.value.caller);
+  const { caller, evm } = reached.value;
+  return replyWith(exchange, caller, (text) => evm.handle(text, exchange.client));
+}
+
+export async function replyToL1(deps: AppDeps, exchange: Exchange): Promise<Reply> {
+  const { l1, settings } = deps;
+  const { url, headers, socket } = exchange.request;
+  // A tab has no API key, and must read the L1 in any case.
+  const caller = admit(deps, { method: "GET", url, headers, socket }, RPC_COST);
+  if (!caller.ok) return problemReply(caller.error);
+  if (l1 === undefined) return problemReply(refuse("unknown-endpoint", "a standalone gateway serves no Layer 1"));
+  const mayWrite = !settings.writesNeedKey || caller.value.key !== null;
+  return replyWith(exchange, caller.value, (text) => l1.handle(text, mayWrite));
+}
+
+async function replyWith(
+  exchange: Exchange,
+  caller: Caller,
+  handle: (text: string) => Promise<string>,
+): Promise<Reply> {
+  exchange.client = clientOf(caller);
   const body = await receiveBody(exchange, REQUEST_BYTES_MAX);
   if (!body.ok) return problemReply(body.error);
   const request = new TextDecoder().decode(body.value);
-  const response = await reached.value.evm.handle(request, exchange.client);
+  const response = await handle(request);
   const text = hold(exchange, response.length) ? response : refuseAll(request, overLimit(NO_ROOM));
   const length = String(Buffer.byteLength(text));
   return { status: 200, headers: { "content-type": "application/json", "content-length": length, ...UNCACHED }, text };

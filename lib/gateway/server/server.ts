@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { AddressInfo } from "node:net";
 import { getRequestListener } from "@hono/node-server";
 import { deferContinue } from "@/lib/network/http/body";
-import { rpcTableIn } from "@/lib/network/http/gatewayDoor";
+import { isL1Url, rpcTableIn } from "@/lib/network/http/gatewayDoor";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
 import { originOfAddress } from "@/lib/network/http/reach";
 import { answerClientError } from "@/lib/network/http/refusals";
@@ -14,7 +14,7 @@ import type { AppDeps } from "./admission";
 import { createApp } from "./app";
 import { type Borrower, createBorrower } from "./borrower";
 import { BASE_PATH } from "./endpoint";
-import { RPC_PATH, replyToRpc } from "./rpcRoute";
+import { L1_PATH, RPC_PATH, replyToL1, replyToRpc } from "./rpcRoute";
 import { createRpcSockets } from "./rpcSockets";
 import { targetOf } from "./submitRoutes";
 import { type DirectRoute, replyToSubmit, serveDirectly } from "./submitting";
@@ -79,6 +79,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
 function directRouteOf({ method, url = "", headers }: IncomingMessage): DirectRoute | null {
   if (method !== "POST") return null;
   if (rpcTableIn(url) !== null) return { path: RPC_PATH, reply: replyToRpc };
+  if (isL1Url(url)) return { path: L1_PATH, reply: replyToL1 };
   const target = targetOf(url, headers.host);
   return target && { path: target.route.path, reply: (deps, exchange) => replyToSubmit(deps, exchange, target) };
 }

@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders } from "node:http";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import { KEY_HEADER } from "@/lib/network/http/credential";
-import { rpcTableIn } from "@/lib/network/http/gatewayDoor";
+import { isRpcUrl } from "@/lib/network/http/gatewayDoor";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import { isLoopback } from "@/lib/network/http/reach";
 import type { RequestHead } from "./limits";
@@ -47,7 +47,7 @@ export function siteRefusal(origins: Origins, { headers, url }: RequestHead): Ap
 }
 
 const isAllowed = (origins: Origins, origin: string, url = ""): boolean =>
-  origins === "*" || origins.includes(origin) || (rpcTableIn(url) !== null && isUsersOwn(origin));
+  origins === "*" || origins.includes(origin) || (isRpcUrl(url) && isUsersOwn(origin));
 
 const EXTENSIONS = ["chrome-extension:", "moz-extension:", "safari-web-extension:"];
 

@@ -1,6 +1,6 @@
 /** Where a request carries its API key. The web server and the gateway must find the same key. */
 import type { IncomingHttpHeaders } from "node:http";
-import { rpcTableIn } from "./gatewayDoor";
+import { isRpcUrl } from "./gatewayDoor";
 
 /** For clients whose `Authorization` header is taken by the password of a proxy. */
 export const KEY_HEADER = "x-api-key";
@@ -19,7 +19,7 @@ export function credentialOf(request: {
 /** A wallet and a browser's WebSocket can set only a URL. Proxies log URLs, so no other endpoint takes a key there. */
 function keyInUrl(url: string): string | undefined {
   const at = url.indexOf("?");
-  if (at < 0 || rpcTableIn(url) === null) return undefined;
+  if (at < 0 || !isRpcUrl(url)) return undefined;
   // A key has no spaces, so a plus is a character of a key in base64.
   return new URLSearchParams(url.slice(at).replaceAll("+", "%2B")).get("key") ?? undefined;
 }

@@ -54,6 +54,12 @@ export const isForGateway = (url: string): boolean => url.startsWith(PREFIX);
 export const rpcTableIn = (url: string): string | null =>
   /^\/api\/v1\/tables\/([\w-]+)\/rpc(\?|$)/.exec(url)?.[1] ?? null;
 
+/** Whether the URL is that of the Layer 1's JSON-RPC endpoint. */
+export const isL1Url = (url: string): boolean => /^\/api\/v1\/l1(\?|$)/.test(url);
+
+/** Whether the URL is that of any JSON-RPC endpoint. */
+export const isRpcUrl = (url: string): boolean => rpcTableIn(url) !== null || isL1Url(url);
+
 /** Where a devnet also serves its table's JSON-RPC endpoint, so that the URL is the same at every start. */
 export const RPC_ALIAS = "/rpc";
 

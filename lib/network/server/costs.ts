@@ -5,7 +5,7 @@
  */
 
 import type { BucketSize } from "@/lib/network/http/buckets";
-import { RPC_COST, rpcTableIn } from "@/lib/network/http/gatewayDoor";
+import { isRpcUrl, RPC_COST } from "@/lib/network/http/gatewayDoor";
 import { BODY_BYTES_MAX, type SignalMessage } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 
@@ -76,7 +76,7 @@ export const bodyBytesMax = (path: string): number =>
 
 /** The kind of resource at a path without its query, and the cost of a request for it. */
 export function kindOf(path: string): { readonly kind: "api" | "page" | "file"; readonly cost: number } {
-  if (rpcTableIn(path) !== null) return { kind: "api", cost: RPC_COST };
+  if (isRpcUrl(path)) return { kind: "api", cost: RPC_COST };
   if (path.startsWith("/api/")) return { kind: "api", cost: ENDPOINT_COST[endpointOf(path)] };
   const isFile = path.startsWith("/_next/") || /^\/[^/]+\.[a-z0-9]+$/.test(path);
   return { kind: isFile ? "file" : "page", cost: 1 };

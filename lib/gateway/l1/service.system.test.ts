@@ -1,0 +1,76 @@
+/** The route of the Layer 1, with the real worker. */
+import { once } from "node:events";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { openGateway } from "@/lib/gateway/gateway";
+import { readSettings } from "@/lib/gateway/settings";
+
+vi.setConfig({ testTimeout: 60_000 });
+const ALICE = `0x${"a1".repeat(20)}`;
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-l1-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+async function open(env: Record<string, string> = {}, folder = newFolder()) {
+  const settings = readSettings(env, 0);
+  if (!settings.ok) throw new Error(settings.error);
+  const quiet = { directory: async () => [], tell() {}, report() {} };
+  const gateway = await openGateway({ origin: "http://127.0.0.1:1", folder, settings: settings.value, ...quiet });
+  let closed: Promise<void> | undefined;
+  const close = () => (closed ??= gateway.close());
+  onTestFinished(close);
+  const url = `${gateway.url}/l1`;
+  async function ask(method: string, params: unknown[] = [], query = "") {
+    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+    return (await fetch(url + query, { method: "POST", body })).json();
+  }
+  return { url, ask, close, folder };
+}
+
+test("the practice L1 starts with its first request, pays from its faucet, keeps the time, and survives a restart", async () => {
+  const first = await open();
+  expect(readdirSync(first.folder)).not.toContain("practice-l1.db");
+  expect((await first.ask("eth_chainId")).result).toBe("0x384");
+  const { amount, blockNumber } = (await first.ask("roundtable_requestFunds", [ALICE])).result;
+  const paid = (await first.ask("eth_getBlockByNumber", [blockNumber, false])).result;
+  // The code returns the block's timestamp.
+  const now = async () => Number((await first.ask("eth_call", [{ data: "0x425f5260205ff3" }, "finalized"])).result);
+  await expect.poll(now, { timeout: 20_000 }).toBeGreaterThan(Number(paid.timestamp));
+  expect((await first.ask("eth_estimateGas", [{ to: ALICE, value: amount }])).result).toBe("0x5208");
+  expect((await first.ask("evm_increaseTime", [60])).error.code).toBe(-32601);
+  await first.close();
+  const second = await open({}, first.folder);
+  expect((await second.ask("eth_getBalance", [ALICE, "latest"])).result).toBe(amount);
+  expect((await second.ask("eth_getBlockByNumber", [blockNumber, false])).result).toEqual(paid);
+});
+
+test("with API_WRITE=keys, a client without a key can only read", async () => {
+  const key = "k".repeat(16);
+  const { ask } = await open({ API_WRITE: "keys", API_KEYS: `a=${key}` });
+  expect(await ask("eth_blockNumber")).toHaveProperty("result");
+  expect((await ask("roundtable_requestFunds", [ALICE])).error.message).toContain("without an API key");
+  expect(await ask("roundtable_requestFunds", [ALICE], `?key=${key}`)).toHaveProperty("result");
+});
+
+test("with L1_URL, only reads are passed on, and no error shows the URL", async () => {
+  const upstream = await open();
+  const { ask } = await open({ L1_URL: upstream.url });
+  expect((await ask("eth_chainId")).result).toBe("0x384");
+  expect((await ask("eth_call", [{ data: "0x60015ffd" }, "latest"])).error).toMatchObject({ code: 3, data: "0x00" });
+  expect((await ask("roundtable_requestFunds", [ALICE])).error.code).toBe(-32601);
+  await upstream.close();
+  expect((await ask("eth_chainId")).error.message).toBe("the server's L1 endpoint does not answer");
+
+  const talkative = createServer(({ url }, response) => response.end(JSON.stringify({ error: { message: url } })));
+  await once(talkative.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void talkative.close());
+  const other = await open({ L1_URL: `http://127.0.0.1:${(talkative.address() as AddressInfo).port}/secret` });
+  expect((await other.ask("eth_chainId")).error.message).toBe("the server's L1 endpoint has refused the call");
+});
