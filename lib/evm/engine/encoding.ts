@@ -11,7 +11,7 @@ export function meteringFields(metering: Metering | undefined): readonly Field[]
   return [flagOf(metering.keyless), workMax, UNPAID_WORK_MAX, SKIP_WORK, SKIP_BYTE_WORK, ...tariffFields(TARIFF)];
 }
 
-const tariffFields = (tariff: Tariff | undefined): readonly Field[] =>
+export const tariffFields = (tariff: Tariff | undefined): readonly Field[] =>
   optionalOf(tariff, ({ byteWork, surchargeMax, weights }) => [
     byteWork,
     surchargeMax,

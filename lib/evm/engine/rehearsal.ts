@@ -1,9 +1,11 @@
 /** Writes the actions of a rehearsal for wasm/rehearsal.rs, and reads the events of wasm/tracer.rs as traces. */
 import type { Hex } from "ox/Hex";
 import { present, unreachable } from "@/lib/base/assert";
-import { callFields, overrideFields, readLog, readNewState } from "./encoding";
+import { isDeposit } from "./deposit";
+import { callFields, overrideFields, readLog, readNewState, tariffFields } from "./encoding";
 import type { Action, BlockContext, Frame, Log, Rehearsal, Rehearsed, SkipReason, Snapshot, Step } from "./types";
 import { type Field, type FieldReader, flagOf, textOf } from "./wasm/fields";
+import { TARIFF } from "./work";
 
 /** The flags of a `Recording`, in the order of wasm/tracer.rs. */
 const RECORDED = [
@@ -37,8 +39,11 @@ function actionFields(block: BlockContext, action: Action): readonly Field[] {
       return overrideFields(action.overrides);
     case "credit":
       return [action.address, action.wei];
-    case "transaction":
-      return [action.transaction.raw, action.transaction.from, flagOf(action.isTraced)];
+    case "transaction": {
+      const { raw, from } = action.transaction;
+      // A deposit is included even if it exceeds the tariff, so only the tariff reproduces its failure.
+      return [raw, from, flagOf(action.isTraced), ...tariffFields(isDeposit(raw) ? TARIFF : undefined)];
+    }
     case "call":
       return callFields(action.call);
     default:

@@ -32,7 +32,7 @@ export interface BlockContext {
   readonly parentBeaconBlockRoot: Hex;
 }
 
-/** A transaction that decodes as type 0, 1, 2 or 4, with a sender that this node has recovered itself. */
+/** A transaction of type 0, 1, 2 or 4, with a sender that this node has recovered itself, or a deposit that it has derived. */
 export interface SignedTransaction {
   /** The EIP-2718 encoding. */
   readonly raw: Bytes;
@@ -295,7 +295,10 @@ export interface Engine {
   ): Pick<Execution, "stateRoot" | "changes">;
   /** Null for bytes that are no canonical, validly signed transaction of an accepted type. */
   recover(raw: Bytes): SignedTransaction | null;
-  /** Runs the fork's system calls, the transactions and the withdrawals. Skips a transaction whose gas exceeds the block's limit. */
+  /**
+   * Runs the fork's system calls, the transactions and the withdrawals. Skips a transaction whose gas exceeds the block's limit.
+   * Never skips a deposit (B3), which gets at most the block's gas.
+   */
   execute(
     state: State,
     block: BlockContext,

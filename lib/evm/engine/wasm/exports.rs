@@ -1,6 +1,7 @@
 //! Exports the methods of `Engine` (types.ts) to engine.ts. revm executes under the rules of Osaka.
 mod calls;
 mod curve;
+mod deposit;
 mod host;
 mod machine;
 mod precompiles;
@@ -11,8 +12,8 @@ mod transaction;
 mod trie;
 mod world;
 
-use alloy_consensus::{Receipt, ReceiptEnvelope, Transaction};
-use alloy_eips::{Encodable2718, eip4895::Withdrawal};
+use alloy_consensus::Receipt;
+use alloy_eips::eip4895::Withdrawal;
 use alloy_trie::{EMPTY_ROOT_HASH, root::ordered_trie_root_encoded};
 use host::{Input, Output, serve};
 use machine::{Executed, Skipped, evm_of, gas_before_refunds, run_system_calls, transact};
@@ -85,19 +86,21 @@ extern "C" fn execute() -> *const u8 {
         while input.has_more() && paid_work + unpaid_work < metering.work_max && unpaid_work < metering.unpaid_work_max
         {
             let (raw, sender) = (input.bytes(), input.address());
-            let transaction = transaction::decode(raw).expect("a transaction does not decode");
-            if transaction.gas_limit() <= gas_limit && transaction.gas_limit() > gas_limit - gas_used {
+            let (transaction, mint) = transaction::prepare(raw, sender, gas_limit);
+            if transaction.gas_limit <= gas_limit && transaction.gas_limit > gas_limit - gas_used {
                 break;
             }
-            let result = match transaction.chain_id() {
+            let (kind, raw_bytes) = (transaction.tx_type, raw.len() as u64);
+            let result = match (mint, transaction.chain_id) {
+                (Some(mint), _) => Ok(deposit::run(&mut evm, transaction, mint, raw_bytes, false)),
                 // Such a transaction can be replayed on every table.
-                None if !metering.keyless => Err(Skipped { reason: "wrong-chain", work: 0 }),
-                _ => transact(&mut evm, transaction::environment(&transaction, sender), raw.len() as u64, false),
+                (None, None) if !metering.keyless => Err(Skipped { reason: "wrong-chain", work: 0 }),
+                _ => transact(&mut evm, transaction, raw_bytes, false),
             };
             match result {
                 Err(Skipped { reason, work }) => {
                     output.bytes("skipped").bytes(reason);
-                    unpaid_work += work + metering.skip_work + metering.skip_byte_work * raw.len() as u64;
+                    unpaid_work += work + metering.skip_work + metering.skip_byte_work * raw_bytes;
                 }
                 Ok(Executed { result, changes, surcharge }) => {
                     evm.commit(changes);
@@ -112,7 +115,8 @@ extern "C" fn execute() -> *const u8 {
                     gas_used += gas;
                     let receipt = Receipt { status: success.into(), cumulative_gas_used: gas_used, logs }.with_bloom();
                     bloom |= receipt.logs_bloom;
-                    receipts.push(ReceiptEnvelope::from_typed(transaction.tx_type(), receipt).encoded_2718());
+                    // EIP-2718. As before the OP Stack's Canyon fork, a deposit's receipt has no further fields.
+                    receipts.push([if kind == 0 { vec![] } else { vec![kind] }, alloy_rlp::encode(receipt)].concat());
                     included.push(raw);
                 }
             }

@@ -108,6 +108,10 @@ impl Output {
         self.0.len()
     }
 
+    pub fn truncate(&mut self, length: usize) {
+        self.0.truncate(length);
+    }
+
     pub fn append(&mut self, fields: &Self) -> &mut Self {
         self.0.extend(&fields.0);
         self

@@ -1,7 +1,9 @@
 //! Runs the actions of a rehearsal (rehearsal.ts): transactions and calls whose results no block depends on.
 use crate::calls::{override_accounts, prepare_call};
+use crate::deposit;
 use crate::host::{self, Input, Output};
-use crate::machine::{Evm, Executed, evm_of, gas_before_refunds, run_system_calls, transact};
+use crate::machine::{Evm, Executed, Skipped, evm_of, gas_before_refunds, run_system_calls, transact};
+use crate::precompiles::Tariff;
 use crate::tracer::{Recording, Tracer};
 use crate::transaction;
 use crate::world::World;
@@ -23,18 +25,22 @@ pub fn rehearse(input: &mut Input, output: &mut Output) {
             b"overrides" => override_accounts(input, &mut evm.ctx.journaled_state.database),
             b"credit" => evm.ctx.journaled_state.database.credit(input.address(), input.word()),
             b"transaction" => {
-                let signed = transaction::decode(input.bytes()).expect("a transaction does not decode");
-                let transaction = transaction::environment(&signed, input.address());
-                if input.flag() {
-                    trace(&mut evm, transaction, 0);
+                let (raw, sender, is_traced) = (input.bytes(), input.address(), input.flag());
+                evm.precompiles.tariff = input.optional(Tariff::read);
+                let result = match transaction::prepare(raw, sender, evm.ctx.block.gas_limit) {
+                    (call, Some(mint)) => Ok(deposit::run(&mut evm, call, mint, raw.len() as u64, is_traced)),
+                    (signed, None) => transact(&mut evm, signed, 0, is_traced),
+                };
+                if is_traced {
+                    end_trace(&mut evm, result);
                 } else {
-                    let executed = transact(&mut evm, transaction, 0, false).ok().expect("a replay has failed");
-                    evm.ctx.journaled_state.database.commit(executed.changes);
+                    evm.ctx.journaled_state.database.commit(result.ok().expect("a replay has failed").changes);
                 }
             }
             b"call" => {
                 let (call, raw_bytes) = prepare_call(&mut evm, input);
-                trace(&mut evm, call, raw_bytes);
+                let result = transact(&mut evm, call, raw_bytes, true);
+                end_trace(&mut evm, result);
             }
             _ => panic!("an action is unknown"),
         }
@@ -46,9 +52,8 @@ pub fn rehearse(input: &mut Input, output: &mut Output) {
     }
 }
 
-/// Writes the tracer's events, the result, and the accounts that the transaction has touched.
-fn trace(evm: &mut Evm, transaction: TxEnv, raw_bytes: u64) {
-    let result = transact(evm, transaction, raw_bytes, true);
+/// Writes the result after the tracer's events, and the accounts that the transaction has touched.
+fn end_trace(evm: &mut Evm, result: Result<Executed, Skipped>) {
     let (tracer, world) = (&mut evm.inspector, &mut evm.ctx.journaled_state.database);
     let Executed { result, changes, .. } = match result {
         Ok(executed) => executed,

@@ -4,6 +4,7 @@ use crate::machine::Ctx;
 use core::mem::take;
 use revm::Inspector;
 use revm::bytecode::opcode::{self as op, OpCode};
+use revm::context::TxEnv;
 use revm::interpreter::interpreter_types::{Jumps, LoopControl};
 use revm::interpreter::{
     CallInputs, CallOutcome, CallScheme, CreateInputs, CreateOutcome, CreateScheme, InstructionResult, Interpreter,
@@ -79,6 +80,16 @@ impl Tracer {
         self.take_accounts();
         self.refunds.clear();
         self.events.bytes("invalid").bytes(reason);
+    }
+
+    /// Replaces the events of an invalid or aborted deposit, which follow the first `kept_bytes`, with one failed frame.
+    pub fn replace_with_failure(&mut self, kept_bytes: usize, deposit: &TxEnv, reason: &str) {
+        self.take_accounts();
+        self.refunds.clear();
+        self.events.truncate(kept_bytes);
+        let TxEnv { caller, kind, value, gas_limit, data, .. } = deposit;
+        self.enter("CALL", *caller, kind.into_to().unwrap_or_default(), *value, *gas_limit, data);
+        self.exit(&format!("failed deposit: {reason}"), *gas_limit, &[]);
     }
 
     /// Whether the frame that starts or has just ended is recorded.

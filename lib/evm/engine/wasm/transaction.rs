@@ -1,9 +1,10 @@
 //! Decodes transactions, and names the reasons for which revm rejects them.
+use crate::deposit;
 use alloy_consensus::{Transaction, TxEnvelope};
 use alloy_eips::{Decodable2718, Encodable2718, Typed2718};
 use revm::context::TxEnv;
 use revm::context_interface::{either::Either, result::InvalidTransaction};
-use revm::primitives::Address;
+use revm::primitives::{Address, U256};
 
 /// Accepts only the canonical encoding of a transaction of type 0, 1, 2 or 4.
 pub fn decode(raw: &[u8]) -> Option<TxEnvelope> {
@@ -11,7 +12,16 @@ pub fn decode(raw: &[u8]) -> Option<TxEnvelope> {
     (!transaction.is_eip4844() && transaction.encoded_2718() == raw).then_some(transaction)
 }
 
-pub fn environment(transaction: &TxEnvelope, caller: Address) -> TxEnv {
+/// For a transaction that `decode` accepts, or a deposit. Only a deposit has a mint.
+pub fn prepare(raw: &[u8], sender: Address, block_gas_limit: u64) -> (TxEnv, Option<U256>) {
+    if let [deposit::TYPE, fields @ ..] = raw {
+        let (call, mint) = deposit::decode(fields, block_gas_limit).expect("a deposit does not decode");
+        return (call, Some(mint));
+    }
+    (environment(&decode(raw).expect("a transaction does not decode"), sender), None)
+}
+
+fn environment(transaction: &TxEnvelope, caller: Address) -> TxEnv {
     let authorizations = transaction.authorization_list().unwrap_or_default();
     TxEnv {
         tx_type: transaction.ty(),
