@@ -21,8 +21,10 @@ export function logLines({ blocks, skipped, reverts }: Derived, format: LogForma
 }
 
 function summaryOf({ raw, hash, from, success, gasUsed }: EvmTransaction, revertData: Hex | undefined): string {
-  const { to, gas, nonce } = decodeFields(raw);
-  const summary = `${hash} from ${from} ${to === null ? `creates ${fromCreate({ from, nonce })}` : `to ${to}`}, ${gasUsed} gas`;
+  const { to, gas, nonce, deposit } = decodeFields(raw);
+  const target = to === null ? `creates ${fromCreate({ from, nonce })}` : `to ${to}`;
+  const minted = deposit ? `, deposit of ${deposit.mint} wei` : "";
+  const summary = `${hash} from ${from} ${target}${minted}, ${gasUsed} gas`;
   if (success) return summary;
   if (revertData === undefined)
     return `${summary}, ${BigInt(gasUsed) === gas ? "failed and used all its gas" : "reverted"}`;

@@ -1,6 +1,7 @@
 /** The checks of a new transaction that need no state, with geth's error texts. pool.ts checks nonce and balance. */
 import type { Bytes } from "@/lib/base/bytes";
 import type { EvmChain } from "@/lib/evm/chain/types";
+import { isDeposit } from "@/lib/evm/engine/deposit";
 import type { SignedTransaction } from "@/lib/evm/engine/types";
 import { refused } from "./errors";
 import { TRANSACTION_BYTES_MAX, TRANSACTION_GAS_MAX } from "./limits";
@@ -15,8 +16,8 @@ const FEE_CAP_MIN = 7n;
 
 /** Recovers the sender last, because that takes most of the time. @throws RpcError */
 export function admit(chain: EvmChain, raw: Bytes): { readonly signed: SignedTransaction; readonly fields: Fields } {
-  // A transaction with blobs is also too large, but a smaller one would not help.
-  if (raw[0] === BLOB_TYPE) throw refused("transaction type not supported");
+  // A transaction with blobs is also too large, but a smaller one would not help. Only the derivation makes deposits.
+  if (raw[0] === BLOB_TYPE || isDeposit(raw)) throw refused("transaction type not supported");
   if (raw.length > TRANSACTION_BYTES_MAX)
     throw refused(`oversized data: transaction size ${raw.length}, limit ${TRANSACTION_BYTES_MAX}`);
   const fields = decodeFields(raw);

@@ -27,7 +27,7 @@ function prefixed(offset: number, digits: string): string {
 }
 
 /** EIP-2718 */
-const typed = (type: number, item: Item): Hex => (type === 0 ? rlp(item) : `0x0${type}${digitsOf(item)}`);
+const typed = (type: number, item: Item): Hex => (type === 0 ? rlp(item) : `${rlpInteger(type)}${digitsOf(item)}`);
 const typeOf = ([first = 0]: Bytes): number => (first >= 0xc0 ? 0 : first);
 
 export const encodeWithdrawal = (paid: Withdrawal & { readonly validatorIndex?: number }): Hex =>

@@ -1,5 +1,6 @@
 /** The methods from which clients choose their fees. */
 import type { EvmBlock, EvmChain } from "@/lib/evm/chain/types";
+import { isDeposit } from "@/lib/evm/engine/deposit";
 import { refused, timedOut } from "./errors";
 import { FEE_BLOCKS_MAX, FEE_PERCENTILES_MAX, SEARCH_MS_MAX } from "./limits";
 import { invalid, type Methods, parseBlockNumber, parseCount, parseList, quantity } from "./params";
@@ -60,11 +61,13 @@ function feeHistory(chain: EvmChain, count: number, newest: number, percentiles:
   };
 }
 
-/** The tips at these percentiles of the block's gas. */
-function rewardsOf({ transactions, baseFeePerGas, gasUsed }: EvmBlock, percentiles: readonly number[]) {
+/** The tips at these percentiles of the block's gas, without that of deposits, which pay no fee. */
+function rewardsOf({ transactions, baseFeePerGas }: EvmBlock, percentiles: readonly number[]) {
   const paid = transactions
+    .filter(({ raw }) => !isDeposit(raw))
     .map((tx) => ({ gas: tx.gasUsed, tip: effectiveGasPrice(decodeFields(tx.raw), baseFeePerGas) - baseFeePerGas }))
     .sort((a, b) => Number(a.tip - b.tip));
+  const gasUsed = paid.reduce((sum, { gas }) => sum + gas, 0);
   return percentiles.map((percentile) => {
     let remaining = Math.floor((gasUsed * percentile) / 100);
     for (const { gas, tip } of paid) {

@@ -54,8 +54,8 @@ export interface Place {
 /** @param place null for a pending transaction */
 export function formatTransaction(tx: SignedTransaction, place: Place | null) {
   const fields = decodeFields(tx.raw);
-  const { type } = fields;
-  return {
+  const { type, deposit } = fields;
+  const common = {
     blockHash: place?.block.hash ?? null,
     blockNumber: place && quantity(place.block.number),
     blockTimestamp: place && quantity(place.block.timestamp),
@@ -72,6 +72,10 @@ export function formatTransaction(tx: SignedTransaction, place: Place | null) {
     v: quantity(fields.v),
     r: quantity(fields.r),
     s: quantity(fields.s),
+  };
+  if (deposit) return { ...common, sourceHash: deposit.sourceHash, mint: quantity(deposit.mint), isSystemTx: false };
+  return {
+    ...common,
     ...(fields.chainId !== null && { chainId: quantity(fields.chainId) }),
     ...(type >= 1 && { accessList: fields.accessList, yParity: quantity(fields.v) }),
     ...(type >= 2 && { maxFeePerGas: quantity(fields.feeCap), maxPriorityFeePerGas: quantity(fields.tipCap) }),

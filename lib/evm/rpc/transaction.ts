@@ -1,12 +1,15 @@
 /** Reads the fields of a transaction. Only the engine decides whether an encoding is canonical and validly signed. */
 import type { Hex } from "ox/Hex";
 import { type Bytes, toHex } from "@/lib/base/bytes";
+import { DEPOSIT_TYPE } from "@/lib/evm/engine/deposit";
 import { refused } from "./errors";
 
 export interface Fields {
-  /** 0, 1, 2 or 4. */
+  /** 0, 1, 2, 4 or that of a deposit. */
   readonly type: number;
-  /** Null for a legacy transaction without EIP-155. */
+  /** Only for a deposit (B3). Its nonce, fees and signature read as zero. */
+  readonly deposit?: { readonly sourceHash: Hex; readonly mint: bigint };
+  /** Null for a deposit, and for a legacy transaction without EIP-155. */
   readonly chainId: bigint | null;
   readonly nonce: bigint;
   /** Both caps equal the gas price for types 0 and 1. */
@@ -40,6 +43,7 @@ const malformed = () => refused("rlp: malformed transaction");
 export function decodeFields(raw: Bytes): Fields {
   const first = raw[0];
   if (first === undefined) throw refused("typed transaction too short");
+  if (first === DEPOSIT_TYPE) return depositFields(list(decodeRlp(raw.subarray(1))));
   const type = first >= 0xc0 ? 0 : first;
   if (first < 0xc0 && ![1, 2, 4].includes(type)) throw refused("transaction type not supported");
   const items = [...list(decodeRlp(type === 0 ? raw : raw.subarray(1)))];
@@ -70,6 +74,13 @@ export function decodeFields(raw: Bytes): Fields {
     r,
     s,
   };
+}
+
+function depositFields([sourceHash, , to, mint, value, gas, , input]: readonly Item[]): Fields {
+  const absent = { chainId: null, nonce: 0n, tipCap: 0n, feeCap: 0n, accessList: [], authorizations: [] };
+  const call = { gas: integer(gas), to: data(to), value: integer(value), input: data(input) };
+  const deposit = { sourceHash: data(sourceHash), mint: integer(mint) };
+  return { type: DEPOSIT_TYPE, deposit, ...call, ...absent, v: 0n, r: 0n, s: 0n };
 }
 
 export const effectiveGasPrice = ({ feeCap, tipCap }: Pick<Fields, "feeCap" | "tipCap">, baseFee: bigint): bigint =>
