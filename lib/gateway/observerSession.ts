@@ -22,7 +22,7 @@ export const sessionLinkOf = (session: Session): SessionLink => ({
 
 export interface ObserverSession extends Pick<RoundtableApi, "status" | "view" | "on">, Pick<NodeClient, "ask"> {
   /** For the executor of the Ethereum chain. */
-  readonly link: Omit<SessionLink, "bind" | "report">;
+  readonly link: Omit<SessionLink, "bind" | "bridgeKey" | "submit" | "report">;
   /** Opens the store and joins the room. */
   start(): void;
   isDurable(): boolean;

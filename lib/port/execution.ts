@@ -12,6 +12,16 @@ export interface TableLink {
   send(peers: readonly string[], bytes: Bytes): void;
   /** Null if the node has no seat at present. Never rejects. */
   bind(address: `0x${string}`): Promise<StateBinding | null>;
+  /**
+   * B1: the secp256k1 secret of the bridge key. Null without `evm.l1`, and unless the node has a seat or has had one, because a
+   * former validator still signs the handover (B2). Never rejects.
+   */
+  bridgeKey(): Promise<Bytes | null>;
+  /**
+   * B1: submits a plain transaction of the chain's namespace with a fresh salt, also after the seat is lost. The transaction may
+   * be lost, and a paused node submits nothing.
+   */
+  submit(payload: Bytes): void;
   report(progress: ExecutionProgress): void;
 }
 
@@ -36,4 +46,16 @@ export interface ExecutionProgress {
   readonly keepFrom: number;
   /** A newcomer asks for a seat only when this is true (P31): its executor has caught up, or no peer has the chain. */
   readonly isReady: boolean;
+  /** B2: the `from` of the newest validator set that needs no further handover. Only a chain with a Layer 1 reports it. */
+  readonly settledFrom?: number | undefined;
 }
+
+/** The same progress without other fields, such as those of an executor's status. */
+export const progressOf = ({ keepFrom, isReady, settledFrom }: ExecutionProgress): ExecutionProgress => ({
+  keepFrom,
+  isReady,
+  ...(settledFrom !== undefined && { settledFrom }),
+});
+
+export const isSameProgress = (a: ExecutionProgress, b: ExecutionProgress | null): boolean =>
+  a.keepFrom === b?.keepFrom && a.isReady === b.isReady && a.settledFrom === b.settledFrom;

@@ -74,8 +74,9 @@ export type ToNode =
   | { readonly type: "restart" }
   /** A fault that was injected into a practice validator of this page, for this validator's trace. */
   | { readonly type: "witness"; readonly fact: FaultFact }
-  /** `send` and `report` of a `TableLink`. */
+  /** `send`, `submit` and `report` of a `TableLink`. */
   | { readonly type: "toExecutors"; readonly peers: readonly string[]; readonly bytes: Bytes }
+  | ({ readonly type: "bridgeMessage" } & Omit<Submission, "namespace">)
   | { readonly type: "executed"; readonly progress: ExecutionProgress }
   /** Deletes the seat's store once the validator is closed. */
   | { readonly type: "forget" }
@@ -207,6 +208,8 @@ export type Question =
   | { readonly type: "view" }
   /** E17: lets the key with this address sign states for the seat. */
   | { readonly type: "bind"; readonly address: `0x${string}` }
+  /** B1: the response is a secret. */
+  | { readonly type: "bridgeKey" }
   /** Which of these transactions wait in the mempool and are envelopes (P37). */
   | { readonly type: "pooledEnvelopes"; readonly txIds: readonly TxId[] }
   | { readonly type: "consistency"; readonly first: Height; readonly second: Height }
@@ -253,6 +256,7 @@ export type NodeResponse =
   | ({ readonly type: "duties" } & Duties)
   | { readonly type: "view"; readonly view: View }
   | { readonly type: "bind"; readonly binding: StateBinding | null }
+  | { readonly type: "bridgeKey"; readonly secret: Bytes | null }
   | { readonly type: "pooledEnvelopes"; readonly txIds: readonly TxId[] }
   | { readonly type: "consistency"; readonly proof: readonly Bytes[] }
   /** `base`: the view before the first event that the worker still has. */

@@ -25,12 +25,15 @@ export type ToExecutor =
   | { readonly type: "ended" }
   | { readonly type: "facts"; readonly link: number; readonly facts: OwnFacts }
   | { readonly type: "fromPeer"; readonly link: number; readonly peer: string; readonly bytes: Base64 }
-  | { readonly type: "bound"; readonly id: number; readonly bound: { signingKey: string; binding: Base64 } | null };
+  | { readonly type: "bound"; readonly id: number; readonly bound: { signingKey: string; binding: Base64 } | null }
+  | { readonly type: "key"; readonly id: number; readonly secret: Base64 | null };
 
 export type FromExecutor =
   /** The gateway's process has started, and knows no facts. */
   | { readonly type: "started" }
   | { readonly type: "toPeers"; readonly link: number; readonly peers: readonly string[]; readonly bytes: Base64 }
+  | { readonly type: "bridgeKey"; readonly link: number; readonly id: number }
+  | { readonly type: "submit"; readonly link: number; readonly payload: Base64 }
   | { readonly type: "bind"; readonly link: number; readonly id: number; readonly address: `0x${string}` };
 
 /** The validators' end. Returns the function that takes the gateway's messages. */
@@ -47,14 +50,18 @@ export function offerLinks(links: readonly SessionLink[], say: (message: ToExecu
   return async (message: FromExecutor): Promise<void> => {
     if (message.type === "started") for (const [link, facts] of told) say({ type: "facts", link, facts });
     else if (message.type === "toPeers") links[message.link]?.send(message.peers, decode(message.bytes));
-    else {
+    else if (message.type === "submit") links[message.link]?.submit(decode(message.payload));
+    else if (message.type === "bridgeKey") {
+      const secret = await links[message.link]?.bridgeKey();
+      say({ type: "key", id: message.id, secret: secret ? encode(secret) : null });
+    } else {
       const bound = await links[message.link]?.bind(message.address);
       say({ type: "bound", id: message.id, bound: bound ? { ...bound, binding: encode(bound.binding) } : null });
     }
   };
 }
 
-/** After this time without a binding, the executor asks again with the next block. */
+/** After this time without a binding or a key, the executor asks again with the next block. */
 const BIND_MS = 5_000;
 
 /** The gateway's end. The links outlast the validators' process, and the runs of the worker. */
@@ -63,6 +70,7 @@ export function receiveLinks(count: number, say: (message: FromExecutor) => void
   const changes = createListeners(console.error);
   const messages = createListeners<Extract<ToExecutor, { type: "fromPeer" }>>(console.error);
   const bindings = createTimedCalls<StateBinding | null>(BIND_MS, null);
+  const keys = createTimedCalls<Bytes | null>(BIND_MS, null);
   const linkAt = (link: number): SessionLink => ({
     session: () => facts.get(link)?.session ?? null,
     onFacts(handler) {
@@ -74,6 +82,8 @@ export function receiveLinks(count: number, say: (message: FromExecutor) => void
     onMessage: (handler) => messages.add((it) => it.link === link && handler(it.peer, decode(it.bytes))),
     send: (peers, bytes) => say({ type: "toPeers", link, peers, bytes: encode(bytes) }),
     bind: (address) => bindings.ask((id) => say({ type: "bind", link, id, address })),
+    bridgeKey: () => keys.ask((id) => say({ type: "bridgeKey", link, id })),
+    submit: (payload) => say({ type: "submit", link, payload: encode(payload) }),
     // A devnet's validators never prune, and have their seats from the start.
     report: () => undefined,
   });
@@ -88,12 +98,15 @@ export function receiveLinks(count: number, say: (message: FromExecutor) => void
           const { id, bound } = message;
           return bindings.settle(id, bound && { ...bound, binding: decode(bound.binding) });
         }
+        case "key":
+          return keys.settle(message.id, message.secret === null ? null : decode(message.secret));
         case "facts":
           facts.set(message.link, message.facts);
           return changes.tell();
         case "ended":
           facts.clear();
           bindings.settleAll(null);
+          keys.settleAll(null);
           return changes.tell();
       }
     },

@@ -5,7 +5,15 @@ import { createTableLinks } from "./tableLinks";
 test("the messages that wait for a stalled worker are bounded, and flow again when it reads", () => {
   const [tell, onMessage] = [vi.fn(), vi.fn<TableLink["onMessage"]>(() => () => {})];
   const links = createTableLinks(tell);
-  links.attach({ onMessage, onFacts: () => () => {}, send() {}, bind: async () => null, report() {} });
+  links.attach({
+    onMessage,
+    onFacts: () => () => {},
+    send() {},
+    bind: async () => null,
+    bridgeKey: async () => null,
+    submit() {},
+    report() {},
+  });
   links.start("0x01");
   const bytes = new Uint8Array(255 * 1024);
   function flood(): void {

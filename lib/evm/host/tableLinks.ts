@@ -1,7 +1,13 @@
 /** Connects one executor to all validators that share it: those of a page, of a process or of a devnet. */
 import type { Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
-import type { ExecutionProgress, TableFacts, TableLink } from "@/lib/port/execution";
+import {
+  type ExecutionProgress,
+  isSameProgress,
+  progressOf,
+  type TableFacts,
+  type TableLink,
+} from "@/lib/port/execution";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 import { PEER_MESSAGES_PER_RECEIPT, type ToWorker } from "./messages";
 
@@ -54,9 +60,9 @@ export function createTableLinks(tell: Links["tell"]) {
         if (own.length > 0) link.send(own, bytes);
       }
     },
-    report({ keepFrom, isReady }: ExecutionProgress): void {
-      if (keepFrom === links.progress?.keepFrom && isReady === links.progress.isReady) return;
-      links.progress = { keepFrom, isReady };
+    report(progress: ExecutionProgress): void {
+      if (isSameProgress(progress, links.progress)) return;
+      links.progress = progressOf(progress);
       for (const { link } of links.attached.values()) link.report(links.progress);
     },
     close(): void {

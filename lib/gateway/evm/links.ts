@@ -43,5 +43,7 @@ const observerLink = ({ observer: { link }, grown }: HostedTable, archive: Table
   },
   // An observer never signs, prunes or asks for a seat.
   bind: async () => null,
+  bridgeKey: async () => null,
+  submit: () => undefined,
   report: () => undefined,
 });

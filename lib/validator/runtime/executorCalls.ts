@@ -1,20 +1,37 @@
 /** E17: what the executor of the Ethereum chain asks of a validator. Without state certificates, the calls do nothing. */
-import type { Bytes } from "@/lib/base/bytes";
-import type { TableLink } from "@/lib/port/execution";
+import { type Bytes, fromHex } from "@/lib/base/bytes";
+import { progressOf, type TableLink } from "@/lib/port/execution";
+import type { Submission, SubmitTerms } from "@/lib/port/port";
 import { isEvmAddress } from "@/lib/protocol/chain/evmParams";
 import { bindingBytes, type StateBinding } from "@/lib/protocol/chain/stateBinding";
+import { ascii } from "@/lib/protocol/crypto/hash";
+import { expand, extract } from "@/lib/protocol/crypto/hkdf";
 import { EXECUTOR_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import { dispatch, perform } from "./perform";
 import { peersBySession } from "./tableFacts";
 import type { ValidatorRuntime } from "./validatorRuntime";
 
-export type ExecutorCalls = Pick<TableLink, "send" | "bind" | "report">;
+export interface ExecutorCalls extends Pick<TableLink, "send" | "bind" | "report"> {
+  bridgeKey(): Bytes | null;
+  submit(message: Omit<Submission, "namespace">): void;
+}
 
-export const executorCalls = (runtime: ValidatorRuntime): ExecutorCalls => ({
+/** A seat repeats its messages, so they must not queue up before a full mempool. */
+const MESSAGE_WAIT_MS = 2_000;
+
+export const executorCalls = (
+  runtime: ValidatorRuntime,
+  submit: (tx: Submission, terms: SubmitTerms) => void,
+): ExecutorCalls => ({
   send: (peers, bytes) => send(runtime, peers, bytes),
   bind: (address) => bind(runtime, address),
-  report({ keepFrom, isReady }) {
-    if (runtime.deps.node.execution !== undefined) dispatch(runtime, { type: "executed", keepFrom, isReady });
+  bridgeKey: () => bridgeKey(runtime),
+  submit({ payload, salt }) {
+    const { evm } = runtime.deps.node.table.params;
+    if (evm?.l1 !== undefined) submit({ namespace: evm.namespace, payload, salt }, { withinMs: MESSAGE_WAIT_MS });
+  },
+  report(progress) {
+    if (runtime.deps.node.execution !== undefined) dispatch(runtime, { type: "executed", ...progressOf(progress) });
   },
 });
 
@@ -35,4 +52,12 @@ async function bind(runtime: ValidatorRuntime, address: string): Promise<StateBi
   if (!isServing(runtime) || keys === null || signingKey === null || core.seat === null) return null;
   if (!isEvmAddress(address)) return null;
   return { signingKey, binding: await keys.signing.sign(bindingBytes(table.networkId, address)) };
+}
+
+/** B1. A browser cannot read its signing key, so the source is the VRF secret. The result is no valid key with a chance of 2⁻¹²⁸. */
+function bridgeKey({ deps: { keys, node } }: ValidatorRuntime): Bytes | null {
+  const { table, sets, signingKey } = node;
+  const wasSeated = sets.some(({ seats }) => seats.some((seat) => seat.signingKey === signingKey));
+  if (keys === null || !wasSeated || table.params.evm?.l1 === undefined) return null;
+  return expand(extract(fromHex(table.networkId), keys.vrfSecret), ascii("rt/bridge-key/v1"), 32);
 }

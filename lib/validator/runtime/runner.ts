@@ -97,7 +97,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     ),
     messageVerifier: deps.messageVerifier,
     recorder: deps.recorder ?? null,
-    executor: executorCalls(runtime),
+    executor: executorCalls(runtime, (tx, terms) => void submit(runtime, [tx], terms)),
     begin(effects) {
       for (const effect of effects) perform(runtime, effect);
       dispatch(runtime, { type: "history", input: { type: "start" } });

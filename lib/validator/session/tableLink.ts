@@ -1,7 +1,7 @@
 /** E17: the session's end of the link to the executor of its Ethereum chain. The link outlasts the session's workers. */
 import { createListeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
-import type { ExecutionProgress, TableFacts, TableLink } from "@/lib/port/execution";
+import { type ExecutionProgress, progressOf, type TableFacts, type TableLink } from "@/lib/port/execution";
 import type { ToExecutor } from "@/lib/port/port";
 import type { NodeClient } from "./node";
 
@@ -17,6 +17,8 @@ export interface TableLinkEnd {
   /** The session has closed its worker. */
   suspend(): void;
 }
+
+const SALT_BYTES = 12;
 
 export function createTableLink(node: () => NodeClient | undefined): TableLinkEnd {
   const onFacts = createListeners<TableFacts>(sayMistake);
@@ -51,8 +53,15 @@ export function createTableLink(node: () => NodeClient | undefined): TableLinkEn
       const asked = node()?.ask({ type: "bind", address });
       return (await asked?.catch(() => null))?.binding ?? null;
     },
-    report({ keepFrom, isReady }) {
-      progress = { keepFrom, isReady };
+    async bridgeKey() {
+      const asked = node()?.ask({ type: "bridgeKey" });
+      return (await asked?.catch(() => null))?.secret ?? null;
+    },
+    submit(payload) {
+      node()?.post({ type: "bridgeMessage", payload, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) });
+    },
+    report(next) {
+      progress = progressOf(next);
       renew();
     },
   };

@@ -1,8 +1,8 @@
 /** E17: what whole hosts do for the executors of their Ethereum chains. */
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { fromHex } from "@/lib/base/bytes";
-import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import { fromHex, toHex } from "@/lib/base/bytes";
+import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { bindingBytes } from "@/lib/protocol/chain/stateBinding";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
@@ -16,7 +16,7 @@ const factsOf = (tab: TestTab) => present(allFacts(tab).at(-1), "facts");
 const received = ({ said }: TestTab) => said.flatMap((it) => (it.type === "fromExecutor" ? [it.bytes.length] : []));
 
 async function pair(evm = defaultEvm()) {
-  const hosts = await createTestHosts(2, unboundedParams({ ...PRESETS.fast, evm }));
+  const hosts = await createTestHosts(2, unboundedParams({ ...PRESETS.fast, maxTxBytes: EVM_MAX_TX_BYTES, evm }));
   onTestFinished(hosts.close);
   const [a, b] = hosts.tabs as [TestTab, TestTab];
   await hosts.until(() => a.finalHeight() > 0);
@@ -78,4 +78,40 @@ test("a table of the first rules has no facts and no bindings", async () => {
   const { rules, ...evm } = defaultEvm();
   const { a } = await pair(evm);
   expect([allFacts(a), await a.ask({ type: "bind", address: ADDRESS })]).toEqual([[], { type: "bind", binding: null }]);
+});
+
+const keyOf = async ({ ask }: TestTab) => {
+  const response = await ask({ type: "bridgeKey" });
+  return response.type === "bridgeKey" && response.secret ? toHex(response.secret) : null;
+};
+
+async function finalPayloads({ ask }: TestTab) {
+  const response = await ask({ type: "blocks", from: 1 });
+  return response.type === "blocks"
+    ? response.blocks.flatMap(({ body }) => (body ?? []).map(({ namespace, payload }) => [namespace, ...payload]))
+    : [];
+}
+
+test("B1: a seat keeps its bridge key across a restart, records it nowhere, and submits only while it runs", async () => {
+  const evm = { ...defaultEvm(), faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } };
+  const { hosts, a, b } = await pair(evm);
+  const key = present(await keyOf(a), "a key");
+  expect(await keyOf(b)).not.toBe(key);
+  const message = (byte: number) =>
+    ({ type: "bridgeMessage", payload: Uint8Array.of(0x7b, byte), salt: Uint8Array.of(1) }) as const;
+  await a.post({ type: "pause" });
+  await a.post(message(1));
+  await a.post({ type: "resume" });
+  await a.post(message(2));
+  await hosts.pass(3_000);
+  expect(await finalPayloads(b)).toEqual([[evm.namespace, 0x7b, 2]]);
+  const recorded = JSON.stringify([await a.ask({ type: "trace", fromSeq: 0 }), await a.ask({ type: "recording" })]);
+  for (const text of [key, Buffer.from(key, "hex").toString("base64")]) expect(recorded).not.toContain(text);
+  void a.post({ type: "restart" });
+  await hosts.pass(3_000);
+  expect(await keyOf(a)).toBe(key);
+});
+
+test("B1: a table without a Layer 1 has no bridge keys", async () => {
+  expect(await keyOf((await pair()).a)).toBeNull();
 });

@@ -159,6 +159,8 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
       return restart(supervisor);
     case "toExecutors":
       return supervisor.running?.runner.executor.send(message.peers, message.bytes);
+    case "bridgeMessage":
+      return supervisor.running?.runner.executor.submit(message);
     case "executed":
       supervisor.progress = message.progress;
       return supervisor.running?.runner.executor.report(message.progress);

@@ -122,6 +122,8 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
       return { type: "view", view: tracer.view };
     case "bind":
       return { type: "bind", binding: await runner.executor.bind(question.address) };
+    case "bridgeKey":
+      return { type: "bridgeKey", secret: runner.executor.bridgeKey() };
     case "pooledEnvelopes":
       return { type: "pooledEnvelopes", txIds: question.txIds.filter((id) => isPooledEnvelope(runner.node, id)) };
     case "consistency": {

@@ -133,8 +133,8 @@ const show = ({ store }: Running, changes: Partial<EthereumState>): void =>
 /** E19. A chain in memory must be rebuilt after a reload, perhaps without a peer, so its validators keep every block. */
 function report({ validators, store, run, deciding }: Running): void {
   const { durable } = store.getState();
-  const { keepFrom = 0, isReady = false } = run?.status() ?? {};
-  validators.report({ keepFrom: durable && deciding === 0 ? keepFrom : 0, isReady });
+  const { keepFrom = 0, isReady = false, settledFrom } = run?.status() ?? {};
+  validators.report({ keepFrom: durable && deciding === 0 ? keepFrom : 0, isReady, settledFrom });
 }
 
 /** Tells `act` whether the validator's blocks can replace the store. If they cannot, the store may be the only copy. */

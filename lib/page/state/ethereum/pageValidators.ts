@@ -2,7 +2,7 @@
 import { createListeners } from "@/lib/base/listeners";
 import type { WorkerClient } from "@/lib/evm/host/client";
 import { sayMistake } from "@/lib/network/signaling/isolate";
-import type { ExecutionProgress } from "@/lib/port/execution";
+import { type ExecutionProgress, isSameProgress } from "@/lib/port/execution";
 import type { Session } from "@/lib/validator/session/session";
 import { tableLinkOf } from "@/lib/validator/session/tableLink";
 
@@ -51,7 +51,7 @@ export function watchValidators(own: PageValidator, list: () => readonly PageVal
       connect();
     },
     report(next: ExecutionProgress): void {
-      if (next.keepFrom === progress.keepFrom && next.isReady === progress.isReady) return;
+      if (isSameProgress(next, progress)) return;
       progress = next;
       for (const link of current.map(tableLinkOf)) link.report(next);
     },

@@ -226,7 +226,12 @@ export type NodeInput =
   | { readonly type: "forked"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] }
   | { readonly type: "history"; readonly input: HistoryInput }
   /** E19: a report of the executor of the Ethereum chain (`ExecutionProgress`). */
-  | { readonly type: "executed"; readonly keepFrom: Height; readonly isReady: boolean }
+  | {
+      readonly type: "executed";
+      readonly keepFrom: Height;
+      readonly isReady: boolean;
+      readonly settledFrom?: Height | undefined;
+    }
   | { readonly type: "woke" }
   | { readonly type: "rouse" }
   | { readonly type: "forgot" }
