@@ -2,7 +2,7 @@
 import { keccak256 } from "ox/Hash";
 import { concat, fromBytes, type Hex } from "ox/Hex";
 import { fromHex as rlp } from "ox/Rlp";
-import { serializeTransaction, type TransactionSerializableDeposit } from "viem/op-stack";
+import { serializeTransaction } from "viem/op-stack";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { address, BLOCK, bytes, createTestState, engine, SENDER, sign, word } from "./testing/testState";
@@ -14,7 +14,7 @@ const [FROM, TO] = [address(0xf00), address(0xabcd)];
 const TOO_MUCH_WORK = "0x5f5f6157805f600c5afa";
 const LOG_TOO_MUCH = "0x6207a1205fa0";
 
-type Fields = Partial<TransactionSerializableDeposit>;
+type Fields = Partial<Record<"from" | "to" | "data", Hex> & Record<"value" | "gas", bigint>>;
 
 function depositOf(fields: Fields = {}): SignedTransaction {
   const defaults = { sourceHash: word(1), from: FROM, to: TO, mint: 100n, value: 30n, gas: 1_000_000n };
