@@ -70,7 +70,7 @@ function Status({ outcome }: { readonly outcome: Outcome | null }) {
 }
 
 function Known({ transaction, receipt }: Outcome) {
-  const { hash, from, to, value } = transaction;
+  const { hash, from, to, value, mint } = transaction;
   const isFailed = receipt !== null && hasFailed(receipt);
   const created = isFailed ? null : receipt?.contractAddress;
   return (
@@ -95,6 +95,7 @@ function Known({ transaction, receipt }: Outcome) {
             <AddressLink address={created} whole />
           </Row>
         )}
+        {mint !== undefined && <Row name="Minted">{`${etherWords(BigInt(mint))}, for the sender`}</Row>}
         <Row name="Value">{etherWords(BigInt(value))}</Row>
         {receipt !== null && <Row name="Fee">{etherWords(feeOf(receipt))}</Row>}
       </Rows>
@@ -112,7 +113,7 @@ function Known({ transaction, receipt }: Outcome) {
   );
 }
 
-function Position({ transaction: { hash }, receipt }: Executed) {
+function Position({ transaction: { hash, mint }, receipt }: Executed) {
   const number = Number(receipt.blockNumber);
   const block = useRead(
     useCallback((provider: Provider) => readSummary(provider, number), [number]),
@@ -130,7 +131,7 @@ function Position({ transaction: { hash }, receipt }: Executed) {
         <span className="text-muted">{`, index ${Number(receipt.transactionIndex)}`}</span>
       </Row>
       <Row name="Time">{block.type === "read" ? <BlockTime atMs={block.value.timestampMs} /> : "…"}</Row>
-      <Row name="Ordered as">
+      <Row name={mint === undefined ? "Ordered as" : "Last report"}>
         {place?.type === "transaction" ? (
           <>
             <TableLink place={place}>{`Table transaction ${shortHash(place.id)}`}</TableLink>
@@ -142,7 +143,10 @@ function Position({ transaction: { hash }, receipt }: Executed) {
           </span>
         )}
       </Row>
-      {isSealed && <Row name="Sealed">yes: it was ordered in an envelope, and opened afterwards</Row>}
+      {/* The carrier of a deposit is the report that has completed its quorum (B3). */}
+      {isSealed && mint === undefined && (
+        <Row name="Sealed">yes: it was ordered in an envelope, and opened afterwards</Row>
+      )}
     </>
   );
 }
@@ -186,7 +190,7 @@ function Details({ transaction, receipt }: Outcome) {
     <Section title="Details">
       <Rows>
         <Row name="Type">{typeWords(transaction)}</Row>
-        <Row name="Nonce">{wholeWords(BigInt(nonce))}</Row>
+        {transaction.mint === undefined && <Row name="Nonce">{wholeWords(BigInt(nonce))}</Row>}
         {receipt === null ? (
           <Row name="Gas limit">{wholeWords(BigInt(gas))}</Row>
         ) : (

@@ -36,6 +36,8 @@ export interface Transaction {
   readonly gasPrice: Hex;
   readonly maxFeePerGas?: Hex;
   readonly maxPriorityFeePerGas?: Hex;
+  /** Only for a deposit (B3): the wei that the Layer 1 has received for the sender. */
+  readonly mint?: Hex;
   readonly accessList?: readonly unknown[];
   readonly authorizationList?: readonly { readonly address: Hex }[];
 }

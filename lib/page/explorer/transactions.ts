@@ -36,7 +36,8 @@ export const hasFailed = ({ status }: Receipt): boolean => Number(status) === 0;
 export const feeOf = ({ gasUsed, effectiveGasPrice }: Receipt): bigint => BigInt(gasUsed) * BigInt(effectiveGasPrice);
 
 /** What the transaction does, in a word or two. */
-export function actionWords({ to, input, authorizationList }: Transaction): string {
+export function actionWords({ to, input, authorizationList, mint }: Transaction): string {
+  if (mint !== undefined) return BigInt(mint) > 0n ? "deposit" : "forced";
   if (to === null) return "deployment";
   if (input === "0x") return authorizationList === undefined ? "payment" : "delegation";
   return decodeCall(input)?.name ?? input.slice(0, 10);
@@ -44,7 +45,8 @@ export function actionWords({ to, input, authorizationList }: Transaction): stri
 
 const TYPE_NAMES = ["legacy", "EIP-2930", "EIP-1559", "EIP-4844", "EIP-7702"];
 
-export const typeWords = ({ type }: Transaction): string => `${Number(type)} (${TYPE_NAMES[Number(type)]})`;
+export const typeWords = ({ type, mint }: Transaction): string =>
+  `${Number(type)} (${mint === undefined ? TYPE_NAMES[Number(type)] : "deposit from the Layer 1"})`;
 
 export type Failure =
   | {
@@ -69,8 +71,8 @@ export async function readFailure(provider: Provider, transaction: Transaction, 
   const number = Number(receipt.blockNumber);
   const hasState = await ask(provider, "eth_getBalance", from, quantity(number - 1)).catch(requireResponse);
   if (hasState === undefined) return { type: "pruned" };
-  // A call cannot include authorizations, so it would run other code than the transaction did.
-  if (transaction.authorizationList !== undefined) return { type: "unknown" };
+  // A call cannot include authorizations or a mint, so it would run differently than the transaction did.
+  if (transaction.authorizationList !== undefined || transaction.mint !== undefined) return { type: "unknown" };
   for (const state of Number(receipt.transactionIndex) === 0 ? [number - 1] : [number - 1, number]) {
     try {
       await ask(provider, "eth_call", { from, to, value, input, gas, accessList }, quantity(state));
