@@ -238,6 +238,8 @@ export interface Duties {
   readonly isReplaced: boolean;
   /** P18: the current validators against which this node holds evidence, also from before its start. */
   readonly accused: readonly Seat[];
+  /** B2: why a change of the seats waits for the bridge. For a former validator: why it must keep running. */
+  readonly handover?: string | undefined;
 }
 
 export type NodeResponse =

@@ -4,7 +4,17 @@ import { parseArgs } from "node:util";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
-import { type Control, commit, DRY_RUN, finish, isAtTerminal, move, refuse, send } from "@/lib/cli/control/client";
+import {
+  awaitHandover,
+  type Control,
+  commit,
+  DRY_RUN,
+  finish,
+  isAtTerminal,
+  move,
+  refuse,
+  send,
+} from "@/lib/cli/control/client";
 import { heldUpLines } from "@/lib/cli/control/heldUp";
 import { seatsLines } from "@/lib/cli/control/listing";
 import type { SeatsRequest } from "@/lib/cli/control/seats";
@@ -15,7 +25,10 @@ const USAGE = helpText("seats", "ACTION --data FOLDER [options]", [
   ["list", "print the validators with their releases, the newcomers, all pending requests, and the table's link"],
   ["stand-in", "make this observer a newcomer that waits for a seat"],
   ["vouch KEY", "declare that this validator trusts a newcomer, named by its public identity or signing key"],
-  ["hand-over [KEY]", "give this validator's seat permanently to that newcomer (default: the only one that waits)"],
+  [
+    "hand-over [KEY]",
+    "give this validator's seat permanently to that newcomer (default: the only one that waits); with a Layer 1, wait up to 2 minutes for the bridge to follow",
+  ],
   ["remove KEY", "ask to remove a validator without its consent, named by its public identity or signing key"],
   ["withdraw ID", "withdraw a vouch, handover, amendment, removal or revival, by the ID that list prints"],
   ["--data <text>", "data folder of the running validator (required)"],
@@ -101,6 +114,7 @@ async function run(wanted: Wanted): Promise<number> {
   const isReviewed = request.action === "vouch" || request.action === "hand-over";
   const state = await (isReviewed ? commit(wanted, request) : send(wanted, request));
   if ("error" in state) return refuse(wanted, state.error);
+  if (request.action === "hand-over" && !request.dryRun && state.bridge) return awaitHandover(wanted);
   if (isReviewed)
     return finish(wanted, state, request.dryRun ? DRY_RUN : CONFIRMATIONS[request.action], ...heldUpLines(state));
   if (request.action === "list") return finish(wanted, state, ...seatsLines(state));

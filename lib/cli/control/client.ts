@@ -3,6 +3,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileFault } from "@/lib/base/fileFault";
 import { codeOf } from "@/lib/validator/headless/processes";
+import { heldUpLines } from "./heldUp";
 import { approvalLines } from "./listing";
 import type { Refusal, SeatsRequest, SeatsResponse, SeatsState } from "./seats";
 import { askControl } from "./socket";
@@ -74,16 +75,49 @@ const STORED = "The request is stored for 7 days, and takes effect when a quorum
 
 export const POLL_MS = 250;
 
-/** Prints the progress whenever it changes, until the validator's state is done. Outlasts restarts of the validator. */
+type Progress = (state: SeatsState) => readonly string[];
+type IsDone = (state: SeatsState) => boolean;
+
+/** The committee waits 30 s for a newcomer that does not bind its key. */
+const HANDOVER_MS = 120_000;
+
+/** B2: waits until the validator has lost its seat, and the bridge no longer needs its vote. Resolves to the exit code. */
+export async function awaitHandover(control: Control): Promise<number> {
+  const untilMs = performance.now() + HANDOVER_MS;
+  const isGone = ({ self, seats }: SeatsState) => seats.every(({ signingKey }) => signingKey !== self.signingKey);
+  const isDone = (state: SeatsState) => isGone(state) && !state.bridge?.heldUp;
+  const last = await follow(
+    control,
+    (state) =>
+      isGone(state)
+        ? ["The seat is given up. Keep this validator running: the bridge's handover may need its vote."]
+        : ["This validator now offers its seat, and waits for the others.", ...heldUpLines(state)],
+    isDone,
+    untilMs,
+  );
+  if ("error" in last || isDone(last))
+    return finish(control, last, "The seat is given up, and this validator can be stopped.");
+  const detail = `not done after ${HANDOVER_MS / 1_000} s, but the request stays: keep this validator running until \`seats list\` shows neither its seat nor a change that waits`;
+  return refuse(control, { code: "pending", detail });
+}
+
+/**
+ * Prints the progress whenever it changes, until the validator's state is done. Outlasts restarts of the validator.
+ * @param untilMs after this time, the next response is returned in any case
+ */
+export function follow(control: Control, progress: Progress, isDone: IsDone): Promise<SeatsState>;
+export function follow(control: Control, progress: Progress, isDone: IsDone, untilMs: number): Promise<SeatsResponse>;
 export async function follow(
   control: Control,
-  progress: (state: SeatsState) => readonly string[],
-  isDone: (state: SeatsState) => boolean,
-): Promise<SeatsState> {
+  progress: Progress,
+  isDone: IsDone,
+  untilMs = Number.POSITIVE_INFINITY,
+): Promise<SeatsResponse> {
   for (let shown = ""; ; await sleep(POLL_MS)) {
     const state = await send(control, { action: "list" });
     // A validator that is starting has no agenda yet, and so no releases.
     if (!("error" in state) && state.releases?.length !== 0 && isDone(state)) return state;
+    if (performance.now() >= untilMs) return state;
     const text = "error" in state ? `Still waiting: ${state.error.detail}.` : progress(state).join("\n");
     if (text !== shown) say(control, text);
     shown = text;

@@ -1,10 +1,15 @@
-/** Tells an operator why a change of the validator set gets no approvals while validators are missing. */
+/** Tells an operator why a change of the validator set gets no approvals. */
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { missingWords } from "@/lib/validator/headless/attendance";
 import type { SeatsState } from "./seats";
 
+export const heldUpLines = (state: Pick<SeatsState, "seats" | "missing" | "bridge">): readonly string[] => [
+  ...missingLines(state),
+  ...(state.bridge?.heldUp ? [`Changes of the seats wait: ${state.bridge.heldUp}.`] : []),
+];
+
 /** P31: with four or more seats, the connected validators that stay must be a quorum of the new set without the newcomer. */
-export function heldUpLines({ seats, missing = [] }: Pick<SeatsState, "seats" | "missing">): readonly string[] {
+function missingLines({ seats, missing = [] }: Pick<SeatsState, "seats" | "missing">): readonly string[] {
   const present = seats.length - missing.length;
   // Below a quorum the table has stopped, and the readiness says so.
   if (seats.length < 4 || present !== quorum(seats.length)) return [];

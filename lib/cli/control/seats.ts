@@ -9,6 +9,7 @@ import type { Headless } from "@/lib/validator/headless/headless";
 import { NodeError } from "@/lib/validator/session/node";
 import { requestWords } from "@/lib/validator/session/requestWords";
 import { planHandOver, planVouch, type SeatList, seatListOf, tableOf } from "@/lib/validator/session/seatsApi";
+import { paramsIn } from "@/lib/validator/session/state";
 import { type Pending, pendingOf } from "./pending";
 import { type Moved, planAmendment, planRemoval, planRevival, requestNamed } from "./requests";
 
@@ -56,6 +57,8 @@ export interface SeatsState extends SeatList, Partial<Pending> {
   readonly notReady?: readonly Unready[];
   /** The table's link, with a checkpoint once the validator set has changed (P34). */
   readonly link?: string;
+  /** B2: only on a table with a Layer 1. `heldUp` says why no change of the seats is approved at present. */
+  readonly bridge?: { readonly heldUp: string | null };
   /** What the request commits the validator to, in sentences. */
   readonly effect?: string;
   /** The amendment or the removal that the request names. */
@@ -84,11 +87,12 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
     const request = parsed.value;
     const before = stateOf(validator);
     if (request.action === "vouch" || request.action === "hand-over")
-      return { ...before, effect: await commit(request, validator) };
+      return await withBridge({ ...before, effect: await commit(request, validator) }, validator);
     if (request.action === "amend" || request.action === "remove" || request.action === "revive")
       return await pass(request, validator);
     if (request.action === "withdraw") return await withdraw(request.id, validator);
-    if (request.action === "list") return stateOf(validator, await presentVitals(validator));
+    if (request.action === "list")
+      return await withBridge(stateOf(validator, await presentVitals(validator)), validator);
     await standIn(validator, before);
     // After `stand-in`, the process is still joining again, and has no list yet.
     return validator.api.seats.list() === null ? { ...before, self: selfOf(validator) } : stateOf(validator);
@@ -96,6 +100,13 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
     const code = fault instanceof NodeError ? fault.code : fault instanceof SyntaxError ? "malformed" : "crash";
     return { error: { code, detail: fault instanceof Error ? fault.message : String(fault) } };
   }
+}
+
+/** Asks after the state was taken, so that a new validator set never comes with the answer for the old one. */
+async function withBridge(state: SeatsState, { session }: Controlled): Promise<SeatsState> {
+  if (paramsIn(session.store.getState())?.evm?.l1 === undefined) return state;
+  const { handover } = await session.node().ask({ type: "duties" });
+  return { ...state, bridge: { heldUp: handover ?? null } };
 }
 
 /** Returns the effect. */

@@ -93,6 +93,7 @@ import { pumpJoin } from "@/lib/validator/machine/sync/join";
 import { onSyncMessage } from "@/lib/validator/machine/sync/messages";
 import { keepOnlyWindow, onExecuted, pumpPruning } from "@/lib/validator/machine/sync/prune";
 import { drive, driveSealing } from "./drive";
+import { noteSettled } from "./membership/handover";
 import { heardClaim, heardStatus, onHello, onLevel, onNear, onPeerDown, onPeerUp, tellOutdated } from "./peers";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
@@ -189,7 +190,7 @@ function apply(context: Context, input: NodeInput): void {
       return heardClaim(context.node, input.peer, input.height);
     case "executed":
       onExecuted(context.node, input);
-      return pursue(context);
+      return noteSettled(context.node, input.settledFrom) ? lookAtAsks(context) : pursue(context);
     case "forked":
     case "woke":
     case "rouse":

@@ -2,6 +2,7 @@
 import type { Duties } from "@/lib/port/port";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
+import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/membership/handover";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
@@ -10,11 +11,19 @@ export function dutiesOf(node: NodeState): Duties {
   const signed = Array.from(answering.signed.values(), ({ height }) => height);
   const open = [...answering.owed.keys(), ...answering.unseen, ...signed];
   const hadSeat = sets.some(({ seats }) => seats.some((validator) => validator.signingKey === signingKey));
+  const isReplaced = signingKey !== null && hadSeat && seatOf(table, signingKey) === null;
   return {
     answersLateBlocks: open.reduce((most, height) => Math.max(most, core.tip.height - height), 0),
-    isReplaced: signingKey !== null && hadSeat && seatOf(table, signingKey) === null,
+    isReplaced,
     accused: [...new Set([...core.accused].flatMap((accusation) => accusedSeat(node, accusation) ?? []))],
+    // A former validator that is shut out has no vote to give, and may never see the handover.
+    handover: isReplaced && !canVoteUnseated(node, signingKey) ? undefined : firstObstacle(node),
   };
+}
+
+function firstObstacle(node: NodeState): string | undefined {
+  const leaver = node.seating.leaving === null ? null : node.core.seat;
+  return handoverObstacle(node, leaver);
 }
 
 /** The current seat of the validator that "seat/height" accuses; null if that validator has left. */

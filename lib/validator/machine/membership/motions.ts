@@ -21,6 +21,7 @@ import type { Ballot, Moved } from "@/lib/validator/machine/state/requestState";
 import { ASK_HEIGHTS_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { votingSeats } from "./absence";
+import { handoverObstacle } from "./handover";
 
 /** Call when a standing, an approval, a peer or the tip has changed. */
 export function pumpMotions(context: Context): void {
@@ -98,6 +99,7 @@ export function obstacleOf(node: NodeState, motion: Motion): string | undefined 
   const needed = quorum(table.n - (leaver === null ? 0 : 1));
   return (
     motionFault(node, motion) ??
+    (leaver === null ? undefined : handoverObstacle(node, leaver)) ??
     (staying < needed ? `got ${staying} voting validators that stay, want a quorum of ${needed}` : undefined)
   );
 }

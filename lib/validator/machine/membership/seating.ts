@@ -31,6 +31,7 @@ import { ASK_HEIGHTS_MAX, type Ask, LAG_MAX } from "@/lib/validator/machine/stat
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isAway, LOOK_MS, minds, silentSince, votingSeats, welcome } from "./absence";
 import { isAskedBy, keepAsk, keysOf } from "./asks";
+import { handoverObstacle } from "./handover";
 import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
 
 /**
@@ -206,6 +207,7 @@ function isPossible(node: NodeState, change: SeatChange): boolean {
   const { table, core, seating, peers } = node;
   const next = core.tip.height + 1;
   if (changeFault(table, change, next) !== undefined || change.until > core.tip.height + ASK_HEIGHTS_MAX) return false;
+  if (handoverObstacle(node, change.type === "add" ? null : change.seat) !== undefined) return false;
   const n = table.n + (change.type === "add" ? 1 : change.type === "remove" ? -1 : 0);
   const staying = votingSeats(node).filter((seat) => change.type === "add" || seat !== change.seat).length;
   // A quorum of the new validator set must be online. If the new set has four or more seats, count only the current

@@ -6,16 +6,20 @@ import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
+import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
-import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { changeIdOf, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { carrying, nullifyVote, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
 import { keysOf } from "./asks";
+import { handoverObstacle } from "./handover";
+import { obstacleOf } from "./motions";
 import { renewSeating } from "./seating";
 
 const NEWCOMER = "newcomer" as PeerId;
@@ -63,8 +67,8 @@ test("a validator that hands over its own seat invites its successor to that sea
 const [EVE, FAY] = [validatorOf(4), validatorOf(5)];
 
 /** The validator in seat 1 of four, to which Eve has sent a request for `seat`. Only the seat `absent` is not linked. */
-function askedFor(seat: number, absent?: number) {
-  const own = createTestNode({ params: { awayMs: 120_000 } });
+function askedFor(seat: number, absent?: number, params: Partial<Params> = {}) {
+  const own = createTestNode({ params: { awayMs: 120_000, ...params } });
   const { node } = own;
   node.table = withSet(node.table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
   for (const other of [0, 2, 3]) if (other !== absent) own.link(other);
@@ -178,4 +182,39 @@ test("P31: in version 3, a connected validator counts towards the new set's quor
   own.dispatch({ type: "peerDown", peer: peerOf(2) });
   own.link(2);
   expect(approves()).toBe(false);
+});
+
+const evm = { ...defaultEvm(), faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } };
+const SETTLING = unboundedParams({ ...PRESETS.fast, maxTxBytes: EVM_MAX_TX_BYTES, evm });
+const settled = (settledFrom?: number) => ({ type: "executed", keepFrom: 0, isReady: true, settledFrom }) as const;
+
+test("B2: a validator approves a change of the seats only after the bridge has followed the last one", () => {
+  const { node, approvals } = askedFor(3, undefined, SETTLING);
+  for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
+  const removal = { type: "remove", key: validatorOf(3).signingKey } as const;
+  expect(approvals({ type: "vouch", key: EVE.signingKey, seat: 3 })).toEqual([]);
+  expect(obstacleOf(node, removal)).toContain("has not caught up");
+  expect(approvals(settled(0))).toEqual([]);
+  expect(obstacleOf(node, removal)).toContain("yet to sign its handover");
+  for (const peer of node.peers.values()) peer.level = WIRE_LEVEL.amendments;
+  const amendment = { values: [{ name: "maxBlockTxs", value: 77 }], keys: [] };
+  expect(obstacleOf(node, { type: "amend", amendment })).toBeUndefined();
+  expect(approvals(settled(1))).toEqual([true]);
+  expect(obstacleOf(node, removal)).toBeUndefined();
+});
+
+const LEAVER = validatorOf(3).signingKey;
+
+test.each<[Partial<Params>, string | undefined]>([
+  [{}, undefined],
+  [{ readers: [] }, "readers"],
+  [{ readers: [LEAVER] }, undefined],
+  [{ readers: [LEAVER], submitters: [] }, "submitters"],
+  [{ readers: [], submitters: [LEAVER] }, undefined],
+])("B2: with %j, a leaver whose vote the handover needs must first be listed in: %s", (lists, list) => {
+  const { node, approvals } = askedFor(3, 2, { ...SETTLING, ...lists });
+  for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
+  approvals(settled(1));
+  expect(handoverObstacle(node, 3)?.split(" ").at(-1)).toBe(list);
+  expect(handoverObstacle(node, 2)).toBeUndefined();
 });

@@ -7,6 +7,8 @@ export interface Execution {
   keepFrom: Height;
   /** The executor's last report; null before the first one. */
   isReady: boolean | null;
+  /** B2: from the executor's last report; absent if that had none. */
+  settledFrom?: Height;
   /** From this time on, the node no longer waits for an executor that has never reported, and backfills in any case. */
   readonly awaitedUntilMs: number;
   /** The tip at the last pruning step. A lower `keepFrom` may have held that step back. */

@@ -1,0 +1,36 @@
+/**
+ * B2: holds a change of the seats back if the bridge's committee could not follow it. Only the old committee can name the new one,
+ * so the portal would freeze if too many of its members were gone.
+ */
+import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import { votingSeats } from "./absence";
+
+/** Why this validator approves no change that takes the seat `leaver` away, or that adds a seat; undefined if it may. */
+export function handoverObstacle(node: NodeState, leaver: Seat | null): string | undefined {
+  const { table, execution } = node;
+  if (table.params.evm?.l1 === undefined) return undefined;
+  if (execution?.settledFrom === undefined)
+    return "the Ethereum chain's executor has not caught up, so it is unknown whether the bridge has followed the last change of the seats";
+  if (execution.settledFrom < table.from)
+    return "the bridge's committee has yet to sign its handover to the present validators";
+  const key = leaver === null ? undefined : table.validators[leaver]?.signingKey;
+  if (key === undefined || canVoteUnseated(node, key)) return undefined;
+  const list = table.params.submitters === undefined ? "readers" : "submitters";
+  return votingSeats(node).filter((seat) => seat !== leaver).length < table.q
+    ? `the bridge's handover needs the vote of the validator that leaves, so an amendment must first add its key to the ${list}`
+    : undefined;
+}
+
+/** Whether a validator can still read and submit after it has lost its seat (P19, P42). A submitter may also read. */
+export const canVoteUnseated = ({ table: { params } }: NodeState, key: PublicKey): boolean =>
+  (params.submitters ?? params.readers)?.includes(key) ?? true;
+
+/** Records a report of the executor. Returns true if it is news, after which pending changes may be approved. */
+export function noteSettled({ execution, seating }: NodeState, settledFrom: Height | undefined): boolean {
+  if (execution === undefined || execution.settledFrom === settledFrom) return false;
+  if (settledFrom === undefined) delete execution.settledFrom;
+  else execution.settledFrom = settledFrom;
+  seating.requests.isStirred = true;
+  return true;
+}
