@@ -1,0 +1,116 @@
+/** JSON-RPC calls to an L1 over HTTP. A provider's URL often holds a key, so errors name only its host. */
+
+export type Call = (method: string, params?: readonly unknown[]) => Promise<unknown>;
+
+/** The endpoint has answered with a JSON-RPC error. `data` can be that of a revert. */
+export class RpcRefusal extends Error {
+  readonly code: unknown;
+  readonly data: unknown;
+
+  constructor(message: string, { code, data }: { code?: unknown; data?: unknown }) {
+    super(message);
+    this.code = code;
+    this.data = data;
+  }
+}
+
+/** Callers repeat their work, so a slow endpoint is given up early. */
+const TIMEOUT_MS = 10_000;
+/** An L1 block that is full of deposits has less than half of this in its logs. */
+const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
+const QUOTED_CHARS_MAX = 300;
+/** Shorter parts of a path, such as `api` and `v2`, are no keys. */
+const SECRET_CHARS_MIN = 8;
+
+/**
+ * A user and a password in the URL become basic authentication. Redirects are refused. Calls are not repeated.
+ * @throws Error if `url` is no HTTP URL
+ */
+export function httpCall(url: string): Call {
+  const target = URL.canParse(url) ? new URL(url) : null;
+  if (target === null || !/^https?:$/.test(target.protocol))
+    throw new Error("The endpoint's URL must start with http:// or https://.");
+  const { host, username, password, pathname, searchParams } = target;
+  const login = decodeURIComponent(`${username}:${password}`);
+  const parts = [username, ...pathname.split("/"), ...searchParams.values()];
+  const secrets = [password, ...parts.filter((part) => part.length >= SECRET_CHARS_MIN)].filter(Boolean);
+  const quoted = (text: unknown): string =>
+    secrets
+      .reduce((rest, secret) => rest.replaceAll(secret, "…"), String(text))
+      .replace(/\p{Cc}+/gu, " ")
+      .slice(0, QUOTED_CHARS_MAX);
+  const headers = {
+    "content-type": "application/json",
+    ...(login !== ":" && { authorization: `Basic ${btoa(login)}` }),
+  };
+  target.username = "";
+  target.password = "";
+
+  return async (method, params = []) => {
+    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+    const request = {
+      method: "POST",
+      headers,
+      body,
+      redirect: "error",
+      signal: AbortSignal.timeout(TIMEOUT_MS),
+    } as const;
+    const { status, answer } = await fetch(target, request)
+      .then(async (response) => ({ status: response.status, answer: await answerOf(response) }))
+      .catch((failure: unknown) => {
+        throw new Error(`${host} did not answer ${method}: ${quoted(causeOf(failure))}`);
+      });
+    if (answer?.error)
+      throw new RpcRefusal(
+        `${host} refused ${method}: ${quoted(answer.error.message ?? `HTTP ${status}`)}`,
+        answer.error,
+      );
+    if (status === 429) throw new Error(`${host} limits the rate of requests (HTTP 429).`);
+    if (answer?.result === undefined)
+      throw new Error(`${host} answered ${method} with HTTP ${status} and no JSON-RPC result.`);
+    return answer.result;
+  };
+}
+
+/** @throws Error with the cause, unless the endpoint serves this chain, and the chain is not Ethereum's mainnet */
+export async function checkL1(call: Call, chainId: number): Promise<void> {
+  const served = Number(await call("eth_chainId"));
+  if (served === 1)
+    throw new Error("The L1 endpoint serves Ethereum's mainnet. This is a committee bridge for test networks.");
+  if (served !== chainId)
+    throw new Error(`The L1 endpoint serves chain ${served}, but the table settles on chain ${chainId}.`);
+}
+
+interface Answer {
+  readonly result?: unknown;
+  readonly error?: { readonly code?: unknown; readonly message?: unknown; readonly data?: unknown };
+}
+
+/** Null if the body is no JSON. */
+async function answerOf({ body }: Response): Promise<Answer | null> {
+  if (body === null) return null;
+  const reader = body.getReader();
+  const decoder = new TextDecoder();
+  let [text, bytes] = ["", 0];
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    bytes += part.value.length;
+    if (bytes > ANSWER_BYTES_MAX) {
+      await reader.cancel();
+      throw new Error(`the answer exceeds ${ANSWER_BYTES_MAX} bytes`);
+    }
+    text += decoder.decode(part.value, { stream: true });
+  }
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+/** Node.js says only "fetch failed", and puts the reason into `cause`. */
+function causeOf(failure: unknown): string {
+  if (!(failure instanceof Error)) return String(failure);
+  if (failure.name === "TimeoutError") return `no answer within ${TIMEOUT_MS / 1000} s`;
+  if (failure instanceof AggregateError) return causeOf(failure.errors[0]);
+  return failure.cause === undefined ? failure.message : causeOf(failure.cause);
+}

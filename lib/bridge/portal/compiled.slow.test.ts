@@ -1,0 +1,43 @@
+/**
+ * The committed code is what the sources compile to. `vitest --update` rewrites it.
+ * The code decides every portal's address and every chain's first state, so a release can never change it.
+ */
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { expect, test } from "vitest";
+
+type Import = (path: string) => { contents: string };
+
+const load = createRequire(import.meta.url);
+const solc: { compile(input: string, callbacks: { import: Import }): string } = load("solc");
+
+/** Without metadata, a changed comment leaves the code alone. */
+const SETTINGS = { optimizer: { enabled: true, runs: 200 }, evmVersion: "cancun", metadata: { appendCBOR: false } };
+
+test.each([
+  ["Portal", "bytecode", "The code creates the contract."],
+  ["Passer", "deployedBytecode", "The code is that of the account."],
+])("the compiled %s matches its source", async (name, part, remark) => {
+  const sources = { source: { content: readFileSync(load.resolve(`./contracts/${name}.sol`), "utf8") } };
+  const settings = { ...SETTINGS, outputSelection: { source: { [name]: ["abi", `evm.${part}.object`] } } };
+  const { errors = [], contracts } = JSON.parse(
+    solc.compile(JSON.stringify({ language: "Solidity", sources, settings }), {
+      import: (path) => ({ contents: readFileSync(load.resolve(path), "utf8") }),
+    }),
+  );
+  expect(errors.filter(({ severity }: { severity: string }) => severity === "error")).toEqual([]);
+  const { abi, evm } = contracts.source[name];
+  const items = abi.map((item: object) =>
+    JSON.stringify(item, (key, value) => (key === "internalType" ? undefined : value)),
+  );
+  await expect(`/** Compiled from contracts/${name}.sol by compiled.slow.test.ts. Do not edit. ${remark} */
+
+// biome-ignore format: one line for each item
+export const ABI = [
+  ${items.join(",\n  ")},
+] as const;
+
+export const CODE: \`0x\${string}\` =
+  "0x${evm[part].object}";
+`).toMatchFileSnapshot(`./compiled${name}.ts`);
+});
