@@ -6,6 +6,7 @@ import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
 import { loadOpenings } from "@/lib/evm/chain/opening";
 import { Damage } from "@/lib/evm/engine/damage";
 import { loadEngine } from "@/lib/evm/engine/engine";
+import { loadGenesis } from "@/lib/evm/host/genesis";
 import { type Served, serveChain } from "@/lib/evm/host/serve";
 import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
 import { loadSqlite } from "./sqlite";
@@ -29,7 +30,11 @@ async function open({ genesis, mode, slot: before, history }: ToEthereum & { typ
     loadOpenings(),
     takeSlot(genesis.networkId, before, mode),
   ]);
-  const [sqlite, bytesMax] = await Promise.all([slot && loadSqlite(), snapshotBytesMax(slot)]);
+  const [sqlite, bytesMax, loaded] = await Promise.all([
+    slot && loadSqlite(),
+    snapshotBytesMax(slot),
+    loadGenesis(genesis, engine),
+  ]);
   const policy = { history, snapshotBytesMax: bytesMax };
   say({ type: "opened", slot: slot?.number ?? null });
   cause = "store";
@@ -39,7 +44,7 @@ async function open({ genesis, mode, slot: before, history }: ToEthereum & { typ
   served = serveChain({
     engine,
     storage,
-    genesis,
+    genesis: loaded,
     policy,
     newOpening,
     say,

@@ -2,7 +2,7 @@
 import { keccak256 } from "ox/Hash";
 import { concat, fromString, type Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
-import { codec, fixedBytes, hexOf, listUpTo, mapped, struct, u64 } from "@/lib/protocol/chain/codec";
+import { codec, fixedBytes, hexOf, listUpTo, prefixedHexOf, struct, u64 } from "@/lib/protocol/chain/codec";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 
@@ -33,11 +33,7 @@ export interface Certificate {
 /** A state is due at the first table block of each such period of the chain's clock. */
 export const STATE_PERIOD_MS = 2_000;
 
-const hash = mapped<string, Hex>(
-  hexOf(32),
-  (digits) => `0x${digits}`,
-  (hex) => hex.slice(2),
-);
+const hash = prefixedHexOf(32);
 
 const STATE_FIELDS = {
   tableHeight: u64,

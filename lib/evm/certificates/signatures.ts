@@ -32,7 +32,7 @@ export function createVoteCheck(networkId: string, recover: Recover = recoverInS
   /** The last valid binding of each seat, which all votes of one run of its executor repeat. */
   const bound = new Map<string, string>();
   return (digest, { signingKey, binding, signature }) => {
-    const address = isCanonical(signature) ? recover(digest, signature) : null;
+    const address = canonical(recover)(digest, signature);
     if (address === null) return false;
     const claim = address + toHex(binding);
     if (bound.get(signingKey) === claim) return true;
@@ -48,7 +48,12 @@ export const votesOfSeats = ({ votes }: Pick<Certificate, "votes">, seats: reado
 
 const HALF_ORDER = "7fffffffffffffffffffffffffffffff5d576e7357a4501ddfe92f46681b20a0";
 
-/** EIP-2. Libraries differ on other forms, and a vote that one node has accepted must be valid for every client. */
+/** Refuses all forms but EIP-2's. Libraries differ on them, and a vote that one node has accepted must be valid for every client. */
+export const canonical =
+  (recover: Recover): Recover =>
+  (digest, signature) =>
+    isCanonical(signature) ? recover(digest, signature) : null;
+
 const isCanonical = (signature: Bytes): boolean =>
   (signature[64] === 27 || signature[64] === 28) && toHex(signature.subarray(32, 64)) <= HALF_ORDER;
 

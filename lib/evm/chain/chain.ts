@@ -54,11 +54,13 @@ export function openChain(
   stateSeconds = DEFAULT_RETENTION.stateSeconds,
   origin = PLAIN_ORIGIN,
 ): OpenChain {
+  const { settlement } = genesis;
+  assert(genesis.params.l1 === undefined || settlement !== undefined, "a chain with a Layer 1 has its settlement");
   const storage = withStateCache(plainStorage);
   const senders = cachingRecover(engine);
   const mayHaveOpened = storage.entries("hashes", ...OPENED_KEYS, 1).length > 0;
   const retention = { ...DEFAULT_RETENTION, stateSeconds };
-  const derivation: Derivation = { engine, ...senders, mayHaveOpened, retention };
+  const derivation: Derivation = { engine, ...senders, mayHaveOpened, retention, settlement };
   const recent = new Map<number, EvmBlock>();
   let tip = isEmpty(storage) ? start(engine, storage, genesis, origin) : readTip(storage, genesis);
   let storedHeight = tip.tableHeight;
@@ -67,7 +69,17 @@ export function openChain(
 
   function* appendInSteps(sources: readonly TableBlock[]): Generator<void, Derived> {
     const draft = yield* derive(derivation, { ...tip, params: params(), batch: createBatch(storage) }, sources);
-    const { batch, params: _, blocks, skipped, faucetRefusals, controls, reverts, ...next } = draft;
+    const {
+      batch,
+      params: _,
+      settling: _settling,
+      blocks,
+      skipped,
+      faucetRefusals,
+      controls,
+      reverts,
+      ...next
+    } = draft;
     setDifference(batch, tip, next);
     if (batch.changes().length > 0 || next.tableHeight - storedHeight >= UNSTORED_HEIGHTS_MAX) {
       setProgress(batch, next);
@@ -98,6 +110,7 @@ export function openChain(
     settledHeight: () => (tip.queue[0]?.tableHeight ?? tip.tableHeight + 1) - 1,
     append: (sources) => finish(appendInSteps(sources)),
     appendInSteps,
+    bridge: () => (tip.bridge && settlement?.view(tip.bridge, tip.tableHeight)) ?? null,
     steering: () => tip.pacing ?? UNSTEERED,
     recover: senders.recover,
     head: () => tip.head,

@@ -4,6 +4,7 @@
  */
 import type { Hex } from "ox/Hex";
 import { assert, present } from "@/lib/base/assert";
+import type { Bytes } from "@/lib/base/bytes";
 import type { BlockContext, Engine, Execution, Metering, SignedTransaction } from "@/lib/evm/engine/types";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { firstAccountOf, type Origin } from "./alloc";
@@ -24,7 +25,18 @@ import { NONE_OPENED } from "./opened";
 import { pruneBlocks, pruneStates, type Retention } from "./pruning";
 import { BODY, blockHashKey, HEADER, LOCATION, NUMBER, type Opened, type Queued, transactionHashKey } from "./records";
 import { addState, stateIn } from "./states";
-import type { Derived, EvmBlock, EvmBody, EvmGenesis, EvmHeader, EvmTransaction, Pacing, TableBlock } from "./types";
+import type {
+  Derived,
+  EvmBlock,
+  EvmBody,
+  EvmGenesis,
+  EvmHeader,
+  EvmTransaction,
+  Pacing,
+  Settlement,
+  Settling,
+  TableBlock,
+} from "./types";
 
 /** EIP-7934 allows a block 8 MiB, of which 16 KiB are left for the header, the withdrawals and the lists' prefixes (E5). */
 const TRANSACTION_BYTES_MAX = 8 * 1024 * 1024 - 16 * 1024;
@@ -51,6 +63,8 @@ export interface Tip {
   readonly pacing: Pacing | null;
   /** Null while the parameters are those of the genesis (E20). */
   readonly amended: EvmParams | null;
+  /** The state of the bridge; null without a Layer 1. */
+  readonly bridge: Bytes | null;
 }
 
 /** A tip while table blocks are applied to it, and what has been derived so far. */
@@ -58,6 +72,7 @@ export type Draft = { -readonly [K in keyof Tip]: Tip[K] } & {
   readonly batch: Batch;
   /** Of the table block that is being applied. */
   params: EvmParams;
+  settling?: Settling | undefined;
   readonly blocks: EvmBlock[];
   readonly skipped: Derived["skipped"][number][];
   readonly faucetRefusals: FaucetRefusal[];
@@ -73,6 +88,7 @@ export interface Derivation {
   /** False while the chain has recorded no opened transaction (E13), which saves a read for each transaction. */
   mayHaveOpened: boolean;
   readonly retention: Retention;
+  readonly settlement: Settlement | undefined;
 }
 
 /** Adds block 0 and its state to the batch (E2). */
@@ -121,6 +137,7 @@ export function deriveGenesis(
     faucet: UNUSED_FAUCET,
     pacing,
     amended: null,
+    bridge: genesis.settlement?.first ?? null,
   };
 }
 
@@ -218,8 +235,10 @@ export function addHead(
   addBlock(draft.batch, draft.head, body);
   addState(draft.batch, draft.head.number, execution.changes);
   draft.blocks.push({ ...draft.head, ...body });
-  draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head, derivation.retention);
-  draft.firstBlock = pruneBlocks(draft.batch, draft.firstBlock, draft.oldestState, derivation.retention);
+  const { retention } = derivation;
+  const pinnedFrom = Math.min(retention.pinnedFrom, draft.settling?.pinnedFrom() ?? Number.POSITIVE_INFINITY);
+  draft.oldestState = pruneStates(draft.batch, draft.oldestState, draft.head, { ...retention, pinnedFrom });
+  draft.firstBlock = pruneBlocks(draft.batch, draft.firstBlock, draft.oldestState, retention);
 }
 
 /** E5: the first transactions of the queue that fit into a block, and at most `count`. */

@@ -12,6 +12,7 @@ import {
   mapped,
   nullable,
   type Part,
+  prefixedHexOf,
   struct,
   u32,
   u64,
@@ -64,6 +65,7 @@ export const MARK = {
   certified: Uint8Array.of(9),
   loading: Uint8Array.of(10),
   amended: Uint8Array.of(11),
+  bridge: Uint8Array.of(12),
 } as const;
 
 /** The first byte of a key in the table `state`. The engine makes the first three kinds (engine/wasm/world.rs). */
@@ -83,20 +85,14 @@ const LENGTH_MAX = 2 ** 32 - 1;
 
 const bytes = bytesUpTo(LENGTH_MAX);
 const id = hexOf<string>(32);
-const fixedHex = (length: number): Part<Hex> =>
-  mapped<string, Hex>(
-    hexOf(length),
-    (digits) => `0x${digits}`,
-    (hex) => hex.slice(2),
-  );
-const hash = fixedHex(32);
-const address = fixedHex(20);
+const hash = prefixedHexOf(32);
+const address = prefixedHexOf(20);
 const data = mapped<Bytes, Hex>(
   bytes,
   (value) => `0x${toHex(value)}`,
   (hex) => fromHex(hex.slice(2)),
 );
-const fee = mapped<Hex, bigint>(fixedHex(8), BigInt, (value) => `0x${value.toString(16).padStart(16, "0")}`);
+const fee = mapped<Hex, bigint>(prefixedHexOf(8), BigInt, (value) => `0x${value.toString(16).padStart(16, "0")}`);
 
 export const NUMBER = record("number", u64);
 export const NETWORK_ID = record("network ID", id);
@@ -137,7 +133,7 @@ export const HEADER = record(
     transactionsRoot: hash,
     receiptsRoot: hash,
     withdrawalsRoot: hash,
-    logsBloom: fixedHex(256),
+    logsBloom: prefixedHexOf(256),
     size: u32,
     tableHeight: u64,
   }),

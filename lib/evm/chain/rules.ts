@@ -37,10 +37,14 @@ export function* applyRules(derivation: Derivation, draft: Draft, source: TableB
 export const startOf = ({
   params: { rules },
   genesisTimeMs,
+  settlement,
 }: EvmGenesis): { contracts: Contracts; pacing: Pacing | null } =>
   rules === undefined
     ? { contracts: [], pacing: null }
-    : { contracts: SECOND_RULES_CONTRACTS, pacing: startPacing(rules, startClock(genesisTimeMs)) };
+    : {
+        contracts: [...SECOND_RULES_CONTRACTS, ...(settlement?.contracts ?? [])],
+        pacing: startPacing(rules, startClock(genesisTimeMs)),
+      };
 
 /** E20: the contracts get a block of their own, so that every transaction can still be replayed from its block's parent. */
 function addContracts(derivation: Derivation, draft: Draft, source: TableBlock): void {

@@ -2,7 +2,8 @@
  * The second rules of the derivation, for parameters with `evm.rules`: an allowance of work (E11), a clock and empty blocks (E12),
  * one place for each opened transaction (E13), and the controls of a development chain (E14).
  */
-import { present } from "@/lib/base/assert";
+import { assert, present } from "@/lib/base/assert";
+import type { Execution } from "@/lib/evm/engine/types";
 import type { EvmRules } from "@/lib/protocol/chain/evmParams";
 import { clockAfter } from "./clock";
 import { controlIn, type Steering, steer, UNSTEERED } from "./controls";
@@ -24,7 +25,8 @@ import { requestedAddress } from "./faucet";
 import { baseFeeAfter, GENESIS_BASE_FEE } from "./header";
 import { recordOpened } from "./opened";
 import { openedKey, type Queued } from "./records";
-import type { Clock, Pacing, TableBlock } from "./types";
+import { stateIn } from "./states";
+import type { Clock, Pacing, Settling, TableBlock } from "./types";
 
 type Paced = { -readonly [K in keyof Pacing]: Pacing[K] };
 
@@ -61,9 +63,11 @@ export const timestampAt = ({ nextTimestamp, offsetMs }: Steering, nowMs: number
 export function* applySecondRules(rules: EvmRules, derivation: Derivation, draft: Draft, source: TableBlock) {
   const pacing = refilled(rules, present(draft.pacing, "the pacing of the second rules"), source);
   draft.pacing = pacing;
+  draft.settling = draft.bridge === null ? undefined : derivation.settlement?.begin(draft.bridge, source, pacing.nowMs);
   yield* takeArrivals(rules, derivation, draft, pacing, source);
   decideRequests(draft, { ...source, timestampMs: pacing.nowMs });
-  yield* takeSteps(rules, derivation, draft, pacing, source);
+  if (!draft.settling?.isFrozen()) yield* takeSteps(rules, derivation, draft, pacing, source);
+  draft.bridge = draft.settling?.end(draft.head, stateIn(draft.batch, draft.head.stateRoot)) ?? null;
   expire(draft, pacing);
   // E13: later table blocks are made by validators that have read the transaction, and would influence its execution.
   skipQueued(draft, (queued) => isOpenedIn(source, queued));
@@ -82,22 +86,24 @@ function refilled({ workPerSecond }: EvmRules, before: Pacing, source: TableBloc
 
 function* takeArrivals(rules: EvmRules, derivation: Derivation, draft: Draft, pacing: Paced, source: TableBlock) {
   const arrived: Queued[] = [];
-  for (const [at, { payload, isOpened }] of source.transactions.entries()) {
+  for (const [at, transaction] of source.transactions.entries()) {
+    const { payload, isOpened } = transaction;
     if (at % PAYLOADS_PER_SLICE === PAYLOADS_PER_SLICE - 1) yield;
     if (draft.params.faucet && requestedAddress(payload) !== null) continue;
     if (rules.development && applyControl(draft, pacing, payload)) continue;
+    const settling = !isOpened && draft.settling?.isMessage(payload) ? draft.settling : undefined;
     // Opening a payload has cost more than its recovery, and E13 needs its hash.
-    if (!isOpened && pacing.allowance <= -BURST_SECONDS * rules.workPerSecond) {
+    if (!isOpened && !settling?.isOwed() && pacing.allowance <= -BURST_SECONDS * rules.workPerSecond) {
       const known = derivation.recall(payload);
       if (known !== null) draft.skipped.push({ transaction: known, reason: "queue-full" });
       continue;
     }
-    const work = RECOVERY_WORK.fixed + RECOVERY_WORK.perByte * payload.length;
+    const work = RECOVERY_WORK.fixed + RECOVERY_WORK.perByte * payload.length + (settling?.take(transaction) ?? 0);
     pacing.allowance = Math.max(
       pacing.allowance - work,
       Math.min(pacing.allowance, -BURST_SECONDS * rules.workPerSecond),
     );
-    const queued = queuedOf(derivation, source, at);
+    const queued = settling ? null : queuedOf(derivation, source, at);
     if (queued === null) continue;
     if (derivation.mayHaveOpened && draft.batch.get("hashes", openedKey(queued.hash)) !== undefined) {
       draft.skipped.push({ transaction: queued, reason: "opened-before" });
@@ -130,16 +136,21 @@ function expire(draft: Draft, { arrivals, nowMs }: Paced): void {
 }
 
 function* takeSteps(rules: EvmRules, derivation: Derivation, draft: Draft, pacing: Paced, source: TableBlock) {
-  const hasWork = () => draft.queue.length > 0 || draft.faucet.unpaid.length > 0;
   for (let gas = 0; pacing.allowance > 0 && gas < TABLE_BLOCK_GAS_MAX; yield) {
     const timestamp = timestampAt(pacing, pacing.nowMs);
     const isDue = pacing.owedBlocks > 0 || isIdle(rules, draft, pacing);
-    if (!(isDue || hasWork()) || (draft.params.blockSeconds === 1 && timestamp <= draft.head.timestamp)) return;
+    const deposits = draft.settling?.deposits() ?? [];
+    const hasWork = deposits.length > 0 || draft.queue.length > 0 || draft.faucet.unpaid.length > 0;
+    if (!(isDue || hasWork) || (draft.params.blockSeconds === 1 && timestamp <= draft.head.timestamp)) return;
     const metering = { keyless: rules.keyless, workMax: Math.max(pacing.allowance, STEP_WORK_MIN) };
     const parent = draft.head;
+    // B3: the deposits stand at the head of the queue only during the step, so that no bound of the queue can skip them.
+    if (deposits.length > 0)
+      draft.queue = [...deposits.map((it) => ({ ...it, tableHeight: source.height, tableIndex: 0 })), ...draft.queue];
     const [context, candidates] = [contextAfter(draft, source, timestamp), candidatesOf(draft, CANDIDATES_MAX)];
     const execution = executeStep(derivation, draft, context, candidates, metering);
     applyStep(derivation, draft, context, execution, isDue);
+    if (draft.settling !== undefined) settleStep(draft, draft.settling, deposits.length, execution);
     pacing.allowance -= stepWork(candidates) + execution.work;
     gas += execution.gasUsed;
     if (draft.head === parent) continue;
@@ -148,6 +159,13 @@ function* takeSteps(rules: EvmRules, derivation: Derivation, draft: Draft, pacin
     pacing.owedBlocks = Math.max(0, pacing.owedBlocks - 1);
     pacing.builtAtMs = pacing.nowMs;
   }
+}
+
+function settleStep(draft: Draft, settling: Settling, offered: number, { outcomes }: Execution): void {
+  const included = outcomes.slice(0, offered).filter(({ type }) => type === "included").length;
+  assert(included === Math.min(offered, outcomes.length), "the engine skips no deposit");
+  draft.queue = draft.queue.slice(offered - included);
+  if (outcomes.some(({ type }) => type === "included")) settling.onIncluded(included);
 }
 
 const stepWork = (candidates: readonly Queued[]): number =>

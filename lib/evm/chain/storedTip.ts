@@ -28,7 +28,7 @@ export function setFirstTip(batch: Batch, networkId: string, tip: Tip): void {
   batch.set("marks", MARK.version, NUMBER.encode(EVM_STORAGE_VERSION));
   batch.set("marks", MARK.networkId, NETWORK_ID.encode(networkId));
   batch.set("marks", MARK.faucet, FAUCET.encode(tip.faucet));
-  setDifference(batch, { ...tip, queue: [], opened: NONE_OPENED, firstBlock: 0, amended: null }, tip);
+  setDifference(batch, { ...tip, queue: [], opened: NONE_OPENED, firstBlock: 0, amended: null, bridge: null }, tip);
   setProgress(batch, tip);
 }
 
@@ -42,6 +42,7 @@ export function setDifference(batch: Batch, before: Tip, after: Tip): void {
   if (after.opened !== before.opened) batch.set("marks", MARK.opened, OPENED.encode(after.opened));
   if (after.amended && after.amended !== before.amended)
     batch.set("marks", MARK.amended, AMENDED.encode(after.amended));
+  if (after.bridge !== before.bridge) batch.set("marks", MARK.bridge, after.bridge);
   if (after.firstBlock !== before.firstBlock) batch.set("marks", MARK.firstBlock, NUMBER.encode(after.firstBlock));
 }
 
@@ -75,6 +76,9 @@ export function readTip(storage: Storage, genesis: EvmGenesis): Tip {
   const [opened, firstBlock] = [storage.get("marks", MARK.opened), storage.get("marks", MARK.firstBlock)];
   const stored = storage.get("marks", MARK.amended);
   const amended = stored === undefined ? null : AMENDED.decode(stored);
+  const bridge = storage.get("marks", MARK.bridge) ?? null;
+  if (bridge === null && genesis.params.l1 !== undefined)
+    throw new Damage("the storage of the Ethereum chain is damaged: the state of the bridge is missing");
   return {
     tableHeight,
     head: header,
@@ -83,6 +87,7 @@ export function readTip(storage: Storage, genesis: EvmGenesis): Tip {
     queue,
     faucet: FAUCET.decode(storage.get("marks", MARK.faucet)),
     amended,
+    bridge,
     pacing: (amended ?? genesis.params).rules ? PACING.decode(storage.get("marks", MARK.pacing)) : null,
     opened: opened === undefined ? NONE_OPENED : OPENED.decode(opened),
   };

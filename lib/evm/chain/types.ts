@@ -1,6 +1,7 @@
 /** The derived chain, as the JSON-RPC methods and the hosts see it. All calls are synchronous. */
 import type { Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
+import type { BridgeView } from "@/lib/bridge/format/view";
 import type {
   BlockContext,
   Engine,
@@ -19,6 +20,16 @@ export interface EvmGenesis {
   readonly networkId: string;
   readonly genesisTimeMs: number;
   readonly params: EvmParams;
+  /** Of the first validator set. Needed only with `params.l1`. */
+  readonly signingKeys?: readonly string[];
+  /** With `params.l1`, the thread that derives the chain adds it (lib/bridge/chain/settlement.ts). */
+  readonly settlement?: Settlement;
+}
+
+/** A validator set: the first height that it decides, and its keys in seat order. */
+export interface SeatKeys {
+  readonly from: number;
+  readonly signingKeys: readonly string[];
 }
 
 /** E12 */
@@ -51,6 +62,8 @@ export interface TableBlock {
   readonly transactions: readonly { readonly id: string; readonly payload: Bytes; readonly isOpened?: true }[];
   /** The parameters of the later table blocks, if this one changes the set of an amended table (E20). */
   readonly amended?: EvmParams | undefined;
+  /** The set of the later table blocks, if this one changes the set of a table with a Layer 1 (B2). */
+  readonly seats?: SeatKeys | undefined;
 }
 
 export interface EvmTransaction extends SignedTransaction {
@@ -98,6 +111,37 @@ export interface Derived {
   readonly reverts: ReadonlyMap<Hex, Hex>;
 }
 
+/**
+ * What the derivation asks of a bridge (docs/specification/bridge.md). Only chains with a Layer 1 load its implementation,
+ * lib/bridge/chain. The chain stores the bridge's state as bytes, which it does not read.
+ */
+export interface Settlement {
+  /** They belong to the first state. */
+  readonly contracts: readonly { readonly address: Hex; readonly nonce: number; readonly code: Hex }[];
+  readonly first: Bytes;
+  /** @param nowMs the chain's clock at this table block */
+  begin(stored: Bytes, source: TableBlock, nowMs: number): Settling;
+  view(stored: Bytes, tableHeight: number): BridgeView;
+}
+
+/** The bridge while one table block is applied. */
+export interface Settling {
+  isMessage(payload: Bytes): boolean;
+  /** Whether the next message is read even if the allowance is exhausted. */
+  isOwed(): boolean;
+  /** Returns the work that the message has cost beyond that of any payload. */
+  take(transaction: TableBlock["transactions"][number]): number;
+  /** The accepted deposits that wait for a step, in their order. */
+  deposits(): readonly (SignedTransaction & { readonly tableId: string })[];
+  /** A step has included transactions, of which the first `count` were deposits. */
+  onIncluded(count: number): void;
+  isFrozen(): boolean;
+  /** The states from this block on are needed for proofs on the Layer 1. */
+  pinnedFrom(): number;
+  /** Returns the bytes that `begin` got if nothing has changed. */
+  end(head: EvmHeader, state: State): Bytes;
+}
+
 /** Ordered bytes by table and key. A host implements it on SQLite or in memory. */
 export interface Storage {
   get(table: StorageTable, key: Bytes): Bytes | undefined;
@@ -132,6 +176,8 @@ export interface EvmChain {
   append(blocks: readonly TableBlock[]): Derived;
   /** As `append`, but yields after each step. Until the end, reads see the chain as it was. No other append may run meanwhile. */
   appendInSteps(blocks: readonly TableBlock[]): Generator<void, Derived>;
+  /** Null without a Layer 1. */
+  bridge(): BridgeView | null;
   /** What the controls of a development chain have changed (E14). */
   steering(): Steering;
   /** As `engine.recover`, and remembers the result so that the derivation need not recover the sender again. */

@@ -16,6 +16,7 @@ export function statusOf(node: Node): ExecutorStatus {
   const [certified, download] = [certificateOf(certifier), joining?.download ?? null];
   const oldest = certifier?.certified && wholeStates(certifier.states)[0];
   const hasGivenUp = phase.type === "too-large";
+  const bridge = node.hasCaughtUp ? certifier?.chain.bridge() : null;
   return {
     // E19: a peer that loads any of the kept states needs the table blocks after it.
     keepFrom: oldest ? oldest.state.tableHeight + 1 : 0,
@@ -29,6 +30,7 @@ export function statusOf(node: Node): ExecutorStatus {
       isEqual ? [] : [{ signingKey, tableHeight }],
     ),
     divergedAt: node.divergedAt,
+    ...(bridge && { bridge, settledFrom: bridge.settledFrom }),
   };
 }
 

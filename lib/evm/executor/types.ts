@@ -1,5 +1,6 @@
 /** The executor as its hosts see it: a worker (lib/evm/host/serve.ts) or the simulator. It has no clock, timer or key of its own. */
 import type { Bytes } from "@/lib/base/bytes";
+import type { BridgeView } from "@/lib/bridge/format/view";
 import type { Certificate, SignedState } from "@/lib/evm/certificates/format";
 import type { CheckVote, StateSigner } from "@/lib/evm/certificates/signatures";
 import type { OpenBlocks } from "@/lib/evm/chain/opening";
@@ -81,4 +82,6 @@ export interface ExecutorStatus extends ExecutionProgress {
   readonly differing: readonly { readonly signingKey: string; readonly tableHeight: number }[];
   /** The table height at which a quorum certified another state than this node's, if that has happened in this run. */
   readonly divergedAt: number | null;
+  /** Present on a chain with a Layer 1, once the executor has caught up. */
+  readonly bridge?: BridgeView;
 }

@@ -1,13 +1,15 @@
 /** The table's end of one run of a chain's worker: feeds the worker, passes requests on, and serves what the worker asks. */
 import { unreachable } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
+import type { AgentDeps } from "@/lib/bridge/seat/agent";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import type { TableLink } from "@/lib/port/execution";
+import { lazyAgent } from "./bridgeAgent";
 import { createFeed, type OpenSource } from "./feed";
 import type { EthereumHead, FromWorker, Submitted, ToWorker } from "./messages";
 import { createTableLinks } from "./tableLinks";
 
-export interface ClientDeps {
+export interface ClientDeps extends Pick<AgentDeps, "l1" | "onL1Fault"> {
   readonly source: OpenSource;
   tell(message: ToWorker): void;
   /** Resolves to null for each transaction that is durable, else to `<code>: <detail>`. Never rejects. */
@@ -57,6 +59,12 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
   let height: number | null = null;
   let status: ExecutorStatus | null = null;
   let isClosed = false;
+  const agent = lazyAgent({
+    l1: deps.l1,
+    onL1Fault: deps.onL1Fault,
+    links: links.seats,
+    view: () => status?.bridge ?? null,
+  });
   return {
     async take(message) {
       switch (message.type) {
@@ -65,6 +73,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
         case "status":
           status = message.status;
           links.report(status);
+          agent.wake();
           return deps.onStatus?.(status);
         case "taken":
           return links.taken();
@@ -115,6 +124,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
       height = null;
       feed.close();
       links.close();
+      agent.close();
       requests.settleAll(null);
       heads.settleAll(null);
     },

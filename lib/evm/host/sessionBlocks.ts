@@ -43,7 +43,7 @@ export interface SessionBlocks extends BlockSource {
 
 export function sessionBlocks(
   session: Supplier,
-  { params: { namespace } }: Pick<EvmGenesis, "params">,
+  { params }: Pick<EvmGenesis, "params">,
   wake: () => void,
 ): SessionBlocks {
   /** The newest final height that an event has announced. The view of a hidden tab is updated later than that. */
@@ -57,8 +57,8 @@ export function sessionBlocks(
       const blocks: FedBlock[] = [];
       for (const { body, ...block } of stored.blocks) {
         if (block.header.height !== from + blocks.length || body === null) break;
-        const set = needsNextSet({ ...block, body }, namespace) ? await setAfter(block.header) : undefined;
-        blocks.push(tableBlockOf({ ...block, body }, namespace, () => present(set, "the set after the block")));
+        const set = needsNextSet({ ...block, body }, params) ? await setAfter(block.header) : undefined;
+        blocks.push(tableBlockOf({ ...block, body }, params, () => present(set, "the set after the block")));
       }
       return { blocks };
     } catch (fault) {

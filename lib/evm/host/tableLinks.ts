@@ -47,6 +47,8 @@ export function createTableLinks(tell: Links["tell"]) {
   let count = 0;
   return {
     attach: (link: TableLink) => attach(links, `${count++}/`, link),
+    seats: () =>
+      [...links.attached.values()].map(({ link, facts }) => ({ link, signingKey: facts?.signingKey ?? null })),
     start(address: Hex): void {
       links.address = address;
       update(links);

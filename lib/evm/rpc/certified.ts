@@ -1,4 +1,4 @@
-/** The methods that give a client the newest certified state (E17) and its snapshot (E18). The client checks both. */
+/** The methods that give a client the newest certified state (E17) and its snapshot (E18), which the client checks, and the state of the bridge. */
 import { present } from "@/lib/base/assert";
 import { certificateCodec } from "@/lib/evm/certificates/format";
 import { encodeHeader, FIXED_HEADER } from "@/lib/evm/chain/header";
@@ -24,6 +24,7 @@ export const certifiedMethods = (chain: EvmChain, states: CertifiedStates): Meth
       signers: certificate.votes.map(({ signingKey }) => signingKey),
     };
   },
+  roundtable_getBridge: () => chain.bridge(),
   roundtable_getPieces([tableHeight, list]) {
     const keys = parseList(list, "keys", PIECES_PER_REQUEST_MAX).map((key) => bytesOf(parseData(key, "keys")));
     return states.pieces(parseCount(tableHeight, "tableHeight"), keys).map(hexOf);

@@ -5,17 +5,25 @@ import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 import { QUEUE_LENGTH_MAX, type Tip } from "@/lib/evm/chain/derive";
 import { AMENDED, BODY, FAUCET, HEADER, OPENED, PACING, QUEUED, record } from "@/lib/evm/chain/records";
 import type { EvmBody, EvmChain, EvmHeader, Pacing } from "@/lib/evm/chain/types";
-import { listUpTo, nullable, struct } from "@/lib/protocol/chain/codec";
+import { bytesUpTo, listUpTo, nullable, type Part, struct } from "@/lib/protocol/chain/codec";
 import { sha256 } from "@/lib/protocol/crypto/hash";
 import { keyOf, PIECE, PIECE_BYTES_MAX } from "./pieces";
 
-export interface Remainder extends Pick<Tip, "head" | "queue" | "faucet" | "opened" | "amended"> {
+export interface Remainder extends Pick<Tip, "head" | "queue" | "faucet" | "opened" | "amended" | "bridge"> {
   /** Block 0, by which tools recognize a chain. It has no body. */
   readonly first: EvmHeader;
   readonly pacing: Pacing;
   /** Of the head, so that a node can serve its newest block at once. */
   readonly body: EvmBody;
 }
+
+const anyBytes = bytesUpTo(2 ** 32 - 1);
+
+/** The last field, which only a chain with a Layer 1 has. */
+const bridge: Part<Bytes | null> = {
+  write: (writer, value) => void (value === null || anyBytes.write(writer, value)),
+  read: (reader) => (reader.at < reader.bytes.length ? anyBytes.read(reader) : null),
+};
 
 export const REMAINDER = record(
   "remainder",
@@ -28,6 +36,7 @@ export const REMAINDER = record(
     pacing: PACING.part,
     opened: OPENED.part,
     amended: nullable(AMENDED.part),
+    bridge,
   }),
 );
 

@@ -53,13 +53,13 @@ test("E10, E20: a fed block has envelopes only after the block that turns sealin
   const { rules, ...evm } = { ...defaultEvm(), namespace: 0 };
   const table = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], maxTxBytes: EVM_MAX_TX_BYTES, evm });
   const tagged = (salt: number) => ({ ...txOf(""), salt: Uint8Array.of(salt), payload: ENVELOPE_TAG });
-  const fed = (block: (typeof table.blocks)[number]) => tableBlockOf(block, 0, table.current);
+  const fed = (block: (typeof table.blocks)[number]) => tableBlockOf(block, { namespace: 0 }, table.current);
   expect(fed(await table.add([tagged(1)]))).not.toHaveProperty("sealed");
 
   const block = await table.amend({ sealedMax: 1, "evm.rules": 2 });
   const amending = fed({ ...block, body: [...block.body, tagged(2)], txIds: [...block.txIds, ...block.txIds] });
   expect(amending.amended).toEqual({ ...evm, rules });
   expect(amending).not.toHaveProperty("sealed");
-  expect(() => tableBlockOf(block, 0, () => table.table)).toThrow("not known yet");
+  expect(() => tableBlockOf(block, { namespace: 0 }, () => table.table)).toThrow("not known yet");
   expect(fed(await table.add([tagged(3)]))).toMatchObject({ sealed: { set: { setHash: block.header.seatsAfter } } });
 });

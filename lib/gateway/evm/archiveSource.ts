@@ -30,7 +30,7 @@ export const archiveSource =
     return {
       read(from) {
         if (newest?.header.height === from && newest.certificate !== null)
-          return { blocks: [tableBlockOf(newest, genesis.params.namespace, () => configAt(archive.sets, from + 1))] };
+          return { blocks: [tableBlockOf(newest, genesis.params, () => configAt(archive.sets, from + 1))] };
         // If the archive starts too late, the executor loads a snapshot (E19).
         if (from > archive.tip.height || from < archive.first) return { blocks: [], willWake: true };
         return provenFrom(deps, from)
@@ -61,7 +61,5 @@ async function provenFrom({ archive, genesis }: SourceDeps, from: number): Promi
   // The archive may end the second list earlier than the first.
   return proven
     .slice(0, answers.length)
-    .map((block, at) =>
-      tableBlockOf(block, genesis.params.namespace, () => configAt(archive.sets, from + at + 1), answers[at]),
-    );
+    .map((block, at) => tableBlockOf(block, genesis.params, () => configAt(archive.sets, from + at + 1), answers[at]));
 }

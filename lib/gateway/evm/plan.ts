@@ -7,7 +7,8 @@ import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 export function evmGenesisOf(genesis: Genesis): EvmGenesis | null {
   const { genesisTimeMs, params } = genesis;
   if (params.evm === undefined) return null;
-  return { networkId: networkIdOf(genesis), genesisTimeMs, params: params.evm };
+  const signingKeys = genesis.validators.map(({ signingKey }) => signingKey);
+  return { networkId: networkIdOf(genesis), genesisTimeMs, params: params.evm, signingKeys };
 }
 
 /** @param folder the folder of a validator, or of a gateway's table */

@@ -8,6 +8,7 @@ import { present } from "@/lib/base/assert";
 import { loadOpenings } from "@/lib/evm/chain/opening";
 import type { Storage } from "@/lib/evm/chain/types";
 import { loadEngine } from "@/lib/evm/engine/engine";
+import { loadGenesis } from "@/lib/evm/host/genesis";
 import { serveChain } from "@/lib/evm/host/serve";
 import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
 import { createBacklog } from "./backlog";
@@ -52,7 +53,7 @@ const notifier = createNotifier(say);
 const served = serve({
   engine,
   storage,
-  genesis,
+  genesis: await loadGenesis(genesis, engine),
   policy,
   newOpening,
   say,

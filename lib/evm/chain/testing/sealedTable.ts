@@ -59,7 +59,7 @@ export async function createSealedTable(params: Partial<EvmParams> = {}) {
       txCount: isEmpty ? 0 : 1,
     };
     const txIds = body.map((tx) => txIdOf(set.networkId, tx));
-    blocks.push(tableBlockOf({ header, blockId, txIds, body }, genesis.params.namespace, () => deciding));
+    blocks.push(tableBlockOf({ header, blockId, txIds, body }, genesis.params, () => deciding));
     return (seat: number): Transaction[] => {
       const [signing, vrf] = [secretOf(`signing ${deciding.from} ${seat}`), secretOf(`vrf ${deciding.from} ${seat}`)];
       const entries = body.flatMap(

@@ -58,9 +58,7 @@ test("a real node derives the same chain from the table's blocks", async () => {
   const [host, genesis, engine] = [present(world.hosts[2], "a host"), genesisOf(world), await loadEngine()];
   const [chain, openBlocks] = [openChain(engine, createMemoryStorage(), genesis), await loadOpening()];
   for (const block of finalsIn(host, 1, 10_000, Number.POSITIVE_INFINITY))
-    chain.append(
-      openBlocks(tableBlockOf({ ...block, body: block.body ?? [] }, genesis.params.namespace, () => world.table)),
-    );
+    chain.append(openBlocks(tableBlockOf({ ...block, body: block.body ?? [] }, genesis.params, () => world.table)));
   expect(chain.head().number).toBeGreaterThan(8);
   expect(follow(engine, world, host, undefined).chain.head()).toEqual(chain.head());
 });

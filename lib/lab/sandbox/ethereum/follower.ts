@@ -83,7 +83,7 @@ function start(engine: Engine, world: World): Follower {
  */
 function openedBlock(world: World, host: Host, block: FinalBlock): TableBlock | null {
   if (block.body === null) return null;
-  const fed = tableBlockOf({ ...block, body: block.body }, genesisOf(world).params.namespace, () => world.table);
+  const fed = tableBlockOf({ ...block, body: block.body }, genesisOf(world).params, () => world.table);
   if (fed.sealed === undefined) return fed;
   const transactions: TableBlock["transactions"][number][] = [];
   for (const transaction of fed.transactions) {

@@ -163,7 +163,7 @@ function blocksAfter({ world, genesis }: StateRun, { host, random }: EvmNode, af
     }
     const next = setAt(world.oracle, height + 1);
     const nextSet = () => ({ ...sealTableOf(world, next), from: next.from, params: next.params });
-    blocks.push(tableBlockOf({ ...block, body: block.body }, genesis.params.namespace, nextSet));
+    blocks.push(tableBlockOf({ ...block, body: block.body }, genesis.params, nextSet));
   }
   return blocks;
 }

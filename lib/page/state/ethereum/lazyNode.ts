@@ -50,8 +50,9 @@ export function watchForEthereum(
     stop = session.store.subscribe(({ record, networkId }) => {
       if (record === null || networkId === null) return;
       stop();
-      const { genesisTimeMs, params } = record.genesis;
-      resolve(params.evm === undefined ? null : { networkId, genesisTimeMs, params: params.evm });
+      const { genesisTimeMs, params, validators } = record.genesis;
+      const signingKeys = validators.map(({ signingKey }) => signingKey);
+      resolve(params.evm === undefined ? null : { networkId, genesisTimeMs, params: params.evm, signingKeys });
     });
   }).then(load);
 

@@ -1,0 +1,104 @@
+import { expect, test } from "vitest";
+import { type Deposit, depositHash, encodeDeposit, inboxAfter } from "@/lib/bridge/format/deposit";
+import { ZERO_HASH } from "@/lib/bridge/format/parts";
+import { ACCOUNTS, GENESIS_TIME_MS, sign } from "@/lib/evm/chain/testing/testChain";
+import type { Derived } from "@/lib/evm/chain/types";
+import { createBoundBridge, depositAt, SEATS } from "./testing/testBridge";
+
+const [ALICE, BOB] = ACCOUNTS;
+const QUORUM = SEATS.slice(0, 3);
+const ETHER = 10n ** 18n;
+const hashesIn = ({ blocks }: Derived) => blocks.flatMap(({ transactions }) => transactions.map(({ hash }) => hash));
+
+test("B3: a deposit executes when a quorum has reported the same bytes, and only once", async () => {
+  const { order, report, balance, view } = await createBoundBridge();
+  const deposits = [depositAt(0), depositAt(1)];
+  order([report("a", { deposits }), report("b", { deposits }), report("c", { deposits: [depositAt(7)] })]);
+  order([report("a", { deposits }), report("stranger", { deposits })]);
+  expect(view().accepted).toBe(0);
+  expect(hashesIn(order([report("d", { deposits })]))).toEqual(deposits.map(depositHash));
+  expect(view().open?.output).toMatchObject({ deposits: 2, inboxHash: deposits.reduce(inboxAfter, ZERO_HASH) });
+  expect(hashesIn(order(SEATS.map((name) => report(name, { deposits }))))).toEqual([]);
+  expect(balance(ALICE.address)).toBe(2n * ETHER);
+});
+
+test("B3: no deposit overtakes an earlier one", async () => {
+  const { order, report, view } = await createBoundBridge();
+  order(SEATS.map((name) => report(name, { first: 1, deposits: [depositAt(1)] })));
+  order(SEATS.map((name, at) => report(name, { deposits: [depositAt(10 + at), depositAt(1)] })));
+  expect(view().accepted).toBe(0);
+});
+
+test("B1: a replayed report does not replace the seat's newer one", async () => {
+  const { order, report, view } = await createBoundBridge();
+  const beforeReorg = report("a", { deposits: [depositAt(9)] });
+  order([beforeReorg]);
+  order([report("a", { deposits: [depositAt(0)] })]);
+  order([beforeReorg]);
+  expect(view().seats[0]?.deposits).toEqual([depositHash(depositAt(0))]);
+});
+
+test("B3: the report of a former seat counts for nothing", async () => {
+  const { order, report, seat, view } = await createBoundBridge();
+  const deposits = [depositAt(0)];
+  order([report("a", { deposits }), report("d", { deposits })]);
+  seat(["a", "b", "c", "e"]);
+  order([report("b", { deposits }), report("d", { deposits })]);
+  expect(view().accepted).toBe(0);
+});
+
+test.each<[string, Partial<Deposit>]>([
+  ["lacks the value", { to: BOB.address, value: 2n ** 256n - 1n }],
+  ["has too little gas", { to: BOB.address, gasLimit: 0 }],
+])("B3: a deposit that %s still mints", async (_, fields) => {
+  const { order, report, balance } = await createBoundBridge();
+  const { blocks } = order(QUORUM.map((name) => report(name, { deposits: [depositAt(0, fields)] })));
+  expect(blocks[0]?.transactions).toMatchObject([{ success: false }]);
+  expect([balance(ALICE.address), balance(BOB.address)]).toEqual([ETHER, 0n]);
+});
+
+test("B3: a deposit's own bytes are no transaction of the log", async () => {
+  const { order } = await createBoundBridge();
+  expect(order([encodeDeposit(depositAt(0))]).blocks).toEqual([]);
+});
+
+test("B3: a flood that exhausts the allowance neither hides the reports nor skips the deposit", async () => {
+  const { order, report, view, balance } = await createBoundBridge({ workPerSecond: 10_000_000 });
+  const flood = Array.from({ length: 400 }, () => new Uint8Array(120_000));
+  order([...flood, ...QUORUM.map((name) => report(name, { deposits: [depositAt(0)] }))]);
+  for (let second = 0; second < 12; second++) order(flood);
+  expect(view()).toMatchObject({ accepted: 1, executed: 0 });
+  for (let second = 0; second < 6; second++) order();
+  expect(balance(ALICE.address)).toBe(ETHER);
+});
+
+test("B3: deposits execute before the transactions of their table block", async () => {
+  const { order, report, chain, balance } = await createBoundBridge();
+  const payment = await sign(BOB, { chainId: chain.chainId, to: ALICE.address, value: 5n });
+  order([payment, ...QUORUM.map((name) => report(name, { deposits: [depositAt(0, { to: BOB.address })] }))]);
+  expect(balance(ALICE.address)).toBe(5n);
+});
+
+test("B4: the state of the L1's newest output outlasts pruning, until a quorum reports a later one", async () => {
+  const { order, report, chain } = await createBoundBridge({ idleSeconds: 1 });
+  const later = () => order([], { timestampMs: GENESIS_TIME_MS + 10_000 * (chain.tableHeight() + 1) });
+  for (let count = 0; count < 5; count++) later();
+  const sighted = (l2BlockNumber: number, names: string[]) => {
+    const reports = names.map((name) => report(name, { outputNumber: l2BlockNumber, l2BlockNumber }));
+    order(reports, { timestampMs: GENESIS_TIME_MS + 10_000 * (chain.tableHeight() + 1) });
+    for (let count = 0; count < 200; count++) later();
+  };
+  sighted(3, SEATS);
+  sighted(50, ["a", "b"]);
+  expect([2, 3].map((number) => chain.stateAt(number) !== null)).toEqual([false, true]);
+  sighted(50, ["c"]);
+  expect([49, 50].map((number) => chain.stateAt(number) !== null)).toEqual([false, true]);
+});
+
+test("B4: the chain ends when a quorum has reported the freeze", async () => {
+  const { order, report, view } = await createBoundBridge({ idleSeconds: 1 });
+  expect(order(["a", "b"].map((name) => report(name, { isFrozen: true }))).blocks).toHaveLength(1);
+  expect(order([report("c", { isFrozen: true })]).blocks).toEqual([]);
+  expect(order(SEATS.map((name) => report(name, { deposits: [depositAt(0)] }))).blocks).toEqual([]);
+  expect(view()).toMatchObject({ isFrozen: true, accepted: 0, settledFrom: Number.MAX_SAFE_INTEGER });
+});

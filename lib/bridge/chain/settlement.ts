@@ -1,0 +1,125 @@
+/** Connects the bridge's rules to the derivation: reads each table block's messages, and hands out deposits. */
+import { keccak256 } from "ox/Hash";
+import type { Hex } from "ox/Hex";
+import { present, unreachable } from "@/lib/base/assert";
+import { type Bytes, toHex } from "@/lib/base/bytes";
+import { encodeDeposit } from "@/lib/bridge/format/deposit";
+import { decodeMessage, MESSAGE_TAG, type Message } from "@/lib/bridge/format/messages";
+import { outputDigest } from "@/lib/bridge/format/output";
+import { hashOfWords } from "@/lib/bridge/format/parts";
+import { PASSER } from "@/lib/bridge/portal/passer";
+import { portalAddress } from "@/lib/bridge/portal/portal";
+import { canonical, type Recover } from "@/lib/evm/certificates/signatures";
+import type { EvmGenesis, Settlement, Settling, TableBlock } from "@/lib/evm/chain/types";
+import type { Engine } from "@/lib/evm/engine/types";
+import { engineRecover } from "@/lib/evm/executor/engineRecover";
+import { awaitsBinding, wantedCommittee, withBinding, withCommittee, withSeats } from "./committee";
+import { withDueOutput, withVote } from "./outputs";
+import { withExecuted, withReport } from "./reports";
+import { BRIDGE, type BridgeState, firstState } from "./state";
+import { viewOf } from "./view";
+
+interface Bridge {
+  readonly engine: Engine;
+  readonly networkId: string;
+  readonly l1ChainId: number;
+  readonly deadlineSeconds: number;
+  readonly recover: Recover;
+}
+
+/** B1: so many messages of a table block, for each seat and one leaver, are read whatever the allowance is. */
+const OWED_PER_SEAT = 4;
+/** Checking an Ed25519 signature in JavaScript (E11). */
+const BINDING_WORK = 60_000;
+
+/** The genesis of a chain with a Layer 1, as `openChain` needs it. */
+export function withSettlement(genesis: EvmGenesis, engine: Engine): EvmGenesis {
+  const { networkId } = genesis;
+  const { chainId: l1ChainId, deadlineSeconds } = present(genesis.params.l1, "the Layer 1 of the chain");
+  const bridge = { engine, networkId, l1ChainId, deadlineSeconds, recover: canonical(engineRecover(engine)) };
+  const settlement: Settlement = {
+    contracts: [{ ...PASSER, nonce: 1 }],
+    first: BRIDGE.encode(firstState(present(genesis.signingKeys, "the first validator set"))),
+    begin: (stored, source, nowMs) => begin(bridge, stored, source, nowMs),
+    view: (stored, tableHeight) => ({ networkId, l1ChainId, deadlineSeconds, tableHeight, ...viewOf(read(stored)) }),
+  };
+  return { ...genesis, settlement };
+}
+
+const decoded = new WeakMap<Bytes, BridgeState>();
+
+function read(stored: Bytes): BridgeState {
+  const state = decoded.get(stored) ?? BRIDGE.decode(stored);
+  decoded.set(stored, state);
+  return state;
+}
+
+function begin(bridge: Bridge, stored: Bytes, source: TableBlock, nowMs: number): Settling {
+  const { engine, networkId, deadlineSeconds } = bridge;
+  let state = read(stored);
+  let owed = OWED_PER_SEAT * (state.seats.length + 1);
+  return {
+    isMessage: (payload) => payload[0] === MESSAGE_TAG,
+    isOwed: () => owed > 0,
+    take({ id, payload }) {
+      owed--;
+      const message = state.onL1.isFrozen ? null : decodeMessage(networkId, payload);
+      if (message === null) return 0;
+      const isBinding = message.body.type === "binding" && awaitsBinding(state, message.body.signingKey);
+      state = withMessage(bridge, state, message, { tableId: id, height: source.height, nowMs });
+      return isBinding ? BINDING_WORK : 0;
+    },
+    deposits: () =>
+      state.waiting.map(({ deposit, tableId }) => {
+        const raw = encodeDeposit(deposit);
+        return { raw, hash: keccak256(raw, { as: "Hex" }), from: deposit.from, tableId };
+      }),
+    onIncluded(count) {
+      state = withExecuted(state, count);
+    },
+    isFrozen: () => state.onL1.isFrozen,
+    pinnedFrom: () => state.onL1.l2BlockNumber,
+    end(head, headState) {
+      if (source.seats !== undefined) state = withSeats(state, source.seats, nowMs);
+      if (!state.onL1.isFrozen) {
+        const wanted = wantedCommittee(state, nowMs);
+        state = withCommittee(state, wanted, (committee) => portalAddress({ networkId, committee, deadlineSeconds }));
+        state = withDueOutput(state, wanted, nowMs, () => ({
+          l2BlockNumber: head.number,
+          outputRoot: hashOfWords(0, head.stateRoot, engine.account(headState, PASSER.address).storageRoot, head.hash),
+        }));
+      }
+      if (state === read(stored)) return stored;
+      const next = BRIDGE.encode(state);
+      decoded.set(next, state);
+      return next;
+    },
+  };
+}
+
+function withMessage(
+  { networkId, l1ChainId, recover }: Bridge,
+  state: BridgeState,
+  { body, digest, signature }: Message,
+  carrier: { readonly tableId: string; readonly height: number; readonly nowMs: number },
+): BridgeState {
+  const signed = (hash: Hex, apply: (signer: Hex) => BridgeState): BridgeState => {
+    const signer = recover(hash, signature);
+    return signer === null ? state : apply(signer);
+  };
+  const { open, portal } = state;
+  switch (body.type) {
+    case "binding":
+      if (!awaitsBinding(state, body.signingKey)) return state;
+      return signed(digest(), (signer) => withBinding(state, { networkId, nowMs: carrier.nowMs }, body, signer));
+    case "report":
+      return signed(digest(), (signer) => withReport(state, signer, body, carrier));
+    case "vote":
+      if (portal === null || open?.output.number !== body.number) return state;
+      return signed(outputDigest({ chainId: l1ChainId, portal: portal.address }, open.output), (signer) =>
+        withVote(state, open, signer, `0x${toHex(signature)}`),
+      );
+    default:
+      return unreachable(body);
+  }
+}

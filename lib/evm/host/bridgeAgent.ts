@@ -1,0 +1,22 @@
+/** Loads the seats' agent (lib/bridge/seat) when an executor first reports a bridge. */
+import type { Agent, AgentDeps } from "@/lib/bridge/seat/agent";
+
+export function lazyAgent(deps: AgentDeps): Agent {
+  let agent: Agent | "absent" | "loading" | "closed" = "absent";
+  async function load(): Promise<void> {
+    agent = "loading";
+    // If a page cannot fetch the code, the next status causes another attempt.
+    const loaded = await import("@/lib/bridge/seat/agent").catch((cause: unknown) => deps.onL1Fault?.(String(cause)));
+    if (agent === "loading") agent = loaded?.startAgent(deps) ?? "absent";
+  }
+  return {
+    wake() {
+      if (typeof agent === "object") agent.wake();
+      else if (agent === "absent" && deps.view() !== null) void load();
+    },
+    close() {
+      if (typeof agent === "object") agent.close();
+      agent = "closed";
+    },
+  };
+}
