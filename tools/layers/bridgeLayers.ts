@@ -22,17 +22,18 @@ export const BRIDGE_FORMAT_LAYERS = {
     folders: ["base", "bridge/format", "bridge/portal"],
     packages: ["ox"],
   },
-  "lib/bridge/relay": {
-    what: "deploys the portal, and submits certified outputs to it",
-    program: "worker",
-    folders: ["base", "bridge/format", "bridge/portal", "bridge/l1"],
-    packages: ["ox"],
-  },
   "lib/bridge/user": {
     what: "a user's transactions: deposit, withdraw, freeze, escape and refund",
     program: "worker",
     folders: ["base", "bridge/format", "bridge/portal", "bridge/l1"],
     packages: ["ox"],
+  },
+  "lib/bridge/relay": {
+    what: "deploys the portal, and submits certified outputs to it",
+    program: "worker",
+    folders: ["base", "bridge/format", "bridge/portal", "bridge/l1", "bridge/user"],
+    packages: ["ox"],
+    tests: ["tools"],
   },
 } as const satisfies Readonly<Record<string, Layer>>;
 

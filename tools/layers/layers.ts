@@ -155,6 +155,8 @@ export const LAYERS = {
       "evm/certificates",
       "evm/chain",
       "evm/rpc",
+      "bridge/l1",
+      "bridge/user",
     ],
     // Only the entry point viem.ts and its files use viem, and only the folder `verifying` uses ox and the engine.
     packages: ["viem", "ox"],

@@ -1,0 +1,28 @@
+/** Creates the CREATE2 deployer on an L1 that lacks it, with the keyless transaction that has created it everywhere else. */
+import type { Hex } from "ox/Hex";
+import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
+import { quantity, type Request } from "@/lib/bridge/user/sender";
+import { RelayerFault } from "./fault";
+
+/** It has no chain ID, 100,000 gas at 100 gwei, and a made-up signature. */
+const CREATION: Hex = `0xf8a58085174876e800830186a08080b853604580600e600039806000f350fe7f${"ff".repeat(31)}e03601600081602082378035828234f58015156039578182fd5b8082525050506014600cf31b${`a0${"22".repeat(32)}`.repeat(2)}`;
+const CREATOR = "0x3fab184622dc19b6109349b94811493bf2a45362";
+const COST = 10n ** 16n;
+
+/** Resolves to the payment that the creation still needs, or to null once the creation is on its way. */
+export async function createDeployer(l1: Call): Promise<Request | null> {
+  try {
+    await l1("eth_sendRawTransaction", [CREATION]);
+    return null;
+  } catch (error) {
+    if (!(error instanceof RpcRefusal)) throw error;
+    if (/known|already/i.test(error.message)) return null;
+    const value = COST - (await quantity(l1, "eth_getBalance", CREATOR, "latest"));
+    // Nodes check for a chain ID before they check the funds, so the payment is not wasted.
+    if (/funds/i.test(error.message) && value > 0n) return { to: CREATOR, value };
+    throw new RelayerFault(
+      "no-deployer",
+      `The L1 lacks the CREATE2 deployer, and refuses the transaction that creates it. Put the deployer into the L1's genesis, or allow transactions without a chain ID (geth: --rpc.allow-unprotected-txs). ${error.message}`,
+    );
+  }
+}

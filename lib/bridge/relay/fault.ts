@@ -1,0 +1,30 @@
+/** Why a relayer cannot do its work. It retries after every fault. */
+export const RELAYER_REASONS = [
+  "no-bridge",
+  "l2",
+  "l1",
+  "wrong-chain",
+  "no-funds",
+  "no-deployer",
+  "fees",
+  "false-inbox",
+  "refused",
+  "frozen",
+] as const;
+
+export type RelayerReason = (typeof RELAYER_REASONS)[number];
+
+export class RelayerFault extends Error {
+  readonly reason: RelayerReason;
+
+  constructor(reason: RelayerReason, detail: string) {
+    super(detail);
+    this.reason = reason;
+  }
+}
+
+/** Gives `reason` to an error that has none yet. */
+export const faultOf = (reason: RelayerReason, error: unknown): RelayerFault =>
+  error instanceof RelayerFault ? error : new RelayerFault(reason, messageOf(error));
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,0 +1,80 @@
+/**
+ * Gets one transaction at a time into the L1. Each has the account's next nonce in the newest block, so it replaces
+ * whatever still waits there, also a transaction from before a restart.
+ */
+import { keccak256 } from "ox/Hash";
+import type { Hex } from "ox/Hex";
+import { formatEther, formatGwei } from "ox/Value";
+import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
+import { addressOf, type Fees, gasFor, marketOf, quantity, type Request, signed } from "@/lib/bridge/user/sender";
+import { RelayerFault } from "./fault";
+
+export interface OfferTerms {
+  readonly l1: Call;
+  readonly privateKey: Hex;
+  /** The most wei that a unit of gas may cost. */
+  readonly feeMax: bigint;
+  /** How long a transaction may wait before it is sent again. */
+  readonly patienceMs: number;
+}
+
+interface Offer {
+  readonly nonce: bigint;
+  readonly fees: Fees;
+  /** The L1's newest block when these fees were first offered. */
+  readonly block: bigint;
+  readonly sentMs: number;
+}
+
+/** A transaction that this many blocks have left out gets higher fees. */
+const SKIPPED_BLOCKS = 2n;
+/** What nodes say if the nonce is taken by a transaction that waits, or that a block has just included. */
+const NONCE_TAKEN = /known|already|underpriced|nonce too low/i;
+
+/** The function resolves to the hash of the transaction that it has sent, or to null while an earlier one waits. */
+export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms) {
+  const from = addressOf(privateKey);
+  let last: Offer | null = null;
+  return async (chainId: number, request: Request): Promise<Hex | null> => {
+    const nonce = await quantity(l1, "eth_getTransactionCount", from, "latest");
+    const waiting = last?.nonce === nonce ? last : null;
+    if (waiting !== null && Date.now() < waiting.sentMs + patienceMs) return null;
+    const [market, balance] = await Promise.all([marketOf(l1), quantity(l1, "eth_getBalance", from, "latest")]);
+    if (market.baseFee > feeMax)
+      throw new RelayerFault(
+        "fees",
+        `The L1's base fee of ${formatGwei(market.baseFee)} gwei is above the relayer's cap of ${formatGwei(feeMax)} gwei.`,
+      );
+    const isEarly = waiting !== null && market.block < waiting.block + SKIPPED_BLOCKS;
+    const { fees, block } = isEarly ? waiting : { ...market, fees: raised(market.fees, waiting?.fees, feeMax) };
+    const gas = await gasFor(l1, from, request);
+    const cost = gas * fees.maxFeePerGas + (request.value ?? 0n);
+    if (balance < cost) throw noFunds(from, balance, cost);
+    const raw = signed(privateKey, { ...request, ...fees, chainId, nonce, gas });
+    const hash = await l1("eth_sendRawTransaction", [raw]).then(
+      () => keccak256(raw),
+      (error: unknown) => {
+        if (error instanceof RpcRefusal && NONCE_TAKEN.test(error.message)) return null;
+        throw error;
+      },
+    );
+    last = { nonce, fees, block, sentMs: Date.now() };
+    return hash;
+  };
+}
+
+export const noFunds = (address: Hex, balance: bigint, cost?: bigint): RelayerFault =>
+  new RelayerFault(
+    "no-funds",
+    `The relayer's account ${address} has ${formatEther(balance)} ether on the L1${cost ? `, and its next transaction needs ${formatEther(cost)}` : ""}. Send ether to it.`,
+  );
+
+/** Nodes take a replacement only if both fees are a tenth higher. A quarter outruns two full blocks. */
+function raised(market: Fees, before: Fees | undefined, feeMax: bigint): Fees {
+  const fee = (name: keyof Fees): bigint => {
+    const least = before === undefined ? 0n : (before[name] * 5n) / 4n + 1n;
+    const wanted = market[name] > least ? market[name] : least;
+    return wanted < feeMax ? wanted : feeMax;
+  };
+  return { maxFeePerGas: fee("maxFeePerGas"), maxPriorityFeePerGas: fee("maxPriorityFeePerGas") };
+}
