@@ -22,8 +22,9 @@ export function withReport(
   const known = acceptedCount(state) - first;
   const fresh = known < 0 ? [] : report.deposits.slice(known, known + DEPOSITS_AHEAD_MAX - state.waiting.length);
   const deposits = fresh.map(depositHash);
+  const reported = known < 0 || report.deposits.length === 0 ? seat.reported : first + report.deposits.length;
   const seats = state.seats.map((each) =>
-    each === seat ? { ...seat, reportedAt, outputNumber, l2BlockNumber, isFrozen, deposits } : each,
+    each === seat ? { ...seat, reportedAt, outputNumber, l2BlockNumber, isFrozen, deposits, reported } : each,
   );
   const lacking = deposits.findIndex(
     (hash, at) => seats.filter((each) => each.deposits[at] === hash).length < quorum(seats.length),

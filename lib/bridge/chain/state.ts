@@ -64,6 +64,7 @@ export const newSeat = (signingKey: string): Seat => ({
   signingKey,
   address: null,
   reportedAt: 0,
+  reported: 0,
   deposits: [],
 });
 
@@ -107,6 +108,7 @@ export const BRIDGE = record(
         signingKey: id,
         address: nullable(address),
         reportedAt: u64,
+        reported: u64,
         ...ON_L1,
         deposits: listUpTo(DEPOSITS_AHEAD_MAX, hash),
       }),

@@ -10,9 +10,9 @@ export const viewOf = (state: BridgeState): Omit<BridgeView, Given> => ({
   portal: state.portal?.address ?? null,
   firstCommittee: state.portal?.firstCommittee ?? null,
   committee: state.committee,
-  seats: state.seats.map(({ signingKey, address, outputNumber, isFrozen, deposits }) => ({
+  seats: state.seats.map(({ signingKey, address, outputNumber, isFrozen, deposits, reported }) => ({
     ...{ signingKey, address },
-    ...{ outputNumber, isFrozen, deposits },
+    ...{ outputNumber, isFrozen, deposits, reported },
   })),
   accepted: acceptedCount(state),
   executed: state.executed,

@@ -40,6 +40,8 @@ export interface SeatView {
   readonly isFrozen: boolean;
   /** The transaction hashes of the deposits from the index `accepted` on. */
   readonly deposits: readonly Hex[];
+  /** The index after the last deposit that the seat has reported, accepted or not. Only the page uses it. */
+  readonly reported: number;
 }
 
 /** `output`, `members` and `signatures` are the arguments of the portal's `submit`. */
