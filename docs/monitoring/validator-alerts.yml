@@ -67,6 +67,11 @@ groups:
         for: 2m
         annotations:
           summary: "The validator {{ $labels.instance }} cannot execute the Ethereum chain; its log says why"
+      - alert: ValidatorCannotReadL1
+        expr: roundtable_validator_l1_unreadable == 1
+        for: 5m
+        annotations:
+          summary: "The validator {{ $labels.instance }} cannot read the Layer 1, and reports no deposits; its log says why"
       - alert: ValidatorLacksCertificates
         expr: roundtable_validator_state_certificate_age_seconds > 180
         for: 5m

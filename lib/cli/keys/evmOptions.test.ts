@@ -98,3 +98,28 @@ test.each([
 ])("refuses %s", (options, words) => {
   expect(read(options)).toEqual({ ok: false, error: expect.stringContaining(words) });
 });
+
+test("--l1-chain-id gives a chain without a faucet, and the summary says what kind of bridge it has", () => {
+  const pinned = pinnedOf("--evm --l1-chain-id 11155111");
+  const l1 = { chainId: 11_155_111, deadlineSeconds: 604_800 };
+  expect(pinned.genesis.params.evm).toMatchObject({ faucet: false, accounts: [], l1 });
+  expect(genesisSummary(pinned).join("\n")).toMatch(
+    /chain 11155111, through a committee bridge for test networks\n.*604800 s/,
+  );
+  const from = read("--from old.snapshot");
+  const carried = from.ok && from.value.from?.pin(pinned.genesis.params);
+  expect(carried).toMatchObject({ error: expect.stringContaining("settles on a Layer 1") });
+});
+
+test.each([
+  ["--l1-chain-id 5", "need --evm"],
+  ["--evm --l1-deadline 60", "needs --l1-chain-id"],
+  ["--evm --l1-chain-id 1", "mainnet"],
+  ["--evm --l1-chain-id sepolia", "want a number"],
+  ["--evm --l1-chain-id 5 --l1-deadline 7d", "want a number of seconds"],
+  ["--evm --l1-chain-id 5 --l1-deadline 9", "from 10 to 2592000"],
+  ["--evm --l1-chain-id 5 --param evm.chainId=5", "want two IDs"],
+  [`--evm --l1-chain-id 5 --fund ${LOW}=1`, "from deposits"],
+])("with a Layer 1, %s is refused", (options, error) => {
+  expect(read(options)).toEqual({ ok: false, error: expect.stringContaining(error) });
+});

@@ -40,6 +40,8 @@ const STATES: readonly (readonly [Vitals, readonly string[], Readonly<Record<str
     executing({ differing: TABLE.validators.slice(3).map((each) => ({ ...each, tableHeight: 1 })) }),
     ["ValidatorSeesOtherState"],
   ],
+  [executing({}, { l1Fault: null }), []],
+  [executing({}, { l1Fault: "the endpoint is down" }), ["ValidatorCannotReadL1"]],
   [executing({ divergedAt: 1 }), ["ValidatorStateDiverged"]],
   [executing({}, { status: null, failure: "the disk is full" }), ["ValidatorExecutorFailed", NOT_READY]],
   [WELL, [], { roundtable_state_certificate_age_seconds: "60x20" }],

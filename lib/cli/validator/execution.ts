@@ -3,6 +3,7 @@
  * is a gateway's EVM worker without clients. Its failure never stops the validator, which votes without it.
  */
 import { present } from "@/lib/base/assert";
+import type { L1Endpoint } from "@/lib/bridge/format/view";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { sessionBlocks } from "@/lib/evm/host/sessionBlocks";
@@ -19,6 +20,7 @@ import { createLagClock, inBatches } from "./executionPace";
 export interface ExecutionDeps {
   readonly session: Session;
   readonly folder: string;
+  readonly l1?: L1Endpoint | undefined;
   linkOf(session: Session): TableLink;
   tell(event: HeadlessEvent): void;
 }
@@ -32,6 +34,8 @@ export interface Execution {
   readonly lateMs: number;
   /** Why a worker has ended. It stays set until a later worker has passed the blocks that may have caused the failure. */
   readonly failure: string | null;
+  /** B3: why the seat cannot read the Layer 1, or null. Absent if the node does not read one. */
+  readonly l1Fault?: string | null | undefined;
 }
 
 export interface KeptExecutor {
@@ -53,6 +57,7 @@ interface State extends ExecutionDeps {
   failure: { readonly detail: string; readonly tipHeight: number } | null;
   /** If a new file fails soon, the file is probably not the cause, so it must not overwrite the one that was set aside. */
   isFileNew: boolean;
+  l1Fault: string | null;
   isClosed: boolean;
 }
 
@@ -93,16 +98,18 @@ const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
   pauseMs: PAUSE_MS.first,
   failure: null,
   isFileNew: false,
+  l1Fault: null,
   isClosed: false,
 });
 
-function read({ thread, failure, session, lateMs }: State): Execution {
+function read({ thread, failure, session, lateMs, l1, l1Fault, genesis }: State): Execution {
   const height = thread?.height() ?? null;
   return {
     status: thread?.status() ?? null,
     height,
     lateMs: lateMs(height ?? 0, session.store.getState().view.tip.height),
     failure: failure?.detail ?? null,
+    ...(l1 && genesis.params.l1 && { l1Fault }),
   };
 }
 
@@ -116,6 +123,8 @@ function start(state: State, isDamaged: boolean): void {
     submit: async (txs) => txs.map(() => "not-ready: a validator serves no JSON-RPC"),
     receipt: async () => null,
     notify: () => undefined,
+    l1: state.l1,
+    onL1Fault: (text) => noteL1Fault(state, text),
     onStatus: () => look(state),
     onHead: () => look(state),
     warn(fault) {
@@ -126,6 +135,7 @@ function start(state: State, isDamaged: boolean): void {
   thread.attach(link);
   void thread.ended.then((ending) => {
     state.thread = null;
+    state.l1Fault = null;
     if (state.isClosed) return;
     // E19: a newcomer whose executor has failed must not take a seat.
     link.report({ keepFrom: 0, isReady: false });
@@ -139,6 +149,13 @@ function look(state: State): void {
   if (failure !== null && (thread?.height() ?? -1) >= failure.tipHeight) state.failure = null;
   const status = thread?.status();
   if (status) log(status, session.store.getState().view, performance.now());
+}
+
+function noteL1Fault(state: State, text: string | null): void {
+  if (text === state.l1Fault) return;
+  state.l1Fault = text;
+  if (text === null) state.tell({ event: "l1-restored" });
+  else state.tell({ event: "warning", code: "l1-unreadable", detail: `this validator reports no deposits: ${text}` });
 }
 
 function recover(state: State, ending: Ending, detail: string): void {

@@ -67,6 +67,8 @@ export function lineOf(event: HeadlessEvent): string {
       return `loaded the snapshot of Ethereum block ${event.blockNumber}`;
     case "certificates-resumed":
       return `state certificates have resumed at Ethereum block ${event.blockNumber}`;
+    case "l1-restored":
+      return "the Layer 1 can be read again";
     case "accepted":
       return `accepted ${short(event.id)}${event.duplicate ? " (duplicate)" : ""}`;
     case "refused":

@@ -79,6 +79,11 @@ const GAUGES: readonly (readonly [
     "Final blocks that the Ethereum chain's executor has yet to execute",
     ({ tip }, { execution }) => Math.max(0, tip.height - (execution?.height ?? Number.NaN)),
   ],
+  [
+    "l1_unreadable",
+    "1 while the validator cannot read the Layer 1, and so reports no deposits; NaN without one",
+    (_, { execution }) => (execution?.l1Fault === undefined ? null : execution.l1Fault !== null),
+  ],
   ...STATE_GAUGES.map(
     ([name, help, read]) =>
       [name, help, (view: View, { execution }: Vitals) => execution?.status && read(execution.status, view)] as const,

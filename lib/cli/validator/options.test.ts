@@ -20,6 +20,12 @@ test.each([
   [["--room", "somewhere"], "got --room somewhere, want a room code"],
   [["--room", "http://x/r/7QK4MZ2X#abc"], "got --room with abc after the #, want a network ID"],
   [["--room", "7QK4MZ2X", "--server", "table.example"], "got --server table.example, want http://"],
+  [["--room", "7QK4MZ2X", "--l1-url", "wss://l1.example/secret"], "got a malformed --l1-url, want a URL"],
+  [["--room", "7QK4MZ2X", "--l1-depth", "3"], "--l1-depth needs --l1-url"],
+  [
+    ["--room", "7QK4MZ2X", "--l1-url", "http://127.0.0.1:1", "--l1-depth", "1.5"],
+    "got --l1-depth 1.5, want an integer",
+  ],
   [[], "missing required option --room"],
 ])("%j is refused with what is wanted", (args, error) => {
   expect(readWanted(args)).toEqual({ ok: false, error: expect.stringContaining(error) });

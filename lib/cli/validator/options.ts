@@ -2,6 +2,7 @@
 
 import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
+import type { L1Endpoint } from "@/lib/bridge/format/view";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES } from "@/lib/cli/log";
@@ -12,6 +13,7 @@ import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 import { KEEP_OPTIONS, readKeep } from "./keep";
 import { KNOWN_OPTIONS, type KnownTable, readKnownTable } from "./known";
+import { L1_OPTIONS, L1_VARIABLE, missingL1, readL1 } from "./l1";
 import { MONITOR_VARIABLES } from "./monitorAddress";
 
 const OPTIONS = {
@@ -23,22 +25,25 @@ const OPTIONS = {
   watch: { type: "flag", what: "join as an observer and never take a seat" },
   ...PEER_OPTIONS,
   ...KEEP_OPTIONS,
+  ...L1_OPTIONS,
   stdin: { type: "flag", what: "submit each line of standard input as a transaction" },
   json: { type: "flag", what: "print each event as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
 
 export const USAGE = usage("validator", OPTIONS, [
   ...PASSPHRASE_VARIABLES,
+  L1_VARIABLE,
   ...MONITOR_VARIABLES,
   ...LOG_VARIABLES,
   SUPERVISE_VARIABLE,
   WEBRTC_VARIABLE,
 ]);
 
-export type Wanted = HeadlessOptions & { readonly keyPath?: string; readonly from?: string } & Pick<
-    KnownTable,
-    "alloc" | "authorization" | "isServerOptional"
-  > &
+export type Wanted = HeadlessOptions & {
+  readonly keyPath?: string;
+  readonly from?: string;
+  readonly l1?: L1Endpoint;
+} & Pick<KnownTable, "alloc" | "authorization" | "isServerOptional"> &
   Pick<Options<typeof OPTIONS>, "stdin" | "json">;
 
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
@@ -60,6 +65,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     "no-webrtc": noWebRtc,
     keep: entries,
     "keep-for": age,
+    "l1-url": _url,
+    "l1-depth": _depth,
     ...flags
   } = parsed.value;
   if (watch && standIn) return err("got --watch and --stand-in, want at most one of them");
@@ -72,6 +79,11 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (!addresses.ok) return addresses;
   const keep = readKeep(entries, age);
   if (!keep.ok) return keep;
+  const params = place.genesis?.genesis.params;
+  const l1 = readL1(parsed.value, params);
+  if (!l1.ok) return l1;
+  const isObserver = watch || new URLSearchParams(query).has("watch");
+  if (params?.evm?.l1 && !l1.value && !isObserver) return err(missingL1(params.evm.l1));
   const shown = name === "" ? machineName() : tidyName(name);
   const fault = nameFault(shown === "" ? name : shown);
   if (fault !== undefined) return err(`--name: ${fault}`);
@@ -79,11 +91,12 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     ...place,
     folder: data === "" ? `.data/${place.roomCode}` : data,
     name: shown,
-    watch: watch || new URLSearchParams(query).has("watch"),
+    watch: isObserver,
     addresses: addresses.value,
     keep: keep.value,
     ...(key !== "" && { keyPath: key }),
     ...(from !== "" && { from }),
+    ...(l1.value && { l1: l1.value }),
     ...(standIn && { standIn }),
     ...flags,
   });

@@ -106,6 +106,8 @@ export type HeadlessEvent =
   | ({ readonly event: "snapshot" } & Readonly<Record<"blockNumber" | "pieces" | "bytes" | "missing", number>>)
   /** `certificates-resumed` follows the warning `certificates-stalled`. */
   | { readonly event: "snapshot-loaded" | "certificates-resumed"; readonly blockNumber: number }
+  /** Follows the warning `l1-unreadable`. */
+  | { readonly event: "l1-restored" }
   /** A line of --stdin is durable here, or was refused. */
   | { readonly event: "accepted"; readonly id: TxId; readonly duplicate: boolean }
   | { readonly event: "refused"; readonly code: string; readonly detail: string; readonly payload: string }
