@@ -1,5 +1,6 @@
 /** Runs the seats that share one executor: gets their keys, reads the L1 for all of them, and submits their messages. */
 import { toHex } from "@/lib/base/bytes";
+import { isHandover } from "@/lib/bridge/format/output";
 import type { BridgeView, L1Endpoint, PortalReading } from "@/lib/bridge/format/view";
 import { checkL1, httpCall } from "@/lib/bridge/l1/call";
 import { readPortal } from "@/lib/bridge/l1/read";
@@ -25,7 +26,7 @@ export interface Agent {
 }
 
 interface Held {
-  readonly signingKey: string;
+  readonly signingKey: string | null;
   /** Null while the validator is being asked for the key. */
   seat: Seat | null;
 }
@@ -42,21 +43,24 @@ export function startAgent(deps: AgentDeps): Agent {
   function wake(): void {
     const view = deps.view();
     if (view === null) return;
+    // B2: a former validator may have been restarted before it has voted.
+    const isHandingOver = view.open !== null && isHandover(view.open.output);
     for (const { link, signingKey } of deps.links()) {
-      if (signingKey !== null && held.get(link)?.signingKey !== signingKey) void hold(link, signingKey);
+      const isNew = signingKey === null ? isHandingOver && !held.has(link) : held.get(link)?.signingKey !== signingKey;
+      if (isNew) void hold(link, signingKey);
       for (const payload of held.get(link)?.seat?.next(view, reading, performance.now()) ?? []) link.submit(payload);
     }
   }
 
   /** After a failure, the next tick causes another attempt. */
-  async function hold(link: TableLink, signingKey: string): Promise<void> {
+  async function hold(link: TableLink, signingKey: string | null): Promise<void> {
     const own: Held = { signingKey, seat: null };
     held.set(link, own);
     const secret = await link.bridgeKey();
     const signer = secret && createStateSigner(`0x${toHex(secret)}`);
-    const binding = signer && (await link.bind(signer.address));
+    const binding = signer && signingKey !== null ? await link.bind(signer.address) : null;
     if (held.get(link) !== own) return;
-    if (signer === null || binding?.signingKey !== signingKey) return void held.delete(link);
+    if (signer === null || (binding?.signingKey ?? null) !== signingKey) return void held.delete(link);
     own.seat = createSeat(signer, binding);
     wake();
   }

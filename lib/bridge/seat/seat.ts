@@ -21,8 +21,8 @@ const REPEAT_MS = { first: 3_000, longest: 30_000 };
 /** Every table with a Layer 1 takes a transaction of 128 KiB. A deposit has fewer than 256 bytes besides its data. */
 const REPORT_BYTES_MAX = 120 * 1024;
 
-/** @param signer has the seat's bridge key, which `binding` names */
-export function createSeat(signer: StateSigner, binding: StateBinding): Seat {
+/** @param signer has the seat's bridge key, which `binding` names. A former validator has no binding, and only votes. */
+export function createSeat(signer: StateSigner, binding: StateBinding | null): Seat {
   const sent = new Map<Body["type"], { readonly news: string; readonly atMs: number; readonly pauseMs: number }>();
   let reportedAt = 0;
 
@@ -58,8 +58,9 @@ export function createSeat(signer: StateSigner, binding: StateBinding): Seat {
       const payloads: Bytes[] = [];
       const send = (body: Body | null, sign = signer.sign) =>
         body && payloads.push(encodeMessage(networkId, body, sign));
-      const own = view.seats.find(({ signingKey }) => signingKey === binding.signingKey);
-      if (own?.address === null && isDue("binding", "", nowMs)) send({ type: "binding", ...binding });
+      const own = view.seats.find(({ signingKey }) => signingKey === binding?.signingKey);
+      if (binding !== null && own?.address === null && isDue("binding", "", nowMs))
+        send({ type: "binding", ...binding });
       if (own?.address === signer.address && reading !== null) send(report(view, own, reading, nowMs));
       // B2: a validator that has lost its seat is a member until the handover is certified.
       const mayVote = view.committee.includes(signer.address) && !open?.signers.includes(signer.address);

@@ -55,9 +55,10 @@ async function bind(runtime: ValidatorRuntime, address: string): Promise<StateBi
 }
 
 /** B1. A browser cannot read its signing key, so the source is the VRF secret. The result is no valid key with a chance of 2⁻¹²⁸. */
-function bridgeKey({ deps: { keys, node } }: ValidatorRuntime): Bytes | null {
+function bridgeKey({ deps: { keys, formerVrfSecret, node } }: ValidatorRuntime): Bytes | null {
   const { table, sets, signingKey } = node;
   const wasSeated = sets.some(({ seats }) => seats.some((seat) => seat.signingKey === signingKey));
-  if (keys === null || !wasSeated || table.params.evm?.l1 === undefined) return null;
-  return expand(extract(fromHex(table.networkId), keys.vrfSecret), ascii("rt/bridge-key/v1"), 32);
+  const secret = wasSeated ? keys?.vrfSecret : formerVrfSecret;
+  if (secret === undefined || table.params.evm?.l1 === undefined) return null;
+  return expand(extract(fromHex(table.networkId), secret), ascii("rt/bridge-key/v1"), 32);
 }

@@ -24,6 +24,8 @@ export interface RunnerDeps {
   readonly store: Store;
   /** Null for an observer. */
   readonly keys: SeatKeys | null;
+  /** B2: a former validator has erased its signing key, but the bridge's handover may still need its bridge key. */
+  readonly formerVrfSecret?: Bytes | undefined;
   readonly messageVerifier: MessageVerifier;
   readonly clock: Clock;
   readonly link: Link;

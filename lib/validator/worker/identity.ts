@@ -3,7 +3,7 @@
  * machine that it is open. The lock only spares them the attempt: the store's compare-and-set is what prevents two
  * signers (P16). Where stores are kept is up to seats.ts.
  */
-import { fromHex, toHex } from "@/lib/base/bytes";
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { Wish } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
@@ -23,6 +23,8 @@ export interface Opened {
   readonly image: BootImage;
   /** Null for an observer. */
   readonly keys: SeatKeys | null;
+  /** Of a store on disk. Unlike `keys`, it outlasts the seat. */
+  readonly vrfSecret?: Bytes;
   readonly why: ObserverReason | null;
   readonly durable: boolean;
   /** The private key lies in the store as bytes that any script of the page's origin can read. */
@@ -202,6 +204,7 @@ async function withKeys({ name, store, image, release }: Held, platform: Identit
     store,
     image,
     keys,
+    vrfSecret,
     why: keys === null ? "asked" : null,
     durable: true,
     isKeyReadable: keys !== null && signingKey.type === "raw" && keyFile === undefined,

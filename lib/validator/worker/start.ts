@@ -22,7 +22,7 @@ import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { readLog } from "@/lib/validator/runtime/readLog";
 import { createRunner, type Runner } from "@/lib/validator/runtime/runner";
 import type { Clock } from "@/lib/validator/runtime/timers";
-import type { Link, Stop } from "@/lib/validator/runtime/validatorRuntime";
+import type { Link, RunnerDeps, Stop } from "@/lib/validator/runtime/validatorRuntime";
 import type { BootImage, Store } from "@/lib/validator/storage/store";
 import { StorageError } from "@/lib/validator/storage/store";
 import { watchDisk } from "./disk";
@@ -35,6 +35,7 @@ export interface StartDeps {
   readonly image: BootImage;
   /** Null for an observer. */
   readonly keys: Opened["keys"];
+  readonly formerVrfSecret?: RunnerDeps["formerVrfSecret"];
   readonly restarted: boolean;
   /** Before a restart the disk was reported as full. */
   readonly wasFull: boolean;
@@ -114,6 +115,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     node,
     store,
     keys,
+    formerVrfSecret: deps.formerVrfSecret,
     messageVerifier,
     clock,
     link,

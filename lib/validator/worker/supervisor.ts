@@ -176,6 +176,7 @@ async function run(
     store,
     image,
     keys,
+    formerVrfSecret: why === "replaced" ? opened.vrfSecret : undefined,
     restarted,
     messageVerifier,
     clock,
