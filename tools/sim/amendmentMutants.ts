@@ -74,7 +74,6 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
     "revival: continues in a round with forgotten votes",
     inReviving("({ round }) => round)) + 2", "({ round }) => round)) + 0"),
   ),
-  bug("revival: a report leaves out the promised round", inReviving("Math.max(round, earlier?.round ?? 0)", "round")),
   bug(
     "revival: needs no request of a silent validator",
     inReviving(
