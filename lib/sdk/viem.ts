@@ -7,6 +7,9 @@ import { endpointOf, evmOf } from "./viemEndpoint";
 import { createSender } from "./viemSender";
 import { createRequests } from "./viemVerifier";
 
+// biome-ignore lint/performance/noBarrelFile: this is an entry point of the package.
+export { escapeBalance, freezePortal, type PortalParameters, refundDeposits } from "./viemEscape";
+
 const MULTICALL3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
 
 /**

@@ -22,6 +22,7 @@ const MODULES = {
   "viem.mjs": "lib/sdk/viem",
   "verifying.mjs": "lib/sdk/verifying/reader",
   "engine.mjs": "lib/sdk/verifying/localCall",
+  "bridge.mjs": "lib/bridge/user/actions",
 };
 
 /** Resolves to the tarball, and the size of the module when it is compressed. */
