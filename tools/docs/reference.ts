@@ -6,6 +6,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { present } from "@/lib/base/assert";
+import { createRelayerMetrics } from "@/lib/cli/relay/monitor";
 import { ROOT } from "@/lib/cli/tools";
 import { createValidatorMetrics } from "@/lib/cli/validator/metrics";
 import { NO_VITALS } from "@/lib/cli/validator/readiness";
@@ -54,7 +55,10 @@ export async function readPages(): Promise<readonly Page[]> {
 async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly string[]) => string>>> {
   const helps: ReadonlyMap<string, string> = await readHelp();
   const gateway = await readGateway();
-  const validatorMetrics = await createValidatorMetrics(() => NO_VITALS, 0).read();
+  const metrics: Readonly<Record<string, string>> = {
+    validator: await createValidatorMetrics(() => NO_VITALS, 0).read(),
+    relayer: await createRelayerMetrics(() => null).read(),
+  };
   const declared = readDeclared(TYPED_FILES);
   const helpOf = (name: string) => present(helps.get(name), `the command ${name}`);
   const named = (name: string) => present(declared.get(name), `the export ${name}`);
@@ -73,7 +77,7 @@ async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly str
     endpoint: (id) => endpointEntry(gateway, id),
     fields: (name) => fieldTable(gateway, name),
     limits: () => limitTable(gateway),
-    metrics: (of) => metricTable(of === "validator" ? validatorMetrics : gateway.metrics),
+    metrics: (of = "") => metricTable(metrics[of] ?? gateway.metrics),
     formats: formatTable,
     "rpc-limits": rpcLimitTable,
     "sdk-errors": () =>

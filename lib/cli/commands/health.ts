@@ -8,7 +8,7 @@ import { checkHealth } from "@/lib/cli/health";
 const ENVIRONMENT = [
   ["PORT", "port of a web server or a devnet, which is checked first (default 3000)"],
   ["GATEWAY_PORT", "port of a gateway, checked if no web server listens (default PORT + 1)"],
-  ["METRICS_PORT", "port of a validator, checked if no gateway listens either"],
+  ["METRICS_PORT", "port of a validator or a relayer, checked if no gateway listens either"],
 ] as const;
 
 process.exitCode = await runWith("health", {}, health, ENVIRONMENT);

@@ -18,6 +18,7 @@ const COMMANDS = {
   amend: () => import("./amend"),
   revive: () => import("./revive"),
   gateway: () => import("./gateway"),
+  relay: () => import("./relay"),
   backup: () => import("./backup"),
   snapshot: () => import("./snapshot"),
   submit: () => import("./submit"),

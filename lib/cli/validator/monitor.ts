@@ -1,21 +1,12 @@
 /** The HTTP server of a headless validator: /metrics, /health and /ready. It only reads. */
 
-import { once } from "node:events";
-import { createServer } from "node:http";
-import { err, ok, type Result } from "@/lib/base/result";
-import { originOfAddress } from "@/lib/network/http/reach";
+import { ok, type Result } from "@/lib/base/result";
+import { type Answer, type MonitorServer, serveMonitor } from "@/lib/cli/monitorServer";
 import { createValidatorMetrics, type ValidatorMetrics } from "./metrics";
 import type { MonitorAddress } from "./monitorAddress";
 import { missingIn, type Unready, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
 
-export interface Monitor extends Pick<ValidatorMetrics, "count"> {
-  readonly url: string;
-  close(): void;
-}
-
-/** Enough for several scrapers and probes. The validator needs the other file descriptors for its links. */
-const CONNECTIONS_MAX = 64;
-const REQUEST_MS = 10_000;
+export type Monitor = MonitorServer & Pick<ValidatorMetrics, "count">;
 
 const CHECKS = new Map<string, (vitals: Vitals) => Unready | null>([
   ["/health", whyUnhealthy],
@@ -24,41 +15,18 @@ const CHECKS = new Map<string, (vitals: Vitals) => Unready | null>([
 
 /** Resolves to the listening server, or to the reason why it cannot listen. */
 export async function openMonitor(
-  { host, port }: MonitorAddress,
+  address: MonitorAddress,
   vitals: () => Vitals,
   restarts: number,
 ): Promise<Result<Monitor, string>> {
   const metrics = createValidatorMetrics(vitals, restarts);
-  const server = createServer({ requestTimeout: REQUEST_MS }, async (request, response) => {
-    const [path = ""] = (request.url ?? "").split("?");
-    if (path === "/metrics")
-      return void response.writeHead(200, { "content-type": metrics.contentType }).end(await metrics.read());
-    const [status, body] = answerTo(path, vitals());
-    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
-  });
-  server.maxConnections = CONNECTIONS_MAX;
-  try {
-    await once(server.listen(port, host), "listening");
-  } catch (fault) {
-    const { code, message } = fault as NodeJS.ErrnoException;
-    if (code === "EADDRINUSE") return err(`Port ${port} is already in use. Choose another with METRICS_PORT.`);
-    return err(`Cannot listen on METRICS_HOST ${host} and METRICS_PORT ${port}: ${message}`);
-  }
-  // A failed accept, as when file descriptors run out, must not end the validator.
-  server.on("error", () => undefined);
-  return ok({
-    count: metrics.count,
-    url: originOfAddress(host, port),
-    close() {
-      server.close();
-      server.closeAllConnections();
-    },
-  });
+  const server = await serveMonitor(address, metrics, (path) => answerTo(path, vitals()));
+  return server.ok ? ok({ ...server.value, count: metrics.count }) : server;
 }
 
-function answerTo(path: string, vitals: Vitals): readonly [status: number, body: object] {
+function answerTo(path: string, vitals: Vitals): Answer | null {
   const check = CHECKS.get(path);
-  if (check === undefined) return [404, { status: "not-found", detail: "The paths are /metrics, /health and /ready." }];
+  if (check === undefined) return null;
   const unready = check(vitals);
   const { mode, seat, tip } = vitals.view;
   // A restart does not help a stuck table, so `/health` only says it.

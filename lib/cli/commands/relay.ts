@@ -1,0 +1,67 @@
+/**
+ * `roundtable relay`: deploys a table's portal on the Layer 1, and submits the table's outputs until it is stopped.
+ * A fault that shows a mistake in the options ends it at the start. Later, it logs every fault and retries.
+ */
+import type { RelayerReason } from "@/lib/bridge/relay/fault";
+import { type RelayerStatus, startRelayer } from "@/lib/bridge/relay/relayer";
+import { addressOf } from "@/lib/bridge/user/sender";
+import { exitSoon, interrupted, runCommand } from "@/lib/cli/command";
+import { type Log, withLog } from "@/lib/cli/log";
+import { serveMonitor } from "@/lib/cli/monitorServer";
+import { answerTo, createRelayerMetrics } from "@/lib/cli/relay/monitor";
+import { readWanted, USAGE, type Wanted } from "@/lib/cli/relay/options";
+
+const MISTAKES: readonly RelayerReason[] = ["no-bridge", "wrong-chain", "no-funds", "no-deployer"];
+/** These faults pass without the operator, as a rule. */
+const PASSING: readonly RelayerReason[] = ["l1", "l2", "fees"];
+
+process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: withLog("relayer", relay) });
+
+async function relay({ relayer, monitor }: Wanted, log: Log): Promise<number> {
+  let latest: RelayerStatus | null = null;
+  const metrics = createRelayerMetrics(() => latest);
+  const server = monitor && (await serveMonitor(monitor, metrics, (path) => answerTo(path, latest)));
+  if (server?.ok === false) {
+    console.error(server.error);
+    return 1;
+  }
+  log.started(`pays from ${addressOf(relayer.privateKey)}${server ? `, and has metrics at ${server.value.url}` : ""}`);
+  let hasWorked = false;
+  const code = await new Promise<number>((end) => {
+    const onStatus = (status: RelayerStatus): void => {
+      const { fault } = status;
+      if (fault !== null && !hasWorked && MISTAKES.includes(fault.reason)) {
+        console.error(fault.detail);
+        void running.close();
+        return end(1);
+      }
+      hasWorked ||= fault === null;
+      tell(log, latest, status);
+      latest = status;
+    };
+    const running = startRelayer({ ...relayer, onStatus });
+    // A relayer stores nothing, so it does not wait for the end of its round.
+    void interrupted().then(() => {
+      void running.close();
+      end(0);
+    });
+  });
+  server?.value.close();
+  return exitSoon(code);
+}
+
+/** Logs what has changed. */
+function tell(log: Log, before: RelayerStatus | null, { fault, sent, portal, bridge }: RelayerStatus): void {
+  if (fault !== null && fault.reason !== before?.fault?.reason)
+    log(PASSING.includes(fault.reason) ? "warn" : "error", fault.detail, { event: "fault", reason: fault.reason });
+  if (fault === null && before?.fault) log("info", "The relayer works again.", { event: "recovered" });
+  if (portal !== null && portal.outputNumber !== before?.portal?.outputNumber) {
+    const fields = { event: "output", portal: bridge?.portal, output: portal.outputNumber };
+    log(
+      "info",
+      `The portal ${fields.portal} has ${fields.output ? `output ${fields.output}` : "no output yet"}.`,
+      fields,
+    );
+  }
+  if (sent !== null) log("info", `Sent ${sent.what} in ${sent.hash}.`, { event: "sent", ...sent });
+}

@@ -1,0 +1,50 @@
+/** The HTTP server on METRICS_PORT: /metrics, /health and /ready. It only reads. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { err, ok, type Result } from "@/lib/base/result";
+import { originOfAddress } from "@/lib/network/http/reach";
+import type { MonitorAddress } from "./validator/monitorAddress";
+
+export interface MonitorServer {
+  readonly url: string;
+  close(): void;
+}
+
+export type Answer = readonly [status: number, body: object];
+
+/** Enough for several scrapers and probes. A validator needs the other file descriptors for its links. */
+const CONNECTIONS_MAX = 64;
+const REQUEST_MS = 10_000;
+const NOT_FOUND: Answer = [404, { status: "not-found", detail: "The paths are /metrics, /health and /ready." }];
+
+/** Resolves to the listening server, or to the reason why it cannot listen. `answerTo` returns null for an unknown path. */
+export async function serveMonitor(
+  { host, port }: MonitorAddress,
+  metrics: { readonly contentType: string; read(): Promise<string> },
+  answerTo: (path: string) => Answer | null,
+): Promise<Result<MonitorServer, string>> {
+  const server = createServer({ requestTimeout: REQUEST_MS }, async (request, response) => {
+    const [path = ""] = (request.url ?? "").split("?");
+    if (path === "/metrics")
+      return void response.writeHead(200, { "content-type": metrics.contentType }).end(await metrics.read());
+    const [status, body] = answerTo(path) ?? NOT_FOUND;
+    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+  });
+  server.maxConnections = CONNECTIONS_MAX;
+  try {
+    await once(server.listen(port, host), "listening");
+  } catch (fault) {
+    const { code, message } = fault as NodeJS.ErrnoException;
+    if (code === "EADDRINUSE") return err(`Port ${port} is already in use. Choose another with METRICS_PORT.`);
+    return err(`Cannot listen on METRICS_HOST ${host} and METRICS_PORT ${port}: ${message}`);
+  }
+  // A failed accept, as when file descriptors run out, must not end the process.
+  server.on("error", () => undefined);
+  return ok({
+    url: originOfAddress(host, port),
+    close() {
+      server.close();
+      server.closeAllConnections();
+    },
+  });
+}

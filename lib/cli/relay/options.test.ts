@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import { readWanted } from "./options";
+
+const KEY = "5e".repeat(32);
+const URLS = "--l1-url http://127.0.0.1:1 --l2-url http://127.0.0.1:2";
+
+test.each([
+  [`${URLS} --key 0x${KEY}`, KEY, "looks like a private key"],
+  [`${URLS} --key-file=${KEY}`, KEY, "looks like a private key"],
+  [URLS, "", "want the relayer's key"],
+  [URLS, `${KEY}0`, "RELAYER_KEY does not hold"],
+  [URLS, "00".repeat(32), "RELAYER_KEY does not hold"],
+  [`${URLS} --key-file missing.key`, KEY, "cannot read --key-file missing.key"],
+  [`${URLS} --room 7QK4MZ2X`, KEY, "either --room or --l2-url"],
+  ["--room 7QK4MZ2X", KEY, "want --l1-url"],
+  [`--room 7QK4MZ2X --l1-url wss://127.0.0.1/${KEY}`, KEY, "want --l1-url"],
+])("refuses %s without repeating a secret", (args, key, cause) => {
+  const wanted = readWanted(args.split(" "), { RELAYER_KEY: key });
+  expect(wanted).toEqual({ ok: false, error: expect.stringContaining(cause) });
+  expect(JSON.stringify(wanted)).not.toContain(KEY);
+});
+
+test("takes the L1's URL and a key without 0x from variables", () => {
+  const env = { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: ` ${KEY}\n` };
+  expect(readWanted(["--room", "http://127.0.0.1:2/r/7QK4MZ2X", "--max-fee-gwei", "3"], env)).toMatchObject({
+    value: { relayer: { privateKey: `0x${KEY}`, feeMax: 3_000_000_000n } },
+  });
+});

@@ -1,0 +1,98 @@
+/** The options of `roundtable relay`. The key never is an argument, because other users can read a process's arguments. */
+import { readFileSync } from "node:fs";
+import type { Hex } from "ox/Hex";
+import { fileFault } from "@/lib/base/fileFault";
+import { addressIn, serverIn } from "@/lib/base/pasted";
+import { err, ok, type Result } from "@/lib/base/result";
+import { httpCall } from "@/lib/bridge/l1/call";
+import { FEE_GWEI_MAX, type RelayerOptions } from "@/lib/bridge/relay/relayer";
+import { addressOf } from "@/lib/bridge/user/sender";
+import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
+import { LOG_VARIABLES } from "@/lib/cli/log";
+import { readTable, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { MONITOR_VARIABLES, type MonitorAddress, readMonitorAddress } from "@/lib/cli/validator/monitorAddress";
+
+const OPTIONS = {
+  room: { ...TABLE_OPTIONS.room, default: "" },
+  server: TABLE_OPTIONS.server,
+  "l2-url": { type: "text", what: "JSON-RPC URL of the table's Ethereum chain, instead of --room", default: "" },
+  "l1-url": { type: "text", what: "JSON-RPC URL of the Layer 1 (default: L1_URL)", default: "" },
+  "key-file": {
+    type: "text",
+    what: "file with the private key, in hex, of an account that pays on the L1",
+    default: "",
+  },
+  "poll-ms": { type: "integer", what: "pause between looks at both chains", min: 100, max: 600_000, default: 4_000 },
+  "max-fee-gwei": {
+    type: "integer",
+    what: "most that a unit of gas may cost",
+    min: 1,
+    max: 1e6,
+    default: FEE_GWEI_MAX,
+  },
+} as const satisfies Record<string, OptionSpec>;
+
+export const USAGE = usage("relay", OPTIONS, [
+  ["L1_URL", "the default of --l1-url, for a URL that contains a secret"],
+  ["RELAYER_KEY", "the relayer's private key in hex, instead of --key-file"],
+  ...MONITOR_VARIABLES,
+  ...LOG_VARIABLES,
+]);
+
+export interface Wanted {
+  readonly relayer: RelayerOptions;
+  readonly monitor: MonitorAddress | null;
+}
+
+/** With the default pause, a transaction waits for three blocks of a public L1. */
+const PATIENCE_POLLS = 9;
+const KEY = /^(?:0x)?([\da-f]{64})$/i;
+
+export function readWanted(
+  args: readonly string[],
+  env: Readonly<Record<string, string | undefined>> = process.env,
+): Result<Wanted, string> {
+  if (args.some((arg) => /^(?:--key[\w-]*=)?(?:0x)?[\da-f]{64}$/i.test(arg)))
+    return err("got what looks like a private key as an argument, want it in RELAYER_KEY or in the file of --key-file");
+  const parsed = parseOptions(OPTIONS, args);
+  if (!parsed.ok) return parsed;
+  const { room, server, "poll-ms": pollMs, ...given } = parsed.value;
+  if ((room === "") === (given["l2-url"] === "")) return err("want either --room or --l2-url");
+  const l2 = room === "" ? ok(given["l2-url"]) : rpcUrlOf(room, server);
+  if (!l2.ok) return l2;
+  const urls = { "--l1-url": given["l1-url"] || env.L1_URL?.trim() || "", "--l2-url": l2.value };
+  const [bad] = Object.entries(urls).find(([, url]) => !/^https?:\/\//i.test(url) || !URL.canParse(url)) ?? [];
+  if (bad !== undefined) return err(`want ${bad} with http://… or https://…`);
+  const key = readKey(given["key-file"], env.RELAYER_KEY);
+  if (!key.ok) return key;
+  const monitor = readMonitorAddress(env);
+  if (!monitor.ok) return monitor;
+  const terms = { pollMs, patienceMs: PATIENCE_POLLS * pollMs, feeMax: BigInt(given["max-fee-gwei"]) * 10n ** 9n };
+  const calls = { l1: httpCall(urls["--l1-url"]), l2: httpCall(l2.value) };
+  return ok({ relayer: { ...calls, ...terms, privateKey: key.value }, monitor: monitor.value });
+}
+
+/** The URL keeps the user and the password of the link. */
+function rpcUrlOf(room: string, server: string): Result<string, string> {
+  const table = readTable({ room, server });
+  if (!table.ok) return table;
+  const { networkId, roomCode, origin } = table.value;
+  return ok(new URL(`/api/v1/tables/${networkId ?? roomCode}/rpc`, addressIn(server || serverIn(room) || origin)).href);
+}
+
+function readKey(file: string, variable = ""): Result<Hex, string> {
+  if (file === "" && variable === "") return err("want the relayer's key in RELAYER_KEY, or --key-file");
+  let text = variable;
+  try {
+    if (file !== "") text = readFileSync(file, "utf8");
+  } catch (fault) {
+    return err(`cannot read --key-file ${file}: ${fileFault(fault)}`);
+  }
+  try {
+    const key: Hex = `0x${KEY.exec(text.trim())?.[1]}`;
+    addressOf(key);
+    return ok(key);
+  } catch {
+    return err(`${file || "RELAYER_KEY"} does not hold a secp256k1 private key of 64 hexadecimal digits`);
+  }
+}
