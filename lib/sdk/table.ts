@@ -111,6 +111,6 @@ export function tableView({ lineage, first }: OpenTable): Table {
     first,
     ...(sealedMax ? { sealedMax } : {}),
     ...(sealedFrom > 1 && { sealedFrom }),
-    ...(evm && { evm: { namespace: evm.namespace, rules: evm.rules ? 2 : 1, chainId } }),
+    ...(evm && { evm: { namespace: evm.namespace, rules: evm.rules ? 2 : 1, chainId, ...(evm.l1 && { l1: evm.l1 }) } }),
   };
 }

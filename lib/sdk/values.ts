@@ -58,7 +58,13 @@ export interface Table {
   /** Present if an amendment has turned sealing on: the first height that can have sealed transactions. */
   readonly sealedFrom?: number;
   /** Present if the table has an Ethereum chain, with the namespace of that chain's transactions and its chain ID. */
-  readonly evm?: { readonly namespace: number; readonly rules: 1 | 2; readonly chainId: number };
+  readonly evm?: {
+    readonly namespace: number;
+    readonly rules: 1 | 2;
+    readonly chainId: number;
+    /** Present if the chain settles on a Layer 1, through a committee bridge for test networks. */
+    readonly l1?: { readonly chainId: number; readonly deadlineSeconds: number };
+  };
   /**
    * The first height in the gateway's archive when the client first connected: 1, unless all peers had pruned older blocks.
    * It is not part of the genesis and is not verified. Reading an older block throws `pruned`.

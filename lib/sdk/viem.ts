@@ -1,8 +1,17 @@
 /** `roundtable-sdk/viem`: a table's chain definition, a transport that verifies reads, and one that seals transactions. */
-import { type Chain, createTransport, type EIP1193RequestFn, MethodNotSupportedRpcError, type Transport } from "viem";
+import {
+  type Chain,
+  type ChainContract,
+  createTransport,
+  type EIP1193RequestFn,
+  MethodNotSupportedRpcError,
+  type Transport,
+} from "viem";
 import { durationOf } from "./arguments";
+import { RoundtableError } from "./error";
 import { type ClientOptions, createClient } from "./index";
 import { malformed } from "./refusals";
+import { settlementOf } from "./viemBridge";
 import { endpointOf, evmOf } from "./viemEndpoint";
 import { createSender } from "./viemSender";
 import { createRequests } from "./viemVerifier";
@@ -14,25 +23,47 @@ const MULTICALL3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
 
 /**
  * Reads the viem definition of a table's Ethereum chain. With it, viem polls every 500 ms instead of every 4 seconds.
+ * If the chain settles on a Layer 1, the definition is that of `getSettledChain`.
  *
  * @param options As for `createClient`. The definition's RPC URL has neither `key` nor a password.
  * @throws RoundtableError `no-ethereum` if the table has no Ethereum chain, and otherwise as `getTable`.
  */
 export async function getChain(options: ClientOptions): Promise<Chain> {
   const table = await createClient(options).getTable();
-  const { rules, chainId } = evmOf(table);
+  const { rules, chainId, l1 } = evmOf(table);
   // Unlike the table's code, the network ID never names another chain later.
-  const { url } = endpointOf(options, table.networkId);
+  const { url, transport } = endpointOf(options, table.networkId);
+  const settlement = l1 && (await settlementOf(transport, l1.chainId));
   return {
     id: chainId,
     name: `Roundtable ${table.roomCode}`,
     nativeCurrency: { name: "Test ether", symbol: "ETH", decimals: 18 },
     rpcUrls: { default: { http: [url], webSocket: [url.replace(/^http/, "ws")] } },
-    ...(rules === 2 && { contracts: { multicall3: { address: MULTICALL3 } } }),
+    ...settlement,
+    ...(rules === 2 && { contracts: { multicall3: { address: MULTICALL3 }, ...settlement?.contracts } }),
     // viem polls at half of this time, but at most every 500 ms.
     blockTime: 1_000,
     testnet: true,
   };
+}
+
+/** A chain that viem's `op-stack` actions take as `targetChain`. `sourceId` is the Layer 1's chain ID. */
+export type SettledChain = Chain & {
+  readonly sourceId: number;
+  readonly contracts: Record<"portal" | "l2OutputOracle", Record<number, ChainContract>>;
+};
+
+/**
+ * As `getChain`, with the type of a chain that settles on a Layer 1, through a committee bridge for test networks. The portal's
+ * address comes from the gateway, without a proof.
+ *
+ * @throws RoundtableError `no-ethereum` if the table has no such chain, and `stale` until its first committee has formed.
+ */
+export async function getSettledChain(options: ClientOptions): Promise<SettledChain> {
+  const chain = await getChain(options);
+  if (chain.sourceId === undefined)
+    throw new RoundtableError("no-ethereum", "this table's Ethereum chain has no Layer 1");
+  return chain as SettledChain;
 }
 
 export interface VerifyingOptions extends ClientOptions {

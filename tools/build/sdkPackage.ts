@@ -48,7 +48,7 @@ const IMPORT_INSTEAD: Plugin = {
   name: "import-instead",
   setup({ onResolve }) {
     const index = { path: "./index.mjs", external: true, sideEffects: false };
-    onResolve({ filter: /^viem$/ }, () => ({ external: true }));
+    onResolve({ filter: /^viem(\/op-stack)?$/ }, () => ({ external: true }));
     onResolve({ filter: /^@\/lib\/sdk\/error$/ }, () => index);
     onResolve({ filter: /^\.\/(index|error)$/ }, ({ resolveDir }) =>
       resolveDir === resolve(ROOT, "lib/sdk") ? index : undefined,
