@@ -2,6 +2,7 @@
 
 import { accessSync, constants, existsSync, rmdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
@@ -75,6 +76,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const formerArchive = hasMoved ? await openArchive(folder, undefined).catch(() => undefined) : undefined;
   const closeArchives = () => Promise.all([archive.close(), formerArchive?.close()]);
   const attendance = createAttendance(() => performance.now());
+  // Only a devnet's validators use the executor of a gateway.
+  const seatsL1 = { url: settings.l1Url ?? origin + PRACTICE_L1.path, depth: 0 };
   const tables: Catalog = createCatalog({
     origin,
     folder,
@@ -83,7 +86,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     attendance,
     tell,
     isShared: settings.databaseUrl !== undefined,
-    evmCapacity: createCapacity(settings, directory === null),
+    evmCapacity: createCapacity({ ...settings, l1: settings.devnet && seatsL1 }, directory === null),
     validators: options.validators,
     submitter: options.identity?.signingKey,
     isStandalone: directory === null,

@@ -4,7 +4,7 @@ import { countOf } from "@/lib/base/words";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { RPC_ALIAS } from "@/lib/network/http/gatewayDoor";
-import { BALANCE_ETHER } from "./ethereum";
+import { BALANCE_ETHER, DEPOSIT_ETHER } from "./ethereum";
 import type { KeptTable } from "./keptTable";
 
 /** The output of `--json`. */
@@ -21,6 +21,8 @@ export interface Announcement {
   readonly rpc?: string;
   readonly chainId?: number;
   readonly accounts?: readonly { readonly address: `0x${string}`; readonly privateKey: `0x${string}` }[];
+  /** Present only if the chain settles on a Layer 1. */
+  readonly l1?: { readonly rpc: string; readonly chainId: number; readonly portal: `0x${string}` };
 }
 
 export const announcementOf = (url: string, { code, networkId, secret, evm, chainId }: KeptTable): Announcement => ({
@@ -56,7 +58,12 @@ export const announcementText = (
     `Ctrl+C stops the devnet. ${folder === null ? "The table is then deleted; --data keeps it." : `The table is kept in ${folder}.`}`,
   ].join("\n");
 
-const ethereumLines = ({ rpc, chainId, accounts }: Pick<Announcement, "rpc" | "chainId" | "accounts">): string[] =>
+const ethereumLines = ({
+  rpc,
+  chainId,
+  accounts,
+  l1,
+}: Pick<Announcement, "rpc" | "chainId" | "accounts" | "l1">): string[] =>
   accounts === undefined
     ? []
     : [
@@ -64,9 +71,18 @@ const ethereumLines = ({ rpc, chainId, accounts }: Pick<Announcement, "rpc" | "c
         "",
         `Chain ID: ${chainId}`,
         "",
-        "Accounts:",
-        ...accounts.map(({ address }, at) => `  (${at}) ${address} (${BALANCE_ETHER} ETH)`),
+        ...(l1 === undefined ? [] : l1Lines(l1)),
+        l1 === undefined ? "Accounts:" : "Accounts, which also have ether on the Layer 1:",
+        ...accounts.map(({ address }, at) => `  (${at}) ${address} (${l1 ? DEPOSIT_ETHER : BALANCE_ETHER} ETH)`),
         "",
         "Private keys (publicly known, so never use them on another network):",
         ...accounts.map(({ privateKey }, at) => `  (${at}) ${privateKey}`),
       ];
+
+const l1Lines = ({ rpc, chainId, portal }: NonNullable<Announcement["l1"]>): string[] => [
+  `The chain settles on chain ${chainId}, through a committee bridge for test networks.`,
+  "",
+  `  L1 RPC  ${rpc}`,
+  `  Portal  ${portal}`,
+  "",
+];

@@ -15,6 +15,8 @@ import { readEnvironment, readWanted } from "./options";
 
 const taken = <T>(result: Result<T, string>): T => (result.ok ? result.value : expect.fail(result.error));
 const KEPT = readFileSync(join(import.meta.dirname, "testing", "devnet.json"), "utf8");
+const WITH_L1 = readFileSync(join(import.meta.dirname, "testing", "devnetWithL1.json"), "utf8");
+const L1_URL = ["--evm", "--l1-url=http://127.0.0.1:8545"];
 const table = taken(readKept(KEPT));
 
 const home = mkdtempSync(join(tmpdir(), "roundtable-devnet-test-"));
@@ -34,8 +36,17 @@ describe("a devnet's folder", () => {
     await folder.close();
   });
 
+  test("resumes a table with an L1", async () => {
+    const folder = taken(await openDevnetFolder(taken(readWanted(["--data", folderWith(WITH_L1), ...L1_URL]))));
+    expect(folder.kept?.l1).toEqual({ chainId: 31_337, deadlineSeconds: 600, isPractice: false });
+    await folder.close();
+  });
+
   test.each<[string, string, number, string[], RegExp]>([
     ["another preset", KEPT, 4, ["--preset=fast"], /--preset fast, but .* made with --preset live/],
+    ["no --l1-url", WITH_L1, 4, ["--evm", "--l1"], /settles on chain 31337, so it needs --evm and --l1-url/],
+    ["another deadline", WITH_L1, 4, [...L1_URL, "--l1-deadline=20"], /was made with --l1-deadline 600/],
+    ["another L1", WITH_L1.replace("false", "true"), 4, L1_URL, /settles on the practice L1/],
     ["a truncated file", KEPT.slice(0, 50), 4, [], /devnet\.json cannot be read: .*not a JSON object/],
     ["a later version", KEPT.replace('"version": 1', '"version": 2'), 4, [], /got version 2, want 1/],
     ["a damaged network ID", KEPT.replace(table.networkId, "12"), 4, [], /networkId/],
@@ -64,3 +75,9 @@ test("the link with its secret names the table for commands, the SDK and the pag
   expect(tableOf({ table: link })).toEqual(tableOf({ table: `${url}/r/${code}#${networkId}` }));
   expect(controlIn(destinationOf(`Open ${link}.`) ?? "")).toBe(table.secret);
 });
+
+test.each([
+  [["--l1"], "--l1 and --l1-url need --evm"],
+  [["--evm", "--l1-deadline=20"], "--l1-deadline needs --l1 or --l1-url"],
+  [["--evm", "--l1-url=localhost:8545"], "--l1-url must be a URL that begins with http:// or https://"],
+])("the options %j are refused", (args, error) => expect(readWanted(args)).toEqual({ ok: false, error }));

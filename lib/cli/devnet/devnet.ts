@@ -12,6 +12,8 @@ import { type Log, readLogSettings } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
 import { shellEnded } from "@/lib/cli/server/shell";
+import { messageOf } from "@/lib/evm/rpc/errors";
+import { RPC_ALIAS } from "@/lib/network/http/gatewayDoor";
 import { isLoopback } from "@/lib/network/http/reach";
 import type { Handle } from "@/lib/network/server/front/front";
 import type { Hub } from "@/lib/network/server/hub";
@@ -23,12 +25,13 @@ import { CONTROL_PATH } from "@/lib/network/signaling/devnet";
 import { parse } from "@/lib/network/signaling/fields";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
-import { announcementOf, announcementText } from "./announcement";
+import { type Announcement, announcementOf, announcementText } from "./announcement";
 import { createControl } from "./control";
-import { evmParamsOf } from "./ethereum";
+import { evmParamsOf, settledParamsOf } from "./ethereum";
 import { type DevnetFolder, openDevnetFolder } from "./folder";
 import { keepValidators, type Validators } from "./keepValidators";
 import type { KeptTable } from "./keptTable";
+import { chooseL1, l1UrlOf } from "./layer1";
 import { type Environment, readEnvironment, type Wanted } from "./options";
 import { SHARED_VARIABLE } from "./sharedExecutor";
 
@@ -73,9 +76,11 @@ async function run(devnet: Devnet): Promise<number> {
   const { wanted, listening, folder, stunPort, stopped } = devnet;
   const { origin, hostname } = listening;
   if (folder.kept?.evm && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
+  const l1 = await chooseL1(wanted, folder.kept);
+  if (!l1.ok) return giveUp(l1.error);
   // No room files are needed: the validators restore their room from its signed genesis (P25).
   const hub = theHub(null, { lobbies: null, moments: join(folder.path, "moments") });
-  const table = folder.kept === null ? await createTable(hub, wanted, origin) : ok(folder.kept);
+  const table = folder.kept === null ? await createTable(hub, wanted, l1.value, origin) : ok(folder.kept);
   if (!table.ok) return giveUp(table.error);
   const stun = stunPort === null || wanted.isTcpOnly ? null : await listenStun(stunPort, hostname, false);
   if (stun?.ok) hub.stun = stun.value;
@@ -87,6 +92,7 @@ async function run(devnet: Devnet): Promise<number> {
   const launch: Launch = {
     env: {
       ...devnet.gatewayEnv,
+      L1_URL: wanted.l1?.url ?? "",
       ROUNDTABLE_WEBRTC: wanted.isTcpOnly ? "0" : "1",
       [SHARED_VARIABLE]: hasEvm ? `${code}/${seats}` : "",
     },
@@ -114,9 +120,7 @@ async function run(devnet: Devnet): Promise<number> {
     const ready = await Promise.race([stopped, refused, untilReady(devnet, table.value, validators)]);
     if (typeof ready === "number") return ready;
     if (!ready.ok) return giveUp(ready.error);
-    await announce(devnet, ready.value);
-    devnet.log.started(`listens at ${origin}`);
-    return await Promise.race([stopped, validators.failed.then(giveUp)]);
+    return await whileReady(devnet, ready.value, Promise.race([stopped, validators.failed.then(giveUp)]));
   } finally {
     // The children leave their room first, which needs the server.
     await Promise.all([validators.end(), gateway.end()]);
@@ -124,19 +128,41 @@ async function run(devnet: Devnet): Promise<number> {
   }
 }
 
+/** Starts the bridge, if there is one, and announces the devnet. @param ended resolves to the exit code */
+async function whileReady(devnet: Devnet, table: KeptTable, ended: Promise<number>): Promise<number> {
+  const { origin } = devnet.listening;
+  const rpc = l1UrlOf(devnet.wanted, origin);
+  const bridge = table.l1 && (await import("./bridge")).startBridge({ l1: rpc, l2: origin + RPC_ALIAS }, devnet.log);
+  try {
+    const failed = (fault: unknown) => giveUp(`The devnet cannot start its bridge. ${messageOf(fault)}`);
+    const portal = bridge && (await Promise.race([ended, bridge.ready]).catch(failed));
+    if (typeof portal === "number") return portal;
+    await announce(devnet, table, table.l1 && portal && { l1: { rpc, chainId: table.l1.chainId, portal } });
+    devnet.log.started(`listens at ${origin}`);
+    return await ended;
+  } finally {
+    await bridge?.close();
+  }
+}
+
 async function createTable(
   hub: Hub,
-  { seats, preset, evm, sealing, chainId, workPerSecond }: Wanted,
+  { seats, preset, evm, sealing, workPerSecond, ...wanted }: Wanted,
+  l1: KeptTable["l1"],
   origin: string,
 ): Promise<Result<PlannedTable, string>> {
   const { sealedMax } = withSealing(PRESETS.live, seats);
+  // anvil has the devnet's default chain ID too.
+  const isTaken = wanted.chainId === l1?.chainId && !wanted.given.some(({ field }) => field === "chainId");
+  const chainId = wanted.chainId + (isTaken ? 1 : 0);
+  const chain = l1 ? settledParamsOf({ chainId, workPerSecond }, l1) : evm && evmParamsOf({ chainId, workPerSecond });
   const asked = parse(createRoomSchema, {
     name: "Devnet",
     seats,
     preset,
     version: 3,
     api: true,
-    params: { ...(evm && evmParamsOf({ chainId, workPerSecond })), ...(sealing && { sealedMax }) },
+    params: { ...chain, ...(sealing && { sealedMax }) },
   });
   const created = asked.ok ? await createRoom(hub, asked.value, origin) : asked;
   if (!created.ok) return err(`The table cannot be created: ${created.error.detail}.`);
@@ -146,6 +172,7 @@ async function createTable(
     preset,
     secret: created.value.starter,
     ...(evm && { evm, chainId, workPerSecond }),
+    ...(l1 && { l1 }),
   });
 }
 
@@ -187,8 +214,8 @@ const answersRpc = (url: string, signal: AbortSignal): Promise<boolean> =>
     .catch(() => false);
 
 /** The announcement is the command's result and not part of its log, so LOG_LEVEL does not drop it. */
-function announce({ wanted, listening }: Devnet, table: KeptTable): Promise<boolean> {
-  const announcement = announcementOf(listening.origin, table);
+function announce({ wanted, listening }: Devnet, table: KeptTable, more?: Pick<Announcement, "l1">): Promise<boolean> {
+  const announcement = { ...announcementOf(listening.origin, table), ...more };
   const settings = readLogSettings(process.env);
   const isJson = wanted.json || (settings.ok && settings.value.isJson);
   return print(`${isJson ? JSON.stringify(announcement) : announcementText(announcement, table, wanted.folder)}\n`);

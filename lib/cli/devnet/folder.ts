@@ -11,6 +11,7 @@ import { acquireLock } from "@/lib/validator/headless/fileLock";
 import { FILE_MODE, makeFolder } from "@/lib/validator/headless/privateFiles";
 import { StorageError } from "@/lib/validator/storage/store";
 import { type KeptTable, keptText, readKept } from "./keptTable";
+import { l1Conflict } from "./layer1";
 import type { Wanted } from "./options";
 
 export interface DevnetFolder {
@@ -82,6 +83,9 @@ function readResumed(path: string, wanted: Wanted): Result<KeptTable, string> {
   }
   if (wanted.evm && !table.evm)
     return err(`Got --evm, but the table in ${path} was made without that option. ${ELSEWHERE}`);
+  const conflict = l1Conflict(wanted, table);
+  if (conflict !== undefined)
+    return err(`The table in ${path} ${conflict}. For a new table, choose another folder with --data.`);
   const lost = Array.from({ length: table.seats }, (_, at) => validatorFolder(path, at)).find((it) => !existsSync(it));
   return lost === undefined ? kept : err(`The table cannot be resumed, because ${lost} is missing. ${ELSEWHERE}`);
 }

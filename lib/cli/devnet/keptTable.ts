@@ -17,6 +17,8 @@ const keptSchema = z.object({
   /** Of an Ethereum chain with the second rules. */
   chainId: z.optional(z.int()),
   workPerSecond: z.optional(z.int()),
+  /** Absent unless the chain settles on a Layer 1. */
+  l1: z.optional(z.object({ chainId: z.int(), deadlineSeconds: z.int(), isPractice: z.boolean() })),
   /** The secret in the link, so that the link stays valid. */
   secret: starterField,
 });

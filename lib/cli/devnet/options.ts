@@ -9,7 +9,7 @@ import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { listenAddress } from "@/lib/network/http/reach";
 import { readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
-import { defaultRules, EVM_RULES_RANGES } from "@/lib/protocol/chain/evmParams";
+import { defaultRules, EVM_RULES_RANGES, L1_RANGES } from "@/lib/protocol/chain/evmParams";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { DEVNET_CHAIN_ID } from "./ethereum";
 
@@ -44,6 +44,15 @@ const OPTIONS = {
     max: WORK_MAX,
     default: defaultRules().workPerSecond,
   },
+  l1: { type: "flag", what: "with --evm: settle on a practice Layer 1, through a committee bridge for test networks" },
+  "l1-url": { type: "text", what: "as --l1, but on the Layer 1 with this JSON-RPC URL, such as anvil", default: "" },
+  "l1-deadline": {
+    type: "integer",
+    what: "with a Layer 1: seconds for which a deposit may wait before the portal can be frozen",
+    min: L1_RANGES.deadlineSeconds[0],
+    max: L1_RANGES.deadlineSeconds[1],
+    default: 600,
+  },
   "no-sealing": { type: "flag", what: "make a new table that takes no sealed transactions" },
   "no-webrtc": { type: "flag", what: "open no UDP socket; browser tabs cannot follow the table then" },
   json: { type: "flag", what: "print one line of JSON when the table is ready, and log to standard error" },
@@ -65,6 +74,8 @@ export interface Wanted {
   readonly evm: boolean;
   readonly chainId: number;
   readonly workPerSecond: number;
+  /** `url` is null for the practice L1, and `hasDeadline` false if the deadline is the default. */
+  readonly l1: { readonly url: string | null; readonly deadlineSeconds: number; readonly hasDeadline: boolean } | null;
   /** Whether a new table of 4 to 16 seats takes sealed transactions. */
   readonly sealing: boolean;
   readonly isTcpOnly: boolean;
@@ -77,10 +88,22 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const tcpOnly = readTcpOnly(process.env);
   if (!tcpOnly.ok) return tcpOnly;
   const { data, "no-sealing": noSealing, "no-webrtc": noWebRtc, ...rest } = parsed.value;
-  const { "chain-id": chainId, "work-per-second": workPerSecond, ...options } = rest;
+  const {
+    "chain-id": chainId,
+    "work-per-second": workPerSecond,
+    l1,
+    "l1-url": url,
+    "l1-deadline": deadlineSeconds,
+    ...options
+  } = rest;
   const has = (option: string): boolean => args.some((arg) => arg.split("=")[0] === `--${option}`);
   if (!options.evm && (has("chain-id") || has("work-per-second")))
     return err("--chain-id and --work-per-second need --evm");
+  const hasL1 = l1 || has("l1-url");
+  if (hasL1 && !options.evm) return err("--l1 and --l1-url need --evm");
+  if (!hasL1 && has("l1-deadline")) return err("--l1-deadline needs --l1 or --l1-url");
+  if (has("l1-url") && !(URL.canParse(url) && /^https?:/.test(url)))
+    return err("--l1-url must be a URL that begins with http:// or https://");
   const given = Object.entries(KEPT).flatMap(([option, field]) => (has(option) ? [{ option, field }] : []));
   const preset = options.evm && !has("preset") ? "fast" : options.preset;
   return ok({
@@ -89,6 +112,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     given,
     chainId,
     workPerSecond,
+    l1: hasL1 ? { url: url || null, deadlineSeconds, hasDeadline: has("l1-deadline") } : null,
     sealing: !noSealing,
     isTcpOnly: noWebRtc || tcpOnly.value,
     folder: data === "" ? null : data,

@@ -226,6 +226,7 @@ function openThread(state: State, archive: TableArchive, plan: WorkerPlan): Thre
   const thread = startThread({
     ...tableServices(table, archive, plan.genesis, warn),
     plan,
+    l1: state.capacity.node.l1,
     heapMib: state.capacity.heapMib,
     notify: (text, socket) => clients.get(socket)?.send(text),
     drop: (socket) => clients.get(socket)?.drop(),

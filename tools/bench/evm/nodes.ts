@@ -27,7 +27,11 @@ const ANVIL_TUNING = "--quiet --no-cors --disable-console-log --gas-limit 100000
 export const installAnvil = (): Promise<void> => installTools(ANVIL_FOLDER, [`@foundry-rs/anvil@${ANVIL_VERSION}`]);
 
 /** @param blockSeconds the mining interval; 0 mines as soon as a transaction arrives */
-export const withAnvil = <T>(chainId: number, blockSeconds: number, use: (client: RpcClient) => Promise<T>) =>
+export const withAnvil = <T>(
+  chainId: number,
+  blockSeconds: number,
+  use: (client: RpcClient, url: string) => Promise<T>,
+) =>
   withWorkspace("anvil", async ({ folder, start }) => {
     const port = await freePort();
     const mining = blockSeconds === 0 ? [] : ["--block-time", String(blockSeconds)];
@@ -35,9 +39,10 @@ export const withAnvil = <T>(chainId: number, blockSeconds: number, use: (client
     // The developer's environment and home folder can name other addresses and chains.
     const launch = { cwd: folder, env: { HOME: folder }, isolated: true, stdout: "inherit" } as const;
     const anvil = start(ANVIL, [...args, ...ANVIL_TUNING, ...mining], launch);
-    const client = createRpcClient(`http://127.0.0.1:${port}`);
+    const url = `http://127.0.0.1:${port}`;
+    const client = createRpcClient(url);
     await anvil.until("anvil's first response", () => client.call("eth_chainId").catch(() => null));
-    return use(client);
+    return use(client, url);
   });
 
 export const [, WORK_PER_SECOND] = EVM_RULES_RANGES.workPerSecond;

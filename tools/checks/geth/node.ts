@@ -73,19 +73,23 @@ DiscoveryV5 = false
 
 const FLAGS = `--nodiscover --maxpeers=0 --nat=none --bootnodes= --ipcdisable --pcscdpath= --syncmode=full --cache=128
   --http --http.addr=127.0.0.1 --http.port=0 --http.api=eth,net,debug,txpool --authrpc.addr=127.0.0.1 --authrpc.port=0
-  --rpc.txfeecap=0 --datadir.minfreedisk=0 --datadir=data --config=config.toml --override.genesis=genesis.json
-  --authrpc.jwtsecret=secret`.split(/\s+/);
+  --rpc.txfeecap=0 --datadir.minfreedisk=0 --config=config.toml --authrpc.jwtsecret=secret`.split(/\s+/);
 
-/** Starts geth with the chain's genesis in a temporary folder. Both are gone when the test ends. */
-export async function startGeth(program: string, chain: EvmChain) {
+/** Starts geth in a temporary folder. Both are gone when the test ends. @param chain null for geth's own development chain */
+async function launch(program: string, chain: EvmChain | null) {
   const folder = await mkdtemp(join(tmpdir(), "roundtable-geth-"));
   const secret = randomBytes(32);
   await writeFile(join(folder, "secret"), secret.toString("hex"));
   await writeFile(join(folder, "config.toml"), CONFIG);
-  await writeFile(join(folder, "genesis.json"), JSON.stringify(genesisOf(chain)));
+  const own = chain === null ? ["--dev"] : ["--override.genesis=genesis.json"];
+  if (chain !== null) await writeFile(join(folder, "genesis.json"), JSON.stringify(genesisOf(chain)));
   // geth inherits no environment variables, because it also reads its flags from them.
   const env = { NODE_ENV: process.env.NODE_ENV };
-  const child = spawn(resolve(program), FLAGS, { cwd: folder, env, stdio: ["ignore", "ignore", "pipe"] });
+  const child = spawn(resolve(program), [...FLAGS, "--datadir=data", ...own], {
+    cwd: folder,
+    env,
+    stdio: ["ignore", "ignore", "pipe"],
+  });
   endWithUs(child, "SIGKILL");
   const ended = once(child, "close");
   onTestFinished(async () => {
@@ -99,10 +103,20 @@ export async function startGeth(program: string, chain: EvmChain) {
     child.stderr.on("data", (text) => {
       log += text;
       const [open, engine] = [urlOf(false), urlOf(true)];
-      if (open && engine) done({ open: `http://${open}`, engine: `http://${engine}` });
+      // A development chain has no Engine API.
+      if (open && (engine || chain === null)) done({ open: `http://${open}`, engine: `http://${engine}` });
     });
     ended.then(() => fail(new Error(`geth ended:\n${log}`)), fail);
   });
+  return { urls, secret };
+}
+
+/** Resolves to the URL of `geth --dev`. */
+export const startDevGeth = async (program: string): Promise<string> => (await launch(program, null)).urls.open;
+
+/** Starts geth with the chain's genesis. */
+export async function startGeth(program: string, chain: EvmChain) {
+  const { urls, secret } = await launch(program, chain);
   const engine = (method: string, ...params: unknown[]) =>
     post(urls.engine, requestOf(method, params), { authorization: `Bearer ${tokenOf(secret)}` });
   return {
