@@ -8,6 +8,8 @@ import { hexOf } from "@/lib/evm/rpc/params";
 import { createRpc, type RpcDeps } from "@/lib/evm/rpc/rpc";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 
+type TestChain = Awaited<ReturnType<typeof createTestChain>>;
+
 export const requestOf = (method: string, params: unknown = [], id: unknown = 1) => ({
   jsonrpc: "2.0",
   id,
@@ -15,8 +17,13 @@ export const requestOf = (method: string, params: unknown = [], id: unknown = 1)
   params,
 });
 
-export async function createTestServer(params: Partial<EvmParams> = {}, more: Pick<RpcDeps, "extend"> = {}) {
-  const { chain, storage } = await createTestChain(params);
+export const createTestServer = async (params: Partial<EvmParams> = {}, more: Pick<RpcDeps, "extend"> = {}) =>
+  serveChain(await createTestChain(params), more);
+
+export function serveChain(
+  { chain, storage }: Pick<TestChain, "chain" | "storage">,
+  more: Pick<RpcDeps, "extend"> = {},
+) {
   const seen = new Set<string>();
   const table = {
     mempool: [] as Bytes[],

@@ -1,0 +1,107 @@
+/** Deposits and withdrawals through the L2's JSON-RPC server, as stock clients read them (B3). */
+import { BrowserProvider } from "ethers";
+import { createClient, custom, defineChain, type Hex, keccak256, parseEther, publicActions, walletActions } from "viem";
+import {
+  chainConfig,
+  getWithdrawalHashStorageSlot,
+  getWithdrawals,
+  parseTransaction,
+  walletActionsL2,
+} from "viem/op-stack";
+import { expect, test } from "vitest";
+import { depositHash, encodeDeposit } from "@/lib/bridge/format/deposit";
+import { hashOfWords } from "@/lib/bridge/format/parts";
+import { PASSER } from "@/lib/bridge/portal/passer";
+import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
+import { logLines } from "@/lib/evm/development/log";
+import { hexOf } from "@/lib/evm/rpc/params";
+import { serveChain } from "@/lib/evm/rpc/testing/testServer";
+import { createBoundBridge, depositAt, SEATS } from "@/lib/bridge/chain/testing/testBridge";
+
+const [ALICE, BOB] = ACCOUNTS;
+const PAID = depositAt(0, { data: "0x1234" });
+const FAILED = depositAt(1, { from: BOB.address, mint: 5n, value: 6n });
+
+async function setUp() {
+  const bridge = await createBoundBridge();
+  const server = serveChain(bridge);
+  const { chainId } = bridge.chain;
+  const payment = await sign(ALICE, { chainId, nonce: 1, to: BOB.address, maxPriorityFeePerGas: 3n });
+  const derived = server.order([...SEATS.map((name) => bridge.report(name, { deposits: [PAID, FAILED] })), payment]);
+  const nativeCurrency = { name: "Ether", symbol: "ETH", decimals: 18 };
+  const chain = defineChain({
+    ...chainConfig,
+    id: chainId,
+    name: "L2",
+    nativeCurrency,
+    rpcUrls: { default: { http: [] } },
+  });
+  const client = createClient({ chain, account: ALICE.signer, transport: custom(server.provider), pollingInterval: 5 })
+    .extend(publicActions)
+    .extend(walletActions)
+    .extend(walletActionsL2());
+  return { ...server, bridge, client, derived };
+}
+
+test("viem and ethers read a deposit, its receipt and its block", async () => {
+  const { client, provider } = await setUp();
+  const [hash, { sourceHash, from, to, mint, value }] = [depositHash(PAID), PAID];
+  const transaction = await client.getTransaction({ hash });
+  expect(transaction).toMatchObject({ type: "deposit", sourceHash, from, to, mint, value, input: "0x1234" });
+  const receipt = await client.waitForTransactionReceipt({ hash: depositHash(FAILED) });
+  expect(receipt).toMatchObject({ status: "reverted", gasUsed: 100_000n, effectiveGasPrice: 0n });
+  expect((await client.getBlock({ includeTransactions: true })).transactions[0]).toEqual(transaction);
+
+  const ethers = new BrowserProvider(provider);
+  expect(await ethers.getTransaction(hash)).toMatchObject({ type: 0x7e, value });
+  expect(await ethers.getTransactionReceipt(hash)).toMatchObject({ type: 0x7e, status: 1, fee: 0n });
+  expect((await ethers.getBlock("latest", true))?.prefetchedTransactions).toHaveLength(3);
+  ethers.destroy();
+});
+
+test("the raw transactions and receipts are those of the header's roots", async () => {
+  const { call, chain } = await setUp();
+  const raw: Hex = await call("eth_getRawTransactionByHash", depositHash(PAID));
+  expect(parseTransaction(raw)).toMatchObject({ type: "deposit", mint: PAID.mint });
+  expect(keccak256(raw)).toBe(depositHash(PAID));
+  expect(chain.engine.listRoot(await call("debug_getRawReceipts", "latest"))).toBe(chain.head().receiptsRoot);
+  expect(await call("debug_getRawBlock", "latest")).toHaveLength(2 + 2 * chain.head().size);
+});
+
+test("the fee history leaves deposits out, and the pool refuses them", async () => {
+  const { call, table } = await setUp();
+  expect((await call("eth_feeHistory", 1, "latest", [0, 50, 100])).reward).toEqual([["0x3", "0x3", "0x3"]]);
+  const sent = call("eth_sendRawTransaction", hexOf(encodeDeposit(depositAt(2))));
+  await expect(sent).rejects.toThrow("transaction type not supported");
+  expect(table.mempool).toEqual([]);
+});
+
+test("traces and the devnet's log tell what a deposit has done", async () => {
+  const { call, derived } = await setUp();
+  const traces = await call("debug_traceBlockByNumber", "latest", { tracer: "callTracer" });
+  expect(traces.map(({ result }: { result: { error?: string } }) => result.error)).toEqual([
+    undefined,
+    "failed deposit: insufficient-funds",
+    undefined,
+  ]);
+  const options = { tracer: "prestateTracer", tracerConfig: { diffMode: true } };
+  const { post } = await call("debug_traceTransaction", depositHash(FAILED), options);
+  expect(post[BOB.address]).toEqual({ balance: "0x5", nonce: 1 });
+  expect(await call("debug_traceTransaction", depositHash(FAILED))).toMatchObject({ failed: true, structLogs: [] });
+  expect(logLines(derived, "text", new Date())[1]).toContain("deposit of 5 wei, 100000 gas, failed");
+});
+
+test("viem withdraws, and the passer's proof belongs to the output's root", async () => {
+  const { client, table, bridge, order } = await setUp();
+  order(SEATS.map((name) => bridge.vote(name)));
+  table.automatic = true;
+  const hash = await client.initiateWithdrawal({
+    request: { to: BOB.address, value: parseEther("0.1"), gas: 21_000n },
+  });
+  const receipt = await client.waitForTransactionReceipt({ hash });
+  const storageKeys = getWithdrawals(receipt).map(getWithdrawalHashStorageSlot);
+  const block = await client.getBlock({ blockNumber: receipt.blockNumber });
+  const proof = await client.getProof({ address: PASSER.address, storageKeys, blockNumber: block.number });
+  expect(proof.storageProof).toMatchObject([{ value: 1n }]);
+  expect(bridge.view().open?.output.outputRoot).toBe(hashOfWords(0, block.stateRoot, proof.storageHash, block.hash));
+});
