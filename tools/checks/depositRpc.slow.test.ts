@@ -9,6 +9,7 @@ import {
   walletActionsL2,
 } from "viem/op-stack";
 import { expect, test } from "vitest";
+import { createBoundBridge, depositAt, SEATS } from "@/lib/bridge/chain/testing/testBridge";
 import { depositHash, encodeDeposit } from "@/lib/bridge/format/deposit";
 import { hashOfWords } from "@/lib/bridge/format/parts";
 import { PASSER } from "@/lib/bridge/portal/passer";
@@ -16,7 +17,6 @@ import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
 import { logLines } from "@/lib/evm/development/log";
 import { hexOf } from "@/lib/evm/rpc/params";
 import { serveChain } from "@/lib/evm/rpc/testing/testServer";
-import { createBoundBridge, depositAt, SEATS } from "@/lib/bridge/chain/testing/testBridge";
 
 const [ALICE, BOB] = ACCOUNTS;
 const PAID = depositAt(0, { data: "0x1234" });

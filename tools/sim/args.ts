@@ -14,6 +14,7 @@ export interface SimPlan {
   readonly envelopes: number;
   readonly forgeries: number;
   readonly states: number;
+  readonly bridges: number;
   readonly amendments: number;
   readonly twins: number;
   readonly forks: number;
@@ -41,6 +42,7 @@ const BARE = {
   envelopes: 20,
   forgeries: 20,
   states: 8,
+  bridges: 4,
   amendments: 28,
   twins: 480,
   everyEffect: 12,
@@ -62,6 +64,7 @@ const KINDS = [
   "envelopes",
   "forgeries",
   "states",
+  "bridges",
   "amendments",
   "twins",
   "forks",
@@ -85,6 +88,7 @@ export const USAGE = helpText(
       "runs in which a host joins from a checkpoint beside a chain that former validators have signed",
     ],
     ["--states <n>", "runs in which every host executes an Ethereum chain, signs its states and serves snapshots"],
+    ["--bridges <n>", "such runs with a Layer 1, whose endpoints lag, fail and lie"],
     ["--amendments <n>", "runs in which operators amend a table, remove members, rotate keys and revive the table"],
     ["--twins <n>", "runs in which a seat's key is used twice at once"],
     ["--forks <n>", `runs with more liars than the protocol bears (default 40 from ${CAMPAIGN_SEEDS} seeds on)`],
@@ -99,7 +103,7 @@ export const USAGE = helpText(
     ["--json", "print the figures as JSON"],
     ["--replay <file>", "repeat the run of a trace file and compare"],
   ],
-  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --states ${BARE.states} --amendments ${BARE.amendments} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
+  `Without options: --seeds ${BARE.seeds} --changes ${BARE.changes} --windows ${BARE.windows} --envelopes ${BARE.envelopes} --forgeries ${BARE.forgeries} --states ${BARE.states} --bridges ${BARE.bridges} --amendments ${BARE.amendments} --twins ${BARE.twins} --effects ${BARE.everyEffect}.\n` +
     "Exit code: 0 no violation, 2 safety, 3 liveness, 4 assertion, 5 nondeterminism, 64 wrong arguments.",
 );
 
@@ -117,6 +121,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
         envelopes: number,
         forgeries: number,
         states: number,
+        bridges: number,
         amendments: number,
         twins: number,
         forks: number,
@@ -145,6 +150,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       envelopes: bare ? BARE.envelopes : count("envelopes", 0),
       forgeries: bare ? BARE.forgeries : count("forgeries", 0),
       states: bare ? BARE.states : count("states", 0),
+      bridges: bare ? BARE.bridges : count("bridges", 0),
       amendments: bare ? BARE.amendments : count("amendments", 0),
       twins: bare ? BARE.twins : count("twins", 0),
       forks: count("forks", isCampaign ? 40 : 0),

@@ -94,6 +94,7 @@ test.each([
   failure("envelope"),
   failure("envelope", 7),
   failure("state"),
+  failure("bridge"),
   failure("twins"),
   failure("fork"),
   failure("fork", 10),

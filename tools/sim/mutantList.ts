@@ -5,6 +5,7 @@
 
 import { ADMISSION_MUTANTS } from "./admissionMutants";
 import { AMENDMENT_MUTANTS } from "./amendmentMutants";
+import { BRIDGE_MUTANTS } from "./bridgeMutants";
 import { ENVELOPE_MUTANTS } from "./envelopeMutants";
 import { FORGERY_MUTANTS } from "./forgeryMutants";
 import { HISTORY_MUTANTS } from "./historyMutants";
@@ -289,5 +290,6 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...ENVELOPE_MUTANTS,
   ...ADMISSION_MUTANTS,
   ...STATE_MUTANTS,
+  ...BRIDGE_MUTANTS,
   ...AMENDMENT_MUTANTS,
 ];

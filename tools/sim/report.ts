@@ -33,6 +33,7 @@ export function jsonOf(plan: SimPlan, tally: Tally, seconds: number): Record<str
     envelopes: plan.envelopes,
     forgeries: plan.forgeries,
     states: plan.states,
+    bridges: plan.bridges,
     amendments: plan.amendments,
     twins: plan.twins,
     runs: tally.runs,
@@ -78,6 +79,8 @@ export function commandOf({ kind, seed, seats }: Failure): string {
       return `npm run sim -- --seeds 0 --forgeries 1 --from ${seed}${nodes}`;
     case "state":
       return `npm run sim -- --seeds 0 --states 1 --from ${seed}${nodes}`;
+    case "bridge":
+      return `npm run sim -- --seeds 0 --bridges 1 --from ${seed}${nodes}`;
     case "amendment":
       return `npm run sim -- --seeds 0 --amendments 1 --from ${seed}${nodes}`;
     case "twins":
@@ -95,7 +98,7 @@ export function textOf(plan: SimPlan, tally: Tally, seconds: number): string {
   const { forks } = tally;
   const never = MARKS.filter((mark) => (tally.marks[mark] ?? 0) === 0);
   const lines = [
-    `${countOf(plan.seeds, "seed")}, ${countOf(plan.changes, "run")} about changes, ${plan.windows} about the window, ${plan.envelopes} with envelopes, ${plan.forgeries} with a forged chain, ${plan.states} about signed states, ${plan.amendments} about amendments, ${countOf(plan.twins, "Twins scenario")}: ${countOf(tally.runs, "run")} in ${seconds.toFixed(1)} s, ${countOf(Math.round(tally.virtualMs / 3_600_000), "virtual hour")}`,
+    `${countOf(plan.seeds, "seed")}, ${countOf(plan.changes, "run")} about changes, ${plan.windows} about the window, ${plan.envelopes} with envelopes, ${plan.forgeries} with a forged chain, ${plan.states} about signed states, ${plan.bridges} about the bridge, ${plan.amendments} about amendments, ${countOf(plan.twins, "Twins scenario")}: ${countOf(tally.runs, "run")} in ${seconds.toFixed(1)} s, ${countOf(Math.round(tally.virtualMs / 3_600_000), "virtual hour")}`,
     `${countOf(tally.blocks, "block")}, ${countOf(tally.counts["rounds nullified"] ?? 0, "round")} nullified, ${countOf(tally.counts.messages ?? 0, "message")}, ${countOf(sum(tally.faults), "fault")}, ${countOf(tally.counts.lies ?? 0, "lie")}`,
     `${MARKS.length - never.length} of ${MARKS.length} things that must happen sometimes did${never.length > 0 && never.length <= 8 ? `, but not: ${never.join("; ")}` : ""}`,
     `${countOf(tally.repeated, "run")} made twice, ${tally.unequal} differed`,

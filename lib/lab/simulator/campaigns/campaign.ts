@@ -16,7 +16,7 @@ import { twinsOf } from "./twins";
 export interface Part {
   /**
    * Swarm seeds, validator set changes, runs about old blocks, runs about the window, runs with envelopes or with a forged chain, runs
-   * about signed states or amendments, Twins scenarios, crashes at an effect, planned forks, or foundings of a table.
+   * about signed states, the bridge or amendments, Twins scenarios, crashes at an effect, planned forks, or foundings of a table.
    */
   readonly kind:
     | "swarm"
@@ -26,6 +26,7 @@ export interface Part {
     | "envelope"
     | "forgery"
     | "state"
+    | "bridge"
     | "amendment"
     | "twins"
     | "effect"
@@ -96,10 +97,11 @@ async function addFounding(tally: Tally, seed: number): Promise<void> {
 
 /** The run of one seed, by the kind of its part. */
 async function runOf({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number): Promise<RunResult> {
-  if (kind !== "state") return kind === "effect" ? runCrashingAt(seed) : run(seed, dialsFor(kind, seed, seats));
   // Only these runs load the engine.
-  const { runStates } = await import("@/lib/lab/simulator/states/run");
-  return runStates(seed, seats ?? undefined);
+  if (kind === "state") return (await import("@/lib/lab/simulator/states/run")).runStates(seed, seats ?? undefined);
+  if (kind === "bridge")
+    return (await import("@/lib/lab/simulator/states/bridge/run")).runBridge(seed, seats ?? undefined);
+  return kind === "effect" ? runCrashingAt(seed) : run(seed, dialsFor(kind, seed, seats));
 }
 
 export function dialsFor(kind: Part["kind"], seed: number, seats: number | null): Dials {

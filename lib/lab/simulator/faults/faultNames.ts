@@ -143,6 +143,14 @@ export const FAULT_NAMES = [
   "state of former validators",
   "wrong execution",
   "crash at a write of an executor",
+  "failing endpoint",
+  "lagging endpoint",
+  "lying endpoint",
+  "lost message of a seat",
+  "replayed message of a seat",
+  "message of a former member",
+  "withheld vote for an output",
+  "freeze",
 ] as const;
 
 export type FaultName = (typeof FAULT_NAMES)[number];

@@ -144,6 +144,7 @@ export function quit(world: World, host: Host): void {
  */
 function canSpare(world: World, host: Host): boolean {
   const { oracle, hosts } = world;
+  if (world.executors?.isNeeded(host)) return false;
   const others = hosts.filter((other) => other !== host && isReliable(world, other));
   const reached = Math.max(0, ...others.map(({ disk }) => disk.blocks.length));
   const sets = oracle.sets.slice(oracle.sets.indexOf(setAt(oracle, reached + 1)));

@@ -72,12 +72,12 @@ export function withWorker(run: StateRun, node: EvmNode, input: (worker: Worker)
     node.worker ??= start(run, node);
     const { worker } = node;
     input(worker);
-    const { keepFrom, isReady } = work(run, node, worker);
-    const report = [host.incarnation, host.node?.execution === undefined, keepFrom, isReady].join();
+    const { keepFrom, isReady, settledFrom } = work(run, node, worker);
+    const report = [host.incarnation, host.node?.execution === undefined, keepFrom, isReady, settledFrom].join();
     if (report === worker.reported) return;
     worker.reported = report;
     node.reports.push({ atMs: world.nowMs, keepFrom });
-    dispatch(world, host, { type: "executed", keepFrom, isReady });
+    dispatch(world, host, { type: "executed", keepFrom, isReady, settledFrom });
   } catch (cause) {
     if (cause instanceof Violation) throw cause;
     if (!(cause instanceof Crash)) fail("S27", `the executor of host ${host.index} throws ${(cause as Error).stack}`);

@@ -21,7 +21,7 @@ import { FORGED_NUMBER } from "./lies";
 import type { EvmNode, StateRun, Worker } from "./types";
 
 /** Brings the reference up to date. It takes the payload of an envelope from the envelope's sender. */
-export function replay({ world, reference, heads, exposed, genesis }: StateRun): void {
+export function replay({ world, reference, heads, exposed, genesis, bridge }: StateRun): void {
   for (const { header, blockId, txIds, body } of world.oracle.archive.slice(reference.tableHeight())) {
     const { height, timestampMs, seedAfter: seed } = header;
     const transactions = txIds.flatMap((id, at) => {
@@ -34,12 +34,16 @@ export function replay({ world, reference, heads, exposed, genesis }: StateRun):
     });
     const next = setAt(world.oracle, height + 1);
     const amended = next.from > height && next.isAmended ? next.params.evm : undefined;
-    const source = { height, blockId, timestampMs, seed, isEmpty: txIds.length === 0, transactions, amended };
+    const signingKeys = next.keys.map((key) => signerOf(key).publicKey);
+    const seats = bridge && next.from > height ? { seats: { from: next.from, signingKeys } } : {};
+    const source = { height, blockId, timestampMs, seed, isEmpty: txIds.length === 0, transactions, amended, ...seats };
+    const { blocks } = reference.append([source]);
     // The reference shares the derivation with the nodes, so the oracle checks by itself when an amendment applies.
-    for (const { gasUsed, gasLimit } of reference.append([source]).blocks)
+    for (const { gasUsed, gasLimit } of blocks)
       if (gasUsed > 0 && gasLimit !== paramsAt(world, height).evm?.gasLimit)
         fail("S27", `table block ${height} makes a block with the gas limit ${gasLimit} of another height`);
     heads.push(reference.head());
+    bridge?.judgeReplayed(blocks);
   }
 }
 
@@ -62,7 +66,6 @@ export function judgeOpened(run: StateRun, node: EvmNode, chain: EvmChain): void
   if (!world.oracle.sets.some((set) => votesOf(run, certificate, set) > faultyMax(set.keys.length)))
     fail("S26", `host ${node.host.index} starts from a state that at most f seats have signed`);
   if (!worker.isLoading) return;
-  node.hasLoaded = true;
   mark(world, "a node loaded a snapshot");
   if (run.genesis.params.rules === undefined) mark(world, "a node loaded a snapshot after the change of the rules");
   if (chain.settledHeight() < chain.tableHeight()) mark(world, "a snapshot had queued transactions");
@@ -76,9 +79,11 @@ export function judgeDerived(run: StateRun, node: EvmNode, { skipped }: Derived)
     mark(run.world, "a node with a snapshot skipped a transaction that was opened before");
 }
 
-function judgeChain(run: StateRun, { host, health, worker }: EvmNode, chain: EvmChain): void {
+function judgeChain(run: StateRun, node: EvmNode, chain: EvmChain): void {
+  const { host, health, worker } = node;
   if (health !== "wrong" && !isRight(run, chain))
     fail("S27", `host ${host.index} has another block than the reference at table height ${chain.tableHeight()}`);
+  if (health !== "wrong") run.bridge?.judgeNode(node, chain);
   const certified = worker?.executor.certificate()?.state;
   if (certified !== undefined && chain.stateAt(certified.blockNumber) === null)
     fail("S28", `host ${host.index} lacks its certified state of table height ${certified.tableHeight}`);
@@ -119,6 +124,7 @@ function votesOf({ keys, genesis }: StateRun, { state, votes }: Certificate, set
 export function judgeStatus(run: StateRun, node: EvmNode, worker: Worker, status: ExecutorStatus): void {
   const { index, role, node: validator } = node.host;
   worker.isLoading = status.snapshot !== null;
+  node.hasLoaded ||= worker.isLoading;
   if (status.snapshot?.blockNumber === FORGED_NUMBER) fail("S26", `host ${index} downloads a forged state`);
   if (status.divergedAt !== null && node.health === "sound")
     fail("S29", `host ${index} has the right chain, but reports that it diverged at ${status.divergedAt}`);

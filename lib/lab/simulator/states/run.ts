@@ -8,12 +8,14 @@ import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
 import { loadOpenings } from "@/lib/evm/chain/opening";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import { loadEngine } from "@/lib/evm/engine/engine";
+import type { Engine } from "@/lib/evm/engine/types";
 import { STATE_LIES } from "@/lib/lab/simulator/faults/faultNames";
 import { quit } from "@/lib/lab/simulator/hosts/people";
 import { sessionOf } from "@/lib/lab/simulator/hosts/submitters";
 import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
 import { enforce, PRUNING_MS, play, type RunResult, run as runWorld } from "@/lib/lab/simulator/run";
 import { tableOf } from "@/lib/lab/simulator/world/build";
+import type { Dials } from "@/lib/lab/simulator/world/dials";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { primitivesOf } from "@/lib/lab/simulator/world/primitives";
 import { chance, integer, pick, shuffled } from "@/lib/lab/simulator/world/random";
@@ -31,25 +33,35 @@ const TURN_MS = 100;
 /** The last traffic reaches the nodes that have loaded a snapshot after healing. */
 const LAST_SUBMISSIONS = 6;
 
-export async function runStates(seed: number, seats?: number): Promise<RunResult> {
-  const dials = statesOf(seed, seats);
-  const { networkId, params, genesis: founding } = tableOf(dials);
-  const genesis: EvmGenesis = {
+export const runStates = (seed: number, seats?: number): Promise<RunResult> =>
+  runExecutors(seed, statesOf(seed, seats), (genesis) => genesis, playStates);
+
+/** @param complete does what lib/evm/host does to a genesis before the chain opens */
+export async function runExecutors(
+  seed: number,
+  dials: Dials,
+  complete: (genesis: EvmGenesis, engine: Engine) => EvmGenesis,
+  plot: (run: StateRun) => void,
+): Promise<RunResult> {
+  const { networkId, params, validators, genesis: founding } = tableOf(dials);
+  const [engine, newOpening] = [await loadEngine(), await loadOpenings(primitivesOf(dials))];
+  const given: EvmGenesis = {
     networkId,
     genesisTimeMs: founding.genesisTimeMs,
     params: present(params.evm, "the parameter of an Ethereum chain"),
+    signingKeys: validators.map(({ signingKey }) => signingKey),
   };
-  const [engine, newOpening] = [await loadEngine(), await loadOpenings(primitivesOf(dials))];
+  const genesis = complete(given, engine);
   return runWorld(seed, dials, {}, (world) => {
     const reference = openChain(engine, createMemoryStorage(), genesis);
     const crashAtWrite = pick(streamOf(world, "states"), [0, 0.05, 0.15]);
     const books = { reference, heads: [reference.head()], signed: new Map(), exposed: [] };
     const [keys, nodes] = [createKeys(networkId), createNodes(world)];
-    playStates({ world, engine, genesis, newOpening, keys, nodes, crashAtWrite, ...books });
+    plot({ world, engine, genesis, newOpening, keys, nodes, crashAtWrite, ...books });
   });
 }
 
-function playStates(run: StateRun): void {
+export function playStates(run: StateRun): void {
   const { world, nodes } = run;
   const nodeOf = ({ index }: Host): EvmNode => present(nodes[index], "the node of each host");
   world.executors = {
@@ -62,13 +74,10 @@ function playStates(run: StateRun): void {
       const recent = reports.slice(reports.findLastIndex(({ atMs }) => atMs <= world.nowMs - PRUNING_MS));
       return Math.min(...recent.map(({ keepFrom }) => keepFrom));
     },
+    isNeeded: (host) => run.bridge?.isNeeded(host) ?? false,
   };
-  function every(ms: number, act: () => void): void {
-    act();
-    put(world.heap, world.nowMs + ms, { type: "call", call: () => every(ms, act) });
-  }
-  for (const node of nodes) every(TURN_MS + node.host.index, () => tend(run, node));
-  every(pick(streamOf(world, "states"), [150, 400, 800, 800]), () => world.healed || sendTraffic(run));
+  for (const node of nodes) every(world, TURN_MS + node.host.index, () => tend(run, node));
+  every(world, pick(streamOf(world, "states"), [150, 400, 800, 800]), () => world.healed || sendTraffic(run));
   // In some runs a validator dies shortly before the probe's newcomer joins, which then takes that seat.
   const leaver = pick(streamOf(world, "states"), world.hosts);
   put(world.heap, world.dials.chaosMs - 1, { type: "call", call: () => leaver.seat === null || quit(world, leaver) });
@@ -78,13 +87,18 @@ function playStates(run: StateRun): void {
   for (const demand of progressDemands(run)) enforce(world, demand);
 }
 
-/** The observer and at most f founders lie or execute wrongly. */
+export function every(world: World, ms: number, act: () => void): void {
+  act();
+  put(world.heap, world.nowMs + ms, { type: "call", call: () => every(world, ms, act) });
+}
+
+/** The observer and at most f founders lie or execute wrongly. With a bridge, the founders have other faults. */
 function createNodes(world: World): EvmNode[] {
-  const { seats, chaosMs } = world.dials;
+  const { seats, chaosMs, params } = world.dials;
   const faulty = shuffled(streamOf(world, "states"), world.hosts.slice(0, seats)).slice(0, faultyMax(seats));
   return world.hosts.map((host) => {
     const random = streamOf(world, `executor ${host.index}`);
-    const mayFail = faulty.includes(host) || host === world.hosts.at(-1);
+    const mayFail = (faulty.includes(host) && !params.evm?.l1) || host === world.hosts.at(-1);
     const fault = mayFail ? pick(random, ["none", "lies", "lies", "wrong"]) : "none";
     const lies = chance(random, 0.25) ? SILENCE : shuffled(random, STATE_LIES).slice(0, integer(random, 2, 5));
     return {

@@ -17,9 +17,9 @@ import type { StateRun } from "./types";
 
 const CHAIN_ID = 64;
 const word = (value: number): Hex => fromNumber(value, { size: 32 });
-const addressOf = (value: number): Hex => fromNumber(0x1000 + value, { size: 20 });
+export const addressOf = (value: number): Hex => fromNumber(0x1000 + value, { size: 20 });
 
-const SENDERS = [1, 2, 3, 4, 5].map(word).map((privateKey) => ({
+export const SENDERS = [1, 2, 3, 4, 5].map(word).map((privateKey) => ({
   privateKey,
   address: fromPublicKey(getPublicKey({ privateKey })),
 }));

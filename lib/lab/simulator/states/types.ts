@@ -2,7 +2,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { Certificate, SignedState } from "@/lib/evm/certificates/format";
 import type { StateSigner } from "@/lib/evm/certificates/signatures";
-import type { EvmChain, EvmHeader } from "@/lib/evm/chain/types";
+import type { EvmBlock, EvmChain, EvmHeader } from "@/lib/evm/chain/types";
 import type { Executor, ExecutorDeps, Policy } from "@/lib/evm/executor/types";
 import type { StateLie } from "@/lib/lab/simulator/faults/faultNames";
 import type { Random } from "@/lib/lab/simulator/world/random";
@@ -25,6 +25,12 @@ export interface StateRun extends Pick<ExecutorDeps, "engine" | "genesis" | "new
   readonly exposed: Bytes[];
   /** The probability of a crash at a write during a snapshot. At other writes, crashes are much rarer. */
   readonly crashAtWrite: number;
+  /** Present on a table with a Layer 1 (bridge/run.ts). */
+  readonly bridge?: {
+    judgeReplayed(blocks: readonly EvmBlock[]): void;
+    judgeNode(node: EvmNode, chain: EvmChain): void;
+    isNeeded(host: Host): boolean;
+  };
 }
 
 /** A host's Ethereum node. */
@@ -43,6 +49,7 @@ export interface EvmNode {
   durableHeight: number;
   /** What its executors have reported to the validator, oldest first. */
   readonly reports: { readonly atMs: number; readonly keepFrom: number }[];
+  /** Whether it has ever begun to load a snapshot. */
   hasLoaded: boolean;
   wasReady: boolean;
   worker: Worker | null;

@@ -76,6 +76,8 @@ export interface World {
     pruning(host: Host, before: number): void;
     /** The first height that the executor needs, or needed so recently that the host cannot have pruned it yet. */
     neededFrom(host: Host): number;
+    /** Whether the committee of a bridge would lose its quorum if the host left (B2). */
+    isNeeded(host: Host): boolean;
   };
 }
 

@@ -1,0 +1,152 @@
+/** Runs each host's seat, as lib/bridge/seat/agent.ts does, behind an endpoint that lags, fails or lies. An outsider forges and replays. */
+import { fromPublicKey } from "ox/Address";
+import { fromBytes, type Hex } from "ox/Hex";
+import { getPublicKey, sign } from "ox/Secp256k1";
+import { toBytes } from "ox/Signature";
+import type { Bytes } from "@/lib/base/bytes";
+import { decodeMessage, encodeMessage } from "@/lib/bridge/format/messages";
+import { isHandover } from "@/lib/bridge/format/output";
+import type { BridgeView, PortalReading } from "@/lib/bridge/format/view";
+import { createSeat, type Seat } from "@/lib/bridge/seat/seat";
+import type { StateSigner } from "@/lib/evm/certificates/signatures";
+import { drawFault, injectFault } from "@/lib/lab/simulator/faults/draws";
+import { noise } from "@/lib/lab/simulator/faults/envelopeMakers";
+import { submitTo } from "@/lib/lab/simulator/hosts/load";
+import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
+import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
+import type { EvmNode, Worker } from "@/lib/lab/simulator/states/types";
+import { instantOf } from "@/lib/lab/simulator/world/clock";
+import { chance, integer, pick } from "@/lib/lab/simulator/world/random";
+import { streamOf } from "@/lib/lab/simulator/world/streams";
+import { type Host, mark } from "@/lib/lab/simulator/world/world";
+import { digestOf, readAt, word } from "./l1";
+import type { BridgeRun } from "./types";
+
+/** The part of a seat that a crash destroys. */
+const agents = new WeakMap<Worker, { readonly seat: Seat; readonly isBound: boolean; reading: PortalReading | null }>();
+
+export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
+  const { world, genesis } = run;
+  const view = worker?.executor.status().bridge;
+  if (worker === null || view === undefined || host.node === null || host.paused !== null) return;
+  const isBound = worker.boundKey !== null;
+  const isHandingOver = view.open !== null && isHandover(view.open.output);
+  if (isBound ? !agents.get(worker)?.isBound : isHandingOver && !agents.has(worker)) {
+    const signer = signerOf(run, host.index);
+    const binding = isBound ? run.keys.bind(host.index, signer.address) : null;
+    agents.set(worker, { seat: createSeat(signer, binding), isBound, reading: null });
+  }
+  const agent = agents.get(worker);
+  if (agent === undefined) return;
+  const random = streamOf(world, `endpoint ${host.index}`);
+  if (view.portal !== null && isBound && chance(random, 0.25))
+    agent.reading = readEndpoint(run, host, view) ?? agent.reading;
+  for (const payload of agent.seat.next(view, agent.reading, instantOf(world, host).monotonicMs)) {
+    const isVote = decodeMessage(genesis.networkId, payload)?.body.type === "vote";
+    if (isVote && isLying(run, host) && injectFault(world, "withheld vote for an output", "")) continue;
+    run.sent.push({ host, payload });
+    if (!drawFault(world, random, "lost message of a seat", 0.05)) submit(run, host, payload);
+  }
+}
+
+/** Whether the members for which `counts` holds are a quorum of the committee. */
+export function hasQuorum(run: BridgeRun, counts: (host: Host) => boolean): boolean {
+  const committee = run.reference.bridge()?.committee ?? [];
+  const members = run.world.hosts.filter((host) => committee.includes(keyOf(host.index).address) && counts(host));
+  return committee.length === 0 || members.length >= quorumOf(committee.length);
+}
+
+/** Liars stay below a quorum while a table shrinks. After healing, they go on only if the others can do without them. */
+function isLying(run: BridgeRun, host: Host): boolean {
+  const { world, liars } = run;
+  const { keys } = latestSet(world.oracle);
+  if (!liars.includes(host) || (world.dials.seating !== undefined && keys.length < 4)) return false;
+  const isHonest = (other: Host) => !other.gone && !liars.includes(other);
+  const honest = world.hosts.filter((other) => keys.includes(other.index) && isHonest(other));
+  return !world.healed || (honest.length >= quorumOf(keys.length) && hasQuorum(run, isHonest));
+}
+
+/** Null if the request fails. As behind a load balancer, each answer can lag by another time. */
+function readEndpoint(run: BridgeRun, host: Host, { accepted }: BridgeView): PortalReading | null {
+  const { world, l1 } = run;
+  const random = streamOf(world, `endpoint ${host.index}`);
+  const isDown = (Math.floor(world.nowMs / 3_000) + host.index + world.seed) % 7 === 0;
+  if (drawFault(world, random, "failing endpoint", isDown ? 1 : 0.05)) return null;
+  const lagMs = drawFault(world, random, "lagging endpoint", 0.3) ? integer(random, 0, 5_000) : 100 * host.index;
+  const reading = readAt(l1, world.nowMs - lagMs, accepted);
+  return isLying(run, host) && injectFault(world, "lying endpoint", "") ? falsified(run, reading) : reading;
+}
+
+/** All liars tell the same lie for a while. */
+function falsified({ world, l1 }: BridgeRun, reading: PortalReading): PortalReading {
+  const { deposits, outputNumber, l2BlockNumber } = reading;
+  switch ((Math.floor(world.nowMs / 4_000) + world.seed) % 5) {
+    case 0:
+      return { ...reading, deposits: deposits.map((deposit) => ({ ...deposit, mint: deposit.mint + 1n })) };
+    case 1:
+      return { ...reading, deposits: deposits.slice(1) };
+    case 2:
+      return {
+        ...reading,
+        deposits: [...deposits.slice(0, 63), ...l1.inbox.slice(0, 1).map(({ deposit }) => deposit)],
+      };
+    case 3:
+      return { ...reading, outputNumber: outputNumber + 5, l2BlockNumber: l2BlockNumber + 1_000 };
+    default:
+      return { ...reading, isFrozen: true };
+  }
+}
+
+/** The outsider repeats any message, and has the bridge keys of all former validators and of one stranger. */
+export function attack(run: BridgeRun): void {
+  const { world, genesis, sent } = run;
+  const random = streamOf(world, "outsider");
+  const [host, view] = [pick(random, world.hosts), run.reference.bridge()];
+  if (view === null || sent.length === 0) return;
+  if (injectFault(world, "replayed message of a seat", "")) submit(run, host, pick(random, sent).payload);
+  const { keys } = latestSet(world.oracle);
+  const former = world.oracle.sets.flatMap((set) => set.keys).filter((key) => !keys.includes(key));
+  const signer = signerOf(run, former.length > 0 ? pick(random, former) : world.hosts.length);
+  const { open, tableHeight, accepted, committee } = view;
+  if (committee.includes(signer.address) || !injectFault(world, "message of a former member", "")) return;
+  const reading = falsified(run, readAt(run.l1, world.nowMs, accepted));
+  if (open === null)
+    return submit(
+      run,
+      host,
+      encodeMessage(genesis.networkId, { type: "report", tableHeight, ...reading }, signer.sign),
+    );
+  if (former.length > 0) mark(world, "a former member voted for an output");
+  const vote = { type: "vote", number: open.output.number } as const;
+  submit(
+    run,
+    host,
+    encodeMessage(genesis.networkId, vote, () => signer.sign(digestOf(view, open.output))),
+  );
+}
+
+function submit({ world, genesis }: BridgeRun, host: Host, payload: Bytes): void {
+  const salt = noise(streamOf(world, "salts"), 8);
+  if (host.node !== null && host.paused === null)
+    submitTo(world, host, { version: 1, namespace: genesis.params.namespace, salt, payload }, true);
+}
+
+function signerOf({ signatures }: BridgeRun, index: number): StateSigner {
+  const { privateKey, address } = keyOf(index);
+  return {
+    address,
+    sign(digest) {
+      const signature = Uint8Array.from(toBytes(sign({ payload: digest, privateKey, extraEntropy: false })));
+      signatures.set(fromBytes(signature), { digest, signer: address });
+      return signature;
+    },
+  };
+}
+
+const bridgeKeys: { readonly privateKey: Hex; readonly address: Hex }[] = [];
+
+export function keyOf(index: number) {
+  const privateKey = word(0x100 + index);
+  bridgeKeys[index] ??= { privateKey, address: fromPublicKey(getPublicKey({ privateKey })).toLowerCase() as Hex };
+  return bridgeKeys[index];
+}

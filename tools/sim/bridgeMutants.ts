@@ -1,0 +1,27 @@
+/** Planted bugs in the bridge (B1 to B4), for mutantList.ts. */
+import { edit, type Mutant } from "./mutant";
+
+const bug = (name: string, file: string, find: string, replace = ""): Mutant => ({
+  name: `bridge: ${name}`,
+  edits: [edit(file, find, replace)],
+  hunt: "bridge",
+});
+
+const REPORTS = "bridge/chain/reports";
+const OUTPUTS = "bridge/chain/outputs";
+
+export const BRIDGE_MUTANTS: readonly Mutant[] = [
+  bug("a deposit needs a report less", REPORTS, ".length < quorum(seats.length)", ".length + 1 < quorum(seats.length)"),
+  bug(
+    "a freeze needs a report less",
+    REPORTS,
+    "values[quorum(values.length) - 1]",
+    "values[quorum(values.length) - 2]",
+  ),
+  bug("a replayed report counts", REPORTS, " || reportedAt <= seat.reportedAt"),
+  bug("a deposit that does not fit is skipped", "evm/chain/secondRules", "onIncluded(included)", "onIncluded(offered)"),
+  bug("a former member's vote counts", OUTPUTS, "!members.includes(signer) || "),
+  bug("an output needs a vote less", OUTPUTS, "votes.length < quorum(", "votes.length + 1 < quorum("),
+  bug("a handover is dropped before the L1 has it", OUTPUTS, "[...handovers, ", "["),
+  bug("a seat never repeats a message", "bridge/seat/seat", " && nowMs < last.atMs + last.pauseMs"),
+];
