@@ -1,8 +1,8 @@
-/** Unmodified Foundry runs the guide's commands in examples/dapp against `roundtable devnet --evm`. */
+/** Unmodified Foundry runs the guide's commands in examples/dapp against `roundtable devnet --evm`, and the portal's tests. */
 import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import {
   concat,
@@ -17,27 +17,18 @@ import {
   parseEther,
 } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
-import { installTools } from "./testing/installTools";
+import { installFoundry } from "./testing/foundry";
 
-const FOUNDRY_VERSION = "1.7.1";
-const FOUNDRY = join(ROOT, ".cache", `foundry-${FOUNDRY_VERSION}`);
 const GUIDE = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
 const TIMEOUT_MS = 120_000;
 const run = promisify(execFile);
-
-/** The part of the native compiler's command line that forge uses, so that forge does not download a compiler. */
-const SOLC = `#!/usr/bin/env node
-const solc = require(${JSON.stringify(join(ROOT, "node_modules/solc"))});
-if (process.argv.includes("--version")) console.log("Version: " + solc.version().replace(".Emscripten.clang", ""));
-else console.log(solc.compile(require("node:fs").readFileSync(0, "utf8")));
-`;
 
 const SALTED_SCRIPT = `pragma solidity ^0.8.24;
 import {Cheatcodes, Token} from "./Deploy.s.sol";
@@ -49,8 +40,6 @@ contract Salted {
 }`;
 const CREATE2_DEPLOYER = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
 
-const PACKAGES = ["cast", "forge"].map((name) => `@foundry-rs/${name}@${FOUNDRY_VERSION}`);
-
 /** The command of the guide that starts with these words, with its continuation lines. */
 const commandOf = (words: string): string =>
   present(GUIDE.match(new RegExp(`^${words} (?:.*\\\\\\n)*.*`, "m"))?.[0], `the guide's command ${words}`);
@@ -58,14 +47,14 @@ const commandOf = (words: string): string =>
 describe.skipIf(!isWebRtcInstalled())("Foundry", { tags: "long", timeout: TIMEOUT_MS }, () => {
   let folder: string;
   let child: EvmDevnet;
+  let tools: NodeJS.ProcessEnv;
   let devnet: Required<Announcement>;
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "roundtable-foundry-test-"));
     child = startEvmDevnet(["--evm", "--seats", "2", "--data", join(folder, "devnet")]);
     cpSync(join(ROOT, "examples/dapp"), join(folder, "dapp"), { recursive: true });
-    writeFileSync(join(folder, "solc.cjs"), SOLC, { mode: 0o755 });
-    [devnet] = await Promise.all([child.ready, installTools(FOUNDRY, PACKAGES)]);
+    [devnet, tools] = await Promise.all([child.ready, installFoundry(folder)]);
   }, TIMEOUT_MS);
   afterAll(async () => {
     await child.stop();
@@ -74,17 +63,8 @@ describe.skipIf(!isWebRtcInstalled())("Foundry", { tags: "long", timeout: TIMEOU
 
   const client = () => createPublicClient({ transport: http(devnet.rpc, { retryCount: 0 }) });
 
-  /** The command does not inherit the developer's environment or home folder, which can name other chains and keys. */
   async function foundry(command: string, privateKey: string): Promise<string> {
-    const env = {
-      NODE_ENV: process.env.NODE_ENV,
-      PATH: [join(FOUNDRY, "node_modules/.bin"), process.env.PATH].join(delimiter),
-      HOME: folder,
-      RPC_URL: devnet.rpc,
-      PRIVATE_KEY: privateKey,
-      FOUNDRY_OFFLINE: "true",
-      FOUNDRY_SOLC: join(folder, "solc.cjs"),
-    };
+    const env = { ...tools, RPC_URL: devnet.rpc, PRIVATE_KEY: privateKey };
     const options = { cwd: join(folder, "dapp"), env, timeout: TIMEOUT_MS };
     const { stdout, stderr } = await run("sh", ["-c", `exec ${command}`], options);
     // The npm launchers of Foundry exit with 0 after a failure, so the tests check the output and the chain.
@@ -161,4 +141,15 @@ describe.skipIf(!isWebRtcInstalled())("Foundry", { tags: "long", timeout: TIMEOU
     expect(await foundry(command, privateKey)).toMatch(/^status +1 \(success\)$/m);
     expect(await client().getCode({ address })).toBe(`0xef0100${CREATE2_DEPLOYER.slice(2).toLowerCase()}`);
   });
+});
+
+test("B5: the portal passes its Foundry tests", { tags: "long", timeout: 4 * TIMEOUT_MS }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-portal-test-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const cwd = join(folder, "contracts");
+  cpSync(join(ROOT, "lib/bridge/portal/contracts"), cwd, { recursive: true });
+  const remapping = `@openzeppelin/=${join(ROOT, "node_modules/@openzeppelin")}/`;
+  const env = { ...(await installFoundry(folder)), FOUNDRY_REMAPPINGS: remapping };
+  const { stdout, stderr } = await run("forge", ["test", "-vv"], { cwd, env });
+  expect(stdout + stderr).toMatch(/^Ran 3 test suites .*: \d+ tests passed, 0 failed, 0 skipped/m);
 });
