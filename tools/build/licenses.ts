@@ -17,6 +17,11 @@ const RUST_LIBRARY = `===== The Rust standard library and its allocator, dlmallo
 License: MIT OR Apache-2.0
 Copyright (c) The Rust Project Developers
 Copyright (c) 2014 Alex Crichton`;
+/** The Solidity compiler links parts of it into the portal's code. */
+const PORTAL_LIBRARY = `===== @openzeppelin/contracts =====
+
+License: MIT
+Author: OpenZeppelin Community <maintainers@openzeppelin.org>`;
 
 /** @param files the bundled files, relative to the repository's root */
 export function licensesOf(files: readonly string[]): string {
@@ -30,6 +35,7 @@ export function licensesOf(files: readonly string[]): string {
   if (crates.length > 0) crates.push(RUST_LIBRARY);
   if (files.some((file) => file.endsWith("/multicall3.json")))
     crates.push(`===== ${multicall3.source} =====\n\n${multicall3.license}`);
+  if (files.some((file) => file.endsWith("/compiledPortal.ts"))) crates.push(PORTAL_LIBRARY);
   const terms = readText(join(ROOT, "LICENSE")).replace(/^.*?(?=Permission)/s, "");
   const mit = `===== The MIT license, for the entries above that only name it =====\n\n${terms}`;
   return `${[...new Set([...all].toSorted().map(entryOf)), ...crates, mit].join("\n\n")}\n`;

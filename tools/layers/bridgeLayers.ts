@@ -21,6 +21,7 @@ export const BRIDGE_FORMAT_LAYERS = {
     program: "worker",
     folders: ["base", "bridge/format", "bridge/portal"],
     packages: ["ox"],
+    tests: ["evm/chain/testing", "evm/rpc/testing"],
   },
   "lib/bridge/user": {
     what: "a user's transactions: deposit, withdraw, freeze, escape and refund",

@@ -1,0 +1,47 @@
+import { once } from "node:events";
+import { createServer, type RequestListener } from "node:http";
+import type { AddressInfo } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { checkL1, httpCall } from "./call";
+
+const KEY = "0123456789abcdef";
+
+async function serve(listener: RequestListener) {
+  const server = createServer(listener);
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close().closeAllConnections());
+  const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { host, call: httpCall(`http://ada:p%40ss@${host}/v2/${KEY}`) };
+}
+
+test("sends the URL's user and password as basic authentication", async () => {
+  const { call } = await serve(({ url, headers }, response) =>
+    response.end(JSON.stringify({ result: [url, headers.authorization] })),
+  );
+  expect(await call("eth_chainId")).toEqual([`/v2/${KEY}`, `Basic ${btoa("ada:p@ss")}`]);
+});
+
+test.each([
+  [200, `{"error":{"code":-1,"message":"bad key\\n${KEY}"}}`, "refused eth_chainId: bad key …"],
+  [429, "slow down", "limits the rate of requests (HTTP 429)."],
+  [502, "<html>", "answered eth_chainId with HTTP 502 and no JSON-RPC result."],
+  [307, "", "did not answer eth_chainId: unexpected redirect"],
+])("names the cause of HTTP %i, and no secret", async (status, body, message) => {
+  const { host, call } = await serve((_, response) => response.writeHead(status, { location: "/moved" }).end(body));
+  await expect(call("eth_chainId")).rejects.toThrow(`${host} ${message}`);
+});
+
+test("names the cause when the endpoint drops the connection", async () => {
+  const { host, call } = await serve(({ socket }) => socket.destroy());
+  await expect(call("eth_chainId")).rejects.toThrow(`${host} did not answer eth_chainId: other side closed`);
+});
+
+test.each([`wss://example.org/${KEY}`, KEY])("refuses %s without repeating it", (url) => {
+  expect(() => httpCall(url)).toThrow(/^The endpoint's URL must start with http:\/\/ or https:\/\/\.$/);
+});
+
+test("refuses another chain, and Ethereum's mainnet", async () => {
+  await checkL1(async () => "0x384", 900);
+  await expect(checkL1(async () => "0x5", 900)).rejects.toThrow("serves chain 5, but the table settles on chain 900");
+  await expect(checkL1(async () => "0x1", 1)).rejects.toThrow("Ethereum's mainnet");
+});

@@ -1,0 +1,100 @@
+/** B3: the reader against the real portal, on the project's own Ethereum chain. viem is the reference for the hashes. */
+import { encodeFunctionData, type Hex, parseEventLogs, type TransactionSerializable } from "viem";
+import { formatLog } from "viem/utils";
+import { getL2TransactionHashes } from "viem/op-stack";
+import { expect, test } from "vitest";
+import { depositHash } from "@/lib/bridge/format/deposit";
+import { PORTAL_ABI, portalAddress, portalDeployment } from "@/lib/bridge/portal/portal";
+import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
+import { createTestServer } from "@/lib/evm/rpc/testing/testServer";
+import type { Call } from "./call";
+import { readPortal, readStatus } from "./read";
+
+const [ALICE, BOB] = ACCOUNTS;
+const PARAMS = { networkId: "11".repeat(32), committee: `0x${"22".repeat(32)}`, deadlineSeconds: 60 } as const;
+const portal = portalAddress(PARAMS);
+
+async function createL1() {
+  const server = await createTestServer();
+  const call: Call = (method, params = []) => server.call(method, ...params);
+  let nonce = 0;
+  async function mine(...list: readonly Pick<TransactionSerializable, "to" | "data" | "value" | "gas">[]) {
+    const signed = [];
+    for (const fields of list) signed.push(await sign(ALICE, { gas: 200_000n, ...fields, nonce: nonce++ }));
+    server.order(signed);
+  }
+  async function expectedHashes(): Promise<Hex[]> {
+    const logs = (await server.call("eth_getLogs", { address: portal, fromBlock: "0x0" })).map(formatLog);
+    return getL2TransactionHashes({ logs: parseEventLogs({ abi: PORTAL_ABI, logs }) });
+  }
+  await mine({ to: BOB.address });
+  await mine({ ...portalDeployment(PARAMS), gas: 5_000_000n });
+  return { call, mine, expectedHashes };
+}
+
+const PAYMENT = { to: portal, value: 5n };
+const hashesFrom = async (call: Call, from: number, depth: number | null = 0) =>
+  (await readPortal(call, { portal, depth, from }))?.deposits.map(depositHash);
+
+test("reads nothing before the deployment, and then the status", async () => {
+  const { call, mine } = await createL1();
+  expect(await readPortal(call, { portal, depth: 1, from: 0 })).toBeNull();
+  await mine(PAYMENT);
+  const { timestamp } = (await call("eth_getBlockByNumber", ["latest", false])) as { timestamp: Hex };
+  expect(await readStatus(call, portal)).toEqual({
+    outputNumber: 0,
+    l2BlockNumber: 0,
+    executed: 0,
+    depositCount: 1,
+    freezeAt: Number(timestamp) + 60,
+    frozen: false,
+    committee: PARAMS.committee,
+  });
+});
+
+test("tells equal deposits of one block apart, from any index and at any depth", async () => {
+  const { call, mine, expectedHashes } = await createL1();
+  const args = [BOB.address, 2n ** 200n, 50_000n, false, "0x00ff"] as const;
+  await mine(PAYMENT, PAYMENT, PAYMENT);
+  await mine({ ...PAYMENT, data: encodeFunctionData({ abi: PORTAL_ABI, functionName: "depositTransaction", args }) });
+  const hashes = await expectedHashes();
+  expect(new Set(hashes).size).toBe(4);
+  for (let from = 0; from <= 5; from++) expect(await hashesFrom(call, from)).toEqual(hashes.slice(from));
+  expect(await hashesFrom(call, 0, null)).toEqual(hashes);
+  expect(await hashesFrom(call, 1, 1)).toEqual(hashes.slice(1, 3));
+});
+
+test("reads at most 64 deposits at once", async () => {
+  const { call, mine, expectedHashes } = await createL1();
+  await mine(...Array.from({ length: 70 }, () => PAYMENT));
+  expect(await hashesFrom(call, 3)).toEqual((await expectedHashes()).slice(3, 67));
+});
+
+test("asks for at most eight ranges of at most ten blocks, and continues with the next reading", async () => {
+  const { call, mine, expectedHashes } = await createL1();
+  for (let block = 0; block < 100; block++) await mine(block % 10 === 0 || block === 9 ? PAYMENT : { to: BOB.address });
+  const widths: number[] = [];
+  const watched: Call = (method, params) => {
+    const [{ fromBlock, toBlock }] = params as [{ fromBlock?: Hex; toBlock?: Hex }];
+    if (method === "eth_getLogs") widths.push(Number(toBlock) - Number(fromBlock) + 1);
+    return call(method, params);
+  };
+  const hashes = await expectedHashes();
+  expect(await hashesFrom(watched, 0)).toEqual(hashes.slice(0, 9));
+  expect(widths).toEqual([10, 1, 1, 1, 1, 1, 1, 1]);
+  expect(await hashesFrom(watched, 9)).toEqual(hashes.slice(9));
+});
+
+test.each([
+  ["lacks a log", (logs: { data: Hex }[]) => logs.slice(1)],
+  ["has changed an amount", (logs: { data: Hex }[]) => logs.map((log) => ({ ...log, data: log.data.replace("05", "06") }))],
+  ["has no list", () => null],
+])("refuses an answer that %s", async (_, change) => {
+  const { call, mine } = await createL1();
+  await mine(PAYMENT, PAYMENT);
+  const faulty: Call = async (method, params) => {
+    const result = await call(method, params);
+    return method === "eth_getLogs" ? change(result as { data: Hex }[]) : result;
+  };
+  await expect(hashesFrom(faulty, 0)).rejects.toThrow(/logs of block 3 lack the portal's deposit [01]/);
+});

@@ -1,0 +1,14 @@
+/** Existing chains derive their portal's address and their first state from this code, so these values must never change. */
+import { keccak256 } from "ox/Hash";
+import { expect, test } from "vitest";
+import { PASSER } from "./passer";
+import { portalAddress } from "./portal";
+
+test("B2: the portal's address stays the same", () => {
+  const params = { networkId: "11".repeat(32), committee: `0x${"22".repeat(32)}`, deadlineSeconds: 60 } as const;
+  expect(portalAddress(params)).toBe("0x3567ca66bcaf47a93b94a2184895dd0deaaa9b98");
+});
+
+test("the passer's code stays the same", () => {
+  expect(keccak256(PASSER.code)).toBe("0x1c310bc3385a688401798ff5aed3f2203c803517f821d0694490b3cd8f639057");
+});
