@@ -1,7 +1,7 @@
 /** B3: the reader against the real portal, on the project's own Ethereum chain. viem is the reference for the hashes. */
 import { encodeFunctionData, type Hex, parseEventLogs, type TransactionSerializable } from "viem";
-import { formatLog } from "viem/utils";
 import { getL2TransactionHashes } from "viem/op-stack";
+import { formatLog } from "viem/utils";
 import { expect, test } from "vitest";
 import { depositHash } from "@/lib/bridge/format/deposit";
 import { PORTAL_ABI, portalAddress, portalDeployment } from "@/lib/bridge/portal/portal";
@@ -87,7 +87,10 @@ test("asks for at most eight ranges of at most ten blocks, and continues with th
 
 test.each([
   ["lacks a log", (logs: { data: Hex }[]) => logs.slice(1)],
-  ["has changed an amount", (logs: { data: Hex }[]) => logs.map((log) => ({ ...log, data: log.data.replace("05", "06") }))],
+  [
+    "has changed an amount",
+    (logs: { data: Hex }[]) => logs.map((log) => ({ ...log, data: log.data.replace("05", "06") })),
+  ],
   ["has no list", () => null],
 ])("refuses an answer that %s", async (_, change) => {
   const { call, mine } = await createL1();
