@@ -1,6 +1,6 @@
 /** B3: the reader against the real portal, on the project's own Ethereum chain. viem is the reference for the hashes. */
-import { encodeFunctionData, type Hex, parseEventLogs, type TransactionSerializable } from "viem";
-import { getL2TransactionHashes } from "viem/op-stack";
+import { createClient, custom, encodeFunctionData, type Hex, parseEventLogs, type TransactionSerializable } from "viem";
+import { getL2TransactionHashes, getTimeToNextL2Output } from "viem/op-stack";
 import { formatLog } from "viem/utils";
 import { expect, test } from "vitest";
 import { depositHash } from "@/lib/bridge/format/deposit";
@@ -29,7 +29,7 @@ async function createL1() {
   }
   await mine({ to: BOB.address });
   await mine({ ...portalDeployment(PARAMS), gas: 5_000_000n });
-  return { call, mine, expectedHashes };
+  return { call, mine, expectedHashes, provider: server.provider };
 }
 
 const PAYMENT = { to: portal, value: 5n };
@@ -50,6 +50,13 @@ test("reads nothing before the deployment, and then the status", async () => {
     frozen: false,
     committee: PARAMS.committee,
   });
+});
+
+test("viem does not sleep before it looks for an output, however many blocks the portal lacks", async () => {
+  const { provider } = await createL1();
+  const client = createClient({ transport: custom(provider), batch: { multicall: { deployless: true } } });
+  const next = await getTimeToNextL2Output(client, { chain: null, l2OutputOracleAddress: portal, l2BlockNumber: 500n });
+  expect(next.seconds).toBe(0);
 });
 
 test("tells equal deposits of one block apart, from any index and at any depth", async () => {

@@ -6,7 +6,7 @@ import { portalAddress } from "./portal";
 
 test("B2: the portal's address stays the same", () => {
   const params = { networkId: "11".repeat(32), committee: `0x${"22".repeat(32)}`, deadlineSeconds: 60 } as const;
-  expect(portalAddress(params)).toBe("0x3567ca66bcaf47a93b94a2184895dd0deaaa9b98");
+  expect(portalAddress(params)).toBe("0x52dd1fbe696afaeac124b36fca02c06a4efd23b5");
 });
 
 test("the passer's code stays the same", () => {

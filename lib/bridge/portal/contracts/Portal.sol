@@ -67,9 +67,10 @@ contract Portal {
     /// viem chooses the oracle's ABI by this version.
     string public constant version = "2.0.0";
     uint256 public constant FINALIZATION_PERIOD_SECONDS = 0;
-    /// The L2 has no fixed rhythm. viem divides by these two, so they have the smallest values that it can use.
+    /// viem reads these two, although the L2 has no fixed rhythm.
     uint256 public constant L2_BLOCK_TIME = 1;
     uint256 public constant SUBMISSION_INTERVAL = 1;
+    uint256 private constant PLACEHOLDER = type(uint256).max;
 
     /// Every deposit must fit into one L2 block and one seat's report.
     uint64 private constant DEPOSIT_GAS_MAX = 1_000_000;
@@ -246,13 +247,15 @@ contract Portal {
         return (outputs[number].outputRoot, number == 0 ? 0 : 1, uint128(number));
     }
 
-    function latestOutputIndex() external view returns (uint256) {
-        return newest;
+    /// From the output with this index, viem computes how long it sleeps before it looks for the next: two seconds for each L2
+    /// block. The next output can come at any moment, so this names a placeholder that is never behind. `status` has the real number.
+    function latestOutputIndex() external pure returns (uint256) {
+        return PLACEHOLDER;
     }
 
     /// An output's index is its number. A number that was skipped has an empty output.
     function getL2Output(uint256 number) external view returns (StoredOutput memory) {
-        return outputs[number];
+        return number == PLACEHOLDER ? StoredOutput(0, 0, type(uint128).max) : outputs[number];
     }
 
     /// Always the newest output, because nodes prune older states. viem recognizes the text of the error.
