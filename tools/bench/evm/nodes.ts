@@ -19,7 +19,7 @@ export const ANVIL_VERSION = "1.7.1";
 const ANVIL_FOLDER = join(ROOT, ".cache", `anvil-${ANVIL_VERSION}`);
 /** The package's own launcher would be one more process, so the benchmarks start the binary of this platform. */
 const PLATFORM = `${process.platform}-${process.arch === "x64" ? "amd64" : process.arch}`;
-const ANVIL = join(ANVIL_FOLDER, "node_modules/@foundry-rs", `anvil-${PLATFORM}`, "bin/anvil");
+export const ANVIL = join(ANVIL_FOLDER, "node_modules/@foundry-rs", `anvil-${PLATFORM}`, "bin/anvil");
 /** No log, and no limit on the size of a block. */
 const ANVIL_TUNING = "--quiet --no-cors --disable-console-log --gas-limit 10000000000".split(" ");
 
