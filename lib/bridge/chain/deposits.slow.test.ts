@@ -95,6 +95,17 @@ test("B4: the state of the L1's newest output outlasts pruning, until a quorum r
   expect([49, 50].map((number) => chain.stateAt(number) !== null)).toEqual([false, true]);
 });
 
+test("B4: after a reorg that drops an output, the state of the older one outlasts pruning", async () => {
+  const { order, report, chain } = await createBoundBridge({ idleSeconds: 1 });
+  const later = (reports: ReturnType<typeof report>[] = []) =>
+    order(reports, { timestampMs: GENESIS_TIME_MS + 10_000 * (chain.tableHeight() + 1) });
+  for (let count = 0; count < 10; count++) later();
+  for (const number of [8, 3])
+    later(SEATS.map((name) => report(name, { outputNumber: number, l2BlockNumber: number })));
+  for (let count = 0; count < 200; count++) later();
+  expect([2, 3].map((number) => chain.stateAt(number) !== null)).toEqual([false, true]);
+});
+
 test("B4: the chain ends when a quorum has reported the freeze", async () => {
   const { order, report, view } = await createBoundBridge({ idleSeconds: 1 });
   expect(order(["a", "b"].map((name) => report(name, { isFrozen: true }))).blocks).toHaveLength(1);

@@ -41,12 +41,13 @@ export function withReport(
 function withSightings(state: BridgeState): BridgeState {
   const reached = (name: keyof OnL1): number => {
     const values = state.seats.map((seat) => Number(seat[name])).sort((a, b) => b - a);
-    return Math.max(Number(state.onL1[name]), values[quorum(values.length) - 1] ?? 0);
+    return values[quorum(values.length) - 1] ?? 0;
   };
   const onL1 = {
-    outputNumber: reached("outputNumber"),
+    outputNumber: Math.max(state.onL1.outputNumber, reached("outputNumber")),
+    // After a reorg that drops outputs, users escape with the state of an older one.
     l2BlockNumber: reached("l2BlockNumber"),
-    isFrozen: reached("isFrozen") > 0,
+    isFrozen: state.onL1.isFrozen || reached("isFrozen") > 0,
   };
   const newest = state.certified.at(-1);
   const certified = state.certified.filter((each) => each === newest || each.output.number > onL1.outputNumber);

@@ -41,7 +41,7 @@ export function createSeat(signer: StateSigner, binding: StateBinding | null): S
     const { outputNumber, l2BlockNumber, isFrozen } = reading;
     const deposits = unaccepted(view, reading);
     const hashes = deposits.map(depositHash).join();
-    const isRecorded = outputNumber <= own.outputNumber && isFrozen === own.isFrozen && hashes === own.deposits.join();
+    const isRecorded = outputNumber === own.outputNumber && isFrozen === own.isFrozen && hashes === own.deposits.join();
     // A deposit is accepted only from a report that has its bytes, so even a recorded one is repeated.
     if (isRecorded && deposits.length === 0) return null;
     // The chain would ignore a second report of one height, unless the first is lost.

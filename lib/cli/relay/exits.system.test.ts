@@ -70,6 +70,11 @@ const FAILURES: readonly (readonly [string, string | undefined, (table: SettledT
       await expect.poll(async () => (await table.bridge()).l1OutputNumber, PATIENCE).toBe(newest);
       expect(await readStatus(l1, portal)).toMatchObject({ outputNumber: newest });
       await l1("evm_revert", [snapshot]);
+      // B4: the seats' reports follow, so that nodes keep the state of the older output.
+      const older = (await readStatus(l1, portal))?.outputNumber;
+      await expect
+        .poll(async () => (await table.bridge()).seats, PATIENCE)
+        .toMatchObject(Array(4).fill({ outputNumber: older }));
     },
   ],
 ];
