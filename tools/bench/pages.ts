@@ -12,6 +12,7 @@ import { evmTable } from "@/tools/bench/evm/results";
 import { sealedTable } from "@/tools/bench/sealed/results";
 import { seatsTable } from "@/tools/bench/seats/results";
 import { besideTable, headlineTable } from "./beside";
+import { bridgeTable } from "./bridge";
 import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./results";
 import { readFigures, type Stored, writeFigures } from "./stored";
@@ -33,6 +34,7 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
       evm: captioned(evmTable, readFigures("evm")),
       sealed: captioned(sealedTable, readFigures("sealed")),
       seats: captioned(seatsTable, readFigures("seats")),
+      bridge: captioned(bridgeTable, readFigures("bridge")),
     },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },
   };

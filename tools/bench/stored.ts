@@ -10,6 +10,7 @@ import type { EvmResults } from "@/tools/bench/evm/results";
 import type { SealedResults } from "@/tools/bench/sealed/results";
 import type { SeatsResults } from "@/tools/bench/seats/results";
 import type { BesideResults } from "./beside";
+import type { BridgeResults } from "./bridge";
 import type { Source } from "./origin";
 import { type CampaignResults, type DemoResults, hasOlderRules } from "./results";
 import { BENCHMARKS, type Benchmark } from "./suite";
@@ -24,6 +25,7 @@ export interface Stored {
   readonly evm: EvmResults;
   readonly sealed: SealedResults;
   readonly seats: SeatsResults;
+  readonly bridge: BridgeResults;
 }
 
 /** The files of the benchmarks that only developers need. The manual does not show them, and git ignores them. */
