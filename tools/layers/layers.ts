@@ -237,6 +237,7 @@ export const LAYERS = {
       "evm/development",
       "evm/executor",
       "evm/host",
+      "bridge/l1",
       "bridge/practice",
     ],
     packages: ["hono", "@hono/node-server", "@hono/zod-openapi", "kysely", "libsql", "prom-client", "ws", "node:*"],

@@ -74,3 +74,11 @@ test("with L1_URL, only reads are passed on, and no error shows the URL", async 
   const other = await open({ L1_URL: `http://127.0.0.1:${(talkative.address() as AddressInfo).port}/secret` });
   expect((await other.ask("eth_chainId")).error.message).toBe("the server's L1 endpoint has refused the call");
 });
+
+test("a practice L1 that has reached its size tells the cause", async () => {
+  const { ask } = await open({ GATEWAY_EVM_DISK_MIB: "1", ROUNDTABLE_DEVNET: "quiet" });
+  const [from] = (await ask("eth_accounts")).result;
+  const fill = async () =>
+    (await ask("eth_sendTransaction", [{ from, to: ALICE, data: `0x${"00".repeat(100_000)}` }])).error?.message;
+  await expect.poll(fill, { timeout: 50_000 }).toContain("the practice L1 has reached GATEWAY_EVM_DISK_MIB");
+});
