@@ -171,7 +171,9 @@ describe("roundtable relay", { tags: "long", timeout: 180_000, retry: 0 }, () =>
   });
 
   test("stands by beside a second relayer, and takes over from it", async () => {
-    const relayers = await Promise.all([FIRST, SECOND].map(({ privateKey }) => relay(privateKey)));
+    const relayers = await Promise.all(
+      [FIRST, SECOND].map(({ privateKey }) => relay(privateKey, table.l1Url, "--poll-ms", "300")),
+    );
     for (const each of relayers) await each.becomes("ready");
     const nonces = () => Promise.all([FIRST, SECOND].map(nonceOf));
     // Only for the first output can both pay.
