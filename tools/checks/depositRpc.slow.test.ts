@@ -6,6 +6,7 @@ import {
   getWithdrawalHashStorageSlot,
   getWithdrawals,
   parseTransaction,
+  publicActionsL2,
   walletActionsL2,
 } from "viem/op-stack";
 import { expect, test } from "vitest";
@@ -39,6 +40,7 @@ async function setUp() {
   const client = createClient({ chain, account: ALICE.signer, transport: custom(server.provider), pollingInterval: 5 })
     .extend(publicActions)
     .extend(walletActions)
+    .extend(publicActionsL2())
     .extend(walletActionsL2());
   return { ...server, bridge, client, derived };
 }
@@ -89,6 +91,13 @@ test("traces and the devnet's log tell what a deposit has done", async () => {
   expect(post[BOB.address]).toEqual({ balance: "0x5", nonce: 1 });
   expect(await call("debug_traceTransaction", depositHash(FAILED))).toMatchObject({ failed: true, structLogs: [] });
   expect(logLines(derived, "text", new Date())[1]).toContain("deposit of 5 wei, 100000 gas, failed");
+});
+
+test("viem estimates a deposit for an account without ether", async () => {
+  const { client } = await setUp();
+  const { address } = ACCOUNTS[2];
+  const { request } = await client.buildDepositTransaction({ account: address, to: address, mint: parseEther("5") });
+  expect(request.gas).toBe(21_000n);
 });
 
 test("viem withdraws, and the passer's proof belongs to the output's root", async () => {
