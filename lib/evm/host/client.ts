@@ -29,6 +29,8 @@ export interface WorkerClient {
   take(message: FromWorker): Promise<void>;
   /** The last height of the table that the worker has taken; null while the worker has no open chain, and after `close`. */
   height(): number | null;
+  /** The number of the newest block that the worker has reported; -1 whenever `height` is null. */
+  headNumber(): number;
   /**
    * Adds a validator or observer that shares this worker, and returns a function that removes it. The first one must be the
    * source of the blocks.
@@ -57,6 +59,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
   const feed = createFeed(deps.source, (blocks, tableTip) => tell({ type: "append", blocks, tableTip }));
   const links = createTableLinks(tell);
   let height: number | null = null;
+  let headNumber = -1;
   let status: ExecutorStatus | null = null;
   let isClosed = false;
   const agent = lazyAgent({
@@ -84,7 +87,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
           feed.pause();
           return deps.onClosed?.();
         case "appended":
-          height = message.tableHeight;
+          [height, headNumber] = [message.tableHeight, message.head.number];
           deps.onHead?.(message.head);
           return feed.appended(message.tableHeight);
         case "searched":
@@ -108,6 +111,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
       }
     },
     height: () => height,
+    headNumber: () => (height === null ? -1 : headNumber),
     attach: links.attach,
     status: () => status,
     waiting: () => status?.waiting ?? null,

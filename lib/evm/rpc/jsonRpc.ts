@@ -42,8 +42,8 @@ export function refuseAll(text: string, error: RpcError): string {
   return joined(isBatch, responses);
 }
 
-export const methodsIn = (text: string): readonly string[] =>
-  parseBody(text).items.flatMap((item) => (typeof item === "string" ? [] : [item.method]));
+export const requestsIn = (text: string): readonly Request[] =>
+  parseBody(text).items.filter((item) => typeof item !== "string");
 
 function joined(isBatch: boolean, responses: readonly string[]): string {
   const text = responses.filter((response) => response !== "").join(",");

@@ -195,8 +195,12 @@ test("links a transaction to the table's receipt, and gives no old state while i
     ["eth_getTransactionCount", alice.address, "pending"],
     ["eth_getTransactionReceipt", NO_HASH],
     ["eth_blockNumber"],
-  ])
-    await expect(call(request[0] ?? "", ...request.slice(1))).rejects.toMatchObject({ code: -32002 });
+    ["eth_getBlockByNumber", "0x2", false],
+    ["eth_getProof", alice.address, [], "latest"],
+  ] as const)
+    await expect(call(request[0], ...request.slice(1))).rejects.toMatchObject({ code: -32002 });
+  expect(await call("eth_getBlockByNumber", "0x1", false)).toMatchObject({ hash: chain.head().hash });
+  expect(await call("eth_getProof", alice.address, [], "0x0")).toMatchObject({ nonce: "0x0" });
 });
 
 test("a revert has code 3, gas ends an endless loop, and an estimate suffices", async () => {

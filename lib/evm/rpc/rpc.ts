@@ -85,8 +85,11 @@ export function createRpc(deps: RpcDeps): Rpc {
   function lookup(own: Methods, name: string) {
     if (closed) throw refused("the server is closing");
     const method = [own, extension?.methods ?? {}, shared].find((methods) => Object.hasOwn(methods, name))?.[name];
-    if (method !== undefined && !deps.isCurrent() && needsNewestBlock(name)) throw catchingUp();
-    return method;
+    if (method === undefined || deps.isCurrent()) return method;
+    return (params: readonly unknown[]) => {
+      if (needsNewestBlock({ method: name, params }, chain.head().number)) throw catchingUp();
+      return method(params);
+    };
   }
 
   const handler = (own: Methods) => (text: string) =>

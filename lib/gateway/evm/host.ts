@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { catchingUp, needsNewestBlock } from "@/lib/evm/rpc/catchingUp";
 import { overLimit, type RpcError, unavailable } from "@/lib/evm/rpc/errors";
-import { methodsIn, refuseAll } from "@/lib/evm/rpc/jsonRpc";
+import { refuseAll, requestsIn } from "@/lib/evm/rpc/jsonRpc";
 import type { TableArchive } from "@/lib/gateway/archive/archive";
 import type { SessionLink } from "@/lib/gateway/observerSession";
 import { CATCH_UP_MS, createPace, type Pace } from "@/lib/gateway/pace";
@@ -143,7 +143,7 @@ async function handle(state: State, text: string, socket: number | null, name?: 
   const { thread, pace } = state;
   if (thread === null) return refuseAll(text, obstacleOf(state) ?? catchingUp());
   state.openRequests++;
-  const mayAnswer = pace.isCurrent() || !methodsIn(text).some(needsNewestBlock);
+  const mayAnswer = pace.isCurrent() || !requestsIn(text).some((each) => needsNewestBlock(each, thread.headNumber()));
   const isCurrent = await pace.wait(mayAnswer ? SETTLE_MS : CATCH_UP_MS, () => state.thread !== thread);
   const isWanted = socket === null || state.clients.has(socket);
   const response =

@@ -17,7 +17,8 @@ export interface ThreadDeps extends Omit<ClientDeps, "tell"> {
 /** Why a thread has ended. `failed` has a cause outside the file, such as a lock, a full disk or a trap of the engine. */
 export type Ending = "closed" | "file-limit" | "heap-limit" | "failed" | "damaged";
 
-export interface Thread extends Pick<WorkerClient, "height" | "waiting" | "request" | "attach" | "status"> {
+export interface Thread
+  extends Pick<WorkerClient, "height" | "headNumber" | "waiting" | "request" | "attach" | "status"> {
   readonly ended: Promise<Ending>;
   disconnect(socket: number): void;
   close(): Promise<unknown>;
@@ -40,6 +41,7 @@ export function startThread(deps: ThreadDeps): Thread {
   return {
     ended,
     height: client.height,
+    headNumber: client.headNumber,
     waiting: client.waiting,
     request: client.request,
     attach: client.attach,

@@ -1,6 +1,6 @@
 /** The Layer 1 that a gateway offers its tabs: the operator's `L1_URL`, or else the practice L1. Both load with the first request. */
 import { refused } from "@/lib/evm/rpc/errors";
-import { methodsIn, refuseAll } from "@/lib/evm/rpc/jsonRpc";
+import { refuseAll, requestsIn } from "@/lib/evm/rpc/jsonRpc";
 import { type L1Deps, type L1Service, READ_METHODS } from "./types";
 
 const NO_CHAINS = refused("this server has no practice L1, because GATEWAY_EVM_CHAINS is 0");
@@ -14,7 +14,8 @@ export function createL1Service(deps: L1Deps): L1Service {
   return {
     async handle(text, mayWrite) {
       if (l1Url === undefined && evmChains === 0) return refuseAll(text, NO_CHAINS);
-      if (!mayWrite && methodsIn(text).some((name) => !READ_METHODS.includes(name))) return refuseAll(text, NO_KEY);
+      if (!mayWrite && requestsIn(text).some(({ method }) => !READ_METHODS.includes(method)))
+        return refuseAll(text, NO_KEY);
       loaded ??= load();
       return (await loaded).handle(text, mayWrite);
     },
