@@ -140,6 +140,7 @@ async function carryOut(places: ReadonlyMap<number, Actor>, act: Act): Promise<S
     await Promise.all([...pages].map((page) => page.evaluate(() => window.roundtable?.faults.healAll())));
     return null;
   }
+  if (act.type === "bridge") throw new Error("only the page plays the stories of the bridge");
   const actor = places.get(act.seat);
   if (actor === undefined) throw new Error(`no tab has seat ${act.seat}`);
   switch (act.type) {

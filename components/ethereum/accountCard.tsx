@@ -1,9 +1,11 @@
 "use client";
 /** This tab's account: its address and balances, the faucet, and the deployment of the sample token. */
-import { Coins, Droplet } from "lucide-react";
+import { ArrowLeftRight, Coins, Droplet } from "lucide-react";
 import { useState } from "react";
+import { useViewId } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/lib/page/selectors/etherWords";
+import { useHasL1 } from "@/lib/page/state/ethereum/useEthereum";
 import { SAMPLE_SUPPLY, sampleDeployment } from "@/lib/page/state/ethereum/wallet/token";
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import type { Wallet, WalletState } from "@/lib/page/state/ethereum/wallet/wallet";
@@ -55,6 +57,8 @@ export function AccountCard({ wallet, state: { balance, tokens } }: WalletProps)
 
 function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balance: bigint | null }) {
   const hasFaucet = useTabState((tab) => paramsIn(tab)?.evm?.faucet === true);
+  const hasL1 = useHasL1();
+  const [, go] = useViewId();
   const [funding, deploying] = [useAction(), useAction()];
   const [granted, setGranted] = useState<bigint | null>(null);
   const getFunds = () =>
@@ -78,6 +82,11 @@ function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balanc
             <Droplet /> Get funds
           </Button>
         )}
+        {hasL1 && (
+          <Button variant={balance === 0n ? "primary" : "secondary"} onClick={() => go("bridge")}>
+            <ArrowLeftRight /> Deposit from the Layer 1
+          </Button>
+        )}
         <Button disabled={!balance} aria-disabled={deploying.isRunning} onClick={deploy}>
           <Coins /> Deploy a sample token
         </Button>
@@ -85,7 +94,10 @@ function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balanc
       <p role="status" className="text-muted text-sm empty:sr-only">
         {funding.isRunning && "Waiting for the table to order the request …"}
         {granted !== null && `The faucet has paid ${etherWords(granted)}.`}
-        {!hasFaucet && balance === 0n && "This chain has no faucet. Send ether to this address from a funded account."}
+        {!hasFaucet &&
+          !hasL1 &&
+          balance === 0n &&
+          "This chain has no faucet. Send ether to this address from a funded account."}
       </p>
       <Refusal text={funding.refusal} />
       <Refusal text={deploying.refusal} />

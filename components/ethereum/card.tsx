@@ -1,13 +1,23 @@
 /** The parts that the panels of the Ethereum view share. */
 import { type ReactNode, useId } from "react";
+import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { useTabState } from "@/lib/page/state/useTab";
 import { paramsIn } from "@/lib/validator/session/state";
 
-export function Card({ title, children }: { readonly title: string; readonly children: ReactNode }) {
+interface CardProps {
+  readonly title: string;
+  readonly className?: string;
+  readonly children: ReactNode;
+}
+
+export function Card({ title, className, children }: CardProps) {
   const id = useId();
   return (
-    <section aria-labelledby={id} className="flex min-w-0 flex-col gap-3 rounded-lg border border-line bg-panel p-4">
+    <section
+      aria-labelledby={id}
+      className={cn("flex min-w-0 flex-col gap-3 rounded-lg border border-line bg-panel p-4", className)}
+    >
       <h3 id={id} className="font-medium text-muted text-xs">
         {title}
       </h3>

@@ -23,7 +23,7 @@ export interface PlayPanelProps {
 export function PlayPanel({ play, hadFocus }: PlayPanelProps) {
   const { lab } = useTab();
   const part = useInheritedFocus<HTMLElement>(hadFocus);
-  const { scenario, state, verdicts, why } = play;
+  const { scenario, state, why } = play;
   return (
     <section
       ref={part}
@@ -44,16 +44,7 @@ export function PlayPanel({ play, hadFocus }: PlayPanelProps) {
           <Narration play={play} />
           {why !== null && <p className="text-fail text-sm">{why}</p>}
           <Exhibits shown={play.shown} />
-          <ol aria-label="Expectations" className="flex flex-col gap-1.5 rounded-lg border border-line bg-panel p-4">
-            {scenario.steps.map(({ expect }, at) =>
-              expect === undefined ? null : (
-                <li key={expect.text} className="flex items-center gap-2 text-sm">
-                  <Tick verdict={verdicts[at] ?? null} />
-                  {expect.text}
-                </li>
-              ),
-            )}
-          </ol>
+          <Expectations play={play} />
           <FailedRound sinceMs={play.first.at} />
         </div>
         {/* Shows what the narration describes. */}
@@ -62,6 +53,19 @@ export function PlayPanel({ play, hadFocus }: PlayPanelProps) {
     </section>
   );
 }
+
+export const Expectations = ({ play: { scenario, verdicts } }: { readonly play: Play }) => (
+  <ol aria-label="Expectations" className="flex flex-col gap-1.5 rounded-lg border border-line bg-panel p-4">
+    {scenario.steps.map(({ expect }, at) =>
+      expect === undefined ? null : (
+        <li key={expect.text} className="flex items-center gap-2 text-sm">
+          <Tick verdict={verdicts[at] ?? null} />
+          {expect.text}
+        </li>
+      ),
+    )}
+  </ol>
+);
 
 /** The last round that failed since the play began, and why. */
 function FailedRound({ sinceMs }: { readonly sinceMs: number }) {
@@ -89,7 +93,7 @@ const OUTCOMES = {
   aborted: ["warn", "stopped"],
 } as const;
 
-function Outcome({ state }: Pick<Play, "state">) {
+export function Outcome({ state }: Pick<Play, "state">) {
   const [tone, word] = OUTCOMES[state];
   return (
     <span role="status">
@@ -99,7 +103,7 @@ function Outcome({ state }: Pick<Play, "state">) {
 }
 
 /** The latest text, or an earlier one after "Back". */
-function Narration({ play }: { readonly play: Play }) {
+export function Narration({ play }: { readonly play: Play }) {
   const { lab } = useTab();
   const { isAuto, isWaiting } = useLab((state) => ({ isAuto: state.isAuto, isWaiting: state.isWaiting }));
   const [back, setBack] = useState(0);

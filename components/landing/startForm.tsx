@@ -70,8 +70,18 @@ export function StartForm() {
         You admit each joiner to a seat.
       </Switch>
       <Switch title="Ethereum chain" checked={form.ethereum} onChange={(ethereum) => change({ ethereum })}>
-        Every tab executes an EVM chain, with a faucet for test ether.
+        Every tab executes an EVM chain, with {form.settles ? "test ether from a Layer 1" : "a faucet for test ether"}.
       </Switch>
+      {form.ethereum && (
+        <Switch
+          title="Settle on a Layer 1"
+          checked={form.settles}
+          onChange={(settles) => change({ settles })}
+          className="-mt-2 ml-5"
+        >
+          Deposit, withdraw and escape through this server's practice L1. This is a committee bridge for test networks.
+        </Switch>
+      )}
       {/* A wallet needs the gateway, so on such a table this choice is not folded away. */}
       {form.ethereum && (
         <ApiSwitch form={form} onChange={change} className="-mt-2 ml-5">

@@ -50,6 +50,7 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
           <p className="text-balance text-center text-muted text-sm">
             <Gem aria-hidden className="mr-1.5 inline size-4 align-text-bottom" />
             This table has an Ethereum chain, which every tab executes.
+            {state.room.params.evm.l1 && " It settles on a Layer 1, through a committee bridge for test networks."}
           </p>
         )}
         {lobby.unreached !== null && (

@@ -6,7 +6,7 @@
 import { createParser, parseAsStringLiteral, useQueryState } from "nuqs";
 import { useCallback } from "react";
 import { formatSelection, parseSelection, type Selection, sameSelection } from "@/lib/page/state/display/selection";
-import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useHasEthereum, useHasL1 } from "@/lib/page/state/ethereum/useEthereum";
 import { type ViewId, viewIdIn } from "./viewIds";
 
 /** Each view is an entry in the browser's history, so that Back leads to the previous view. */
@@ -19,12 +19,12 @@ export const selection = createParser<Selection>({
   eq: sameSelection,
 });
 
-/** A table without an Ethereum chain shows the first view in place of the view "Ethereum". */
+/** A table shows the first view in place of a view that it does not offer. */
 export function useViewId(): readonly [ViewId, (id: ViewId) => void] {
   const [id, set] = useQueryState("v", view);
-  const hasEthereum = useHasEthereum();
+  const offered: Partial<Record<ViewId, boolean>> = { ethereum: useHasEthereum(), bridge: useHasL1() };
   return [
-    id === "ethereum" && !hasEthereum ? view.defaultValue : id,
+    offered[id] === false ? view.defaultValue : id,
     useCallback(
       (next: ViewId) => {
         // Opening the current view must not add an entry to the history.

@@ -6,6 +6,7 @@ export const VIEW_IDS = [
   "pool",
   "validators",
   "ethereum",
+  "bridge",
   "lab",
   "events",
   "learn",

@@ -1,5 +1,16 @@
 "use client";
-import { Blocks, ChartNoAxesGantt, FlaskConical, Gem, GraduationCap, Layers, List, Radio, Users } from "lucide-react";
+import {
+  ArrowLeftRight,
+  Blocks,
+  ChartNoAxesGantt,
+  FlaskConical,
+  Gem,
+  GraduationCap,
+  Layers,
+  List,
+  Radio,
+  Users,
+} from "lucide-react";
 import type { ComponentType } from "react";
 import { LiveView } from "@/components/live/liveView";
 import { later } from "@/components/ui/later";
@@ -8,7 +19,7 @@ import { later } from "@/components/ui/later";
  * address use this list. All views but the first are loaded when opened, or later in the background.
  */
 import { Loading } from "@/components/ui/loading";
-import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useHasEthereum, useHasL1 } from "@/lib/page/state/ethereum/useEthereum";
 import type { ViewId } from "./viewIds";
 
 export interface ViewEntry {
@@ -34,6 +45,7 @@ const LabView = later(() => import("@/components/lab/labView").then((it) => it.L
 /** Only a table with an Ethereum chain loads this view, also in the background. */
 export const loadEthereumView = () => import("@/components/ethereum/ethereumView").then((it) => it.EthereumView);
 const EthereumView = later(loadEthereumView, LOADING, false);
+const BridgeView = later(() => import("@/components/bridge/bridgeView").then((it) => it.BridgeView), LOADING, false);
 
 export const VIEWS: readonly ViewEntry[] = [
   { id: "live", label: "Live", key: "l", icon: Radio, view: LiveView },
@@ -42,15 +54,21 @@ export const VIEWS: readonly ViewEntry[] = [
   { id: "pool", label: "Pool", key: "p", icon: Layers, view: PoolView },
   { id: "validators", label: "Validators", key: "v", icon: Users, view: ValidatorsView },
   { id: "ethereum", label: "Ethereum", key: "x", icon: Gem, view: EthereumView },
+  { id: "bridge", label: "Bridge", key: "r", icon: ArrowLeftRight, view: BridgeView },
   { id: "events", label: "Events", key: "e", icon: List, view: EventsView },
   { id: "lab", label: "Lab", key: "b", icon: FlaskConical, view: LabView },
   { id: "learn", label: "Learn", key: "h", icon: GraduationCap, view: LearnView },
 ];
 
-const PLAIN_VIEWS = VIEWS.filter(({ id }) => id !== "ethereum");
+const CHAIN_VIEWS = VIEWS.filter(({ id }) => id !== "bridge");
+const PLAIN_VIEWS = CHAIN_VIEWS.filter(({ id }) => id !== "ethereum");
 
 /** The views that this table offers. */
-export const useViews = (): readonly ViewEntry[] => (useHasEthereum() ? VIEWS : PLAIN_VIEWS);
+export function useViews(): readonly ViewEntry[] {
+  const [hasEthereum, hasL1] = [useHasEthereum(), useHasL1()];
+  if (hasL1) return VIEWS;
+  return hasEthereum ? CHAIN_VIEWS : PLAIN_VIEWS;
+}
 
 const THUMB_IDS: ReadonlySet<ViewId> = new Set(["live", "chain", "validators"]);
 /** The views in the navigation of a phone; the others are in the "More" menu. */

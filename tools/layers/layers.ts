@@ -282,9 +282,14 @@ export const LAYERS = {
       "evm/signing",
       "evm/host",
       "evm/browser",
+      "bridge/format",
+      "bridge/portal",
+      "bridge/l1",
+      "bridge/user",
+      "bridge/relay",
       "page/selectors",
     ],
-    // Only the folder `ethereum`, which other tables do not load, uses ox and zod.
+    // Only the folders `ethereum` and `bridge`, which other tables do not load, use ox and zod.
     packages: ["zustand", "react", "ox", "zod"],
     tests: ["evm/rpc/testing"],
   },

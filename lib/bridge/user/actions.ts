@@ -52,7 +52,7 @@ export function withdrawal({ to, value = 0n, gasLimit = GAS, data = "0x" }: Cros
 }
 
 /** The withdrawals that an L2 transaction has started. */
-export function withdrawalsIn({ logs, blockNumber }: Receipt): readonly Withdrawal[] {
+export function withdrawalsIn({ logs, blockNumber }: Pick<Receipt, "logs" | "blockNumber">): readonly Withdrawal[] {
   const event = eventOf(PASSER.abi, "MessagePassed");
   return logs
     .filter(({ address, topics }) => address === PASSER.address && topics[0] === getSelector(event))

@@ -13,11 +13,12 @@ export interface L1Service {
   close(): Promise<void>;
 }
 
-/** What a seat needs in order to read the portal. */
+/** What a seat and the Bridge view need in order to read the portal. */
 export const READ_METHODS = [
   "eth_chainId",
   "eth_blockNumber",
   "eth_getBlockByNumber",
+  "eth_getBalance",
   "eth_getCode",
   "eth_call",
   "eth_getLogs",

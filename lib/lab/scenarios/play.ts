@@ -9,7 +9,7 @@ import type { Reading } from "./swaps";
 
 export type Verdict = "open" | "pass" | "fail";
 
-export interface Play {
+export interface Play extends Pick<Scene, "bridgeBefore" | "bridgeFirst"> {
   readonly scenario: Scenario;
   readonly state: "running" | "passed" | "failed" | "aborted";
   /** The index of the present step, and whether its event has come. */
@@ -40,7 +40,7 @@ export interface Advanced {
   readonly acts: readonly Act[];
 }
 
-export function beginPlay(scenario: Scenario, { view, nowMs }: Sight): Play {
+export function beginPlay(scenario: Scenario, { view, nowMs, bridge }: Sight): Play {
   return {
     scenario,
     state: "running",
@@ -49,6 +49,8 @@ export function beginPlay(scenario: Scenario, { view, nowMs }: Sight): Play {
     sinceMs: nowMs,
     first: view,
     before: view,
+    bridgeFirst: bridge,
+    bridgeBefore: bridge,
     told: [],
     sent: [],
     read: null,
@@ -65,11 +67,11 @@ export function beginPlay(scenario: Scenario, { view, nowMs }: Sight): Play {
 export function advance(given: Play, sight: Sight): Advanced {
   if (given.state !== "running") return { play: given, acts: [] };
   const play = lookedFor(given, sight);
-  const { before, first, told, sent, read, places } = play;
-  const scene: Scene = { ...sight, before, first, told, sent, read, places };
+  const { before, first, told, sent, read, places, bridgeBefore, bridgeFirst } = play;
+  const scene: Scene = { ...sight, before, first, told, sent, read, places, bridgeBefore, bridgeFirst };
   const step = play.scenario.steps[play.at];
   if (step === undefined) return { play: { ...play, state: "passed" }, acts: [] };
-  const isLate = sight.nowMs - play.sinceMs > step.within * roundMs(sight.view);
+  const isLate = sight.nowMs - play.sinceMs > step.within * roundMs(sight.view) + (step.plusMs ?? 0);
   if (!play.begun) {
     if (step.when(scene)) {
       // A sandbox calls its validators "seat 1", also where a sentence begins.
@@ -80,7 +82,7 @@ export function advance(given: Play, sight: Sight): Advanced {
       const begun = { begun: true, before: sight.view, sinceMs: sight.nowMs, told: [...told, ...acts], said, focus };
       const exhibit = step.show?.(scene) ?? null;
       const shown = exhibit === null ? play.shown : [...play.shown, exhibit];
-      return { play: { ...play, ...begun, shown }, acts };
+      return { play: { ...play, ...begun, bridgeBefore: sight.bridge, shown }, acts };
     }
     return isLate ? failed(play, `step ${play.at + 1} did not happen`) : { play, acts: [] };
   }

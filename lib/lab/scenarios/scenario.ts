@@ -9,6 +9,7 @@ import type { PoolLog } from "@/lib/port/pool";
 import type { BuyCommand } from "@/lib/port/sandbox";
 import type { Fault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
+import type { BridgeOrder, BridgeSight } from "./bridgeSight";
 import type { Reading } from "./swaps";
 
 export interface Scenario {
@@ -17,6 +18,8 @@ export interface Scenario {
   /** What there is to see, in a sentence or two. */
   readonly sees: string;
   readonly needs: Needs;
+  /** A further reason why it cannot be played now, as a sentence; null if there is none. */
+  readonly obstacle?: (sight: Pick<Scene, "view" | "cast" | "liars" | "bridge">) => string | null;
   readonly steps: readonly Step[];
 }
 
@@ -51,6 +54,8 @@ export interface Step {
   readonly expect?: Expectation;
   /** Rounds within which `when` must hold, and then the expectation; otherwise the scenario has failed. */
   readonly within: number;
+  /** Further time, for waits that do not depend on the rounds. */
+  readonly plusMs?: number;
 }
 
 export interface Expectation {
@@ -84,6 +89,7 @@ export type MarketAct =
 export type Act =
   | MarketAct
   | BuyCommand
+  | { readonly type: "bridge"; readonly order: BridgeOrder }
   | { readonly type: "inject"; readonly seat: number; readonly fault: Fault }
   | { readonly type: "heal" }
   /** Equal texts are one transaction, wherever they are submitted (P19). */
@@ -109,6 +115,10 @@ export interface Scene {
   readonly views: ReadonlyMap<number, View>;
   /** The pool on the Ethereum chain of a sandbox, as the observer sees it. */
   readonly pool?: PoolLog | null;
+  /** The bridge of a table with a Layer 1: now, when the present step began, and when the play began. */
+  readonly bridge?: BridgeSight | undefined;
+  readonly bridgeBefore?: BridgeSight | undefined;
+  readonly bridgeFirst?: BridgeSight | undefined;
   /** The observer's view when the present step began, and when the play began. */
   readonly before: View;
   readonly first: View;

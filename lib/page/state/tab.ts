@@ -98,9 +98,9 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   );
   const load = loadOf(page, session);
   const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
-  const { faults, lab } = controlsOf(session, practice, devnet);
   const starter = starterOf(sessionMemory(), roomCode);
   const ethereum = watchForEthereum(page, session, practice.sessions);
+  const { faults, lab } = controlsOf(session, practice, devnet, ethereum.store);
   page.roundtable = createApi(session, faults, ethereum.provider);
   const stops = [
     ethereum.close,
@@ -154,11 +154,16 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
 }
 
 /** The fault controls and the lab, which act on this page's validators and on those of a devnet. */
-function controlsOf(session: Session, practice: Practice, devnet: Devnet | null): Pick<Tab, "faults" | "lab"> {
+function controlsOf(
+  session: Session,
+  practice: Practice,
+  devnet: Devnet | null,
+  ethereum: StoreApi<EthereumNode | null>,
+): Pick<Tab, "faults" | "lab"> {
   const own = createOwnSeats(session, practice.sessions);
   const ownFaults = createFaults(session, own);
   const faults = devnet === null ? ownFaults : faultsWithDevnet(ownFaults, devnet);
-  const stage = createLiveStage(session, own, faults, Date.now);
+  const stage = createLiveStage(session, own, faults, Date.now, () => ethereum.getState()?.bridge);
   return { faults, lab: createLab(devnet === null ? stage : stageWithDevnet(stage, devnet), pageTimers.after) };
 }
 

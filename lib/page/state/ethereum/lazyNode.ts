@@ -28,15 +28,16 @@ export function watchForEthereum(
 
   async function load(genesis: EvmGenesis | null): Promise<EthereumNode | string> {
     if (genesis === null) return "this table has no Ethereum chain";
-    const module = await import("./pageNode").catch(() => null);
+    const bridging = genesis.params.l1 && import("@/lib/page/state/bridge/pageBridge");
+    const modules = await Promise.all([import("./pageNode"), bridging]).catch(() => null);
     if (isClosed) return "this tab has left the table";
-    if (module === null) {
+    if (modules === null) {
       stop = pageTimers.after(RELOAD_MS, () => {
         loading = load(genesis);
       });
       return "the page could not load the Ethereum node, and will try again";
     }
-    const node = await module.openPageNode(page, session, practice, genesis);
+    const node = await modules[0].openPageNode(page, session, practice, genesis, modules[1]?.openBridge);
     if (isClosed) {
       node.close();
       return "this tab has left the table";

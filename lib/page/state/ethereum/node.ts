@@ -2,6 +2,7 @@
 import type { StoreApi } from "zustand/vanilla";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import type { EthereumHead } from "@/lib/evm/host/messages";
+import type { PageBridge } from "@/lib/page/state/bridge/pageBridge";
 import type { EthereumProvider } from "@/lib/port/ethereum";
 import type { Wallet } from "./wallet/wallet";
 
@@ -13,6 +14,8 @@ export interface EthereumNode {
   readonly provider: EthereumProvider;
   /** The page's account, which also signs for `provider`. */
   readonly wallet: Wallet;
+  /** Only on a table that settles on a Layer 1. */
+  readonly bridge?: PageBridge | undefined;
   /** Executes the chain again from block 1. Resolves to false, and changes nothing, if the validator lacks old blocks. */
   loadHistory(): Promise<boolean>;
 }

@@ -1,5 +1,6 @@
 /** Connects the Ethereum node to the real page: its worker, its storage, its account, other tabs, and wallet discovery. */
 
+import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
@@ -20,6 +21,7 @@ export async function openPageNode(
   session: Session,
   practice: () => readonly Session[],
   genesis: EvmGenesis,
+  openBridge: typeof import("@/lib/page/state/bridge/pageBridge").openBridge | undefined,
 ): Promise<EthereumNode & { close(): void }> {
   const { after } = pageTimers;
   const name = () => session.store.getState().name;
@@ -31,13 +33,20 @@ export async function openPageNode(
   );
   const validators = () => [session, ...practice()];
   const memories = { memory: sessionMemory(), lasting: localMemory() };
-  const node = openFullNode({ session, validators, genesis, spawn, after, ...memories });
+  // The practice L1 never reorganizes. On any other, only the finalized block is safe.
+  const isPractice = genesis.params.l1?.chainId === PRACTICE_L1.chainId;
+  const l1 = { url: page.location.origin + PRACTICE_L1.path, depth: isPractice ? 0 : null };
+  const node = openFullNode({ session, validators, genesis, l1, spawn, after, ...memories });
   const firstBlock = () => node.store.getState().firstBlock;
   const head = () => node.store.getState().head?.number;
   const sealer = createSealer(session, genesis.networkId, genesis.params.namespace);
   const wallet = createWallet({ provider: node.provider, head, firstBlock, keyring, sealer, name, after });
   node.setSigner(signerOf(wallet.account, node.store.getState().chainId));
+  const { provider } = node;
+  const l1ChainId = genesis.params.l1?.chainId ?? 0;
+  const bridge = openBridge?.({ l1Url: l1.url, l1ChainId, provider, wallet, keyring, firstBlock, head, after });
   const stops = [
+    () => bridge?.close(),
     exchangeRoots({ session, store: node.store, headsAt: node.headsAt, after }),
     announceProvider(page, node.provider),
     node.close,
@@ -47,6 +56,7 @@ export async function openPageNode(
   return {
     ...node,
     wallet,
+    bridge,
     close() {
       for (const stop of stops) stop();
     },

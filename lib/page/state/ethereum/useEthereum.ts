@@ -22,3 +22,10 @@ export function useHasEthereum(): boolean {
   const hasNode = useEthereum() !== null;
   return useTab().ethereum !== undefined && (hasEvm || hasNode);
 }
+
+/** True on a live table whose Ethereum chain settles on a Layer 1. */
+export function useHasL1(): boolean {
+  const hasL1 = useTabState(({ record }) => record?.genesis.params.evm?.l1 !== undefined);
+  const hasBridge = useEthereum()?.bridge !== undefined;
+  return useHasEthereum() && (hasL1 || hasBridge);
+}

@@ -16,7 +16,7 @@ export interface EthereumWorker {
   terminate(): void;
 }
 
-export interface RunDeps extends SourceDeps, Pick<ClientDeps, "notify" | "onHead" | "onStatus" | "onClosed"> {
+export interface RunDeps extends SourceDeps, Pick<ClientDeps, "notify" | "onHead" | "onStatus" | "onClosed" | "l1"> {
   readonly validators: Pick<PageValidators, "supplier" | "onSupplier">;
   onOpened(slot: number | null): void;
   /** The caller must close the run. */

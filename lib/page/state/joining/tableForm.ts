@@ -2,6 +2,7 @@
 
 import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
+import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import {
@@ -37,7 +38,12 @@ export interface TableForm {
   readonly byInvitation: boolean;
   /** Whether the table carries an Ethereum chain, with a faucet and without funded accounts. */
   readonly ethereum: boolean;
+  /** Whether that chain settles on the server's practice L1. It then has no faucet. */
+  readonly settles: boolean;
 }
+
+/** A visitor can wait this long for a freeze, and a hidden tab, whose timers run once a second, needs far less. */
+const DEADLINE_SECONDS = 60;
 
 /** The protocol's maximum number of seats (P1). */
 const SEAT_CHOICES_MAX = 64;
@@ -65,6 +71,7 @@ export const emptyForm: TableForm = {
   api: false,
   byInvitation: false,
   ethereum: false,
+  settles: false,
 };
 
 export interface PresetText {
@@ -120,9 +127,10 @@ export const PARAM_TEXTS: readonly ParamText[] = [
 ];
 
 /** The parameters of the table. A value that is not an integer becomes NaN. */
-export function paramsOf({ seats, preset, delegation, overrides, ethereum }: TableForm): Params {
+export function paramsOf({ seats, preset, delegation, overrides, ethereum, settles }: TableForm): Params {
   const typed = Object.entries(overrides).map(([name, text]) => [name, readInteger(text)] as const);
-  const chain = ethereum ? { evm: defaultEvm(), maxTxBytes: EVM_MAX_TX_BYTES } : {};
+  const bridge = settles && { faucet: false, l1: { chainId: PRACTICE_L1.chainId, deadlineSeconds: DEADLINE_SECONDS } };
+  const chain = ethereum ? { evm: { ...defaultEvm(), ...bridge }, maxTxBytes: EVM_MAX_TX_BYTES } : {};
   const params = { ...unboundedParams({ ...PRESETS[preset], ...chain }), ...Object.fromEntries(typed), delegation };
   return withSealing(params, seats);
 }

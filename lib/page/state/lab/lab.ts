@@ -38,8 +38,11 @@ export interface Lab {
   readonly store: StoreApi<LabState>;
   /** Why this scenario cannot run here, as a sentence; null if it can. */
   unmet(scenario: Scenario): string | null;
-  /** @returns why it cannot run, as a sentence; null if it has started */
-  run(id: string): string | null;
+  /**
+   * @param given the ID of a listed scenario, or a scenario that was loaded later
+   * @returns why it cannot run, as a sentence; null if it has started
+   */
+  run(given: string | Scenario): string | null;
   /** Continues after the user has read the text. */
   next(): void;
   setAuto(isAuto: boolean): void;
@@ -99,10 +102,10 @@ export function createLab(stage: Stage, after: (delayMs: number, run: () => void
   return {
     store,
     unmet: (scenario) => unmetOn(stage, scenario),
-    run(id) {
-      const begun = beginOn(stage, id);
+    run(given) {
+      const begun = beginOn(stage, given);
       if (typeof begun === "string") {
-        store.setState({ refused: { id, why: begun } });
+        if (typeof given === "string") store.setState({ refused: { id: given, why: begun } });
         return begun;
       }
       stop("another scenario was started");
@@ -138,9 +141,9 @@ function goOn(stage: Stage, play: Play, { nowMs }: Sight): Play {
 const isWhole = ({ cast, views }: Sight): boolean => cast.every((seat) => views.has(seat));
 
 /** Starts a scenario, or says why it cannot run. */
-function beginOn(stage: Stage, id: string): Play | string {
-  const scenario = scenarioOf(id);
-  if (scenario === undefined) return `There is no scenario called ${id.slice(0, NAME_MAX)}.`;
+function beginOn(stage: Stage, given: string | Scenario): Play | string {
+  const scenario = typeof given === "string" ? scenarioOf(given) : given;
+  if (scenario === undefined) return `There is no scenario called ${String(given).slice(0, NAME_MAX)}.`;
   const sight = stage.sight();
   if (sight === null) return NO_TABLE;
   return unmetOn(stage, scenario) ?? goOn(stage, beginPlay(scenario, sight), sight);
@@ -155,5 +158,6 @@ const NAME_MAX = 40;
 function unmetOn(stage: Stage, scenario: Scenario): string | null {
   const sight = stage.sight();
   if (sight === null) return NO_TABLE;
-  return unmet(scenario, sight.view, sight.cast, sight.liars, sight.pool) ?? stage.unfit?.(scenario) ?? null;
+  const missing = unmet(scenario, sight.view, sight.cast, sight.liars, sight.pool);
+  return missing ?? scenario.obstacle?.(sight) ?? stage.unfit?.(scenario) ?? null;
 }

@@ -3,6 +3,7 @@
  * page's view.
  */
 import type { Act, Sent } from "@/lib/lab/scenarios/scenario";
+import type { PageBridge } from "@/lib/page/state/bridge/pageBridge";
 import type { Faults } from "@/lib/validator/session/faults";
 import type { OwnSeats } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
@@ -13,6 +14,7 @@ export function createLiveStage(
   own: OwnSeats,
   faults: Pick<Faults, "inject" | "healAll">,
   dateMs: () => number,
+  bridge: () => Pick<PageBridge, "sight" | "perform"> | undefined = () => undefined,
 ): Stage {
   async function submit(seat: number, text: string): Promise<Sent> {
     const { txId, duplicate } = await own
@@ -41,6 +43,7 @@ export function createLiveStage(
         // The user's own validator is used last, because faults in it would stop the displayed view.
         cast: [...practice, ...seated.map(({ seat }) => seat).filter((seat) => !practice.includes(seat))],
         liars: practice,
+        bridge: bridge()?.sight(),
         views: new Map(seated.map(({ seat, session }) => [seat, session.store.getState().view])),
       };
     },
@@ -69,6 +72,9 @@ export function createLiveStage(
         }
         case "submit":
           return submit(act.seat, act.text);
+        case "bridge":
+          await bridge()?.perform(act.order);
+          return null;
         case "buy":
           throw new Error("only a sandbox has a pool");
         case "swap":

@@ -145,6 +145,7 @@ function createSandboxStage(sandbox: Sandbox, session: Session): Stage {
         return { seat: act.seat, id: txId, duplicate };
       }
       if (act.type === "swap" || act.type === "readSwaps") return performOnMarket(session, act);
+      if (act.type === "bridge") throw new Error("a sandbox has no Layer 1");
       await sandbox.perform(act);
       return null;
     },

@@ -7,7 +7,7 @@ import type { Hex } from "ox/Hex";
 import { getPublicKey, randomPrivateKey } from "ox/Secp256k1";
 import * as z from "zod/mini";
 import { itemsWith, keyPrefix, type LockRequests } from "@/lib/page/state/ethereum/storedKeys";
-import { hexField, wordField } from "./responses";
+import { hexField, hexQuantity, wordField } from "./responses";
 
 const keptSchema = z.object({
   privateKey: wordField,
@@ -19,6 +19,8 @@ const keptSchema = z.object({
   ),
   /** The contracts whose tokens the account has received. The node may no longer have the blocks that say so. */
   tokens: z.optional(z.array(hexField)),
+  /** The L2's logs of the withdrawals that the L1 has not paid yet. */
+  withdrawals: z.optional(z.array(z.object({ blockNumber: hexQuantity, topics: z.array(wordField), data: hexField }))),
 });
 export type Kept = z.output<typeof keptSchema>;
 

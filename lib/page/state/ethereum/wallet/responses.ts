@@ -10,8 +10,9 @@ const matching = (pattern: RegExp) => z.custom<Hex>((value) => typeof value === 
 export const hexField = matching(/^0x(?:[0-9a-f]{2})*$/i);
 export const wordField = matching(/^0x[0-9a-f]{64}$/i);
 export const addressField = matching(/^0x[0-9a-f]{40}$/i);
+export const hexQuantity = matching(/^0x[0-9a-f]{1,64}$/i);
 export const quantityField = z.pipe(
-  matching(/^0x[0-9a-f]{1,64}$/i),
+  hexQuantity,
   z.transform((digits) => BigInt(digits)),
 );
 

@@ -1,0 +1,58 @@
+"use client";
+/** The Bridge view: the stories, and below them the L1, the portal and the L2. */
+import { Refusal } from "@/components/ethereum/card";
+import { Badge } from "@/components/ui/badge";
+import { Loading } from "@/components/ui/loading";
+import { Scroller } from "@/components/ui/scroller";
+import type { PageBridge } from "@/lib/page/state/bridge/pageBridge";
+import { useBridge } from "@/lib/page/state/bridge/useBridge";
+import type { EthereumNode } from "@/lib/page/state/ethereum/node";
+import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useNodeState } from "@/lib/page/state/ethereum/wallet/useWallet";
+import { L1Card, L2Card } from "./chainCards";
+import { PortalCard } from "./portalCard";
+import { Stories } from "./stories";
+
+export function BridgeView() {
+  const node = useEthereum();
+  return node?.bridge ? <Loaded node={node} bridge={node.bridge} /> : <Loading what="the bridge" />;
+}
+
+function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge: PageBridge }) {
+  const { reading, fault, relayFault } = useBridge(bridge);
+  const { detail } = useNodeState(node);
+  return (
+    <Scroller label="Bridge" className="@container relative min-h-0 flex-1 overflow-y-auto p-4">
+      <div className="mx-auto flex max-w-6xl flex-col gap-4">
+        <header>
+          <div className="flex items-baseline justify-between gap-3">
+            <h2 className="text-xl">Bridge to a Layer 1</h2>
+            {reading && (
+              <Badge role="status" tone={reading.isFrozen ? "frozen" : "final"}>
+                {reading.isFrozen ? "Frozen" : "Open"}
+              </Badge>
+            )}
+          </div>
+          <p className="mt-1 text-muted text-sm">
+            This is a committee bridge for test networks: a quorum of the seats can take all funds.
+            {!bridge.isPractice &&
+              " An operator relays the outputs. The page only reads this L1, so use your own tools to send to it."}
+          </p>
+        </header>
+        <Refusal text={detail ?? fault ?? relayFault} />
+        {bridge.isPractice && <Stories />}
+        {reading === null ? (
+          <p role="status" className="rounded-lg border border-line border-dashed p-8 text-center text-muted text-sm">
+            Waiting for the portal. The seats first form a committee, and then a relayer deploys the portal.
+          </p>
+        ) : (
+          <div className="grid @3xl:grid-cols-[1fr_1.3fr_1fr] @xl:grid-cols-2 grid-cols-1 gap-3">
+            <L1Card bridge={bridge} reading={reading} />
+            <PortalCard bridge={bridge} reading={reading} />
+            <L2Card bridge={bridge} reading={reading} />
+          </div>
+        )}
+      </div>
+    </Scroller>
+  );
+}

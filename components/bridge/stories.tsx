@@ -1,0 +1,79 @@
+"use client";
+/** The bridge's four stories, or the one that is playing. The lab plays them. */
+import { Play as PlayIcon } from "lucide-react";
+import { type RefObject, useRef } from "react";
+import { Expectations, Narration, Outcome } from "@/components/lab/playPanel";
+import { Button } from "@/components/ui/button";
+import { useInheritedFocus } from "@/components/ui/focusReturn";
+import { BRIDGE_STORIES } from "@/lib/lab/scenarios/bridgeStories";
+import type { Play } from "@/lib/lab/scenarios/play";
+import { useLab, useTab } from "@/lib/page/state/useTab";
+
+interface FocusProps {
+  /** Whether the part that was here before had the focus. */
+  readonly hadFocus: RefObject<boolean>;
+}
+
+export function Stories() {
+  const play = useLab((state) => state.play);
+  const hadFocus = useRef(false);
+  const isStory = play !== null && BRIDGE_STORIES.some(({ id }) => id === play.scenario.id);
+  return isStory ? <Playing play={play} hadFocus={hadFocus} /> : <Choice hadFocus={hadFocus} />;
+}
+
+function Choice({ hadFocus }: FocusProps) {
+  const { lab } = useTab();
+  const part = useInheritedFocus<HTMLOListElement>(hadFocus);
+  return (
+    <ol ref={part} tabIndex={-1} aria-label="Stories" className="grid @3xl:grid-cols-4 grid-cols-2 gap-3 outline-none">
+      {BRIDGE_STORIES.map((story) => {
+        const missing = lab.unmet(story);
+        return (
+          <li key={story.id} className="flex">
+            <button
+              type="button"
+              aria-disabled={missing !== null}
+              onClick={() => lab.run(story)}
+              className="group flex w-full flex-col gap-1 rounded-lg border border-line bg-raised p-3 text-left transition-colors hover:border-edge aria-disabled:cursor-default aria-disabled:border-line aria-disabled:bg-page"
+            >
+              <span className="flex items-center gap-1.5 font-medium group-aria-disabled:text-muted">
+                <PlayIcon aria-hidden className="size-3.5 shrink-0" />
+                <span className="sr-only">Play: </span>
+                {story.title}
+              </span>
+              <span className="text-muted text-xs">{missing ?? story.sees}</span>
+            </button>
+          </li>
+        );
+      })}
+    </ol>
+  );
+}
+
+function Playing({ play, hadFocus }: FocusProps & { readonly play: Play }) {
+  const { lab } = useTab();
+  const part = useInheritedFocus<HTMLElement>(hadFocus);
+  const { scenario, state, why } = play;
+  return (
+    <section
+      ref={part}
+      tabIndex={-1}
+      aria-label={scenario.title}
+      data-state={state}
+      className="flex flex-col gap-2 outline-none"
+    >
+      <header className="flex items-center gap-3">
+        <h3 className="font-semibold text-lg">{scenario.title}</h3>
+        <Outcome state={state} />
+        <Button className="ml-auto" size="sm" variant={state === "running" ? "ghost" : "secondary"} onClick={lab.clear}>
+          {state === "running" ? "Stop" : "All stories"}
+        </Button>
+      </header>
+      <div className="grid @3xl:grid-cols-[1.3fr_1fr] grid-cols-1 gap-3">
+        <Narration play={play} />
+        <Expectations play={play} />
+      </div>
+      {why !== null && <p className="break-words text-fail text-sm">{why}</p>}
+    </section>
+  );
+}

@@ -1,0 +1,100 @@
+/** A visitor's table settles on the practice L1: the forms of the Bridge view, and its four stories. */
+import { expect, type Page } from "@playwright/test";
+import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
+import { type Actor, JOIN_MS, type Network, openView, test } from "./actors";
+import { expectAccessible } from "./axe";
+
+const card = (page: Page, name: string | RegExp) => page.getByRole("region", { name, exact: true });
+/** The last story waits for the deadline of a minute. */
+const STORY_MS = 180_000;
+
+async function startTable(page: Page, network: Network, start: string | RegExp): Promise<void> {
+  network.adopt(page);
+  await page.goto("/");
+  const settles = page.getByRole("checkbox", { name: /^Settle on a Layer 1.*committee bridge for test networks/ });
+  // A tick before hydration would be lost.
+  await expect(async () => {
+    await page.getByRole("checkbox", { name: /^Ethereum chain/ }).click();
+    await expect(settles).toBeVisible({ timeout: 500 });
+  }).toPass();
+  await settles.check();
+  await page.getByRole("button", { name: "Start a table" }).click();
+  await page.getByRole("button", { name: start }).click({ timeout: JOIN_MS });
+  await openView(page, "Ethereum");
+  await page.getByRole("button", { name: "Deposit from the Layer 1" }).click();
+  await expect(card(page, "Portal on the L1")).toContainText("No deposit waits", { timeout: JOIN_MS });
+}
+
+test("a visitor plays the four stories with practice validators", { tag: "@long" }, async ({ page, network }, info) => {
+  test.setTimeout(2 * STORY_MS);
+  await startTable(page, network, /practice validators/);
+  const story = (title: string) => page.getByRole("button", { name: `Play: ${title}` });
+  async function play(title: string): Promise<void> {
+    await story(title).click();
+    const panel = card(page, title);
+    await expect(panel).not.toHaveAttribute("data-state", "running", { timeout: STORY_MS });
+    await page.screenshot({ path: info.outputPath(`${title}.png`) });
+    await expect(panel).toContainText("PASS");
+    await expectAccessible(page, `the story "${title}"`);
+    await panel.getByRole("button", { name: "All stories" }).click();
+  }
+  const portal = card(page, "Portal on the L1");
+  await expect(story("Withdraw")).toContainText("deposit first");
+
+  await play("Deposit");
+  await expect(portal).toContainText(/2 ETH from you.*settled.*[34] of 4 have reported #1.*3 of 4 have signed/);
+  await play("Withdraw");
+  await expect(portal).toContainText("1.5 ETHLocked");
+  await play("Censor and force");
+  await expect(portal).toContainText("Forced call from you");
+  await play("Kill and escape");
+  // Bob's payment and the L2's fees remain.
+  await expect(portal).toContainText(/0\.250?\d* ETHLocked.*frozen for good.*1 ETH from you.*refunded/);
+  await expect(story("Deposit")).toContainText("The portal is frozen.");
+});
+
+test("a visitor moves ether with the forms, beside a second relaying tab and across a reload", {
+  tag: "@long",
+}, async ({ page, network }) => {
+  await startTable(page, network, "Start now with 1 seat");
+  const other = network.adopt(await network.context.newPage()).page;
+  await other.goto(page.url().replace("?", "?watch&"));
+  await page.bringToFront();
+  const [l1, l2] = [card(page, /^Layer 1/), card(page, /^Layer 2/)];
+  async function send(verb: string, amount: string): Promise<void> {
+    const form = page.getByRole("form", { name: verb });
+    await form.getByLabel("Amount in ETH").fill(amount);
+    await form.getByRole("button").click();
+  }
+
+  await send("Deposit", "3");
+  await expect(l1.getByRole("alert")).toHaveText("You have only 0 ETH.");
+  await l1.getByRole("button", { name: "Get funds" }).click();
+  await expect(l1).toContainText("10 ETH");
+  await send("Deposit", "3");
+  await expect(l2).toContainText("3 ETH");
+
+  const [payee] = await other.evaluate(async () =>
+    Object(await (await window.roundtable?.ethereum())?.request({ method: "eth_accounts" })),
+  );
+  await l1.getByLabel("Recipient").fill(payee);
+  await send("Force", "1");
+  await expect(card(other, /^Layer 2/)).toContainText("1 ETH", { timeout: JOIN_MS });
+
+  await send("Withdraw", "0.5");
+  await expect(l2.getByRole("listitem")).toContainText("0.5 ETH");
+  await page.reload();
+  await l2.getByRole("button", { name: "Claim on the L1" }).click({ timeout: JOIN_MS });
+  await expect(l2.getByRole("listitem")).toHaveText("0.5 ETHpaid");
+  await expect(card(other, "Portal on the L1")).toContainText("2.5 ETH");
+  await expect(other.getByRole("main").getByRole("alert")).toHaveCount(0);
+});
+
+test("on another L1 the page offers no stories, and names a wrong endpoint", { tag: "@long" }, async ({ network }) => {
+  const evm = { ...defaultEvm(), faucet: false, l1: { chainId: 31_337, deadlineSeconds: 600 } };
+  const [{ page }] = (await network.open(1, { params: { evm, maxTxBytes: EVM_MAX_TX_BYTES } })) as [Actor];
+  await openView(page, "Bridge");
+  await expect(page.getByText("An operator relays")).toBeVisible({ timeout: JOIN_MS });
+  await expect(page.getByText("serves chain 900, but the table settles on chain 31337")).toBeVisible();
+  await expect(page.getByRole("list", { name: "Stories" })).toHaveCount(0);
+});
