@@ -106,7 +106,8 @@ export async function openHeadless(
     inOrder,
     linksWithAll: options.linksWithAll ?? false,
     keep: options.keep,
-    submitterKey: watch ? options.identity?.secretKey : undefined,
+    // B2: after a restart, only the key file shows that a former validator is listed, and may vote for the handover.
+    submitterKey: watch || options.genesis?.genesis.params.evm?.l1 ? options.identity?.secretKey : undefined,
     pinned: options.genesis,
     standIn: isNewcomer(options),
     another: false,
