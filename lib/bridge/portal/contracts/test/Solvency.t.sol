@@ -14,8 +14,10 @@ contract Users is Table {
     uint256 private fees;
     uint256 private submittedFees;
     bool private frozen;
+    mapping(uint256 index => address) private payers;
     mapping(bytes32 claim => uint256) private payments;
     bool public paidTwice;
+    bool public paidAnother;
 
     constructor() {
         found(4);
@@ -28,6 +30,7 @@ contract Users is Table {
 
     function depositFor(uint8 sender, uint8 to, uint64 mint, bool isExecuted) external {
         if (frozen) return;
+        payers[inbox.length] = users[sender % 4];
         deposit(users[sender % 4], accounts[to % 4], mint);
         received += mint;
         while (isExecuted && executed < inbox.length) execute();
@@ -62,24 +65,26 @@ contract Users is Table {
         if (withdrawals.length == 0) return;
         Portal.Withdrawal memory w = withdrawals[index % withdrawals.length];
         try portal.proveWithdrawalTransaction(w, number, roots, storageProof(w)) {} catch {}
-        attempt(CAROL, abi.encodeCall(portal.finalizeWithdrawalTransaction, w), abi.encode(w));
+        attempt(CAROL, w.target, abi.encodeCall(portal.finalizeWithdrawalTransaction, w), abi.encode(w));
     }
 
     function escape(uint8 user) public {
         bytes memory data = abi.encodeCall(portal.escape, (roots, accountProof(accounts[user % 4])));
-        attempt(users[user % 4], data, abi.encode("escape", user % 4));
+        attempt(users[user % 4], users[user % 4], data, abi.encode("escape", user % 4));
     }
 
     function refund(uint256 seed) public {
         uint64 index = uint64(seed % (inbox.length + 1));
-        attempt(BOB, abi.encodeCall(portal.refund, index), abi.encode("refund", index));
+        attempt(BOB, payers[index], abi.encodeCall(portal.refund, index), abi.encode("refund", index));
     }
 
-    function attempt(address caller, bytes memory data, bytes memory claim) private {
+    function attempt(address caller, address owed, bytes memory data, bytes memory claim) private {
         wallet.onPayment(data, false);
+        uint256 sum = address(portal).balance + owed.balance;
         actAs(caller);
         (bool success,) = address(portal).call(data);
         if (success && ++payments[keccak256(claim)] > 1) paidTwice = true;
+        if (address(portal).balance + owed.balance != sum) paidAnother = true;
     }
 
     /// Returns what the portal has kept, and the L2's fees up to the last output.
@@ -92,7 +97,7 @@ contract Users is Table {
     }
 }
 
-/// B5: the portal never pays out more than it has received, and pays nothing twice.
+/// B5: the portal never pays out more than it has received, and pays nothing twice or to the wrong account.
 contract Solvency {
     struct Selection {
         address target;
@@ -119,6 +124,7 @@ contract Solvency {
     function invariant_pays_no_more_than_it_received_and_nothing_twice() public view {
         vm.assertLe(users.paid(), users.received());
         require(!users.paidTwice(), "paid twice");
+        require(!users.paidAnother(), "paid another account");
     }
 
     /// After all users have left, the portal has exactly the L2's fees.
