@@ -21,7 +21,7 @@ Copyright (c) 2014 Alex Crichton`;
 const PORTAL_LIBRARY = `===== @openzeppelin/contracts =====
 
 License: MIT
-Author: OpenZeppelin Community <maintainers@openzeppelin.org>`;
+Copyright (c) 2016-2026 Zeppelin Group Ltd`;
 
 /** @param files the bundled files, relative to the repository's root */
 export function licensesOf(files: readonly string[]): string {

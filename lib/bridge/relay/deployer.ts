@@ -4,7 +4,7 @@ import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
 import { quantity, type Request } from "@/lib/bridge/user/sender";
 import { RelayerFault } from "./fault";
 
-/** It has no chain ID, 100,000 gas at 100 gwei, and a made-up signature. */
+/** From Arachnid/deterministic-deployment-proxy (Unlicense). It has no chain ID, 100,000 gas at 100 gwei, and a made-up signature. */
 const CREATION: Hex = `0xf8a58085174876e800830186a08080b853604580600e600039806000f350fe7f${"ff".repeat(31)}e03601600081602082378035828234f58015156039578182fd5b8082525050506014600cf31b${`a0${"22".repeat(32)}`.repeat(2)}`;
 const CREATOR = "0x3fab184622dc19b6109349b94811493bf2a45362";
 const COST = 10n ** 16n;
