@@ -18,17 +18,19 @@ function compile(name) {
   return { abi, bytecode: `0x${evm.bytecode.object}` };
 }
 
-async function deploy(client, { abi, bytecode }, args) {
-  const { contractAddress } = await confirm(client, await client.deployContract({ abi, bytecode, args }));
+async function deploy(client, { abi, bytecode }, args, nonce) {
+  const { contractAddress } = await confirm(client, await client.deployContract({ abi, bytecode, args, nonce }));
   return { abi, address: contractAddress };
 }
 
 const [Token, Vault, Twin] = ["Token", "Vault", "Twin"].map(compile);
 const token = await deploy(l1, Token, [parseEther("1000")]);
-// The vault and the twin name each other, so the twin's address is computed in advance.
-const nonce = BigInt(await l2.getTransactionCount(account));
-const vault = await deploy(l1, Vault, [token.address, portal, getContractAddress({ from: account.address, nonce })]);
-const twin = await deploy(l2, Twin, [vault.address]);
+// The vault and the twin name each other, so the twin's address is computed in advance. If a deposit takes that nonce
+// meanwhile, the deployment must fail, because the vault would never release tokens for a twin at another address.
+const nonce = await l2.getTransactionCount(account);
+const twinAddress = getContractAddress({ from: account.address, nonce: BigInt(nonce) });
+const vault = await deploy(l1, Vault, [token.address, portal, twinAddress]);
+const twin = await deploy(l2, Twin, [vault.address], nonce);
 
 async function report(step) {
   const balance = async (client, contract, { address }) =>
