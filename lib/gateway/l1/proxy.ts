@@ -4,7 +4,7 @@ import { CODES, overLimit, RpcError, unavailable } from "@/lib/evm/rpc/errors";
 import { answer } from "@/lib/evm/rpc/jsonRpc";
 import { type L1Service, READ_METHODS } from "./types";
 
-/** Each may hold an answer of many megabytes. */
+/** Each may hold a response of many megabytes. */
 const OPEN_CALLS_MAX = 32;
 
 export function proxyL1(url: string): L1Service {
