@@ -59,6 +59,7 @@ test("a visitor moves ether with the forms, beside a second relaying tab and acr
   await startTable(page, network, "Start now with 1 seat");
   const other = network.adopt(await network.context.newPage()).page;
   await other.goto(page.url().replace("?", "?watch&"));
+  await expect(card(other, /^Layer 2/)).toContainText("0 ETH", { timeout: JOIN_MS });
   await page.bringToFront();
   const [l1, l2] = [card(page, /^Layer 1/), card(page, /^Layer 2/)];
   async function send(verb: string, amount: string): Promise<void> {

@@ -23,7 +23,7 @@ function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge
   const { detail } = useNodeState(node);
   return (
     <Scroller label="Bridge" className="@container relative min-h-0 flex-1 overflow-y-auto p-4">
-      <div className="mx-auto flex max-w-6xl flex-col gap-4">
+      <div className="group/bridge mx-auto flex max-w-6xl flex-col gap-4">
         <header>
           <div className="flex items-baseline justify-between gap-3">
             <h2 className="text-xl">Bridge to a Layer 1</h2>

@@ -23,7 +23,10 @@ export function PortalCard({ bridge, reading }: CardProps) {
   const { locked, portal, inbox, deposits, reporters, signers, view, settled, isFrozen } = reading;
   const newest = view.certified.at(-1)?.output;
   return (
-    <Card title="Portal on the L1" className="@3xl:order-none @xl:order-last @3xl:col-span-1 @xl:col-span-2">
+    <Card
+      title="Portal on the L1"
+      className="@max-xl:group-has-data-[state=running]/bridge:order-first @3xl:order-none @xl:order-last @3xl:col-span-1 @xl:col-span-2"
+    >
       <Amount wei={locked}>
         Locked in{" "}
         <span title={portal} className="font-mono">
@@ -57,8 +60,8 @@ export function PortalCard({ bridge, reading }: CardProps) {
             <span className="text-muted">The committee has signed none yet.</span>
           ) : (
             <>
-              #{newest.number} for L2 block {wholeWords(newest.l2BlockNumber)} ·{" "}
-              <Hash hash={newest.outputRoot.slice(2)} className="text-xs" />
+              #{newest.number} for L2 block {wholeWords(newest.l2BlockNumber)}{" "}
+              <Hash hash={newest.outputRoot.slice(2)} className="ml-2 text-xs" />
             </>
           )}
         </p>

@@ -69,7 +69,7 @@ function Playing({ play, hadFocus }: FocusProps & { readonly play: Play }) {
           {state === "running" ? "Stop" : "All stories"}
         </Button>
       </header>
-      <div className="grid @3xl:grid-cols-[1.3fr_1fr] grid-cols-1 gap-3">
+      <div className="grid @3xl:grid-cols-2 grid-cols-1 gap-3">
         <Narration play={play} />
         <Expectations play={play} />
       </div>

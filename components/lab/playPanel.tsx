@@ -117,7 +117,7 @@ export function Narration({ play }: { readonly play: Play }) {
       <p className={cn("text-muted text-sm", !(play.state === "running" && isLast) && "invisible")}>
         {isWaiting ? "Continue when you are ready." : "Still waiting for it to happen …"}
       </p>
-      <div className="flex flex-wrap items-center gap-2">
+      <div className="mt-auto flex flex-wrap items-center gap-2">
         <Button size="sm" variant="ghost" disabled={at === 0} onClick={() => setBack(back + 1)}>
           <ChevronLeft /> Back
         </Button>

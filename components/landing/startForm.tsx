@@ -70,7 +70,7 @@ export function StartForm() {
         You admit each joiner to a seat.
       </Switch>
       <Switch title="Ethereum chain" checked={form.ethereum} onChange={(ethereum) => change({ ethereum })}>
-        Every tab executes an EVM chain, with {form.settles ? "test ether from a Layer 1" : "a faucet for test ether"}.
+        Every tab executes an EVM chain, with {form.settles ? "bridged" : "a faucet for"} test ether.
       </Switch>
       {form.ethereum && (
         <Switch

@@ -47,7 +47,7 @@ const isPaidOut = ({ now, before }: Readings, wei: bigint): boolean =>
   wei > 0n && now.locked <= before.locked - wei && now.l1Balance > before.l1Balance + wei - ETHER / 100n;
 
 function obstacleOf(bridge: BridgeSight | undefined, l2Wei: bigint): string | null {
-  if (bridge === undefined) return "The portal is not deployed yet.";
+  if (bridge === undefined) return "The page has not found the portal yet.";
   if (bridge.isFrozen) return "The portal is frozen.";
   return bridge.l2Balance < l2Wei ? "It needs 1 ETH on the L2: deposit first." : null;
 }
@@ -166,7 +166,7 @@ const force: Scenario = {
       say: () =>
         "You send the same payment through the portal's inbox. The L2 executes it, although the censorship goes on.",
       act: () => ordered({ type: "force", ...PAYMENT }),
-      expects: "Bob has the 0.25 ETH, while the validators still censor him",
+      expects: "Bob has the 0.25 ETH, while he is still censored",
       holds: (bridge, scene) => isPaidOnce(bridge) && atWork(scene) !== null,
     },
     {
@@ -212,7 +212,7 @@ const flee: Scenario = {
       say: (scene) =>
         `You deposit 1 ETH. The table has ${readings(scene).now.deadlineSeconds} s to execute the deposit, but it makes no more blocks.`,
       act: () => ordered({ type: "deposit", wei: ETHER }),
-      expects: "The deadline passes without a block, and the deposit still waits",
+      expects: "The deadline passes, and the deposit still waits",
       holds: ({ now, before }, scene) =>
         now.secondsLeft === 0 && now.deposits.executed === before.deposits.executed && finalSince(scene) === 0,
       plusMs: 1_000 * DEADLINE_SECONDS_MAX,
@@ -227,7 +227,7 @@ const flee: Scenario = {
       say: () =>
         "This tab's own node proves your L2 balance against the last output. The portal pays it, without the table.",
       act: () => ordered({ type: "escape" }),
-      expects: "The portal has paid your L2 balance, while the table is stopped",
+      expects: "Your L2 balance is paid, while the table is stopped",
       holds: (bridge, scene) => isPaidOut(bridge, bridge.before.l2Balance) && atWork(scene) !== null,
     },
     {

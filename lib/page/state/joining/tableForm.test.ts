@@ -84,3 +84,10 @@ describe("starting a table", () => {
     [64, "43 of 64 must agree. The table keeps working if 21 validators are offline or dishonest."],
   ])("P2 for %i seats: %s", (seats, words) => expect(quorumSentence(seats)).toBe(words));
 });
+
+test("a table that settles has no faucet, and a deadline that outlasts its rounds", () => {
+  const evmOf = (preset: "live" | "whitepaper") =>
+    paramsOf({ ...emptyForm, preset, ethereum: true, settles: true }).evm;
+  expect(evmOf("live")).toMatchObject({ faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } });
+  expect(evmOf("whitepaper")?.l1?.deadlineSeconds).toBe(1_800);
+});

@@ -44,6 +44,8 @@ export interface TableForm {
 
 /** A visitor can wait this long for a freeze, and a hidden tab, whose timers run once a second, needs far less. */
 const DEADLINE_SECONDS = 60;
+/** A deposit needs about three blocks until an output covers it, so slow rounds need a longer deadline. */
+const DEADLINE_ROUNDS = 15;
 
 /** The protocol's maximum number of seats (P1). */
 const SEAT_CHOICES_MAX = 64;
@@ -129,7 +131,9 @@ export const PARAM_TEXTS: readonly ParamText[] = [
 /** The parameters of the table. A value that is not an integer becomes NaN. */
 export function paramsOf({ seats, preset, delegation, overrides, ethereum, settles }: TableForm): Params {
   const typed = Object.entries(overrides).map(([name, text]) => [name, readInteger(text)] as const);
-  const bridge = settles && { faucet: false, l1: { chainId: PRACTICE_L1.chainId, deadlineSeconds: DEADLINE_SECONDS } };
+  const roundMs = readInteger(overrides.roundMs ?? "") || PRESETS[preset].roundMs;
+  const deadlineSeconds = Math.max(DEADLINE_SECONDS, Math.ceil((DEADLINE_ROUNDS * roundMs) / 1_000));
+  const bridge = settles && { faucet: false, l1: { chainId: PRACTICE_L1.chainId, deadlineSeconds } };
   const chain = ethereum ? { evm: { ...defaultEvm(), ...bridge }, maxTxBytes: EVM_MAX_TX_BYTES } : {};
   const params = { ...unboundedParams({ ...PRESETS[preset], ...chain }), ...Object.fromEntries(typed), delegation };
   return withSealing(params, seats);
