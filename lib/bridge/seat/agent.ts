@@ -1,12 +1,11 @@
 /** Runs the seats that share one executor: gets their keys, reads the L1 for all of them, and submits their messages. */
 import { toHex } from "@/lib/base/bytes";
-import { isHandover } from "@/lib/bridge/format/output";
 import type { BridgeView, L1Endpoint, PortalReading } from "@/lib/bridge/format/view";
 import { checkL1, httpCall } from "@/lib/bridge/l1/call";
 import { readPortal } from "@/lib/bridge/l1/read";
 import { createStateSigner } from "@/lib/evm/certificates/signatures";
 import type { TableLink } from "@/lib/port/execution";
-import { createSeat, type Seat } from "./seat";
+import { awaitsLeaver, createSeat, type Seat } from "./seat";
 
 export interface AgentDeps {
   /** Without an endpoint, the seats still bind their keys and vote. */
@@ -44,7 +43,7 @@ export function startAgent(deps: AgentDeps): Agent {
     const view = deps.view();
     if (view === null) return;
     // B2: a former validator may have been restarted before it has voted.
-    const isHandingOver = view.open !== null && isHandover(view.open.output);
+    const isHandingOver = awaitsLeaver(view);
     for (const { link, signingKey } of deps.links()) {
       const isNew = signingKey === null ? isHandingOver && !held.has(link) : held.get(link)?.signingKey !== signingKey;
       if (isNew) void hold(link, signingKey);

@@ -3,6 +3,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import { DEPOSITS_AHEAD_MAX, type Deposit, depositHash } from "@/lib/bridge/format/deposit";
 import { type Body, encodeMessage } from "@/lib/bridge/format/messages";
 import { outputDigest } from "@/lib/bridge/format/output";
+import { ZERO_ADDRESS } from "@/lib/bridge/format/parts";
 import type { BridgeView, PortalReading, SeatView } from "@/lib/bridge/format/view";
 import type { StateSigner } from "@/lib/evm/certificates/signatures";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
@@ -72,6 +73,11 @@ export function createSeat(signer: StateSigner, binding: StateBinding | null): S
     },
   };
 }
+
+/** B2: whether an output is open whose committee has a former validator. That can be the handover, or an output before it. */
+export const awaitsLeaver = ({ open, committee, seats }: BridgeView): boolean =>
+  open !== null &&
+  committee.some((member) => member !== ZERO_ADDRESS && !seats.some(({ address }) => address === member));
 
 /** The next deposits, as many as the chain would remember and one report can hold. */
 function unaccepted({ accepted, executed }: BridgeView, { first, deposits }: PortalReading): readonly Deposit[] {

@@ -21,7 +21,8 @@ import { taggedHash } from "@/lib/protocol/crypto/hash";
 export const SEATS = ["a", "b", "c", "d"];
 export const NO_READING: PortalReading = { outputNumber: 0, l2BlockNumber: 0, isFrozen: false, first: 0, deposits: [] };
 
-export const signerOf = (name: string) => createStateSigner(`0x${toHex(taggedHash(`bridge key ${name}`))}`);
+export const secretOf = (name: string): Bytes => taggedHash(`bridge key ${name}`);
+export const signerOf = (name: string) => createStateSigner(`0x${toHex(secretOf(name))}`);
 
 /** One ether for the first test account. */
 export const depositAt = (index: number, fields: Partial<Deposit> = {}): Deposit => ({

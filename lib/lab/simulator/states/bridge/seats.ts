@@ -5,9 +5,8 @@ import { getPublicKey, sign } from "ox/Secp256k1";
 import { toBytes } from "ox/Signature";
 import type { Bytes } from "@/lib/base/bytes";
 import { decodeMessage, encodeMessage } from "@/lib/bridge/format/messages";
-import { isHandover } from "@/lib/bridge/format/output";
 import type { BridgeView, PortalReading } from "@/lib/bridge/format/view";
-import { createSeat, type Seat } from "@/lib/bridge/seat/seat";
+import { awaitsLeaver, createSeat, type Seat } from "@/lib/bridge/seat/seat";
 import type { StateSigner } from "@/lib/evm/certificates/signatures";
 import { drawFault, injectFault } from "@/lib/lab/simulator/faults/draws";
 import { noise } from "@/lib/lab/simulator/faults/envelopeMakers";
@@ -30,7 +29,7 @@ export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
   const view = worker?.executor.status().bridge;
   if (worker === null || view === undefined || host.node === null || host.paused !== null) return;
   const isBound = worker.boundKey !== null;
-  const isHandingOver = view.open !== null && isHandover(view.open.output);
+  const isHandingOver = awaitsLeaver(view);
   if (isBound ? !agents.get(worker)?.isBound : isHandingOver && !agents.has(worker)) {
     const signer = signerOf(run, host.index);
     const binding = isBound ? run.keys.bind(host.index, signer.address) : null;
