@@ -62,14 +62,43 @@ test("B3: a deposit's own bytes are no transaction of the log", async () => {
   expect(order([encodeDeposit(depositAt(0))]).blocks).toEqual([]);
 });
 
-test("B3: a flood that exhausts the allowance neither hides the reports nor skips the deposit", async () => {
+test("B3: a flood that exhausts the allowance neither hides the reports nor holds up the deposit", async () => {
   const { order, report, view, balance } = await createBoundBridge({ workPerSecond: 10_000_000 });
   const flood = Array.from({ length: 400 }, () => new Uint8Array(120_000));
   order([...flood, ...QUORUM.map((name) => report(name, { deposits: [depositAt(0)] }))]);
-  for (let second = 0; second < 12; second++) order(flood);
-  expect(view()).toMatchObject({ accepted: 1, executed: 0 });
-  for (let second = 0; second < 6; second++) order();
+  order(flood);
+  expect(view().open?.output.deposits).toBe(1);
   expect(balance(ALICE.address)).toBe(ETHER);
+});
+
+test("B3: deposits that go ahead of a flood pay their work", async () => {
+  const workPerSecond = 10_000_000;
+  const { order, report, chain, view } = await createBoundBridge({ workPerSecond });
+  const flood = Array.from({ length: 400 }, () => new Uint8Array(120_000));
+  // The call fails, and uses all its gas.
+  const deposits = Array.from({ length: 64 }, (_, at) => depositAt(at, { value: 10n ** 30n, gasLimit: 1_000_000 }));
+  order([...flood, ...QUORUM.map((name) => report(name, { deposits }))]);
+  for (let second = 0; second < 14; second++) {
+    expect(hashesIn(order(flood)).length).toBeLessThanOrEqual(5);
+    expect(chain.tip().pacing?.allowance).toBeGreaterThan(-5 * workPerSecond);
+  }
+  expect(view().executed).toBe(64);
+});
+
+test("B1: a forged message pays for the check of its signature", async () => {
+  const { order, report, chain } = await createBoundBridge({ workPerSecond: 10_000_000 });
+  const forged = report("stranger", {});
+  order(Array.from({ length: 100 }, () => forged));
+  expect(chain.tip().pacing?.allowance).toBe(40_000_000 - 100 * (68_000 + 2 * forged.length));
+});
+
+test("B4: reports count when a change of the seats has made them a quorum", async () => {
+  const { order, report, seat, view } = await createBoundBridge();
+  order(["a", "b"].map((name) => report(name, { isFrozen: true })));
+  seat(["a", "b", "c"]);
+  expect(view().isFrozen).toBe(false);
+  seat(["a", "b"]);
+  expect(view().isFrozen).toBe(true);
 });
 
 test("B3: deposits execute before the transactions of their table block", async () => {

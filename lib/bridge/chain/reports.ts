@@ -38,7 +38,7 @@ export function withReport(
 }
 
 /** The value that a quorum has reached lies between the reports of honest seats. */
-function withSightings(state: BridgeState): BridgeState {
+export function withSightings(state: BridgeState): BridgeState {
   const reached = (name: keyof OnL1): number => {
     const values = state.seats.map((seat) => Number(seat[name])).sort((a, b) => b - a);
     return values[quorum(values.length) - 1] ?? 0;

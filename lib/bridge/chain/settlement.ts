@@ -15,7 +15,7 @@ import type { Engine } from "@/lib/evm/engine/types";
 import { engineRecover } from "@/lib/evm/executor/engineRecover";
 import { awaitsBinding, wantedCommittee, withBinding, withCommittee, withSeats } from "./committee";
 import { withDueOutput, withVote } from "./outputs";
-import { withExecuted, withReport } from "./reports";
+import { withExecuted, withReport, withSightings } from "./reports";
 import { BRIDGE, type BridgeState, firstState } from "./state";
 import { viewOf } from "./view";
 
@@ -29,8 +29,8 @@ interface Bridge {
 
 /** B1: so many messages of a table block, for each seat and one leaver, are read whatever the allowance is. */
 const OWED_PER_SEAT = 4;
-/** Checking an Ed25519 signature in JavaScript (E11). */
-const BINDING_WORK = 60_000;
+/** E11: recovering a signer with the precompile, or checking an Ed25519 signature in JavaScript. */
+const SIGNATURE_WORK = 60_000;
 
 /** The genesis of a chain with a Layer 1, as `openChain` needs it. */
 export function withSettlement(genesis: EvmGenesis, engine: Engine): EvmGenesis {
@@ -65,9 +65,10 @@ function begin(bridge: Bridge, stored: Bytes, source: TableBlock, nowMs: number)
       owed--;
       const message = state.onL1.isFrozen ? null : decodeMessage(networkId, payload);
       if (message === null) return 0;
-      const isBinding = message.body.type === "binding" && awaitsBinding(state, message.body.signingKey);
-      state = withMessage(bridge, state, message, { tableId: id, height: source.height, nowMs });
-      return isBinding ? BINDING_WORK : 0;
+      const next = withMessage(bridge, state, message, { tableId: id, height: source.height, nowMs });
+      if (next === null) return 0;
+      state = next;
+      return SIGNATURE_WORK * (message.body.type === "binding" ? 2 : 1);
     },
     deposits: () =>
       state.waiting.map(({ deposit, tableId }) => {
@@ -80,7 +81,7 @@ function begin(bridge: Bridge, stored: Bytes, source: TableBlock, nowMs: number)
     isFrozen: () => state.onL1.isFrozen,
     pinnedFrom: () => state.onL1.l2BlockNumber,
     end(head, headState) {
-      if (source.seats !== undefined) state = withSeats(state, source.seats, nowMs);
+      if (source.seats !== undefined) state = withSightings(withSeats(state, source.seats, nowMs));
       if (!state.onL1.isFrozen) {
         const wanted = wantedCommittee(state, nowMs);
         state = withCommittee(state, wanted, (committee) => portalAddress({ networkId, committee, deadlineSeconds }));
@@ -97,12 +98,13 @@ function begin(bridge: Bridge, stored: Bytes, source: TableBlock, nowMs: number)
   };
 }
 
+/** Null if the message is of no use whoever has signed it. */
 function withMessage(
   { networkId, l1ChainId, recover }: Bridge,
   state: BridgeState,
   { body, digest, signature }: Message,
   carrier: { readonly tableId: string; readonly height: number; readonly nowMs: number },
-): BridgeState {
+): BridgeState | null {
   const signed = (hash: Hex, apply: (signer: Hex) => BridgeState): BridgeState => {
     const signer = recover(hash, signature);
     return signer === null ? state : apply(signer);
@@ -110,12 +112,12 @@ function withMessage(
   const { open, portal } = state;
   switch (body.type) {
     case "binding":
-      if (!awaitsBinding(state, body.signingKey)) return state;
+      if (!awaitsBinding(state, body.signingKey)) return null;
       return signed(digest(), (signer) => withBinding(state, { networkId, nowMs: carrier.nowMs }, body, signer));
     case "report":
       return signed(digest(), (signer) => withReport(state, signer, body, carrier));
     case "vote":
-      if (portal === null || open?.output.number !== body.number) return state;
+      if (portal === null || open?.output.number !== body.number) return null;
       return signed(outputDigest({ chainId: l1ChainId, portal: portal.address }, open.output), (signer) =>
         withVote(state, open, signer, `0x${toHex(signature)}`),
       );

@@ -136,19 +136,25 @@ function expire(draft: Draft, { arrivals, nowMs }: Paced): void {
 }
 
 function* takeSteps(rules: EvmRules, derivation: Derivation, draft: Draft, pacing: Paced, source: TableBlock) {
-  for (let gas = 0; pacing.allowance > 0 && gas < TABLE_BLOCK_GAS_MAX; yield) {
+  for (let gas = 0; gas < TABLE_BLOCK_GAS_MAX; yield) {
+    const isOverdrawn = pacing.allowance <= 0;
+    if (isOverdrawn && !mayOverdraw(rules, pacing)) return;
     const timestamp = timestampAt(pacing, pacing.nowMs);
     const isDue = pacing.owedBlocks > 0 || isIdle(rules, draft, pacing);
     const deposits = draft.settling?.deposits() ?? [];
+    if (isOverdrawn && deposits.length === 0) return;
     const hasWork = deposits.length > 0 || draft.queue.length > 0 || draft.faucet.unpaid.length > 0;
     if (!(isDue || hasWork) || (draft.params.blockSeconds === 1 && timestamp <= draft.head.timestamp)) return;
-    const metering = { keyless: rules.keyless, workMax: Math.max(pacing.allowance, STEP_WORK_MIN) };
+    const workMax = isOverdrawn
+      ? Math.min(rules.workPerSecond / 2, STEP_WORK_MIN)
+      : Math.max(pacing.allowance, STEP_WORK_MIN);
     const parent = draft.head;
     // B3: the deposits stand at the head of the queue only during the step, so that no bound of the queue can skip them.
     if (deposits.length > 0)
       draft.queue = [...deposits.map((it) => ({ ...it, tableHeight: source.height, tableIndex: 0 })), ...draft.queue];
-    const [context, candidates] = [contextAfter(draft, source, timestamp), candidatesOf(draft, CANDIDATES_MAX)];
-    const execution = executeStep(derivation, draft, context, candidates, metering);
+    const context = contextAfter(draft, source, timestamp);
+    const candidates = candidatesOf(draft, isOverdrawn ? deposits.length : CANDIDATES_MAX);
+    const execution = executeStep(derivation, draft, context, candidates, { keyless: rules.keyless, workMax });
     applyStep(derivation, draft, context, execution, isDue);
     if (draft.settling !== undefined) settleStep(draft, draft.settling, deposits.length, execution);
     pacing.allowance -= stepWork(candidates) + execution.work;
@@ -160,6 +166,10 @@ function* takeSteps(rules: EvmRules, derivation: Derivation, draft: Draft, pacin
     pacing.builtAtMs = pacing.nowMs;
   }
 }
+
+/** B3: payloads are free, so a flood that held up the deposits could freeze the portal. It cannot overdraw more than this. */
+const mayOverdraw = ({ workPerSecond }: EvmRules, { allowance, nowMs, builtAtMs }: Paced): boolean =>
+  allowance >= -BURST_SECONDS * workPerSecond && nowMs - builtAtMs >= 1_000;
 
 function settleStep(draft: Draft, settling: Settling, offered: number, { outcomes }: Execution): void {
   const included = outcomes.slice(0, offered).filter(({ type }) => type === "included").length;
