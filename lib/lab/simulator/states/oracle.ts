@@ -125,6 +125,7 @@ export function judgeStatus(run: StateRun, node: EvmNode, worker: Worker, status
   const { index, role, node: validator } = node.host;
   worker.isLoading = status.snapshot !== null;
   node.hasLoaded ||= worker.isLoading;
+  node.loadedBlock = Math.max(node.loadedBlock, status.snapshot?.blockNumber ?? 0);
   if (status.snapshot?.blockNumber === FORGED_NUMBER) fail("S26", `host ${index} downloads a forged state`);
   if (status.divergedAt !== null && node.health === "sound")
     fail("S29", `host ${index} has the right chain, but reports that it diverged at ${status.divergedAt}`);

@@ -112,6 +112,7 @@ function createNodes(world: World): EvmNode[] {
       durableHeight: 0,
       reports: [{ atMs: 0, keepFrom: 0 }],
       hasLoaded: false,
+      loadedBlock: 0,
       wasReady: false,
       worker: null,
     };

@@ -51,6 +51,8 @@ export interface EvmNode {
   readonly reports: { readonly atMs: number; readonly keepFrom: number }[];
   /** Whether it has ever begun to load a snapshot. */
   hasLoaded: boolean;
+  /** The newest block whose snapshot the node has begun to load. It may lack the states before it. */
+  loadedBlock: number;
   wasReady: boolean;
   worker: Worker | null;
 }

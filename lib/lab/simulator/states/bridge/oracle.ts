@@ -98,13 +98,14 @@ function judgeCertified(run: BridgeRun, view: BridgeView): void {
     fail("S36", `the set from height ${from} counts as settled, but has another committee`);
 }
 
-export function judgeNode({ books, l1, world }: BridgeRun, { host, hasLoaded }: EvmNode, chain: EvmChain): void {
+export function judgeNode({ books, l1, world }: BridgeRun, node: EvmNode, chain: EvmChain): void {
+  const { host, hasLoaded, loadedBlock } = node;
   const view = chain.bridge();
   if (JSON.stringify(view) !== books.views[chain.tableHeight()])
     fail("S36", `host ${host.index} has another bridge than the reference at table height ${chain.tableHeight()}`);
   if (hasLoaded && view?.executed) mark(world, "a node with a snapshot followed the bridge");
   const proved = l1.portal.newest?.l2BlockNumber ?? Number.POSITIVE_INFINITY;
-  if (!hasLoaded && proved <= chain.head().number && chain.stateAt(proved) === null)
+  if (proved >= loadedBlock && proved <= chain.head().number && chain.stateAt(proved) === null)
     fail("S36", `host ${host.index} lacks the state of block ${proved}, which the L1's newest output describes`);
 }
 
