@@ -86,7 +86,8 @@ function playBridge(states: StateRun): void {
   };
   for (const node of nodes) every(world, 100 + node.host.index, () => tendSeat(run, node));
   every(world, pick(random, [500, 1_500]), () => world.healed || deposit(run));
-  every(world, 700, () => attack(run));
+  // L4 needs a moment without pending transactions, and some tables order only two in a block.
+  every(world, 700, () => (world.healed && world.oracle.waiting > 0) || attack(run));
   every(world, pick(random, [300, 2_000, 9_000]), () => (isAbandoned && world.nowMs > chaosMs / 2) || relay(run));
   every(world, 1_000, () => {
     if (isAbandoned || (world.healed && !hasQuorum(run, (host) => !host.gone))) freeze(run);
