@@ -108,3 +108,23 @@ test.each([
   };
   await expect(hashesFrom(faulty, 0)).rejects.toThrow(/logs of block 3 lack the portal's deposit [01]/);
 });
+
+test("the gas that a wallet has estimated for a deposit is enough, whichever deposits come first", async () => {
+  const { call, mine, expectedHashes } = await createL1();
+  const args = [BOB.address, 1n, 21_000n, false, "0x"] as const;
+  const forced = {
+    to: portal,
+    data: encodeFunctionData({ abi: PORTAL_ABI, functionName: "depositTransaction", args }),
+  };
+  for (const count of [3, 6, 9]) {
+    const request = count === 9 ? { to: portal } : forced;
+    await mine({ to: BOB.address });
+    const gas = BigInt((await call("eth_estimateGas", [{ from: ALICE.address, ...request }])) as Hex);
+    await mine(...Array.from({ length: 3 }, () => ({ ...request, gas })));
+    expect(await expectedHashes()).toHaveLength(count);
+    // Some nodes estimate without any margin, so the cost must not even grow slightly.
+    const receipts = (await call("eth_getBlockReceipts", ["latest"])) as { gasUsed: Hex }[];
+    const [first = 0, ...later] = receipts.map(({ gasUsed }) => Number(gasUsed));
+    expect(Math.max(...later)).toBeLessThanOrEqual(first);
+  }
+});

@@ -3,6 +3,7 @@ pragma solidity ^0.8.28;
 
 import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {TrieProof} from "@openzeppelin/contracts/utils/cryptography/TrieProof.sol";
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {RLP} from "@openzeppelin/contracts/utils/RLP.sol";
 
 /// The L1 side of the bridge (B5): it holds the ether, keeps the inbox, and pays out against outputs that a committee has signed.
@@ -15,9 +16,10 @@ contract Portal {
         /// The payer on the L1, without an alias.
         address sender;
         uint48 timestamp;
-        /// The deposit's event is in this block, after `position` others. A reader therefore never searches the L1.
-        uint48 blockNumber;
         uint32 position;
+        /// The deposit's event is in this block, after `position` others. A reader therefore never searches the L1.
+        /// It shares a slot with `mint`, so that no slot is ever zero, which would be cheaper to store.
+        uint48 blockNumber;
         uint128 mint;
         bool refunded;
     }
@@ -136,7 +138,8 @@ contract Portal {
         require(output.committee == committeeHash, "Portal: not the present committee");
         require(keccak256(abi.encodePacked(members)) == committeeHash, "Portal: not the committee's members");
         require(output.deposits >= executedCount, "Portal: fewer deposits than before");
-        require(output.deposits <= inboxSize && output.inboxHash == inboxHash(output.deposits), "Portal: false inbox");
+        bytes32 inboxHash = lastOf(output.deposits).inboxHash;
+        require(output.deposits <= inboxSize && output.inboxHash == inboxHash, "Portal: false inbox");
         requireQuorum(digest(output), members, signatures);
 
         newest = output.number;
@@ -267,18 +270,19 @@ contract Portal {
         return newest;
     }
 
+    /// Other deposits can come between a wallet's estimate and the execution, so the gas must not depend on them.
     function deposit(address to, uint256 value, uint64 gasLimit, bytes memory data) private {
         require(!isFrozen, "Portal: frozen");
         require(msg.value <= type(uint128).max, "Portal: too much ether");
         address from = callerOnL2();
         uint64 index = inboxSize++;
-        bool sharesBlock = index > 0 && inbox[index - 1].blockNumber == block.number;
+        Deposit storage previous = lastOf(index);
         inbox[index] = Deposit({
-            inboxHash: keccak256(abi.encode(inboxHash(index), from, to, msg.value, value, gasLimit, keccak256(data))),
+            inboxHash: keccak256(abi.encode(previous.inboxHash, from, to, msg.value, value, gasLimit, keccak256(data))),
             sender: msg.sender,
             timestamp: uint48(block.timestamp),
+            position: uint32(Math.ternary(previous.blockNumber == block.number, previous.position + 1, 0)),
             blockNumber: uint48(block.number),
-            position: sharesBlock ? inbox[index - 1].position + 1 : 0,
             mint: uint128(msg.value),
             refunded: false
         });
@@ -295,9 +299,11 @@ contract Portal {
         }
     }
 
-    /// The hash of the first `count` deposits.
-    function inboxHash(uint64 count) private view returns (bytes32) {
-        return count == 0 ? bytes32(0) : inbox[count - 1].inboxHash;
+    /// The last of the first `count` deposits. For zero, the index wraps around to an entry that is always empty.
+    function lastOf(uint256 count) private view returns (Deposit storage) {
+        unchecked {
+            return inbox[count - 1];
+        }
     }
 
     function digest(Output calldata output) private view returns (bytes32) {
