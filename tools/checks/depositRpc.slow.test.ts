@@ -50,6 +50,8 @@ test("viem and ethers read a deposit, its receipt and its block", async () => {
   const [hash, { sourceHash, from, to, mint, value }] = [depositHash(PAID), PAID];
   const transaction = await client.getTransaction({ hash });
   expect(transaction).toMatchObject({ type: "deposit", sourceHash, from, to, mint, value, input: "0x1234" });
+  // Foundry's OP types refuse `isSystemTx: false`.
+  expect(transaction).not.toHaveProperty("isSystemTx", false);
   const receipt = await client.waitForTransactionReceipt({ hash: depositHash(FAILED) });
   expect(receipt).toMatchObject({ status: "reverted", gasUsed: 100_000n, effectiveGasPrice: 0n });
   expect((await client.getBlock({ includeTransactions: true })).transactions[0]).toEqual(transaction);

@@ -73,7 +73,8 @@ export function formatTransaction(tx: SignedTransaction, place: Place | null) {
     r: quantity(fields.r),
     s: quantity(fields.s),
   };
-  if (deposit) return { ...common, sourceHash: deposit.sourceHash, mint: quantity(deposit.mint), isSystemTx: false };
+  // op-geth omits an `isSystemTx` that is false, and Foundry cannot read one.
+  if (deposit) return { ...common, sourceHash: deposit.sourceHash, mint: quantity(deposit.mint) };
   return {
     ...common,
     ...(fields.chainId !== null && { chainId: quantity(fields.chainId) }),
