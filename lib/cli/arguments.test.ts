@@ -43,3 +43,10 @@ test("the usage names every option, and what it takes", () => {
   for (const name of Object.keys(SPEC)) expect(text).toContain(`--${name} `);
   expect(text).toContain("required");
 });
+
+test.each([
+  ["https://ada:secret@example.org/v2/0123456789", "https://example.org/v2/…"],
+  ["https://example.org?network=5&key=01234+56%2F789", "https://example.org?network=5&key=…"],
+])("the misplaced argument %s is refused without its secrets", (url, shown) => {
+  expect(parseOptions(SPEC, ["--json", url])).toEqual({ ok: false, error: expect.stringContaining(`${shown}'`) });
+});

@@ -1,5 +1,6 @@
 /** Parses command-line options. Each command declares its options; anything else is refused with an explanation. */
 import { parseArgs } from "node:util";
+import { withoutSecrets } from "@/lib/base/address";
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type CommandTitle, type HelpRow, helpText } from "./help";
@@ -52,7 +53,7 @@ export function parseOptions<S extends Record<string, OptionSpec>>(
     }
     return ok(parsed as Options<S>);
   } catch (error) {
-    return err(error instanceof Error ? error.message : String(error));
+    return refusalOf(error);
   }
 }
 
@@ -135,6 +136,9 @@ export function attemptParse<T>(parse: () => T): Result<T, string> {
   try {
     return ok(parse());
   } catch (error) {
-    return err(error instanceof Error ? error.message : String(error));
+    return refusalOf(error);
   }
 }
+
+/** Node repeats a misplaced argument, which may be a provider's URL with a key. */
+const refusalOf = (error: unknown) => err(withoutSecrets(error instanceof Error ? error.message : String(error)));

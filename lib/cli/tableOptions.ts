@@ -1,4 +1,5 @@
 /** The options that select a table. `--room` accepts a room code or a pasted link; a link also specifies the server. */
+import { loginOf } from "@/lib/base/address";
 import { addressIn, identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
@@ -72,9 +73,5 @@ export function readServer(server: string): Result<string, string> {
 export function passwordIn(address: string): Pick<TableWanted, "authorization"> {
   const { username = "", password = "" } = URL.canParse(addressIn(address)) ? new URL(addressIn(address)) : {};
   if (username === "" && password === "") return {};
-  // A URL percent-encodes both byte by byte, and `btoa` expects one character per byte.
-  const bytes = `${username}:${password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
-    String.fromCharCode(Number.parseInt(hex, 16)),
-  );
-  return { authorization: `Basic ${btoa(bytes)}` };
+  return { authorization: `Basic ${btoa(loginOf({ username, password }))}` };
 }

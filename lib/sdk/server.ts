@@ -1,6 +1,6 @@
 /** Where requests go and which credentials they carry. */
 
-import { withoutPassword } from "@/lib/base/address";
+import { loginOf, withoutPassword } from "@/lib/base/address";
 import { addressIn } from "@/lib/base/pasted";
 import { malformed } from "./refusals";
 
@@ -30,9 +30,8 @@ function credentialsOf({ username, password }: URL, given: string | undefined): 
   if (key !== undefined && /[^\x20-\x7e\xa0-\xff]/.test(key))
     throw malformed("got a key with a line break or another character that HTTP headers cannot carry");
   if (username === "" && password === "") return key === undefined ? {} : { authorization: `Bearer ${key}` };
-  // RFC 7617. A URL holds both percent-encoded, byte by byte, and `btoa` takes one character for each byte.
-  const bytes = `${username}:${password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
-    String.fromCharCode(Number.parseInt(hex, 16)),
-  );
-  return { authorization: `Basic ${btoa(bytes)}`, ...(key === undefined ? {} : { "x-api-key": key }) };
+  return {
+    authorization: `Basic ${btoa(loginOf({ username, password }))}`,
+    ...(key === undefined ? {} : { "x-api-key": key }),
+  };
 }

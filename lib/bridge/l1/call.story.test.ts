@@ -45,3 +45,17 @@ test("refuses another chain, and Ethereum's mainnet", async () => {
   await expect(checkL1(async () => "0x5", 900)).rejects.toThrow("serves chain 5, but the table settles on chain 900");
   await expect(checkL1(async () => "0x1", 1)).rejects.toThrow("Ethereum's mainnet");
 });
+
+test.each([
+  ["100%sure", "100%sure"],
+  ["p%40ss€", "p@ss€"],
+])("sends the password %s, and hides it where the endpoint repeats it", async (written, meant) => {
+  const { host } = await serve(({ headers: { authorization = "" } }, response) => {
+    const message = `${authorization} is ${Buffer.from(authorization.slice(6), "base64")}`;
+    response.end(JSON.stringify({ error: { message, data: message } }));
+  });
+  await expect(httpCall(`http://ada:${written}@${host}`)("eth_chainId")).rejects.toMatchObject({
+    message: `${host} refused eth_chainId: … is ada:…`,
+    data: expect.stringContaining(`ada:${meant}`),
+  });
+});

@@ -1,4 +1,6 @@
 /** JSON-RPC calls to an L1 over HTTP. A provider's URL often holds a key, so errors name only its host. */
+import { loginOf, secretsIn } from "@/lib/base/address";
+import { decoded } from "@/lib/base/pasted";
 
 export type Call = (method: string, params?: readonly unknown[]) => Promise<unknown>;
 
@@ -19,8 +21,6 @@ const TIMEOUT_MS = 10_000;
 /** An L1 block that is full of deposits has less than half of this in its logs. */
 const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
 const QUOTED_CHARS_MAX = 300;
-/** Shorter parts of a path, such as `api` and `v2`, are no keys. */
-const SECRET_CHARS_MIN = 8;
 
 /**
  * A user and a password in the URL become basic authentication. Redirects are refused. Calls are not repeated.
@@ -30,10 +30,10 @@ export function httpCall(url: string): Call {
   const target = URL.canParse(url) ? new URL(url) : null;
   if (target === null || !/^https?:$/.test(target.protocol))
     throw new Error("The endpoint's URL must start with http:// or https://.");
-  const { host, username, password, pathname, searchParams } = target;
-  const login = decodeURIComponent(`${username}:${password}`);
-  const parts = [username, ...pathname.split("/"), ...searchParams.values()];
-  const secrets = [password, ...parts.filter((part) => part.length >= SECRET_CHARS_MIN)].filter(Boolean);
+  const { host, username, password } = target;
+  const authorization = username + password && `Basic ${btoa(loginOf(target))}`;
+  // An endpoint may repeat a secret in any of the forms that it has seen.
+  const secrets = [authorization, ...secretsIn(target).flatMap((each) => [each, decoded(each)])].filter(Boolean);
   const quoted = (text: unknown): string =>
     secrets
       .reduce((rest, secret) => rest.replaceAll(secret, "…"), String(text))
@@ -41,7 +41,7 @@ export function httpCall(url: string): Call {
       .slice(0, QUOTED_CHARS_MAX);
   const headers = {
     "content-type": "application/json",
-    ...(login !== ":" && { authorization: `Basic ${btoa(login)}` }),
+    ...(authorization && { authorization }),
   };
   target.username = "";
   target.password = "";

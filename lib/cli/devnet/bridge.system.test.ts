@@ -105,7 +105,8 @@ describe("the bridge of a devnet", { timeout: 240_000 }, () => {
   test("works on anvil, whose chain ID the devnet leaves to it", { tags: "long" }, async () => {
     await installAnvil();
     await withAnvil(31_337, 0, async (_, url) => {
-      const started = await start(["--evm", "--l1-url", url]);
+      // The announcement leaves out the password.
+      const started = await start(["--evm", "--l1-url", url.replace("//", "//ada:secret@")]);
       expect(started.devnet).toMatchObject({ chainId: 31_338, l1: { rpc: url, chainId: 31_337 } });
       await useElevenActions(started);
       await started.stop();

@@ -5,6 +5,7 @@
  */
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { withoutSecrets } from "@/lib/base/address";
 import { err, ok, type Result } from "@/lib/base/result";
 import { onUnread, print } from "@/lib/cli/command";
 import { isWebRtcInstalled, keepGateway, type Launch } from "@/lib/cli/gateway/keepGateway";
@@ -137,7 +138,8 @@ async function whileReady(devnet: Devnet, table: KeptTable, ended: Promise<numbe
     const failed = (fault: unknown) => giveUp(`The devnet cannot start its bridge. ${messageOf(fault)}`);
     const portal = bridge && (await Promise.race([ended, bridge.ready]).catch(failed));
     if (typeof portal === "number") return portal;
-    await announce(devnet, table, table.l1 && portal && { l1: { rpc, chainId: table.l1.chainId, portal } });
+    const l1 = table.l1 && portal && { rpc: withoutSecrets(rpc), chainId: table.l1.chainId, portal };
+    await announce(devnet, table, l1 && { l1 });
     devnet.log.started(`listens at ${origin}`);
     return await ended;
   } finally {
