@@ -71,3 +71,7 @@ export interface L1Endpoint {
 
 /** The L1 that a web server runs for tables that have no other. */
 export const PRACTICE_L1 = { chainId: 900, path: "/api/v1/l1" } as const;
+
+/** A deposit or an output that waits longer than this is stalled. A public L1 finalizes a block within 20 minutes. */
+export const stallSeconds = ({ deadlineSeconds }: Pick<BridgeView, "deadlineSeconds">): number =>
+  Math.min(1_800, deadlineSeconds / 2);

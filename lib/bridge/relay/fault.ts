@@ -9,6 +9,7 @@ export const RELAYER_REASONS = [
   "fees",
   "false-inbox",
   "refused",
+  "stalled",
   "frozen",
 ] as const;
 

@@ -4,7 +4,7 @@
  */
 import { encodeData, fromAbi } from "ox/AbiFunction";
 import type { Hex } from "ox/Hex";
-import type { BridgeView, CertifiedView } from "@/lib/bridge/format/view";
+import { type BridgeView, type CertifiedView, stallSeconds } from "@/lib/bridge/format/view";
 import { type Call, checkL1, RpcRefusal } from "@/lib/bridge/l1/call";
 import { type PortalStatus, readStatus } from "@/lib/bridge/l1/read";
 import { PORTAL_ABI, portalAddress, portalDeployment } from "@/lib/bridge/portal/portal";
@@ -59,7 +59,9 @@ export function startRelayer(options: RelayerOptions): { close(): Promise<void> 
     for (let factor = 1; !isClosed; ) {
       const status = await round();
       if (isClosed) return;
-      factor = status.fault === null ? 1 : Math.min(2 * factor, BACKOFF_MAX);
+      // A stalled deposit is no reason to look less often, because the deadline is running.
+      const isWorking = status.fault === null || status.fault.reason === "stalled";
+      factor = isWorking ? 1 : Math.min(2 * factor, BACKOFF_MAX);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, factor * pollMs);
         wake = () => resolve(clearTimeout(timer));
@@ -108,6 +110,7 @@ function createRounds({ l1, l2, privateKey, patienceMs = 3_000, feeMax }: Relaye
       if (job && hash) status = { ...status, sent: { what: job.what, hash: turn.note(hash) } };
     }
     if (fresh instanceof RelayerFault) throw fresh;
+    if (portal !== null) checkDeposits(bridge, portal);
   }
 
   return async (): Promise<RelayerStatus> => {
@@ -119,6 +122,21 @@ function createRounds({ l1, l2, privateKey, patienceMs = 3_000, feeMax }: Relaye
 }
 
 const FROZEN = "The portal is frozen, and takes no further output. Users can withdraw, escape and get refunds.";
+
+/** Both endpoints can answer while the table is dead, or while its validators do not see the deposits. */
+function checkDeposits(bridge: BridgeView, { freezeAt, executed }: PortalStatus): void {
+  const waitedSeconds = Date.now() / 1_000 - (freezeAt - bridge.deadlineSeconds);
+  if (freezeAt === 0 || waitedSeconds <= stallSeconds(bridge)) return;
+  const cause =
+    bridge.executed > executed
+      ? "The L2 has executed it, but the portal has no output with it."
+      : "The L2 has not executed it. Check that the validators run, and check their --l1-url and --l1-depth.";
+  const when = new Date(freezeAt * 1_000).toISOString();
+  throw new RelayerFault(
+    "stalled",
+    `Deposit ${executed} waits, so anybody can freeze the portal from ${when} on. ${cause}`,
+  );
+}
 
 async function readBridge(l2: Call): Promise<BridgeView> {
   const bridge = (await l2("roundtable_getBridge").catch((error: unknown) => {

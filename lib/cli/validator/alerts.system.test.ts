@@ -41,7 +41,7 @@ const STATES: readonly (readonly [Vitals, readonly string[], Readonly<Record<str
     ["ValidatorSeesOtherState"],
   ],
   [executing({}, { l1Fault: null }), []],
-  [executing({}, { l1Fault: "the endpoint is down" }), ["ValidatorCannotReadL1"]],
+  [executing({}, { l1Fault: "the endpoint is down" }), ["ValidatorCannotReadL1", NOT_READY]],
   [executing({ divergedAt: 1 }), ["ValidatorStateDiverged"]],
   [executing({}, { status: null, failure: "the disk is full" }), ["ValidatorExecutorFailed", NOT_READY]],
   [WELL, [], { roundtable_state_certificate_age_seconds: "60x20" }],

@@ -36,6 +36,8 @@ export interface Execution {
   readonly failure: string | null;
   /** B3: why the seat cannot read the Layer 1, or null. Absent if the node does not read one. */
   readonly l1Fault?: string | null | undefined;
+  /** Roughly how long a certified output waits until this seat has seen it on the Layer 1. */
+  readonly l1LateMs?: number;
 }
 
 export interface KeptExecutor {
@@ -51,6 +53,7 @@ interface State extends ExecutionDeps {
   readonly link: TableLink;
   readonly log: ReturnType<typeof createStateLog>;
   readonly lateMs: ReturnType<typeof createLagClock>;
+  readonly l1LateMs: ReturnType<typeof createLagClock>;
   thread: Thread | null;
   restart: NodeJS.Timeout | undefined;
   pauseMs: number;
@@ -93,6 +96,7 @@ const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
   link: deps.linkOf(deps.session),
   log: createStateLog(deps.tell),
   lateMs: createLagClock(),
+  l1LateMs: createLagClock(),
   thread: null,
   restart: undefined,
   pauseMs: PAUSE_MS.first,
@@ -102,14 +106,19 @@ const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
   isClosed: false,
 });
 
-function read({ thread, failure, session, lateMs, l1, l1Fault, genesis }: State): Execution {
+function read({ thread, failure, session, lateMs, l1, l1Fault, l1LateMs, genesis }: State): Execution {
   const height = thread?.height() ?? null;
+  const { tip, seat } = session.store.getState().view;
+  const bridge = thread?.status()?.bridge;
+  const own = seat === null ? undefined : bridge?.seats[seat];
+  const certified = bridge?.certified.at(-1)?.output.number ?? 0;
   return {
     status: thread?.status() ?? null,
     height,
-    lateMs: lateMs(height ?? 0, session.store.getState().view.tip.height),
+    lateMs: lateMs(height ?? 0, tip.height),
     failure: failure?.detail ?? null,
     ...(l1 && genesis.params.l1 && { l1Fault }),
+    l1LateMs: l1LateMs(own?.outputNumber ?? certified, certified),
   };
 }
 

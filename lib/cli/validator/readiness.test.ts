@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { BridgeView } from "@/lib/bridge/format/view";
 import { block, counted, entered, IDLE, peerUp, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_SEAT } from "@/lib/trace/view";
@@ -17,6 +18,8 @@ const withClocks = (...offsMs: (number | null)[]): Vitals =>
 const LOADING = executing({ waiting: "it loads a snapshot" }, { height: null });
 const FAILED = executing({}, { failure: "the disk is full" });
 const lagging = (lateMs: number): Vitals => executing({}, { lateMs });
+const settling = (l1LateMs: number, bridge: Partial<BridgeView> = {}): Vitals =>
+  executing({ bridge: { deadlineSeconds: 604_800, isFrozen: false, ...bridge } as BridgeView }, { l1LateMs });
 const reasonsOf = (vitals: Vitals) => whyNotReady(vitals).map(({ reason }) => reason);
 
 test.each<[string, Vitals]>([
@@ -29,6 +32,7 @@ test.each<[string, Vitals]>([
   ["a validator that has seemed stuck only while its links opened", { ...STUCK, stuckMs: 1_000 }],
   ["an observer with one link", { ...observer("asked"), roundMs: 60_000, heightMs: 60_000 }],
   ["a newcomer that waits for a seat", observer("standing-in")],
+  ["a validator that waits for the finality of its Layer 1", settling(20 * 60_000)],
 ])("%s is ready", (_, vitals) => expect(whyNotReady(vitals)).toEqual([]));
 
 const SYNCED = viewOf([
@@ -73,6 +77,10 @@ test.each<[string, Vitals, string]>([
   ["loads a snapshot", LOADING, "executor-loading"],
   ["replays its Ethereum chain", executing({ isReady: false }), "executor-loading"],
   ["has an executor that hangs", lagging(60_000), "executor-behind"],
+  ["cannot read its Layer 1", executing({}, { l1Fault: "the endpoint is down" }), "l1-unreadable"],
+  ["has not seen an output on its Layer 1 for an hour", settling(3_600_000), "l1-behind"],
+  ["has not seen an output for half of a short deadline", settling(31_000, { deadlineSeconds: 60 }), "l1-behind"],
+  ["has a frozen portal", settling(3_600_000, { isFrozen: true }), "portal-frozen"],
   ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
 ])("a process that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));
 

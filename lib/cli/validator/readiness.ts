@@ -3,6 +3,7 @@
  * the table's newest block. `/ready`, the metrics, the log and `roundtable seats list` all use this one list of reasons.
  */
 import { countOf } from "@/lib/base/words";
+import { stallSeconds } from "@/lib/bridge/format/view";
 import type { Duties } from "@/lib/port/port";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
@@ -149,6 +150,16 @@ const CHECKS = {
     isLoaded(execution) &&
     execution.lateMs > EXECUTION_LATE_MS &&
     `the Ethereum chain's executor is ${Math.round(execution.lateMs / 1_000)} s behind the table`,
+  "portal-frozen": ({ execution }) =>
+    execution?.status?.bridge?.isFrozen === true &&
+    "the portal is frozen, so the Ethereum chain has ended, and users must escape",
+  "l1-unreadable": ({ execution }) =>
+    typeof execution?.l1Fault === "string" && `the validator cannot read the Layer 1: ${execution.l1Fault}`,
+  "l1-behind"({ execution }) {
+    const [bridge, seconds] = [execution?.status?.bridge, (execution?.l1LateMs ?? 0) / 1_000];
+    if (bridge === undefined || bridge.isFrozen || seconds <= stallSeconds(bridge)) return false;
+    return `the validator has not seen a certified output on the Layer 1 for ${Math.round(seconds)} s: no relayer works, --l1-url lags, or --l1-depth is too great`;
+  },
   backfilling: ({ view: { missing } }) => missing > 0 && `the validator lacks ${countOf(missing, "older block")}`,
 } as const satisfies Record<string, (started: Started) => string | false>;
 

@@ -1,0 +1,36 @@
+import { encodeResult, fromAbi } from "ox/AbiFunction";
+import { fromNumber } from "ox/Hex";
+import { expect, test } from "vitest";
+import { PORTAL_ABI } from "@/lib/bridge/portal/portal";
+import { type RelayerStatus, startRelayer } from "./relayer";
+
+const WEEK_SECONDS = 604_800;
+
+test.each([
+  [1_200, WEEK_SECONDS, undefined],
+  [3_600, WEEK_SECONDS, "stalled"],
+  [400, 600, "stalled"],
+])("a deposit that has waited %i s of %i s gives the fault %s", async (waitedSeconds, deadlineSeconds, reason) => {
+  const freezeAt = BigInt(Math.floor(Date.now() / 1_000) - waitedSeconds + deadlineSeconds);
+  const portal = [0n, 0n, 0n, 1n, freezeAt, false, fromNumber(0, { size: 32 })] as const;
+  const results: Readonly<Record<string, string>> = {
+    eth_chainId: "0x5",
+    eth_getBalance: "0x1",
+    eth_call: encodeResult(fromAbi(PORTAL_ABI, "status"), portal, { as: "Array" }),
+  };
+  const status = await new Promise<RelayerStatus>((resolve) => {
+    const relayer = startRelayer({
+      l1: async (method) => results[method],
+      l2: async () => ({
+        l1ChainId: 5,
+        deadlineSeconds,
+        portal: fromNumber(1, { size: 20 }),
+        executed: 0,
+        certified: [],
+      }),
+      privateKey: fromNumber(7, { size: 32 }),
+      onStatus: (first) => void relayer.close().then(() => resolve(first)),
+    });
+  });
+  expect(status.fault?.reason).toBe(reason);
+});
