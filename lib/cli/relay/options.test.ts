@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { readWanted } from "./options";
 
 const KEY = "5e".repeat(32);
@@ -25,4 +28,13 @@ test("takes the L1's URL and a key without 0x from variables", () => {
   expect(readWanted(["--room", "http://127.0.0.1:2/r/7QK4MZ2X", "--max-fee-gwei", "3"], env)).toMatchObject({
     value: { relayer: { privateKey: `0x${KEY}`, feeMax: 3_000_000_000n } },
   });
+});
+
+test("names the encoding of a key file that PowerShell has written", () => {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-relayer-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "relayer.hex");
+  writeFileSync(file, `\uFEFF${KEY}\r\n`, "utf16le");
+  const error = expect.stringContaining("save the file as UTF-8");
+  expect(readWanted([...URLS.split(" "), "--key-file", file], {})).toEqual({ ok: false, error });
 });

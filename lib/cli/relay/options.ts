@@ -4,6 +4,7 @@ import type { Hex } from "ox/Hex";
 import { fileFault } from "@/lib/base/fileFault";
 import { addressIn, serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
+import { savedText } from "@/lib/base/savedText";
 import { httpCall } from "@/lib/bridge/l1/call";
 import { FEE_GWEI_MAX, type RelayerOptions } from "@/lib/bridge/relay/relayer";
 import { addressOf } from "@/lib/bridge/user/sender";
@@ -88,6 +89,8 @@ function readKey(file: string, variable = ""): Result<Hex, string> {
   } catch (fault) {
     return err(`cannot read --key-file ${file}: ${fileFault(fault)}`);
   }
+  const saved = savedText(text);
+  if (!saved.ok) return err(`cannot read --key-file ${file}: ${saved.error}`);
   try {
     const key: Hex = `0x${KEY.exec(text.trim())?.[1]}`;
     addressOf(key);
