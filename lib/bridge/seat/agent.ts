@@ -14,7 +14,7 @@ export interface AgentDeps {
   links(): readonly { readonly link: TableLink; readonly signingKey: string | null }[];
   /** Null unless the executor has caught up. */
   view(): BridgeView | null;
-  /** Why the L1 cannot be read; null when it can be read again. */
+  /** Why the L1 cannot be read; null after the first reading, and when it can be read again. */
   onL1Fault?: ((text: string | null) => void) | undefined;
 }
 
@@ -85,7 +85,7 @@ function keepReading(deps: AgentDeps, { url, depth }: L1Endpoint, take: (reading
   const call = httpCall(url);
   const usualMs = depth === 0 ? PAUSE_MS.newest : PAUSE_MS.deeper;
   let [pauseMs, isChecked, isStopped] = [usualMs, false, false];
-  let fault: string | null = null;
+  let fault: string | null | undefined;
   let timer = setTimeout(turn);
 
   async function read(): Promise<void> {

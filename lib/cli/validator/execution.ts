@@ -60,7 +60,8 @@ interface State extends ExecutionDeps {
   failure: { readonly detail: string; readonly tipHeight: number } | null;
   /** If a new file fails soon, the file is probably not the cause, so it must not overwrite the one that was set aside. */
   isFileNew: boolean;
-  l1Fault: string | null;
+  /** Undefined until the first reading has ended. */
+  l1Fault: string | null | undefined;
   isClosed: boolean;
 }
 
@@ -102,7 +103,7 @@ const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
   pauseMs: PAUSE_MS.first,
   failure: null,
   isFileNew: false,
-  l1Fault: null,
+  l1Fault: undefined,
   isClosed: false,
 });
 
@@ -110,6 +111,8 @@ function read({ thread, failure, session, lateMs, l1, l1Fault, l1LateMs, genesis
   const height = thread?.height() ?? null;
   const { tip, seat } = session.store.getState().view;
   const bridge = thread?.status()?.bridge;
+  // A script that restarts validators in turn must not go on before the endpoint has answered.
+  const unread = bridge === undefined ? null : "the endpoint has not answered yet";
   const own = seat === null ? undefined : bridge?.seats[seat];
   const certified = bridge?.certified.at(-1)?.output.number ?? 0;
   return {
@@ -117,7 +120,7 @@ function read({ thread, failure, session, lateMs, l1, l1Fault, l1LateMs, genesis
     height,
     lateMs: lateMs(height ?? 0, tip.height),
     failure: failure?.detail ?? null,
-    ...(l1 && genesis.params.l1 && { l1Fault }),
+    ...(l1 && genesis.params.l1 && { l1Fault: l1Fault === undefined ? unread : l1Fault }),
     l1LateMs: l1LateMs(own?.outputNumber ?? certified, certified),
   };
 }
@@ -144,7 +147,7 @@ function start(state: State, isDamaged: boolean): void {
   thread.attach(link);
   void thread.ended.then((ending) => {
     state.thread = null;
-    state.l1Fault = null;
+    state.l1Fault = undefined;
     if (state.isClosed) return;
     // E19: a newcomer whose executor has failed must not take a seat.
     link.report({ keepFrom: 0, isReady: false });
@@ -161,8 +164,9 @@ function look(state: State): void {
 }
 
 function noteL1Fault(state: State, text: string | null): void {
-  if (text === state.l1Fault) return;
+  const before = state.l1Fault ?? null;
   state.l1Fault = text;
+  if (text === before) return;
   if (text === null) state.tell({ event: "l1-restored" });
   else state.tell({ event: "warning", code: "l1-unreadable", detail: `this validator reports no deposits: ${text}` });
 }
