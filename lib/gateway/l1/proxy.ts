@@ -6,26 +6,35 @@ import { type L1Service, READ_METHODS } from "./types";
 
 /** Each may hold a response of many megabytes. */
 const OPEN_CALLS_MAX = 32;
+/** Otherwise one batch would leave no place for the seats, and deposits would stop. */
+const CLIENT_CALLS_MAX = 16;
 
 export function proxyL1(url: string): L1Service {
   const call = httpCall(url);
-  let openCalls = 0;
+  /** The client of each open call. */
+  const callers: string[] = [];
 
-  async function pass(method: string, params: readonly unknown[]): Promise<unknown> {
-    if (openCalls >= OPEN_CALLS_MAX) throw overLimit(`${OPEN_CALLS_MAX} calls wait for the L1; try again later`);
-    openCalls++;
+  async function pass(client: string, method: string, params: readonly unknown[]): Promise<unknown> {
+    if (callers.length >= OPEN_CALLS_MAX) throw overLimit(`${OPEN_CALLS_MAX} calls wait for the L1; try again later`);
+    if (callers.filter((each) => each === client).length >= CLIENT_CALLS_MAX)
+      throw overLimit(`${CLIENT_CALLS_MAX} of your calls wait for the L1; send fewer in parallel`);
+    callers.push(client);
     try {
       // A third parameter of eth_call would override the state.
       return await call(method, params.slice(0, 2));
     } catch (fault) {
       throw fault instanceof RpcRefusal ? withoutText(fault) : unavailable("the server's L1 endpoint does not answer");
     } finally {
-      openCalls--;
+      callers.splice(callers.indexOf(client), 1);
     }
   }
 
-  const lookup = (name: string) => (READ_METHODS.includes(name) ? pass.bind(null, name) : undefined);
-  return { handle: (text) => answer(text, lookup, () => undefined), close: async () => undefined };
+  const lookupFor = (client: string) => (name: string) =>
+    READ_METHODS.includes(name) ? pass.bind(null, client, name) : undefined;
+  return {
+    handle: (text, { client }) => answer(text, lookupFor(client), () => undefined),
+    close: async () => undefined,
+  };
 }
 
 function withoutText({ code, data }: RpcRefusal): RpcError {

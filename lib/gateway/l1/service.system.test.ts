@@ -1,7 +1,7 @@
 /** The route of the Layer 1, with the real worker. */
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -73,6 +73,24 @@ test("with L1_URL, only reads are passed on, and no error shows the URL", async 
   onTestFinished(() => void talkative.close());
   const other = await open({ L1_URL: `http://127.0.0.1:${(talkative.address() as AddressInfo).port}/secret` });
   expect((await other.ask("eth_chainId")).error.message).toBe("the server's L1 endpoint has refused the call");
+});
+
+test("with L1_URL, one client's batch leaves room for the calls of others", async () => {
+  const held: ServerResponse[] = [];
+  const slow = createServer((_, response) => void held.push(response));
+  await once(slow.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void slow.close());
+  const key = "k".repeat(16);
+  const L1_URL = `http://127.0.0.1:${(slow.address() as AddressInfo).port}`;
+  const { url, ask } = await open({ L1_URL, API_KEYS: `a=${key}` });
+  const batch = Array.from({ length: 40 }, (_, id) => ({ jsonrpc: "2.0", id, method: "eth_chainId" }));
+  const many = fetch(url, { method: "POST", body: JSON.stringify(batch) });
+  await expect.poll(() => held.length, { timeout: 8_000 }).toBe(16);
+  const other = ask("eth_chainId", [], `?key=${key}`);
+  await expect.poll(() => held.length, { timeout: 8_000 }).toBe(17);
+  for (const response of held) response.end(JSON.stringify({ result: "0x384" }));
+  expect((await other).result).toBe("0x384");
+  expect((await (await many).json())[16].error.message).toContain("16 of your calls wait");
 });
 
 test("a practice L1 that has reached its size tells the cause", async () => {

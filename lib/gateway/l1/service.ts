@@ -12,12 +12,12 @@ export function createL1Service(deps: L1Deps): L1Service {
   const load = async () =>
     l1Url === undefined ? (await import("./practice")).keepPracticeL1(deps) : (await import("./proxy")).proxyL1(l1Url);
   return {
-    async handle(text, mayWrite) {
+    async handle(text, caller) {
       if (l1Url === undefined && evmChains === 0) return refuseAll(text, NO_CHAINS);
-      if (!mayWrite && requestsIn(text).some(({ method }) => !READ_METHODS.includes(method)))
+      if (!caller.mayWrite && requestsIn(text).some(({ method }) => !READ_METHODS.includes(method)))
         return refuseAll(text, NO_KEY);
       loaded ??= load();
-      return (await loaded).handle(text, mayWrite);
+      return (await loaded).handle(text, caller);
     },
     close: async () => (await loaded)?.close(),
   };

@@ -9,7 +9,7 @@ export interface L1Deps {
 
 export interface L1Service {
   /** Answers a JSON-RPC request or batch. Never rejects. */
-  handle(text: string, mayWrite: boolean): Promise<string>;
+  handle(text: string, caller: { readonly client: string; readonly mayWrite: boolean }): Promise<string>;
   close(): Promise<void>;
 }
 

@@ -95,7 +95,7 @@ export async function replyToL1(deps: AppDeps, exchange: Exchange): Promise<Repl
   if (!caller.ok) return problemReply(caller.error);
   if (l1 === undefined) return problemReply(refuse("unknown-endpoint", "a standalone gateway serves no Layer 1"));
   const mayWrite = !settings.writesNeedKey || caller.value.key !== null;
-  return replyWith(exchange, caller.value, (text) => l1.handle(text, mayWrite));
+  return replyWith(exchange, caller.value, (text) => l1.handle(text, { client: exchange.client, mayWrite }));
 }
 
 async function replyWith(
