@@ -1,10 +1,11 @@
 /** Keeps the thread of the practice L1 (lib/bridge/practice). It starts with a request, and ends after a while without any. */
 import { join } from "node:path";
 import { practiceGenesis } from "@/lib/bridge/practice/genesis";
-import { overLimit, unavailable } from "@/lib/evm/rpc/errors";
+import { unavailable } from "@/lib/evm/rpc/errors";
 import { refuseAll } from "@/lib/evm/rpc/jsonRpc";
 import { BOUNDS } from "@/lib/gateway/evm/capacity";
 import { type Ending, startThread, type Thread } from "@/lib/gateway/evm/thread";
+import { createPlaces } from "./places";
 import type { L1Deps, L1Service } from "./types";
 
 const FILE = "practice-l1.db";
@@ -25,7 +26,8 @@ const CAUSES: Readonly<Record<Ending, string>> = {
 export function keepPracticeL1({ folder, settings, report }: L1Deps): L1Service {
   let thread: Thread | null = null;
   let ended = { cause: CAUSES.closed, restartAtMs: 0 };
-  let openRequests = 0;
+  const places = createPlaces(OPEN_REQUESTS_MAX);
+  const inTurn = createTurns();
   const unused = setTimeout(() => void thread?.close(), UNUSED_MS).unref();
 
   function start(): Thread {
@@ -56,15 +58,14 @@ export function keepPracticeL1({ folder, settings, report }: L1Deps): L1Service 
   }
 
   return {
-    async handle(text) {
-      if (openRequests >= OPEN_REQUESTS_MAX)
-        return refuseAll(text, overLimit(`the practice L1 has ${OPEN_REQUESTS_MAX} open requests; try again later`));
+    async handle(text, { client }) {
+      const refusal = places.take(client);
+      if (refusal !== null) return refuseAll(text, refusal);
       if (thread === null && performance.now() >= ended.restartAtMs) thread = start();
       unused.refresh();
       const asked = thread;
-      openRequests++;
-      const response = await asked?.request(text, null, true);
-      openRequests--;
+      const response = asked && (await inTurn(asked, client, text));
+      places.release(client);
       if (typeof response === "string") return response;
       await asked?.ended;
       return refuseAll(text, unavailable(`the practice L1 ${ended.cause}`));
@@ -73,5 +74,22 @@ export function keepPracticeL1({ folder, settings, report }: L1Deps): L1Service 
       clearTimeout(unused);
       await thread?.close();
     },
+  };
+}
+
+/** A batch can occupy the thread for seconds, so the thread gets a client's next request only when it has begun the previous one. */
+function createTurns() {
+  const turns = new Map<string, Promise<unknown>>();
+  return async (thread: Thread, client: string, text: string) => {
+    const turn = Promise.resolve(turns.get(client)).then(async () => {
+      const response = thread.request(text, null, true);
+      // The thread answers this empty batch as soon as it is free, even if the request still waits for a transaction.
+      await thread.request("[]", null, true);
+      return { response };
+    });
+    turns.set(client, turn);
+    const { response } = await turn;
+    if (turns.get(client) === turn) turns.delete(client);
+    return response;
   };
 }

@@ -1,31 +1,27 @@
 /** Passes the reads of seats on to the operator's `L1_URL`. The URL may hold a key, so no text of the endpoint's errors is passed back. */
 import { httpCall, RpcRefusal } from "@/lib/bridge/l1/call";
-import { CODES, overLimit, RpcError, unavailable } from "@/lib/evm/rpc/errors";
+import { CODES, RpcError, unavailable } from "@/lib/evm/rpc/errors";
 import { answer } from "@/lib/evm/rpc/jsonRpc";
+import { createPlaces } from "./places";
 import { type L1Service, READ_METHODS } from "./types";
 
 /** Each may hold a response of many megabytes. */
 const OPEN_CALLS_MAX = 32;
-/** Otherwise one batch would leave no place for the seats, and deposits would stop. */
-const CLIENT_CALLS_MAX = 16;
 
 export function proxyL1(url: string): L1Service {
   const call = httpCall(url);
-  /** The client of each open call. */
-  const callers: string[] = [];
+  const places = createPlaces(OPEN_CALLS_MAX);
 
   async function pass(client: string, method: string, params: readonly unknown[]): Promise<unknown> {
-    if (callers.length >= OPEN_CALLS_MAX) throw overLimit(`${OPEN_CALLS_MAX} calls wait for the L1; try again later`);
-    if (callers.filter((each) => each === client).length >= CLIENT_CALLS_MAX)
-      throw overLimit(`${CLIENT_CALLS_MAX} of your calls wait for the L1; send fewer in parallel`);
-    callers.push(client);
+    const refusal = places.take(client);
+    if (refusal !== null) throw refusal;
     try {
       // A third parameter of eth_call would override the state.
       return await call(method, params.slice(0, 2));
     } catch (fault) {
       throw fault instanceof RpcRefusal ? withoutText(fault) : unavailable("the server's L1 endpoint does not answer");
     } finally {
-      callers.splice(callers.indexOf(client), 1);
+      places.release(client);
     }
   }
 

@@ -51,6 +51,21 @@ test("the practice L1 starts with its first request, pays from its faucet, keeps
   expect((await second.ask("eth_getBlockByNumber", [blockNumber, false])).result).toEqual(paid);
 });
 
+test("the practice L1 answers a client before the backlog of another", async () => {
+  const key = "k".repeat(16);
+  const { ask } = await open({ API_KEYS: `a=${key}` });
+  await ask("eth_chainId");
+  let answered = 0;
+  // The code loops until its gas is used up.
+  const backlog = Array.from({ length: 12 }, () =>
+    ask("eth_call", [{ data: "0x5b5f56", gas: "0x989680" }, "latest"]).then(() => answered++),
+  );
+  await Promise.race(backlog);
+  await ask("eth_chainId", [], `?key=${key}`);
+  expect(answered).toBeLessThan(10);
+  await Promise.all(backlog);
+});
+
 test("with API_WRITE=keys, a client without a key can only read", async () => {
   const key = "k".repeat(16);
   const { ask } = await open({ API_WRITE: "keys", API_KEYS: `a=${key}` });
@@ -90,7 +105,7 @@ test("with L1_URL, one client's batch leaves room for the calls of others", asyn
   await expect.poll(() => held.length, { timeout: 8_000 }).toBe(17);
   for (const response of held) response.end(JSON.stringify({ result: "0x384" }));
   expect((await other).result).toBe("0x384");
-  expect((await (await many).json())[16].error.message).toContain("16 of your calls wait");
+  expect((await (await many).json())[16].error.message).toContain("16 of your requests wait");
 });
 
 test("a practice L1 that has reached its size tells the cause", async () => {
