@@ -38,7 +38,7 @@ export function describeRpcRoute(app: OpenAPIHono): void {
     response: messages,
   });
   describeEndpoint(app, {
-    id: "callL1",
+    id: "callLayerOne",
     method: "post",
     path: L1_PATH,
     what: "Executes an Ethereum JSON-RPC request or batch on the practice Layer 1, or passes reads on to the operator's `L1_URL`.",
