@@ -8,7 +8,10 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { type Hex, parseEther } from "viem";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import type { BridgeView } from "@/lib/bridge/format/view";
 import { httpCall } from "@/lib/bridge/l1/call";
+import { readStatus } from "@/lib/bridge/l1/read";
 import { programArgs } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { installAnvil, withAnvil } from "@/tools/bench/evm/nodes";
@@ -61,8 +64,16 @@ describe("the bridge of a devnet", { timeout: 240_000 }, () => {
       expect(first.devnet.l1).toMatchObject({ rpc: `${first.devnet.url}/api/v1/l1`, chainId: 900 });
       await useElevenActions(first);
 
-      const receipt = await first.user.withdraw(BOB, ETHER);
+      // Nodes prune only the states before the output that the seats have seen on the L1.
       const l2 = httpCall(first.devnet.rpc);
+      const { outputNumber } = present(
+        await readStatus(httpCall(first.devnet.l1.rpc), first.devnet.l1.portal),
+        "the portal",
+      );
+      const seen = async () => ((await l2("roundtable_getBridge")) as BridgeView).l1OutputNumber;
+      await expect.poll(seen, { timeout: 60_000 }).toBeGreaterThanOrEqual(outputNumber);
+
+      const receipt = await first.user.withdraw(BOB, ETHER);
       await l2("evm_mine");
       await l2("evm_increaseTime", [20 * 60]);
       await l2("anvil_mine", [200]);
