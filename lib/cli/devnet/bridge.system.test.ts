@@ -8,10 +8,7 @@ import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { type Hex, parseEther } from "viem";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { present } from "@/lib/base/assert";
-import type { BridgeView } from "@/lib/bridge/format/view";
 import { httpCall } from "@/lib/bridge/l1/call";
-import { readStatus } from "@/lib/bridge/l1/read";
 import { programArgs } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { installAnvil, withAnvil } from "@/tools/bench/evm/nodes";
@@ -64,20 +61,14 @@ describe("the bridge of a devnet", { timeout: 240_000 }, () => {
       expect(first.devnet.l1).toMatchObject({ rpc: `${first.devnet.url}/api/v1/l1`, chainId: 900 });
       await useElevenActions(first);
 
-      // Nodes prune only the states before the output that the seats have seen on the L1.
-      const l2 = httpCall(first.devnet.rpc);
-      const { outputNumber } = present(
-        await readStatus(httpCall(first.devnet.l1.rpc), first.devnet.l1.portal),
-        "the portal",
-      );
-      const seen = async () => ((await l2("roundtable_getBridge")) as BridgeView).l1OutputNumber;
-      await expect.poll(seen, { timeout: 60_000 }).toBeGreaterThanOrEqual(outputNumber);
-
       const receipt = await first.user.withdraw(BOB, ETHER);
+      const l2 = httpCall(first.devnet.rpc);
       await l2("evm_mine");
       await l2("evm_increaseTime", [20 * 60]);
       await l2("anvil_mine", [200]);
-      await expect(l2("eth_getBalance", [BOB, "0x1"])).rejects.toThrow("is not available");
+      // Only a new block prunes, and never the states of the last seconds' certificates (E19) or of the L1's output (B4).
+      const oldBalance = () => l2("evm_mine").then(() => l2("eth_getBalance", [BOB, "0x1"]).catch(String));
+      await expect.poll(oldBalance, { timeout: 60_000, interval: 250 }).toContain("is not available");
       await first.stop();
 
       const { devnet, user, stop } = await start(data);
