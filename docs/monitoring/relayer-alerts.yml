@@ -16,7 +16,7 @@ groups:
       - alert: PortalNearFreeze
         expr: roundtable_relayer_freeze_seconds < roundtable_relayer_deadline_seconds / 2 and roundtable_relayer_frozen == 0
         annotations:
-          summary: "A deposit waits, and anybody can freeze the portal in {{ $value | humanizeDuration }}"
+          summary: "A deposit waits, and any account can freeze the portal in {{ $value | humanizeDuration }}"
       - alert: PortalFrozen
         expr: roundtable_relayer_frozen == 1
         annotations:

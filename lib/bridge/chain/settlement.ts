@@ -98,7 +98,7 @@ function begin(bridge: Bridge, stored: Bytes, source: TableBlock, nowMs: number)
   };
 }
 
-/** Null if the message is of no use whoever has signed it. */
+/** Null if the message can have no effect, whichever key has signed it. */
 function withMessage(
   { networkId, l1ChainId, recover }: Bridge,
   state: BridgeState,

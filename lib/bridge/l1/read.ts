@@ -16,7 +16,7 @@ export interface PortalStatus {
   /** How many deposits the newest output has executed. */
   readonly executed: number;
   readonly depositCount: number;
-  /** The L1's time in seconds from which anybody can freeze the portal; 0 if no deposit waits. */
+  /** The L1's time in seconds from which any account can freeze the portal; 0 if no deposit waits. */
   readonly freezeAt: number;
   readonly frozen: boolean;
   /** The hash of the committee that must sign the next output. */

@@ -1,6 +1,6 @@
 /**
  * The worker's loop of the practice L1: an Ethereum chain without a table. This loop makes the table's blocks itself, one for
- * each submission. A request makes one too if the newest is a second old, so the time advances only while somebody looks.
+ * each submission. A request makes one too if the newest is a second old, so the time advances only while a client sends requests.
  */
 import { toHex } from "@/lib/base/bytes";
 import { openChain } from "@/lib/evm/chain/chain";

@@ -1,6 +1,6 @@
 /**
  * B5: deploys the portal, and submits the handovers and the newest certified output to it. A relayer stores nothing:
- * each round compares the two chains, and sends at most one transaction. It needs no trust, so anybody can run one.
+ * each round compares the two chains, and sends at most one transaction. It needs no trust, so any L1 account can relay.
  */
 import { encodeData, fromAbi } from "ox/AbiFunction";
 import type { Hex } from "ox/Hex";
@@ -134,7 +134,7 @@ function checkDeposits(bridge: BridgeView, { freezeAt, executed }: PortalStatus)
   const when = new Date(freezeAt * 1_000).toISOString();
   throw new RelayerFault(
     "stalled",
-    `Deposit ${executed} waits, so anybody can freeze the portal from ${when} on. ${cause}`,
+    `Deposit ${executed} waits, so any account can freeze the portal from ${when} on. ${cause}`,
   );
 }
 

@@ -10,7 +10,7 @@ const PREFIX = "roundtable_relayer_";
 const GAUGES: readonly (readonly [string, string, (status: RelayerStatus) => number | boolean | undefined])[] = [
   [
     "freeze_seconds",
-    "Time until anybody can freeze the portal; the whole deadline while no deposit waits",
+    "Time until any account can freeze the portal; the whole deadline while no deposit waits",
     freezeSeconds,
   ],
   ["deadline_seconds", "How long a deposit may wait for an output", ({ bridge }) => bridge?.deadlineSeconds],
