@@ -78,6 +78,10 @@ contract Portal {
     uint64 private constant DEPOSIT_GAS_MAX = 1_000_000;
     uint256 private constant DEPOSIT_BYTES_MAX = 16 * 1024;
     uint64 private constant PAYMENT_GAS = 100_000;
+    /// The L2 executes this much gas of deposits in a second, however costly their code is.
+    uint256 private constant DEPOSIT_GAS_PER_SECOND = 500_000;
+    /// For each backlog of this size, a deposit burns its gas limit once on the L1.
+    uint256 private constant BACKLOG_STEP_GAS = 10_000_000;
     /// The most that a call costs its caller: a cold account, its delegate, a value and a new account.
     uint256 private constant CALL_GAS = 40_000;
     uint160 private constant ALIAS_OFFSET = uint160(0x1111000000000000000000000000000000001111);
@@ -99,6 +103,8 @@ contract Portal {
     uint64 private executedCount;
     uint64 private inboxSize;
     bool private isFrozen;
+    /// When the backlog of deposits will be gone: a timestamp, times `DEPOSIT_GAS_PER_SECOND`.
+    uint56 private backlogEnd;
     mapping(uint256 index => Deposit) private inbox;
     /// Older outputs stay, so that a newer one does not invalidate a proof that is under way.
     mapping(uint256 number => StoredOutput) private outputs;
@@ -270,10 +276,11 @@ contract Portal {
         return newest;
     }
 
-    /// Other deposits can come between a wallet's estimate and the execution, so the gas must not depend on them.
+    /// Other deposits can come between a wallet's estimate and the execution, so the gas depends on them only in a flood.
     function deposit(address to, uint256 value, uint64 gasLimit, bytes memory data) private {
         require(!isFrozen, "Portal: frozen");
         require(msg.value <= type(uint128).max, "Portal: too much ether");
+        chargeFor(gasLimit);
         address from = callerOnL2();
         uint64 index = inboxSize++;
         Deposit storage previous = lastOf(index);
@@ -287,6 +294,19 @@ contract Portal {
             refunded: false
         });
         emit TransactionDeposited(from, to, 0, abi.encodePacked(msg.value, value, gasLimit, false, data));
+    }
+
+    /// The L2 skips no deposit, so an unbounded backlog would allow a freeze. A price bounds the backlog, because an L1 block
+    /// has limited gas. A quota would too, but whoever uses up a quota could keep all forced transactions out.
+    function chargeFor(uint64 gasLimit) private {
+        uint256 nowGas = block.timestamp * DEPOSIT_GAS_PER_SECOND;
+        uint256 backlog = Math.saturatingSub(backlogEnd, nowGas);
+        backlogEnd = uint56(nowGas + backlog + gasLimit);
+        uint256 price = gasLimit * (backlog / BACKLOG_STEP_GAS);
+        uint256 left = gasleft();
+        require(left > price, "Portal: too little gas for the backlog of deposits");
+        left -= price;
+        while (gasleft() > left) {}
     }
 
     /// An account with a key is the same on both chains, also with a delegation (EIP-7702). A contract acts as its alias,

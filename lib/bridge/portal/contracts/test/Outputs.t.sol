@@ -159,6 +159,39 @@ contract Outputs is Table {
         portal.depositTransaction{value: 1 << 128}(BOB, 0, 21_000, false, "");
     }
 
+    /// Zero if the portal has refused the deposit.
+    function gasOfDeposit(uint64 gasLimit, uint256 gas) private returns (uint256) {
+        try portal.depositTransaction{gas: gas}(BOB, 0, gasLimit, false, "") {
+            return vm.lastCallGas().used;
+        } catch {
+            return 0;
+        }
+    }
+
+    function test_prices_a_deposit_only_while_there_is_a_backlog() external {
+        gasOfDeposit(1_000_000, 200_000);
+        uint256 usual = gasOfDeposit(1_000_000, 200_000);
+        for (uint256 i = 2; i < 10; i++) vm.assertEq(gasOfDeposit(1_000_000, 200_000), usual);
+        vm.expectRevert("Portal: too little gas for the backlog of deposits");
+        portal.depositTransaction{gas: 200_000}(BOB, 0, 1_000_000, false, "");
+        vm.assertEq((gasOfDeposit(100_000, 1_000_000) - usual + 500) / 1_000, 100);
+        vm.warp(block.timestamp + 1);
+        vm.assertLe(gasOfDeposit(100_000, 1_000_000), usual);
+    }
+
+    /// For ten minutes, the flood fills blocks of 12,000,000 gas, one in 12 seconds.
+    function test_a_flood_leaves_a_bounded_backlog_and_an_affordable_deposit() external {
+        uint256 accepted = 0;
+        for (uint256 time = 12; time <= 600; time += 12) {
+            vm.warp(1_000 + time);
+            uint256 left = 12_000_000;
+            for (uint256 used; (used = gasOfDeposit(1_000_000, left)) > 0; left -= used) accepted += 1_000_000;
+            vm.assertLe(accepted, time * 500_000 + 40_000_000);
+        }
+        vm.assertLe(300_000_000, accepted);
+        require(gasOfDeposit(100_000, 400_000) > 0);
+    }
+
     function test_aliases_a_contract_but_not_a_delegated_account() external {
         vm.etch(BOB, abi.encodePacked(hex"ef0100", wallet));
         address[3] memory payers = [ALICE, BOB, address(wallet)];
