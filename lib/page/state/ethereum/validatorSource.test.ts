@@ -11,7 +11,7 @@ const range = (first: number, last: number) => Array.from({ length: last - first
 const pass = (ms = 100) => vi.advanceTimersByTimeAsync(ms);
 
 /** The worker takes a millisecond for each list. */
-function open(params = defaultEvm()) {
+function open(params = defaultEvm(), onAppend = () => {}) {
   const validator = createTestValidator();
   const heights: number[] = [];
   const reports: Progress[] = [];
@@ -20,6 +20,7 @@ function open(params = defaultEvm()) {
     (wake) => validatorSource({ session: validator.session, genesis: { params }, onProgress }, wake),
     (blocks) => {
       heights.push(...blocks.map(({ height }) => height));
+      onAppend();
       after(1, () => feed.appended(heights.at(-1) ?? 0));
     },
   );
@@ -139,6 +140,23 @@ test("a reloaded tab is live only when it has heard from its peers and has all o
   grow(8);
   await pass(1_100);
   expect(reports.at(-1)?.status).toBe("live");
+});
+
+test("becomes live although another block is final after each read", async () => {
+  const { feed, grow, chain, reports } = open(defaultEvm(), () => grow(chain.tip + 1));
+  grow(40);
+  feed.appended(0);
+  await pass();
+  expect(reports.at(-1)?.status).toBe("live");
+});
+
+test("does not wait for ever for silent peers, because an escape needs the chain (B5)", async () => {
+  const { feed, grow, session, reports } = open();
+  session.store.setState({ online: null });
+  grow(5);
+  feed.appended(5);
+  await pass(16_000);
+  expect([reports[0]?.status, reports.at(-1)?.status]).toEqual(["syncing", "live"]);
 });
 
 test("gives nothing after it is closed, also of a read that had begun", async () => {

@@ -19,17 +19,25 @@ export interface SourceDeps {
 
 /** A node that has been level with the table stays live while it trails by at most this many blocks. */
 const LIVE_BLOCKS = 16;
+/** As in P34. The validators of a dead table send nothing, and a tab that trails may get blocks but no votes. */
+const PEERS_MS = 15_000;
 
 export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource {
   const { session, onProgress } = deps;
   const source = sessionBlocks(session, deps.genesis, wake);
   let isLevel = false;
+  /** The height that makes the node level. It does not follow the tip, which a busy tab may never reach. */
+  let goal: number | null = null;
+  let unheardSinceMs: number | null = null;
 
   /** @param height the last block that the worker has or is about to get */
   function progressAt(height: number): Progress {
     const state = session.store.getState();
-    const lacking = source.tip() - height;
-    isLevel = !awaitsPeers(state) && lacking <= (isLevel ? LIVE_BLOCKS : 0);
+    unheardSinceMs = awaitsPeers(state) ? (unheardSinceMs ?? performance.now()) : null;
+    const isOutdated = source.tip() - height > LIVE_BLOCKS || (!isLevel && state.view.behindBy > 0);
+    if (unheardSinceMs !== null && performance.now() - unheardSinceMs < PEERS_MS) goal = null;
+    else if (goal === null || isOutdated) goal = source.tip();
+    isLevel = goal !== null && height >= Math.min(goal, source.tip());
     return isLevel ? LIVE : syncing(null);
   }
 
