@@ -48,6 +48,17 @@ describe("asking for a table", () => {
     expect(await createTable(answering(201, created), emptyForm)).toEqual({ ok: true, value: created });
   });
 
+  test.each([
+    [{ result: "0x1" }, true],
+    [{ error: { code: -32601, message: "no such method" } }, { code: "no-practice-l1", detail: "no such method" }],
+    [{ detail: "no gateway" }, { code: "no-practice-l1", detail: "no gateway" }],
+  ])("makes a table that settles only if the practice L1 answers: %j", async (answer, outcome) => {
+    const created = { code: "7QK4MZ2X", url: "http://x/r/7QK4MZ2X", starter: "ab".repeat(16) };
+    const server = (async (path) => Response.json(path === "/api/rooms" ? created : answer)) as typeof fetch;
+    const result = await createTable(server, { ...emptyForm, ethereum: true, settles: true });
+    expect(result).toMatchObject(outcome === true ? { ok: true } : { error: outcome });
+  });
+
   test.each<[string, typeof fetch, string]>([
     [
       "a problem",

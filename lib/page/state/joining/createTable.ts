@@ -1,5 +1,6 @@
 /** Creates a table on the server. */
 import { err, ok, type Result } from "@/lib/base/result";
+import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Created, createdSchema } from "@/lib/network/signaling/messages";
 import { problemSchema } from "@/lib/network/signaling/problem";
@@ -10,19 +11,33 @@ import { userErrorOf, userErrorOfProblem } from "@/lib/validator/session/userErr
 import { paramsOf, type TableForm } from "./tableForm";
 
 const REQUEST_MS = 10_000;
+/** The server answers this method only if it runs a practice L1, and lets a tab send transactions to it. */
+const L1_PROBE = { jsonrpc: "2.0", id: 1, method: "eth_gasPrice", params: [] };
+const NO_L1 = {
+  code: "no-practice-l1",
+  title: "This server offers no practice L1",
+  text: "Its operator may have turned it off, restricted it, or set L1_URL. Clear “Settle on a Layer 1” to start the table without a bridge.",
+  action: "retry",
+} as const;
 
 /** @param form must be valid */
 export async function createTable(
   fetch: typeof globalThis.fetch,
   form: TableForm,
 ): Promise<Result<Created, UserError>> {
-  try {
-    const response = await fetch("/api/rooms", {
+  const post = (path: string, body: unknown) =>
+    fetch(path, {
       method: "POST",
       headers: { "content-type": "application/json" },
-      body: JSON.stringify(requestOf(form)),
+      body: JSON.stringify(body),
       signal: AbortSignal.timeout(REQUEST_MS),
     });
+  try {
+    if (form.ethereum && form.settles) {
+      const { result, error, detail } = Object(await (await post(PRACTICE_L1.path, L1_PROBE)).json());
+      if (result === undefined) return err({ ...NO_L1, detail: String(error?.message ?? detail) });
+    }
+    const response = await post("/api/rooms", requestOf(form));
     const reply: unknown = await response.json();
     if (!response.ok) {
       const problem = parse(problemSchema, reply);
