@@ -1,5 +1,6 @@
 /** A visitor's table settles on the practice L1: the forms of the Bridge view, and its four stories. */
 import { expect, type Page } from "@playwright/test";
+import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { type Actor, JOIN_MS, type Network, openView, test } from "./actors";
 import { expectAccessible } from "./axe";
@@ -23,6 +24,24 @@ async function startTable(page: Page, network: Network, start: string | RegExp):
   await openView(page, "Ethereum");
   await page.getByRole("button", { name: "Deposit from the Layer 1" }).click();
   await expect(card(page, "Portal on the L1")).toContainText("No deposit waits", { timeout: JOIN_MS });
+}
+
+async function send(page: Page, verb: string, amount: string): Promise<void> {
+  const form = page.getByRole("form", { name: verb });
+  await form.getByLabel("Amount in ETH").fill(amount);
+  await form.getByRole("button").click();
+}
+
+async function openOn(
+  network: Network,
+  seats: number,
+  chainId: number,
+  deadlineSeconds: number,
+): Promise<[Actor, Actor]> {
+  const evm = { ...defaultEvm(), faucet: false, l1: { chainId, deadlineSeconds } };
+  const actors = (await network.open(seats, { params: { evm, maxTxBytes: EVM_MAX_TX_BYTES } })) as [Actor, Actor];
+  await openView(actors[0].page, "Bridge");
+  return actors;
 }
 
 test("a visitor plays the four stories with practice validators", { tag: "@long" }, async ({ page, network }, info) => {
@@ -62,27 +81,22 @@ test("a visitor moves ether with the forms, beside a second relaying tab and acr
   await expect(card(other, /^Layer 2/)).toContainText("0 ETH", { timeout: JOIN_MS });
   await page.bringToFront();
   const [l1, l2] = [card(page, /^Layer 1/), card(page, /^Layer 2/)];
-  async function send(verb: string, amount: string): Promise<void> {
-    const form = page.getByRole("form", { name: verb });
-    await form.getByLabel("Amount in ETH").fill(amount);
-    await form.getByRole("button").click();
-  }
 
-  await send("Deposit", "3");
+  await send(page, "Deposit", "3");
   await expect(l1.getByRole("alert")).toHaveText("You have only 0 ETH.");
   await l1.getByRole("button", { name: "Get funds" }).click();
   await expect(l1).toContainText("10 ETH");
-  await send("Deposit", "3");
+  await send(page, "Deposit", "3");
   await expect(l2).toContainText("3 ETH");
 
   const [payee] = await other.evaluate(async () =>
     Object(await (await window.roundtable?.ethereum())?.request({ method: "eth_accounts" })),
   );
   await l1.getByLabel("Recipient").fill(payee);
-  await send("Force", "1");
+  await send(page, "Force", "1");
   await expect(card(other, /^Layer 2/)).toContainText("1 ETH", { timeout: JOIN_MS });
 
-  await send("Withdraw", "0.5");
+  await send(page, "Withdraw", "0.5");
   await expect(l2.getByRole("listitem")).toContainText("0.5 ETH");
   await page.reload();
   await l2.getByRole("button", { name: "Claim on the L1" }).click({ timeout: JOIN_MS });
@@ -91,10 +105,29 @@ test("a visitor moves ether with the forms, beside a second relaying tab and acr
   await expect(other.getByRole("main").getByRole("alert")).toHaveCount(0);
 });
 
+test("a visitor freezes a dead table, reloads beside a silent validator, and leaves", { tag: "@long" }, async ({
+  network,
+}) => {
+  const [{ page }, ben] = await openOn(network, 2, PRACTICE_L1.chainId, 10);
+  const press = (name: string) => page.getByRole("button", { name, exact: true }).click({ timeout: JOIN_MS });
+  const portal = card(page, "Portal on the L1");
+  await press("Get funds");
+  await expect(card(page, /^Layer 1/)).toContainText("10 ETH");
+  await send(page, "Deposit", "3");
+  await expect(portal).toContainText("1 of 1 settled", { timeout: JOIN_MS });
+  await ben.pause();
+  await send(page, "Deposit", "1");
+  await press("Freeze for good");
+  await expect(portal).toContainText("frozen for good");
+  await openView(page, "Ethereum");
+  await expect(page.getByText("This chain has ended")).toBeVisible({ timeout: JOIN_MS });
+  await page.reload();
+  for (const name of ["Escape to the Layer 1", "Escape with 3 ETH", "Refund 1 ETH"]) await press(name);
+  await expect(portal).toContainText(/L10 ETHLocked.*refunded/);
+});
+
 test("on another L1 the page offers no stories, and names a wrong endpoint", { tag: "@long" }, async ({ network }) => {
-  const evm = { ...defaultEvm(), faucet: false, l1: { chainId: 31_337, deadlineSeconds: 600 } };
-  const [{ page }] = (await network.open(1, { params: { evm, maxTxBytes: EVM_MAX_TX_BYTES } })) as [Actor];
-  await openView(page, "Bridge");
+  const [{ page }] = await openOn(network, 1, 31_337, 600);
   await expect(page.getByText("An operator relays")).toBeVisible({ timeout: JOIN_MS });
   await expect(page.getByText("serves chain 900, but the table settles on chain 31337")).toBeVisible();
   await expect(page.getByRole("list", { name: "Stories" })).toHaveCount(0);

@@ -5,7 +5,7 @@ import { useState } from "react";
 import { useViewId } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/lib/page/selectors/etherWords";
-import { useHasL1 } from "@/lib/page/state/ethereum/useEthereum";
+import { useChainFact, useHasL1 } from "@/lib/page/state/ethereum/useEthereum";
 import { SAMPLE_SUPPLY, sampleDeployment } from "@/lib/page/state/ethereum/wallet/token";
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import type { Wallet, WalletState } from "@/lib/page/state/ethereum/wallet/wallet";
@@ -57,7 +57,7 @@ export function AccountCard({ wallet, state: { balance, tokens } }: WalletProps)
 
 function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balance: bigint | null }) {
   const hasFaucet = useTabState((tab) => paramsIn(tab)?.evm?.faucet === true);
-  const hasL1 = useHasL1();
+  const [hasL1, hasEnded] = [useHasL1(), useChainFact("hasEnded")];
   const [, go] = useViewId();
   const [funding, deploying] = [useAction(), useAction()];
   const [granted, setGranted] = useState<bigint | null>(null);
@@ -84,7 +84,7 @@ function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balanc
         )}
         {hasL1 && (
           <Button variant={balance === 0n ? "primary" : "secondary"} onClick={() => go("bridge")}>
-            <ArrowLeftRight /> Deposit from the Layer 1
+            <ArrowLeftRight /> {hasEnded ? "Escape to the Layer 1" : "Deposit from the Layer 1"}
           </Button>
         )}
         <Button disabled={!balance} aria-disabled={deploying.isRunning} onClick={deploy}>

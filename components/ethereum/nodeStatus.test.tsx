@@ -26,6 +26,7 @@ test.each<readonly [string, Partial<EthereumState>, readonly string[]]>([
   ["more such seats than the table tolerates", { differing: ["Ada", "Ben"] }, ["Do not rely"]],
   ["a former seat with another state", { differing: ["Eve"] }, []],
   ["the tab's own wrong state", { divergedAt: 7 }, ["at table block #7"]],
+  ["a frozen portal", { hasEnded: true }, ["This chain has ended"]],
   ["a restart", { status: "starting", detail: "The tab is restarting it." }, []],
 ])("the alerts for %s", (_, changes, alerts) => {
   const html = renderToStaticMarkup(

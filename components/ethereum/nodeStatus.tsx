@@ -20,6 +20,7 @@ const STATUSES = {
   syncing: { tone: "warn", text: "Syncing" },
   live: { tone: "final", text: "Live" },
   failed: { tone: "fail", text: "Failed" },
+  ended: { tone: "frozen", text: "Ended" },
 } as const;
 
 const VERDICTS = {
@@ -47,7 +48,8 @@ interface LineProps extends EthereumState {
 }
 
 export function StateLine({ hasCertificates, table, ...state }: LineProps) {
-  const { status, detail, head, peers, snapshot, divergedAt } = state;
+  const { status, detail, head, peers, snapshot, divergedAt, hasEnded } = state;
+  const badge = STATUSES[hasEnded && status === "live" ? "ended" : status];
   const { verdict, text } = hasCertificates ? certifiedSummary(state) : rootSummary(peers);
   const differing = table && differingWords(table, state.differing);
   return (
@@ -63,8 +65,8 @@ export function StateLine({ hasCertificates, table, ...state }: LineProps) {
             </>
           )}
         </h2>
-        <Badge role="status" tone={STATUSES[status].tone}>
-          {STATUSES[status].text}
+        <Badge role="status" tone={badge.tone}>
+          {badge.text}
         </Badge>
       </div>
       {status === "failed" ? (
@@ -76,6 +78,12 @@ export function StateLine({ hasCertificates, table, ...state }: LineProps) {
           {(snapshot && snapshotWords(snapshot)) ??
             detail ??
             "The table orders the transactions, and every tab executes them itself. The ether has no value."}
+        </p>
+      )}
+      {hasEnded && (
+        <p role="alert" className={cn(ALARM, "border-frozen/50 bg-frozen/8")}>
+          <b className="font-medium">This chain has ended, because its portal on the Layer 1 is frozen.</b> The balances
+          below no longer count. The portal pays those of its last output: see the Bridge view.
         </p>
       )}
       {differing && (

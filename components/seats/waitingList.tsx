@@ -5,6 +5,7 @@ import { Button } from "@/components/ui/button";
 import { nameParts } from "@/lib/page/selectors/names";
 import { seatName } from "@/lib/page/selectors/rounds";
 import { isHere, linkOf } from "@/lib/page/selectors/seatSummary";
+import { useChainFact } from "@/lib/page/state/ethereum/useEthereum";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 import { scopeWords } from "@/lib/validator/session/seatChoices";
@@ -18,10 +19,17 @@ export function WaitingList() {
   const isChanging = useLiveView(({ table }) => canChange(table));
   const standIns = useLiveView((view) => view.standIns);
   const hasReaders = useLiveView(({ table }) => table?.params.readers !== undefined);
+  const settledFrom = useChainFact("settledFrom");
+  const isHandingOver = useLiveView(({ seatedFrom }) => settledFrom !== undefined && settledFrom < seatedFrom);
   if (!isChanging || isSandbox) return null;
   return (
     <div className="px-4">
       <Section title="Waiting for a seat">
+        {isHandingOver && (
+          <p className="mb-2 max-w-prose text-sm">
+            No seat can change until the bridge's former committee has signed its handover to the present validators.
+          </p>
+        )}
         {standIns.length === 0 && (
           <p className="max-w-prose text-muted text-sm">
             {hasReaders

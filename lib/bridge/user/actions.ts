@@ -77,11 +77,9 @@ export const freezing = (portal: Hex): Request => ({ to: portal, data: encodeDat
 
 /** The escape, which `account` must send, and the wei that it pays. Null if there is nothing to pay, or nothing more. */
 export async function escaping(chains: Chains, account: Hex): Promise<(Request & { amount: bigint }) | null> {
-  const { l1, l2, portal: to } = chains;
+  const { l2, portal: to } = chains;
   const status = await frozenStatusOf(chains);
-  const escaped = fromAbi(PORTAL_ABI, "escaped");
-  const answer = await l1("eth_call", [{ to, data: encodeData(escaped, [account]) }, "latest"]);
-  if (status.outputNumber === 0 || decodeResult(escaped, answer as Hex)) return null;
+  if (status.outputNumber === 0 || (await hasPaid(chains, "escaped", account))) return null;
   const [{ roots }, { balance, accountProof }] = await Promise.all([
     rootsAt(chains, status, []),
     proofAt(l2, status, account, []),
@@ -105,6 +103,17 @@ export async function refunds(
       found.push({ to, data: encodeData(fromAbi(PORTAL_ABI, "refund"), [BigInt(index)]), index, amount: mint });
     }
   return found;
+}
+
+/** Whether the portal has paid this account's escape, or the withdrawal with this hash. */
+export async function hasPaid(
+  { l1, portal }: Chains,
+  list: "escaped" | "finalizedWithdrawals",
+  key: Hex,
+  block = "latest",
+): Promise<boolean> {
+  const getter = fromAbi(PORTAL_ABI, list);
+  return decodeResult(getter, (await l1("eth_call", [{ to: portal, data: encodeData(getter, [key]) }, block])) as Hex);
 }
 
 async function statusOf({ l1, portal }: Omit<Chains, "l2">): Promise<PortalStatus> {

@@ -49,6 +49,8 @@ interface BridgeDeps extends Timers {
   /** The numbers of the oldest and the newest block of the tab's node. */
   readonly firstBlock: () => number;
   readonly head: () => number | undefined;
+  /** A stopped table reports no freeze, so the tab's relayer does. */
+  onFrozen(): void;
 }
 
 const PAUSE_MS = 400;
@@ -59,7 +61,7 @@ const RELAYER_WEI_MIN = 10n ** 17n;
 export function openBridge(deps: BridgeDeps): PageBridge {
   const { keyring, after } = deps;
   const isPractice = deps.l1ChainId === PRACTICE_L1.chainId;
-  const l1 = httpCall(deps.l1Url);
+  const l1 = l1At(deps.l1Url);
   const l2: Call = (method, params = []) => deps.provider.request({ method, params });
   const store = createStore<BridgeState>(() => ({ reading: null, fault: null, relayFault: null }));
   const withdrawals = trackWithdrawals(l2, keyring, deps.firstBlock);
@@ -84,7 +86,7 @@ export function openBridge(deps: BridgeDeps): PageBridge {
     after(PAUSE_MS, () => void look());
   }
   void look();
-  const relayer = isPractice ? relay(l1, l2, (relayFault) => store.setState({ relayFault })) : null;
+  const relayer = isPractice ? relay(l1, l2, deps.onFrozen, (relayFault) => store.setState({ relayFault })) : null;
 
   return {
     isPractice,
@@ -109,6 +111,16 @@ export function openBridge(deps: BridgeDeps): PageBridge {
   };
 }
 
+/** The endpoint's host is the page's own, so an error that names it would not say which chain has failed. */
+function l1At(url: string): Call {
+  const call = httpCall(url);
+  return (method, params) =>
+    call(method, params).catch((error: Error) => {
+      error.message = error.message.replace(new URL(url).host, "The L1");
+      throw error;
+    });
+}
+
 async function carryOut(
   { keyring, wallet }: BridgeDeps,
   chains: actions.Chains,
@@ -129,12 +141,15 @@ async function carryOut(
       return wallet.send(`Send ${etherWords(order.wei)} to ${shortHex(order.to)}`, { to: order.to, value: order.wei });
     case "withdraw":
       return wallet.send(`Withdraw ${etherWords(order.wei)}`, actions.withdrawal({ to: address, value: order.wei }));
-    case "claim":
+    case "claim": {
+      // A withdrawal whose target reverts must not hold up the others.
+      const failures: unknown[] = [];
       for (const sent of reading.withdrawals.filter(({ stage }) => stage === "settled")) {
         await onL1(await actions.proof(chains, sent));
-        await onL1(actions.finalization(portal, sent));
+        await onL1(actions.finalization(portal, sent)).catch((cause: unknown) => failures.push(cause));
       }
-      return undefined;
+      return failures.length > 0 ? Promise.reject(failures[0]) : undefined;
+    }
     case "freeze":
       return onL1(actions.freezing(portal));
     case "escape":
@@ -148,14 +163,16 @@ async function carryOut(
 const fund = (l1: Call, address: Hex) => l1("roundtable_requestFunds", [address]);
 
 /** Each tab relays with a key of its own, and a relayer stands by while another one is at work. */
-function relay(l1: Call, l2: Call, onFault: (text: string | null) => void) {
+function relay(l1: Call, l2: Call, onFrozen: () => void, onFault: (text: string | null) => void) {
   const relayer = startRelayer({
     l1,
     l2,
     privateKey: randomPrivateKey(),
     onStatus({ address, balance, fault }) {
-      if (fault?.reason === "frozen") void relayer.close();
-      else if (balance !== null && balance < RELAYER_WEI_MIN && fault !== null)
+      if (fault?.reason === "frozen") {
+        void relayer.close();
+        onFrozen();
+      } else if (balance !== null && balance < RELAYER_WEI_MIN && fault !== null)
         return void fund(l1, address).catch((cause: unknown) =>
           onFault(`This tab cannot relay. ${refusalWords(cause)}`),
         );

@@ -1,11 +1,9 @@
 /** Reads both chains and the portal for the page's account. */
-import { decodeResult, encodeData, fromAbi } from "ox/AbiFunction";
 import { fromNumber, type Hex } from "ox/Hex";
 import type { BridgeView } from "@/lib/bridge/format/view";
 import type { Call } from "@/lib/bridge/l1/call";
 import { type PortalStatus, readInbox, readStatus } from "@/lib/bridge/l1/read";
-import { PORTAL_ABI } from "@/lib/bridge/portal/portal";
-import type { Chains, Withdrawal } from "@/lib/bridge/user/actions";
+import { type Chains, hasPaid, type Withdrawal } from "@/lib/bridge/user/actions";
 import { quantity } from "@/lib/bridge/user/sender";
 import { type BridgeSight, PAYEE } from "@/lib/lab/scenarios/bridgeSight";
 import type { Withdrawals } from "./withdrawals";
@@ -110,17 +108,11 @@ export function createReader(deps: ReaderDeps): () => Promise<Reading | null> {
 type Head = Readonly<Record<"number" | "hash" | "timestamp", Hex>>;
 
 /** Reads everything at one block, so that the amounts fit each other. */
-async function readL1(deps: ReaderDeps, { l1, l2, portal }: Chains, head: Head, sent: readonly Withdrawal[]) {
+async function readL1(deps: ReaderDeps, chains: Chains, head: Head, sent: readonly Withdrawal[]) {
+  const { l1, l2, portal } = chains;
   const { account, withdrawals } = deps;
   const status = await readStatus(l1, portal, head.number);
   if (status === null) return null;
-  async function holds(name: "escaped" | "finalizedWithdrawals", key: Hex): Promise<boolean> {
-    const getter = fromAbi(PORTAL_ABI, name);
-    return decodeResult(
-      getter,
-      (await l1("eth_call", [{ to: portal, data: encodeData(getter, [key]) }, head.number])) as Hex,
-    );
-  }
   const wanted = status.frozen ? Math.min(status.depositCount - status.executed, INBOX_READ_MAX) : 0;
   const first = Math.max(0, status.depositCount - Math.max(INBOX_ROWS, wanted));
   const payable = sent.filter((it) => !withdrawals.isPaid(it) && it.l2BlockNumber <= status.l2BlockNumber);
@@ -128,9 +120,9 @@ async function readL1(deps: ReaderDeps, { l1, l2, portal }: Chains, head: Head, 
     readInbox(l1, portal, first, INBOX_READ_MAX, head.number),
     quantity(l1, "eth_getBalance", account, head.number),
     quantity(l1, "eth_getBalance", portal, head.number),
-    status.frozen && holds("escaped", account),
+    status.frozen && hasPaid(chains, "escaped", account, head.number),
     quantity(l2, "eth_getBalance", account, fromNumber(status.l2BlockNumber)).catch(() => null),
-    Promise.all(payable.map((it) => holds("finalizedWithdrawals", it.withdrawalHash))),
+    Promise.all(payable.map((it) => hasPaid(chains, "finalizedWithdrawals", it.withdrawalHash, head.number))),
   ]);
   withdrawals.notePaid(payable.filter((_, at) => paid[at]));
   return { head, status, first, stored, amounts: { l1Balance, locked, escapable: hasEscaped ? 0n : recorded } };

@@ -69,6 +69,7 @@ export const startingState = (chainId: number): EthereumState => ({
   chainId,
   hasCertificates: false,
   head: null,
+  hasEnded: false,
   peers: [],
   certified: null,
   differing: [],
@@ -221,8 +222,11 @@ function start(node: Running, mode: StoreMode): void {
   validators.attachTo(node.run);
 }
 
-function onStatus(node: Running, { snapshot, firstBlock, divergedAt, differing, certified }: ExecutorStatus): void {
+function onStatus(node: Running, status: ExecutorStatus): void {
+  const { snapshot, firstBlock, divergedAt, differing, certified, bridge } = status;
   show(node, {
+    ...(bridge && { settledFrom: bridge.settledFrom }),
+    ...(bridge?.isFrozen && { hasEnded: true }),
     snapshot,
     firstBlock,
     divergedAt: divergedAt ?? node.store.getState().divergedAt,

@@ -29,7 +29,7 @@ export interface Signer {
 
 export type Certified = Pick<NonNullable<ExecutorStatus["certified"]>, "blockNumber" | "stateRoot" | "signers">;
 
-export interface EthereumState extends Pick<ExecutorStatus, "snapshot" | "firstBlock" | "divergedAt"> {
+export interface EthereumState extends Pick<ExecutorStatus, "snapshot" | "firstBlock" | "divergedAt" | "settledFrom"> {
   readonly status: "starting" | "syncing" | "live" | "failed";
   /** Why the node has failed or waits, as a sentence for the page. */
   readonly detail: string | null;
@@ -39,6 +39,8 @@ export interface EthereumState extends Pick<ExecutorStatus, "snapshot" | "firstB
   /** False under the first rules. Such a table's tabs compare their state roots instead. */
   readonly hasCertificates: boolean;
   readonly head: EthereumHead | null;
+  /** Whether the tab knows that the bridge's portal is frozen. */
+  readonly hasEnded: boolean;
   readonly certified: Certified | null;
   /** The signing keys of the seats that vote for another state than this tab has. */
   readonly differing: readonly string[];

@@ -44,7 +44,9 @@ export async function openPageNode(
   node.setSigner(signerOf(wallet.account, node.store.getState().chainId));
   const { provider } = node;
   const l1ChainId = genesis.params.l1?.chainId ?? 0;
-  const bridge = openBridge?.({ l1Url: l1.url, l1ChainId, provider, wallet, keyring, firstBlock, head, after });
+  const onFrozen = () => node.store.setState({ hasEnded: true });
+  const chain = { provider, firstBlock, head, onFrozen };
+  const bridge = openBridge?.({ ...chain, l1Url: l1.url, l1ChainId, wallet, keyring, after });
   const stops = [
     () => bridge?.close(),
     exchangeRoots({ session, store: node.store, headsAt: node.headsAt, after }),

@@ -3,17 +3,21 @@
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import type { EthereumNode } from "./node";
+import type { EthereumNode, EthereumState } from "./node";
 
 const NONE = createStore<EthereumNode | null>(() => null);
 
 /** Null until the node's code has loaded, and wherever {@link useHasEthereum} is false. */
 export const useEthereum = (): EthereumNode | null => useStore(useTab().ethereum ?? NONE);
 
-const UNPRUNED = createStore(() => ({ firstBlock: 0 }));
+type Facts = Pick<EthereumState, "firstBlock" | "hasEnded" | "settledFrom">;
+const NO_FACTS = createStore<Facts>(() => ({ firstBlock: 0, hasEnded: false }));
+
+export const useChainFact = <K extends keyof Facts>(name: K): Facts[K] =>
+  useStore(useEthereum()?.store ?? NO_FACTS, (facts: Facts) => facts[name]);
 
 /** The number of the oldest Ethereum block that the tab has. */
-export const useFirstBlock = (): number => useStore(useEthereum()?.store ?? UNPRUNED, ({ firstBlock }) => firstBlock);
+export const useFirstBlock = (): number => useChainFact("firstBlock");
 
 /** True on a live table with the parameter `evm`. False in the sandbox and in replays. */
 export function useHasEthereum(): boolean {
