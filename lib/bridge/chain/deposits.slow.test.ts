@@ -1,3 +1,4 @@
+import { fromCreate } from "ox/ContractAddress";
 import { expect, test } from "vitest";
 import { type Deposit, depositHash, encodeDeposit, inboxAfter } from "@/lib/bridge/format/deposit";
 import { ZERO_HASH } from "@/lib/bridge/format/parts";
@@ -83,6 +84,24 @@ test("B3: deposits that go ahead of a flood pay their work", async () => {
     expect(chain.tip().pacing?.allowance).toBeGreaterThan(-5 * workPerSecond);
   }
   expect(view().executed).toBe(64);
+});
+
+test("B3: the costliest deposits execute at the portal's rate during a flood of payloads", async () => {
+  const { order, report, chain, view } = await createBoundBridge({ workPerSecond: 17_000_000 });
+  order(QUORUM.map((name) => report(name, { deposits: [depositAt(0)] })));
+  // The contract calls the precompile 0x0a until its gas ends, which is after one call.
+  const data = "0x6f5b5f5f60c05f600a61c350fa505f56005f5260106010f3";
+  order([await sign(ALICE, { chainId: chain.chainId, to: undefined, nonce: 1, gas: 200_000n, data })]);
+  const fields = { to: fromCreate({ from: ALICE.address, nonce: 1n }), value: 0n, gasLimit: 73_000 };
+  const deposits = Array.from({ length: 64 }, (_, at) => depositAt(1 + at, fields));
+  const flood = Array.from({ length: 600 }, () => new Uint8Array(120_000));
+  order([...flood, ...QUORUM.map((name) => report(name, { first: 1, deposits }))]);
+  for (let second = 0; second < 3; second++) {
+    const before = view().executed;
+    order(flood);
+    expect((view().executed - before) * fields.gasLimit).toBeGreaterThan(250_000);
+  }
+  expect(view().executed).toBeLessThan(64);
 });
 
 test("B1: a forged message pays for the check of its signature", async () => {

@@ -128,3 +128,14 @@ test("the gas that a wallet has estimated for a deposit is enough, whichever dep
     expect(Math.max(...later)).toBeLessThanOrEqual(first);
   }
 });
+
+test("during a backlog, the estimate for a deposit includes its price", async () => {
+  const { call, mine, expectedHashes } = await createL1();
+  const args = [BOB.address, 0n, 1_000_000n, false, "0x"] as const;
+  const data = encodeFunctionData({ abi: PORTAL_ABI, functionName: "depositTransaction", args });
+  await mine(...Array.from({ length: 12 }, () => ({ to: portal, data, gas: 1_200_000n })));
+  const gas = BigInt((await call("eth_estimateGas", [{ from: ALICE.address, to: portal, data }])) as Hex);
+  expect(gas).toBeGreaterThan(1_000_000n);
+  await mine({ to: portal, data, gas });
+  expect(await expectedHashes()).toHaveLength(13);
+});

@@ -6,7 +6,7 @@ import { portalAddress } from "./portal";
 
 test("B2: the portal's address stays the same", () => {
   const params = { networkId: "11".repeat(32), committee: `0x${"22".repeat(32)}`, deadlineSeconds: 60 } as const;
-  expect(portalAddress(params)).toBe("0x0caee58b3ec01fdf1287fc709a86e6779d7ba4e8");
+  expect(portalAddress(params)).toBe("0x16a67c6518def47fba7a3d6fda51ad94d57c302f");
 });
 
 test("the passer's code stays the same", () => {

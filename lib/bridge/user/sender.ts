@@ -31,6 +31,8 @@ const LOOK_MS = 100;
 const LOOK_MS_MAX = 2_000;
 /** Ten blocks of a public L1. */
 const RECEIPT_MS = 120_000;
+/** EIP-7825. The margin on an estimate must not exceed it. */
+const GAS_MAX = 2n ** 24n;
 
 /**
  * Resolves when the transaction has succeeded.
@@ -72,7 +74,9 @@ export const receiptOf = async (call: Call, hash: Hex): Promise<Receipt | null> 
 
 /** The estimate, and a fifth more, because the state can change until the execution. Throws if the call would revert. */
 export async function gasFor(call: Call, from: Hex, { to, data = "0x", value = 0n }: Request): Promise<bigint> {
-  return ((await quantity(call, "eth_estimateGas", { from, to, data, value: fromNumber(value) })) * 6n) / 5n;
+  const estimate = await quantity(call, "eth_estimateGas", { from, to, data, value: fromNumber(value) });
+  const gas = (estimate * 6n) / 5n;
+  return estimate <= GAS_MAX && gas > GAS_MAX ? GAS_MAX : gas;
 }
 
 /** The newest block's number and base fee, and fees that last through six full blocks. */

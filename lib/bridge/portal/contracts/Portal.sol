@@ -78,9 +78,12 @@ contract Portal {
     uint64 private constant DEPOSIT_GAS_MAX = 1_000_000;
     uint256 private constant DEPOSIT_BYTES_MAX = 16 * 1024;
     uint64 private constant PAYMENT_GAS = 100_000;
-    /// The L2 executes this much gas of deposits in a second, however costly their code is.
-    uint256 private constant DEPOSIT_GAS_PER_SECOND = 500_000;
-    /// For each backlog of this size, a deposit burns its gas limit once on the L1.
+    /// The L2 executes deposits of this weight in a second, however costly their code is, and also during a flood of payloads.
+    uint256 private constant DEPOSIT_GAS_PER_SECOND = 250_000;
+    /// A deposit weighs its gas limit, but at least this much, because the seats report a limited number of deposits and bytes.
+    uint256 private constant WEIGHT_GAS_MIN = 50_000;
+    uint256 private constant WEIGHT_GAS_PER_BYTE = 32;
+    /// For each backlog of this size, a deposit burns its weight once on the L1.
     uint256 private constant BACKLOG_STEP_GAS = 10_000_000;
     /// The most that a call costs its caller: a cold account, its delegate, a value and a new account.
     uint256 private constant CALL_GAS = 40_000;
@@ -280,7 +283,7 @@ contract Portal {
     function deposit(address to, uint256 value, uint64 gasLimit, bytes memory data) private {
         require(!isFrozen, "Portal: frozen");
         require(msg.value <= type(uint128).max, "Portal: too much ether");
-        chargeFor(gasLimit);
+        chargeFor(Math.max(gasLimit, WEIGHT_GAS_MIN + WEIGHT_GAS_PER_BYTE * data.length));
         address from = callerOnL2();
         uint64 index = inboxSize++;
         Deposit storage previous = lastOf(index);
@@ -298,11 +301,11 @@ contract Portal {
 
     /// The L2 skips no deposit, so an unbounded backlog would allow a freeze. A price bounds the backlog, because an L1 block
     /// has limited gas. A quota would too, but whoever uses up a quota could keep all forced transactions out.
-    function chargeFor(uint64 gasLimit) private {
+    function chargeFor(uint256 weight) private {
         uint256 nowGas = block.timestamp * DEPOSIT_GAS_PER_SECOND;
         uint256 backlog = Math.saturatingSub(backlogEnd, nowGas);
-        backlogEnd = uint56(nowGas + backlog + gasLimit);
-        uint256 price = gasLimit * (backlog / BACKLOG_STEP_GAS);
+        backlogEnd = uint56(nowGas + backlog + weight);
+        uint256 price = weight * (backlog / BACKLOG_STEP_GAS);
         uint256 left = gasleft();
         require(left > price, "Portal: too little gas for the backlog of deposits");
         left -= price;

@@ -179,6 +179,22 @@ contract Outputs is Table {
         vm.assertLe(gasOfDeposit(100_000, 1_000_000), usual);
     }
 
+    /// Counts the deposits with the least gas limit that the portal takes before it charges a price.
+    function freeDeposits(bytes memory data) private returns (uint256 count) {
+        vm.warp(block.timestamp + 100);
+        for (uint256 usual; count < 500; count++) {
+            portal.depositTransaction(BOB, 0, 21_000, false, data);
+            uint256 used = vm.lastCallGas().used;
+            if (count > 0 && used > usual + 40_000) break;
+            usual = used;
+        }
+    }
+
+    function test_weighs_the_number_and_the_bytes_of_deposits() external {
+        vm.assertEq(freeDeposits(""), 200);
+        vm.assertEq(freeDeposits(new bytes(16_384)), 18);
+    }
+
     /// For ten minutes, the flood fills blocks of 12,000,000 gas, one in 12 seconds.
     function test_a_flood_leaves_a_bounded_backlog_and_an_affordable_deposit() external {
         uint256 accepted = 0;
@@ -186,10 +202,10 @@ contract Outputs is Table {
             vm.warp(1_000 + time);
             uint256 left = 12_000_000;
             for (uint256 used; (used = gasOfDeposit(1_000_000, left)) > 0; left -= used) accepted += 1_000_000;
-            vm.assertLe(accepted, time * 500_000 + 40_000_000);
+            vm.assertLe(accepted, time * 250_000 + 50_000_000);
         }
-        vm.assertLe(300_000_000, accepted);
-        require(gasOfDeposit(100_000, 400_000) > 0);
+        vm.assertLe(150_000_000, accepted);
+        require(gasOfDeposit(100_000, 600_000) > 0);
     }
 
     function test_aliases_a_contract_but_not_a_delegated_account() external {
