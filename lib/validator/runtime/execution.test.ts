@@ -189,6 +189,16 @@ describe("P22: with skipped blocks", () => {
     expect(ioOf(effects)).toMatchObject(givesUp ? [{ type: "findAnchor", from: 9, until: 10, logSizeMax: 576 }] : []);
   });
 
+  test("a node looks again what it can prune when some have arrived, because its peers may have pruned the rest", () => {
+    const it = skipping(null);
+    report(it, 17);
+    it.dispatch({ type: "storageFull", full: false, prune: true });
+    const missing = (until: number) =>
+      ioOf(it.dispatch({ type: "history", input: { type: "missingRead", read: 0, missing: { from: 2, until } } }));
+    expect(missing(9)).toEqual([]);
+    expect(missing(3)).toMatchObject([{ type: "findAnchor", from: 1 }]);
+  });
+
   test("a node that has pruned them asks its store again what is missing", () => {
     const it = skipping(null);
     report(it, 9);

@@ -39,7 +39,7 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
   }
   if (sizeOf(missing) !== sizeOf(backfill.missing)) trace(context, { type: "missing", blocks: sizeOf(missing) });
   // A skipped block cannot be the first kept block, so a pruning node may now be able to drop more.
-  if (missing === null && backfill.missing !== null) context.node.joining.pruneAtSize = 0;
+  if (sizeOf(missing) < sizeOf(backfill.missing)) context.node.joining.pruneAtSize = 0;
   backfill.missing = missing;
   backfill.isStale = false;
   backfill.dueMs = missing === null ? null : (backfill.dueMs ?? nowMs + BACKGROUND_DELAY_MS);
