@@ -50,7 +50,8 @@ test("a full disk refuses transactions; without room for votes the seat stops; n
   const { context: small } = await startBrowser();
   const allowed = await small.newPage();
   await allowed.goto(baseURL ?? "");
-  await setQuota(allowed, 1_500_000);
+  // Chromium charges 1 MiB for each of the journal's two files at its first write. With less room, an early vote fails.
+  await setQuota(allowed, 4_000_000);
   const { actors, last: dee } = await threeAndOne(network, async (code) => network.tab(code, "?new", small));
   const [ada, ben] = actors as [Actor, Actor];
   await expectRole(dee, "validating");
@@ -74,6 +75,7 @@ test("a full disk refuses transactions; without room for votes the seat stops; n
     else accepted.push(outcome.id);
   }
   expect(refused).toBe("storage-full");
+  expect(accepted).not.toEqual([]);
   expect((await dee.status()).role).toBe("validating");
 
   await setQuota(allowed, 1);
