@@ -19,6 +19,10 @@ test("a few runs skip, backfill and repair blocks without a violation", async ()
   );
 });
 
+test("L6: a pruning node closes a gap whose blocks its peers have pruned", async () => {
+  expect((await runPart({ kind: "window", from: 499, count: 1, seats: null })).failures).toEqual([]);
+});
+
 test("L7 reports a damaged block only while a correct peer can serve it", () => {
   const { seating: _, ...dials } = historyOf(1, 2);
   const world = createWorld(1, dials);
