@@ -2,7 +2,7 @@
  * Reports a process's resource use from inside. `npm run chaos:soak` preloads this file into each of its processes. The
  * probe writes to a file named after the process ID, which the command reads.
  */
-import { existsSync, readdirSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join, parse } from "node:path";
 import { getHeapCodeStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -12,6 +12,8 @@ export interface Usage {
   /** The name of the file that Node.js or lib/cli/run.mjs was started with, without its extension. */
   readonly program: string;
   readonly rssBytes: number;
+  /** The resident pages of mapped files, such as Node.js itself. Zero if the operating system does not report them. */
+  readonly mappedBytes: number;
   /**
    * The live heap after garbage collection. Compiled code is excluded, because V8 keeps optimizing more functions for
    * hours.
@@ -39,6 +41,7 @@ export function openUsage(): () => Usage {
     return {
       program,
       rssBytes: rss,
+      mappedBytes: mappedBytes(),
       heapBytes: heapUsed - code_and_metadata_size - bytecode_and_metadata_size,
       heldBytes: heapTotal,
       threads: countIn("/proc/self/task"),
@@ -48,6 +51,11 @@ export function openUsage(): () => Usage {
 }
 
 const countIn = (folder: string): number | null => (existsSync(folder) ? readdirSync(folder).length : null);
+
+function mappedBytes(): number {
+  const status = existsSync("/proc/self/status") ? readFileSync("/proc/self/status", "utf8") : "";
+  return 1_024 * Number(/^RssFile:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0);
+}
 
 const folder = process.env.ROUNDTABLE_PROBE;
 if (folder !== undefined && isMainThread) {

@@ -66,9 +66,10 @@ const MEGABYTE = 1e6;
 
 function sampleOf(usage: Usage | null, about: Partial<Sample> = {}): Sample | null {
   if (usage === null) return null;
-  const { rssBytes, heapBytes, heldBytes, threads, files } = usage;
+  const { rssBytes, mappedBytes, heapBytes, heldBytes, threads, files } = usage;
   return {
     rssMb: rssBytes / MEGABYTE,
+    mappedMb: mappedBytes / MEGABYTE,
     heapMb: heapBytes / MEGABYTE,
     heldMb: heldBytes / MEGABYTE,
     threads,

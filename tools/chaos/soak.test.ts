@@ -2,13 +2,22 @@ import { expect, test } from "vitest";
 import { judgeSamples, type Sample, sampleLine } from "./soak";
 
 const MINUTE_MS = 60_000;
-const SAMPLE: Sample = { rssMb: 100, heapMb: 30, heldMb: 50, threads: 12, files: 40, streams: null, block: 7 };
+const SAMPLE: Sample = {
+  rssMb: 100,
+  mappedMb: 20,
+  heapMb: 30,
+  heldMb: 50,
+  threads: 12,
+  files: 40,
+  streams: null,
+  block: 7,
+};
 const hours = (about: (minute: number) => Partial<Sample>): readonly Sample[] =>
   Array.from({ length: 120 }, (_, minute) => ({ ...SAMPLE, ...about(minute) }));
 
 test("a line says what a process has, and nothing of what it has not", () => {
   expect(sampleLine("seat 0", SAMPLE)).toBe(
-    "seat 0    100.0 MB, heap 30.0 MB, 50.0 MB reserved for the heap, 12 threads, 40 files, block 7",
+    "seat 0    100.0 MB, 20.0 MB of mapped files, heap 30.0 MB, 50.0 MB reserved for the heap, 12 threads, 40 files, block 7",
   );
 });
 
@@ -35,6 +44,16 @@ test.each<readonly [keyof Sample, number]>([
 test("memory that V8 holds for the heap, and gives back hours later, is no leak", () => {
   const samples = hours((minute) => ({ rssMb: 100 + minute / 10, heldMb: 50 + minute / 10 }));
   expect(judgeSamples("gateway", samples, MINUTE_MS)).toMatchObject({ rises: false });
+});
+
+test("pages of mapped files that the kernel reads again are no leak", () => {
+  const samples = hours((minute) => ({ rssMb: 100 + minute / 10, mappedMb: 20 + minute / 10 }));
+  expect(judgeSamples("gateway", samples, MINUTE_MS)).toMatchObject({ rises: false });
+});
+
+test("pages of mapped files that the kernel drops do not hide a leak", () => {
+  const samples = hours((minute) => ({ mappedMb: 20 - minute / 10 }));
+  expect(judgeSamples("gateway", samples, MINUTE_MS)).toMatchObject({ rises: true });
 });
 
 test("a few minutes say nothing", () => {

@@ -3,6 +3,8 @@ import { type Trend, trendOf } from "./trend";
 
 export interface Sample {
   readonly rssMb: number;
+  /** The pages of mapped files. They are part of the resident memory. */
+  readonly mappedMb: number;
   readonly heapMb: number;
   /** The memory that V8 has reserved for the heap. It is part of the resident memory. */
   readonly heldMb: number;
@@ -22,10 +24,14 @@ interface Level {
 
 /**
  * The values that must not grow. V8's reserved heap is subtracted from the resident memory, because V8 releases it
- * hours later in steps of about 25 MB. Those steps could hide an off-heap leak or look like a leak.
+ * hours later in steps of about 25 MB. Those steps could hide an off-heap leak or look like a leak. The same holds
+ * for the pages of mapped files, which the kernel drops and reads again at any time.
  */
 const LEVEL: readonly Level[] = [
-  { say: (value) => `${value.toFixed(1)} MB off-heap`, read: ({ rssMb, heldMb }) => rssMb - heldMb },
+  {
+    say: (value) => `${value.toFixed(1)} MB off-heap`,
+    read: ({ rssMb, mappedMb, heldMb }) => rssMb - mappedMb - heldMb,
+  },
   { say: (value) => `heap ${value.toFixed(1)} MB`, read: ({ heapMb }) => heapMb },
   { say: (value) => `${value.toFixed(0)} threads`, read: ({ threads }) => threads },
   { say: (value) => `${value.toFixed(0)} files`, read: ({ files }) => files },
@@ -33,6 +39,7 @@ const LEVEL: readonly Level[] = [
 
 const LABELS: Readonly<Record<keyof Sample, (value: number) => string>> = {
   rssMb: (value) => `${value.toFixed(1)} MB`,
+  mappedMb: (value) => `${value.toFixed(1)} MB of mapped files`,
   heapMb: (value) => `heap ${value.toFixed(1)} MB`,
   heldMb: (value) => `${value.toFixed(1)} MB reserved for the heap`,
   threads: (value) => `${value.toFixed(0)} threads`,
