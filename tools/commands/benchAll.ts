@@ -32,7 +32,11 @@ async function benchAll({ only, smoke, list }: Options<typeof OPTIONS>): Promise
   if (!smoke)
     console.error(`Estimated duration: ${names.value.reduce((sum, name) => sum + SUITE[name].minutes, 0)} min.`);
   const outcomes = [];
+  // `run` passes the signal on to the current command, and keeps this process alive.
+  const stopped = new AbortController();
+  process.once("SIGTERM", () => stopped.abort());
   for (const command of commands) {
+    if (stopped.signal.aborted) return 1;
     console.error(`\n${typedCommand(command)}`);
     const [script = "", ...args] = command.split(" ");
     const startMs = performance.now();
