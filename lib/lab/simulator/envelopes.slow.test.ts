@@ -1,6 +1,7 @@
 /** P37 to P39: runs with envelopes, and their oracle, checked against messages and results that are known to be wrong. */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { runPart } from "@/lib/lab/simulator/campaigns/campaign";
 import { wellFormed } from "@/lib/lab/simulator/faults/envelopeMakers";
 import { envelopesOf } from "@/lib/lab/simulator/faults/seatingSwarm";
 import { version3 } from "@/lib/lab/simulator/faults/windowSwarm";
@@ -17,6 +18,13 @@ const envelopes = { count: 1, malformed: 0, flood: 0, lies: 0, answerMs: 1, cras
 const calm: Dials = { ...calmDials(4, withSealing(version3(PRESETS.fast), 4)), chaosMs: 50, envelopes };
 const played = createWorld(1, calm);
 play(played);
+
+test.each([
+  ["S8: a client submits an ID again to a liar that finalized its block first", 1_278],
+  ["S14: a restarted tab has the vouch that a second tab stored", 1_708],
+])("%s", async (_, from) => {
+  expect((await runPart({ kind: "envelope", from, count: 1, seats: null })).failures).toEqual([]);
+});
 
 test("an envelope opens with real HPKE and real signatures", () => {
   expect(run(1, { ...calm, tier: "real" })).toMatchObject({ violation: null, counts: { "envelopes opened": 1 } });

@@ -3,10 +3,11 @@ import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { windowsOf } from "@/lib/lab/simulator/faults/seatingSwarm";
 import { judgeExpired, judgeStore } from "@/lib/lab/simulator/oracle/pruning";
-import { judgeEntries } from "@/lib/lab/simulator/oracle/window";
+import { judgeEntries, noteSubmission } from "@/lib/lab/simulator/oracle/window";
 import { createWorld } from "@/lib/lab/simulator/world/build";
 import { calmDials } from "@/lib/lab/simulator/world/dials";
 import type { World } from "@/lib/lab/simulator/world/world";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { play } from "./run";
 
@@ -43,6 +44,25 @@ test("an ID may repeat only outside the window, and only after a resubmission", 
   expect(() => repeat(WINDOW, true)).toThrow(/^S18/);
   expect(() => repeat(WINDOW + 1, false)).toThrow(/^S8/);
   expect(() => repeat(WINDOW + 1, true)).not.toThrow();
+});
+
+test("a submission to a host that is ahead of the oracle permits a repeat only outside that host's window", () => {
+  function repeatAfter(entries: number): void {
+    const world = structuredClone(played);
+    const host = hostOf(world);
+    const { header } = present(host.disk.blocks.at(-1), "the tip");
+    const id = present(world.oracle.log.ids.at(-1), "an entry");
+    const height = world.oracle.chain.size + 1;
+    const fresh = (count: number, name: string) => Array.from({ length: count }, (_, at) => `${name} ${at}` as TxId);
+    Object.assign(present(host.node, "a node").core.tip, { height });
+    const purpose = { type: "submitted", taken: [{ request: 0, at: 0, id, duplicate: false }] } as const;
+    noteSubmission(world, host, { type: "write", batch: {}, vote: null, purpose });
+    judgeEntries(world, { ...header, height }, fresh(entries, "ahead"));
+    judgeEntries(world, { ...header, height: height + 1 }, fresh(WINDOW, "later"));
+    judgeEntries(world, { ...header, height: height + 2 }, [id]);
+  }
+  expect(() => repeatAfter(WINDOW - 1)).toThrow(/^S8/);
+  expect(() => repeatAfter(WINDOW)).not.toThrow();
 });
 
 test("a store may lose the entry before the window, but not the window's oldest entry", () => {

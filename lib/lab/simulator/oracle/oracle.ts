@@ -28,7 +28,7 @@ import { judgePool, judgePromises, judgeResponses, judgeUnsendable } from "./poo
 import { judgeExpired, judgeSizes, judgeStore, judgeWrite } from "./pruning";
 import { look, markEffect, markInput, markNote, type Seen } from "./recogniseMarks";
 import { judgeRevival, noteRevivalRequest } from "./revivals";
-import { judgeApproval, noteDecision, noteVoice } from "./seating";
+import { judgeApproval, noteDecision, noteSharedVouches, noteVoice } from "./seating";
 import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
 import { fail, freshHostBook, hostBook } from "./state";
@@ -59,6 +59,7 @@ export const observe = {
     const { oracle } = world;
     oracle.hosts.set(host.index, freshHostBook());
     oracle.attentive.set(host.index, world.nowMs);
+    noteSharedVouches(world, host);
     if (host.disk.blocks.length > 0 && host.disk.blocks.length + 1 < latestSet(oracle).from)
       mark(world, "somebody came back after a change");
     if (!oracle.judging || !isCorrect(host)) return;
@@ -109,7 +110,7 @@ export const observe = {
       onProposalSeen(world, effect.message.bundle);
       noteChange(world, effect.message.bundle);
     }
-    if (effect.type === "write") noteSubmission(world, effect);
+    if (effect.type === "write") noteSubmission(world, host, effect);
     if (host.liar) return;
     markEffect(world, host, effect);
     judgeAdmission(world, host, effect);

@@ -37,14 +37,23 @@ function hear({ oracle, nowMs }: World, { index }: Host, key: number | null): vo
 }
 
 /** Records what a host's user decides: a vouch, or a handover. */
-export function noteDecision({ oracle }: World, { index, key, node }: Host, input: NodeInput): void {
+export function noteDecision({ oracle, hosts }: World, { index, key, node, disk }: Host, input: NodeInput): void {
   if (input.type === "leave") oracle.successors.add(`${key} to ${input.successor && keyIndexOf(input.successor)}`);
   if (input.type !== "vouch" || node === null) return;
   const { seat } = input;
   const newcomer = keyIndexOf(input.key);
   const owner = typeof seat === "number" ? (setAt(oracle, node.core.tip.height + 1).keys[seat] ?? null) : seat;
   oracle.words.set(`${index}: ${newcomer}`, owner);
+  if (oracle.sharedWords.get(`${index}: ${newcomer}`)?.isRead) oracle.sharedWords.delete(`${index}: ${newcomer}`);
+  for (const tab of hosts)
+    if (tab.disk === disk && tab.index !== index)
+      oracle.sharedWords.set(`${tab.index}: ${newcomer}`, { scope: owner, isRead: false });
   if (owner === key) oracle.successors.add(`${key} to ${newcomer}`);
+}
+
+/** A host that starts reads the vouches that another tab has written to the same store. */
+export function noteSharedVouches({ oracle }: World, { index }: Host): void {
+  for (const [name, word] of oracle.sharedWords) if (name.startsWith(`${index}: `)) word.isRead = true;
 }
 
 type Signing = Extract<NodeEffect, { type: "signSeating" }>;
@@ -66,16 +75,26 @@ export function judgeApproval(world: World, host: Host, { purpose }: Signing): v
   const ground = groundFor(world, host, owner, newcomer);
   if (ground === null)
     fail("S14", `host ${host.index} approves that ${newcomer} takes seat ${change.seat} of ${owner}, without a ground`);
-  const scope = world.oracle.words.get(`${host.index}: ${newcomer}`);
-  const isCovered = ground === "word" || scope === "any" || (ground === "asked" && scope === "handover");
+  const scopes = scopesOf(world, host, newcomer);
+  const isCovered = ground === "word" || scopes.includes("any") || (ground === "asked" && scopes.includes("handover"));
   if (purpose.vouched && newcomer !== null && !isCovered)
-    fail("S14", `host ${host.index} vouches for ${newcomer} in the seat of ${owner}, its user only for ${scope}`);
+    fail(
+      "S14",
+      `host ${host.index} vouches for ${newcomer} in the seat of ${owner}, its user only for ${scopes.map(String)}`,
+    );
   world.oracle.grounds.set(`${purpose.id}/${purpose.seat}`, ground);
+}
+
+/** The vouches that a host may have for a newcomer. If two tabs wrote to one store, either write can be the last. */
+export function scopesOf({ oracle }: World, { index }: Host, newcomer: number | null) {
+  const own = oracle.words.get(`${index}: ${newcomer}`);
+  const shared = oracle.sharedWords.get(`${index}: ${newcomer}`);
+  return shared?.isRead ? [own, shared.scope] : [own];
 }
 
 function groundFor(world: World, host: Host, owner: number | null, newcomer: number | null): Ground | null {
   const { oracle, hosts, nowMs, table } = world;
-  if (oracle.words.get(`${host.index}: ${newcomer}`) === owner) return "word";
+  if (scopesOf(world, host, newcomer).includes(owner)) return "word";
   if (owner === null) return null;
   if (oracle.successors.has(`${owner} to ${newcomer}`) || hosts.some(({ key, liar }) => key === owner && liar))
     return "asked";

@@ -18,6 +18,11 @@ export interface Oracle {
   readonly decisions: Transaction[];
   /** Each user's latest vouch, by "host: newcomer". A seat is named by its owner's key, and a new seat by null. */
   readonly words: Map<string, number | null | "handover" | "any">;
+  /**
+   * By "host: newcomer", the vouch of the other tab on the host's store. The host has read it only if it has restarted
+   * since.
+   */
+  readonly sharedWords: Map<string, { readonly scope: number | null | "handover" | "any"; isRead: boolean }>;
   /** The handovers that users have asked for, as "owner to newcomer". The newcomer of a removal is null. */
   readonly successors: Set<string>;
   /** When each host last heard from each key, by "host<key". */
@@ -92,6 +97,8 @@ export interface LogBook {
   readonly bodies: Map<TxId, Transaction>;
   /** IDs that a client submitted again after they had left the window. Each may have one more entry. */
   readonly repeatable: Set<TxId>;
+  /** Submissions to a host whose newest final block the oracle has not seen yet, by the height of that block. */
+  readonly submittedAhead: Map<Height, TxId[]>;
   /** Unanswered submissions of such IDs: "host/request" → the position of the ID's entry. */
   readonly resubmitted: Map<string, number>;
   /** Accepted resubmissions that have no new entry yet, with the host's index. */
@@ -248,6 +255,7 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
   effected: new Set(),
   decisions: [],
   words: new Map(),
+  sharedWords: new Map(),
   successors: new Set(),
   heard: new Map(),
   attentive: new Map(),
@@ -264,6 +272,7 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
     newest: new Map(),
     bodies: new Map(),
     repeatable: new Set(),
+    submittedAhead: new Map(),
     resubmitted: new Map(),
     renewed: new Map(),
     anchored: new Map(),

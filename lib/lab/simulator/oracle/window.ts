@@ -42,6 +42,7 @@ export function judgeEntries(world: World, header: Header, txIds: readonly TxId[
     log.ids.push(id);
     log.heights.push(header.height);
   }
+  allowRepeats(world, log.submittedAhead.get(header.height) ?? []);
 }
 
 function judgeRepeat(world: World, { height, proposer }: Header, id: TxId, age: number): void {
@@ -58,11 +59,23 @@ function judgeRepeat(world: World, { height, proposer }: Header, id: TxId, age: 
     fail("S8", `${where}, although no client submitted it again after the window`);
 }
 
-/** A host stores a client's submission. If the ID has left the window by now, it may get one more entry. */
-export function noteSubmission(world: World, { purpose }: Extract<NodeEffect, { type: "write" }>): void {
+/**
+ * A host stores a client's submission. The oracle learns no final block from a liar, so a liar can be ahead of the
+ * oracle's log. The age of the ID is then known only when that log has the liar's tip.
+ */
+export function noteSubmission(world: World, host: Host, { purpose }: Extract<NodeEffect, { type: "write" }>): void {
+  if (purpose.type !== "submitted") return;
+  const { chain, log } = world.oracle;
+  const ids = purpose.taken.map(({ id }) => id);
+  const height = host.node?.core.tip.height ?? 0;
+  if (height <= chain.size) allowRepeats(world, ids);
+  else log.submittedAhead.set(height, [...(log.submittedAhead.get(height) ?? []), ...ids]);
+}
+
+/** Each submitted ID that has left the window by now may get one more entry. */
+function allowRepeats(world: World, submitted: readonly TxId[]): void {
   const { ids, repeatable } = world.oracle.log;
-  for (const { id } of purpose.type === "submitted" ? purpose.taken : [])
-    if ((ageOf(world, id, ids.length) ?? 0) > windowOf(world)) repeatable.add(id);
+  for (const id of submitted) if ((ageOf(world, id, ids.length) ?? 0) > windowOf(world)) repeatable.add(id);
 }
 
 export function markStaleGossip(world: World, host: Host, input: NodeInput): void {
