@@ -36,11 +36,11 @@ const OPTIONS = {
     default: 4,
   },
   // The transaction ID index is flushed to disk every 16,384 IDs, which shrinks the heap by 4 MB. At the default rate
-  // this happens every 14 minutes, often enough to distinguish the pattern from a leak.
-  rate: { type: "integer", what: "transactions per second", min: 1, max: 100, default: 20 },
-  // A validator's trace buffer is full after about 1,200 blocks. With the default preset, that happens in the first
-  // half of a two-hour run.
-  preset: { type: "choice", what: "preset for the round timing", of: ["fast", "live", "lecture"], default: "live" },
+  // this happens every 7 minutes, often enough to distinguish the pattern from a leak.
+  rate: { type: "integer", what: "transactions per second", min: 1, max: 100, default: 40 },
+  // Off-heap memory rises for about 13,000 blocks, while the trace buffer, the archive's page cache and the allocator's
+  // arenas fill. With the default preset and rate, that ends in the first half of a two-hour run.
+  preset: { type: "choice", what: "preset for the round timing", of: ["fast", "live", "lecture"], default: "fast" },
 } as const satisfies Record<string, OptionSpec>;
 
 const MINUTE_MS = 60_000;
