@@ -28,7 +28,7 @@ export function createResponseDelay({ leastMs, apartMs }: Pace): ResponseDelay {
       setTimeout(() => {
         if (--queue.waiting === 0) queues.delete(address);
         answer();
-      }, queue.dueMs - nowMs);
+      }, queue.dueMs - nowMs).unref();
     },
   };
 }

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { boundSockets, NEW_AT_ONCE } from "./sockets";
 
 const HOST = "127.0.0.1";
@@ -60,6 +60,27 @@ test("the others of that address are read after them", async () => {
   const many = 2 * NEW_AT_ONCE;
   await Promise.all(Array.from({ length: many }, () => ask(HOST)));
   await expect.poll(() => heard.length).toBe(many);
+});
+
+test("waiting connections are read one by one, not in a wave", async () => {
+  await close();
+  const apartMs = 10_000;
+  await open(NEW_AT_ONCE * apartMs);
+  vi.useFakeTimers({ toFake: ["setTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  /** Waits for a neighbour's request, before which all other readable connections are read. */
+  const heardOfHost = async (): Promise<number> => {
+    const before = heard.lastIndexOf(NEIGHBOUR);
+    await ask(NEIGHBOUR);
+    while (heard.lastIndexOf(NEIGHBOUR) === before) await once(server, "request");
+    return heard.filter((address) => address === HOST).length;
+  };
+  await Promise.all(Array.from({ length: 2 * NEW_AT_ONCE }, () => ask(HOST)));
+  expect(await heardOfHost()).toBe(NEW_AT_ONCE);
+  vi.advanceTimersByTime(NEW_AT_ONCE * apartMs);
+  expect(await heardOfHost()).toBe(NEW_AT_ONCE + 1);
+  vi.advanceTimersByTime(2 * apartMs);
+  expect(await heardOfHost()).toBe(NEW_AT_ONCE + 3);
 });
 
 test("those that went away while they waited take no place", async () => {

@@ -7,6 +7,7 @@ import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { addressKey } from "@/lib/network/http/door";
 import { createLanes } from "./lanes";
+import { createResponseDelay } from "./responseDelay";
 
 /** Each takes about 20 KiB. Event streams have their own limit in lib/network/server/streams/streams.ts. */
 const SOCKETS_MAX = 8_192;
@@ -30,6 +31,14 @@ export function boundSockets(server: Server, perAddressMax: number = SOCKETS_PER
     perLaneMax: perAddressMax,
     waitingMax: SOCKETS_MAX,
   });
+  // Connections that arrived together age one by one. Otherwise the waiting ones would be read in waves of NEW_AT_ONCE,
+  // and each wave would hold up other addresses.
+  const aging = createResponseDelay({ leastMs: newMs, apartMs: newMs / NEW_AT_ONCE });
+  const listen = (address: string, socket: Socket, done: () => void): void => {
+    if (socket.destroyed) return done();
+    process.nextTick(() => socket.resume());
+    aging.hold(address, done);
+  };
   server.on("connection", (socket) => {
     const address = addressKey(socket.remoteAddress ?? "");
     const count = (counts.get(address) ?? 0) + 1;
@@ -43,12 +52,6 @@ export function boundSockets(server: Server, perAddressMax: number = SOCKETS_PER
     // While the socket waits, its data stays in the sender's buffers. It is paused in the next tick, because Node's own
     // listener starts reading in this tick.
     process.nextTick(() => socket.pause());
-    if (!newcomers.enter(address, (done) => listen(socket, newMs, done))) socket.destroy();
+    if (!newcomers.enter(address, (done) => listen(address, socket, done))) socket.destroy();
   });
-}
-
-function listen(socket: Socket, newMs: number, done: () => void): void {
-  if (socket.destroyed) return done();
-  process.nextTick(() => socket.resume());
-  setTimeout(done, newMs).unref();
 }
