@@ -27,6 +27,8 @@ interface Running {
   readonly port: number;
   /** Requests that came through to the routes. */
   readonly passed: readonly string[];
+  /** The responses to pages below /held/, which the test has to end. */
+  readonly held: readonly ServerResponse[];
   /** Endless responses that were broken off. */
   readonly cutOff: number;
   /** Writes into a connection; what comes back until it is closed. */
@@ -39,6 +41,7 @@ async function startFront(options: ServerOptions = {}, deps: Partial<FrontDeps> 
   const { hub } = startServer();
   const routes = createRoutes(() => hub);
   const passed: string[] = [];
+  const held: ServerResponse[] = [];
   let cutOff = 0;
   const handle: Handle = async (request, response) => {
     passed.push(`${request.method} ${request.url}`);
@@ -46,6 +49,7 @@ async function startFront(options: ServerOptions = {}, deps: Partial<FrontDeps> 
       await pipeline(endless(), response).catch(() => cutOff++);
       return;
     }
+    if (request.url?.startsWith("/held/")) return void held.push(response);
     await answer(request, response, routes);
   };
   const server = createServer({ ...FRONT_OPTIONS, ...options });
@@ -63,6 +67,7 @@ async function startFront(options: ServerOptions = {}, deps: Partial<FrontDeps> 
     server,
     port,
     passed,
+    held,
     get cutOff() {
       return cutOff;
     },
@@ -285,6 +290,27 @@ describe("the front lets through", () => {
       `${head}transfer-encoding: chunked\r\n\r\n${[...body].map((c) => `1\r\n${c}\r\n`).join("")}0\r\n\r\n`,
     ])
       expect(await front.say(sent)).toMatch(/^HTTP\/1\.1 201 /);
+  });
+
+  test("one page at a time, and API requests meanwhile", async () => {
+    const behind = await startFront({}, { trustsProxy: true });
+    const ask = (path: string, address: string) =>
+      behind.say(`GET ${path} HTTP/1.1\r\nhost: table.example\r\nx-forwarded-for: ${address}\r\n\r\n`);
+    // The first page keeps its place in the queue, however long the other requests take.
+    vi.useFakeTimers({ toFake: ["setTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const pages: Promise<string>[] = [];
+    for (const n of [1, 2]) {
+      pages.push(ask(`/held/${n}`, `203.0.113.${n}`));
+      await once(behind.server, "request");
+    }
+    expect(await ask("/api/health", "203.0.113.1")).toMatch(/^HTTP\/1\.1 200 /);
+    expect(behind.passed).toEqual(["GET /held/1", "GET /api/health"]);
+    vi.useRealTimers();
+    behind.held[0]?.end();
+    await expect.poll(() => behind.passed.at(-1)).toBe("GET /held/2");
+    await behind.stop();
+    await Promise.all(pages);
   });
 
   test("what the proxy in front of it says, and not what others told the proxy", async () => {

@@ -3,8 +3,8 @@
  * rate-limits requests (gate.ts), and sends refusals itself. If an address is refused too often, its responses are
  * delayed, which slows down a flood (responseDelay.ts).
  * The front serves static files (files.ts) and keep-alives (alive.ts) itself, and proxies gateway requests
- * (forward.ts) until it lends their connection to the gateway (lender.ts). All other requests go through a queue that
- * is fair between addresses (lanes.ts).
+ * (forward.ts) until it lends their connection to the gateway (lender.ts). Pages and all other requests each go through
+ * a queue that is fair between addresses (lanes.ts).
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
@@ -48,13 +48,18 @@ export interface FrontDeps {
   readonly stuckMs?: number;
 }
 
-/** Next runs on one thread, so more requests at once would only wait for each other. */
+/** The routes run on one thread, so more requests at once would only wait for each other. */
 const LANES = { atOnce: 2, perLaneAtOnce: 1, perLaneMax: 512, waitingMax: 2_048 };
 /**
  * With rooms in a database, requests spend most of their time waiting for it, so more can run concurrently. The limit
  * per address stays low, so that other addresses get their turn.
  */
 const SHARED_LANES = { ...LANES, atOnce: 64, perLaneAtOnce: 8 };
+/**
+ * Rendering a page takes 10 to 20 ms of the thread, in many small steps. Two pages at once would take turns, and both
+ * would be as late as the second.
+ */
+const PAGE_LANES = { ...LANES, atOnce: 1 };
 /** A request occupies its queue slot until Next writes the response headers, but at most for this long. */
 const PLACE_MAX_MS = 1_000;
 /**
@@ -67,7 +72,8 @@ export type Handle = (request: IncomingMessage, response: ServerResponse) => Pro
 
 interface Front extends FrontDeps {
   readonly gate: Gate;
-  readonly lanes: Lanes;
+  readonly apiLanes: Lanes;
+  readonly pageLanes: Lanes;
   readonly responseDelay: ResponseDelay;
   /** Counts malformed requests per address. Beyond the limit, responses are delayed. */
   readonly faults: Buckets;
@@ -83,7 +89,8 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
   const front: Front = {
     ...deps,
     gate: createGate(deps.hub),
-    lanes: createLanes(deps.hub.rooms.isShared ? SHARED_LANES : LANES),
+    apiLanes: createLanes(deps.hub.rooms.isShared ? SHARED_LANES : LANES),
+    pageLanes: createLanes(PAGE_LANES),
     responseDelay: createResponseDelay(HOLD),
     faults: createBuckets(FAULT_BUCKET),
     transfers: createTransfers(),
@@ -137,7 +144,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   if (url === ALIVE_PATH && request.method === "POST")
     return void answerAlive(front.hub, address, { request, body }, response).catch(() => response.destroy());
   const whole = body === NOTHING ? request : withBody(request, body);
-  const entered = front.lanes.enter(address, (done) => {
+  const entered = (isForApi(url) ? front.apiLanes : front.pageLanes).enter(address, (done) => {
     // The client may have disconnected meanwhile.
     if (response.destroyed) return done();
     response.once("close", done);
