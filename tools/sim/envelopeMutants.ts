@@ -137,6 +137,8 @@ const BUGS: readonly Mutant[] = [
         "if (isReserved(node.table.params, tx)) {",
         "if (isReserved(node.table.params, tx) && tx.payload[0] === 0xff) {",
       ),
+      // The check after the lookup, which would stop the transaction too.
+      edit("validator/machine/mempool/arrivals", "    if (isReserved(node.table.params, tx)) continue;\n", ""),
     ],
   },
 ];
