@@ -6,6 +6,7 @@ import { createWorld } from "@/lib/lab/simulator/world/build";
 import { calmDials } from "@/lib/lab/simulator/world/dials";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { judgeResponses } from "./pool";
 
@@ -32,4 +33,25 @@ test("any other accepted transaction must be on the host's disk", () => {
   expect(() => accept(0, false)).toThrow(/^S8/);
   expect(() => accept(1, true)).toThrow(/^S8/);
   expect(() => accept(-1, true)).toThrow(/^S8/);
+});
+
+const FIRST_KEPT = 10;
+
+/** A host refuses a transaction that it has accepted before. The transaction is final at `position`, or pending. */
+function refuse(code: Rejection["code"], position: number | null): void {
+  const world = structuredClone(played);
+  const host = present(world.hosts[0], "a host");
+  const id = hashOf<TxId>("a transaction");
+  world.oracle.accepted.set(id, host.index);
+  if (position !== null) world.oracle.log.newest.set(id, position);
+  host.disk.kept = { height: 2, logIndex: FIRST_KEPT };
+  const responses = [{ ok: false, id, rejection: reject(code, "a refusal") }] as const;
+  judgeResponses(world, host, { type: "respond", request: 0, responses });
+}
+
+test("P22: a host may ask a client to retry an ID that is final below its history, and no other that it accepted", () => {
+  expect(() => refuse("pool-full", FIRST_KEPT - 1)).not.toThrow();
+  expect(() => refuse("pool-full", FIRST_KEPT)).toThrow(/^S8/);
+  expect(() => refuse("pool-full", null)).toThrow(/^S8/);
+  expect(() => refuse("malformed", FIRST_KEPT - 1)).toThrow(/^S8/);
 });

@@ -24,6 +24,7 @@ function judgeResponse(world: World, host: Host, request: RequestId, response: S
       response.id !== null &&
       !(oracle.requests.reserved.has(response.id) && setOf(world, host).params.sealedMax) &&
       oracle.accepted.get(response.id) === host.index &&
+      !(response.rejection.code === "pool-full" && isBelowHistory(oracle, host, response.id)) &&
       response.rejection.code !== "storage-full"
     )
       fail("S8", `host ${host.index} refuses ${response.id}, which it had accepted: ${response.rejection.detail}`);
@@ -36,6 +37,11 @@ function judgeResponse(world: World, host: Host, request: RequestId, response: S
   oracle.accepted.set(response.id, host.index);
   if (!oracle.final.has(response.id)) oracle.waiting++;
   judgeKept(world, host, response.id);
+}
+
+/** P22: whether the transaction is final in a block that the host has skipped or pruned, so that the ID is new to the host. */
+function isBelowHistory({ log }: Oracle, { disk }: Host, id: TxId): boolean {
+  return !log.renewed.has(id) && (log.newest.get(id) ?? Number.POSITIVE_INFINITY) < disk.kept.logIndex;
 }
 
 /**
