@@ -78,7 +78,8 @@ export const bodyBytesMax = (path: string): number =>
 export function kindOf(path: string): { readonly kind: "api" | "page" | "file"; readonly cost: number } {
   if (isRpcUrl(path)) return { kind: "api", cost: RPC_COST };
   if (path.startsWith("/api/")) return { kind: "api", cost: ENDPOINT_COST[endpointOf(path)] };
-  const isFile = path.startsWith("/_next/") || /^\/[^/]+\.[a-z0-9]+$/.test(path);
+  // Next renders the "not found" page for a missing file, except below /_next/static/. Other paths therefore cost a page.
+  const isFile = path.startsWith("/_next/static/") || path === "/stream.js" || path === "/icon.svg";
   return { kind: isFile ? "file" : "page", cost: 1 };
 }
 
