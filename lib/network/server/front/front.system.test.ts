@@ -292,7 +292,7 @@ describe("the front lets through", () => {
       expect(await front.say(sent)).toMatch(/^HTTP\/1\.1 201 /);
   });
 
-  test("one page at a time, and API requests meanwhile", async () => {
+  test("one page at a time, and API requests and files meanwhile", async () => {
     const behind = await startFront({}, { trustsProxy: true });
     const ask = (path: string, address: string) =>
       behind.say(`GET ${path} HTTP/1.1\r\nhost: table.example\r\nx-forwarded-for: ${address}\r\n\r\n`);
@@ -305,7 +305,8 @@ describe("the front lets through", () => {
       await once(behind.server, "request");
     }
     expect(await ask("/api/health", "203.0.113.1")).toMatch(/^HTTP\/1\.1 200 /);
-    expect(behind.passed).toEqual(["GET /held/1", "GET /api/health"]);
+    await ask("/stream.js", "203.0.113.1");
+    expect(behind.passed).toEqual(["GET /held/1", "GET /api/health", "GET /stream.js"]);
     vi.useRealTimers();
     behind.held[0]?.end();
     await expect.poll(() => behind.passed.at(-1)).toBe("GET /held/2");

@@ -3,8 +3,8 @@
  * rate-limits requests (gate.ts), and sends refusals itself. If an address is refused too often, its responses are
  * delayed, which slows down a flood (responseDelay.ts).
  * The front serves static files (files.ts) and keep-alives (alive.ts) itself, and proxies gateway requests
- * (forward.ts) until it lends their connection to the gateway (lender.ts). Pages and all other requests each go through
- * a queue that is fair between addresses (lanes.ts).
+ * (forward.ts) until it lends their connection to the gateway (lender.ts). Pages wait in one queue, and the remaining
+ * requests in another. Both queues are fair between addresses (lanes.ts).
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
@@ -17,7 +17,7 @@ import { CLIENT_HEADER, forwardedClient, isForGateway, withoutRpcAlias } from "@
 import { FORWARDED } from "@/lib/network/http/lending";
 import { answerClientError, answerRefusal, answerTooBusy } from "@/lib/network/http/refusals";
 import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
-import { ALIVE_PATH, FAULT_BUCKET } from "@/lib/network/server/costs";
+import { ALIVE_PATH, FAULT_BUCKET, kindOf } from "@/lib/network/server/costs";
 import type { Hub } from "@/lib/network/server/hub";
 import { answerAlive } from "@/lib/network/server/rooms/alive";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -72,7 +72,7 @@ export type Handle = (request: IncomingMessage, response: ServerResponse) => Pro
 
 interface Front extends FrontDeps {
   readonly gate: Gate;
-  readonly apiLanes: Lanes;
+  readonly lanes: Lanes;
   readonly pageLanes: Lanes;
   readonly responseDelay: ResponseDelay;
   /** Counts malformed requests per address. Beyond the limit, responses are delayed. */
@@ -89,7 +89,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
   const front: Front = {
     ...deps,
     gate: createGate(deps.hub),
-    apiLanes: createLanes(deps.hub.rooms.isShared ? SHARED_LANES : LANES),
+    lanes: createLanes(deps.hub.rooms.isShared ? SHARED_LANES : LANES),
     pageLanes: createLanes(PAGE_LANES),
     responseDelay: createResponseDelay(HOLD),
     faults: createBuckets(FAULT_BUCKET),
@@ -144,7 +144,8 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   if (url === ALIVE_PATH && request.method === "POST")
     return void answerAlive(front.hub, address, { request, body }, response).catch(() => response.destroy());
   const whole = body === NOTHING ? request : withBody(request, body);
-  const entered = (isForApi(url) ? front.apiLanes : front.pageLanes).enter(address, (done) => {
+  const isPage = kindOf(url.split("?", 1)[0] ?? "").kind === "page";
+  const entered = (isPage ? front.pageLanes : front.lanes).enter(address, (done) => {
     // The client may have disconnected meanwhile.
     if (response.destroyed) return done();
     response.once("close", done);

@@ -1,7 +1,7 @@
 /**
  * Delays responses to rate-limited clients. Each response waits for a minimum time, and responses to one address are
  * sent one at a time. This caps the response rate per address, however many connections it has. The connection limit
- * per address bounds the number of waiting responses.
+ * per address bounds the number of waiting responses. sockets.ts paces new connections in the same way.
  */
 export interface Pace {
   /** Minimum delay of a response, in milliseconds. */

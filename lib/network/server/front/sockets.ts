@@ -15,8 +15,11 @@ const SOCKETS_MAX = 8_192;
 const SOCKETS_PER_ADDRESS_MAX = 2_048;
 /** How many new connections of one address are read at once: enough for ten browsers. */
 export const NEW_AT_ONCE = 64;
-/** How long a connection counts as new. With NEW_AT_ONCE, this admits 200 connections a second per address. */
-const NEW_MS = 320;
+/**
+ * How long a connection counts as new. With NEW_AT_ONCE, this admits about 200 connections a second per address, so the
+ * last connection of an address is read before the timeout for its headers.
+ */
+const NEW_MS = 300;
 
 /**
  * @param perAddressMax connections that one address may have
@@ -31,8 +34,8 @@ export function boundSockets(server: Server, perAddressMax: number = SOCKETS_PER
     perLaneMax: perAddressMax,
     waitingMax: SOCKETS_MAX,
   });
-  // Connections that arrived together age one by one. Otherwise the waiting ones would be read in waves of NEW_AT_ONCE,
-  // and each wave would hold up other addresses.
+  // New connections give up their places at even intervals, even if they arrived together. Otherwise the waiting ones
+  // would be read in waves of NEW_AT_ONCE, and each wave would hold up other addresses.
   const aging = createResponseDelay({ leastMs: newMs, apartMs: newMs / NEW_AT_ONCE });
   const listen = (address: string, socket: Socket, done: () => void): void => {
     if (socket.destroyed) return done();
