@@ -37,4 +37,14 @@ export const ADMISSION_MUTANTS: readonly Mutant[] = [
       ),
     ],
   },
+  {
+    name: "admission: a node refuses a transaction that it has accepted",
+    edits: [
+      edit(
+        "validator/machine/mempool/transactions",
+        "return isOwn(pool, id) ||",
+        "return isOwn(pool, id) ? SHARE_USED :",
+      ),
+    ],
+  },
 ];
