@@ -7,7 +7,13 @@ const bug = (name: string, file: string, find: string, replace = ""): Mutant => 
   hunt: "state",
 });
 
+const alsoEdit = (mutant: Mutant, ...more: Mutant["edits"]): Mutant => ({
+  ...mutant,
+  edits: [...mutant.edits, ...more],
+});
+
 const CERTIFIER = "evm/executor/certifier";
+const DOWNLOAD = "evm/executor/download";
 const JOINING = "evm/executor/joining";
 
 export const STATE_MUTANTS: readonly Mutant[] = [
@@ -23,17 +29,17 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   ),
   bug("a known binding holds for any key", "evm/certificates/signatures", "address + toHex(binding)", "toHex(binding)"),
   bug("a binding holds on any network", "protocol/chain/stateBinding", "fromHex(networkId), "),
-  bug(
-    "a request for pieces never times out",
-    "evm/executor/download",
-    " || context.nowMs - atMs >= doubled(TIMEOUT_MS, source)",
+  // Hedging alone would get past a silent peer, so the bug removes it too.
+  alsoEdit(
+    bug("a request for pieces never times out", DOWNLOAD, " || context.nowMs - atMs >= doubled(TIMEOUT_MS, source)"),
+    edit(DOWNLOAD, "request.isHedged || nowMs - request.atMs < LATE_MS", "nowMs >= 0"),
   ),
   bug("a piece is not checked", "evm/snapshot/walk", "!isPieceOf(wanted.key, value)", "false"),
   bug("a snapshot has no code", "evm/snapshot/pieces", "equalBytes(codeHash, NO_CODE)", "true"),
   bug("a snapshot forgets the opened transactions", "evm/snapshot/store", "markOpened(rest.opened.recent);"),
   bug(
     "a resumed snapshot loses its earlier pieces",
-    "evm/executor/download",
+    DOWNLOAD,
     "accept(wanted, value)) keep(context, download, wanted, value);",
     "accept(wanted, value)) continue;",
   ),
@@ -60,10 +66,14 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     "!isReadyForSeat(node.execution, now.monotonicMs)",
     "false",
   ),
-  bug(
-    "a joiner trusts the seats of the genesis",
-    "validator/runtime/tableFacts",
-    "node.execution?.hasCaughtUp",
-    "true",
+  // A joiner also defers an offer above its tip, which would hide the bug.
+  alsoEdit(
+    bug(
+      "a joiner trusts the seats of the genesis",
+      "validator/runtime/tableFacts",
+      "node.execution?.hasCaughtUp",
+      "true",
+    ),
+    edit(JOINING, " || offer.state.tableHeight > context.facts.tip.height", ""),
   ),
 ];

@@ -213,6 +213,18 @@ describe("E18: snapshots", () => {
     expect([joined.chain?.firstBlock(), [...asked]]).toEqual([6, ["a", "b", "c"]]);
   });
 
+  test("a download goes on after the requests to all peers were lost", async () => {
+    const table = await oldTable();
+    const joined = table.start("new", { first: 5 });
+    const { filter } = joined;
+    joined.filter = (message) => (message.type === "wantPieces" ? null : message);
+    table.wait(2_500);
+    expect(joined.chain).toBeNull();
+    joined.filter = filter;
+    table.wait(5_000);
+    expect(joined.chain?.firstBlock()).toBe(6);
+  });
+
   test("P34: a download ends when its signers turn out to be former validators, and is no reason to ask for a seat", async () => {
     const table = await oldTable();
     table.start("new", { first: 5 }).filter = (message) => (message.type === "wantPieces" ? null : message);
