@@ -19,7 +19,8 @@ export function* probeEnvelopes(world: World): Generator<Demand> {
 /** L10: a transaction of another namespace does not wait for a flood of envelopes that reached the table before it. */
 function* probeFlood(world: World): Generator<Demand> {
   const { oracle, table } = world;
-  const [flooded, other] = world.hosts.filter((host) => host.node !== null && isReliable(world, host));
+  // A host that is handing over its seat closes its tab afterwards, even after healing.
+  const [flooded, other] = world.hosts.filter((host) => host.node !== null && isReliable(world, host) && !host.leaving);
   if (flooded === undefined || other === undefined) return;
   flood(world, FLOOD, flooded);
   const height = oracle.chain.size;

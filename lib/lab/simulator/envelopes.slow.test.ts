@@ -22,6 +22,7 @@ play(played);
 test.each([
   ["S8: a client submits an ID again to a liar that finalized its block first", 1_278],
   ["S14: a restarted tab has the vouch that a second tab stored", 1_708],
+  ["L10: a validator hands over its seat and leaves during the flood", 9_501],
 ])("%s", async (_, from) => {
   expect((await runPart({ kind: "envelope", from, count: 1, seats: null })).failures).toEqual([]);
 });
