@@ -197,8 +197,12 @@ export function* progressDemands(run: StateRun): Generator<Demand> {
   // Under the first rules every node keeps and executes all blocks, so it needs no vote.
   const canJoin = () => !hasCertificates() || signers() > faultyMax(seats().length);
   const canCertify = () => hasCertificates() && signers() >= quorumOf(seats().length);
-  yield demand("L14", "no right chain", ({ worker, health }) =>
-    health === "wrong" ? canCertify() : canJoin() && (worker?.chain?.tableHeight() ?? 0) <= goal,
+  // A headless validator executes nothing under the first rules.
+  const executes = ({ policy }: EvmNode) => hasCertificates() || policy.history !== "none";
+  yield demand("L14", "no right chain", (node) =>
+    node.health === "wrong"
+      ? canCertify()
+      : executes(node) && canJoin() && (node.worker?.chain?.tableHeight() ?? 0) <= goal,
   );
   yield demand("L13", "no certificate", ({ durableHeight }) => canCertify() && durableHeight <= goal);
   if (!canCertify()) count(world, "probes without a quorum of honest executors");
