@@ -126,6 +126,19 @@ const BUGS: readonly Mutant[] = [
     edits: [edit(LANES, " || height > tip + AHEAD_HEIGHTS", "")],
   },
   {
+    name: "envelope: other transactions wait behind a flood of envelopes",
+    edits: [
+      edit(
+        "validator/machine/blocks/blocks",
+        "capped }, height);",
+        `capped }, height).filter(({ tx }) => tx.namespace !== 3 || !isFlooded());
+  function isFlooded() {
+    return [...node.pool.lanes.values()].some(({ queue }) => [...queue.values()].some(({ tx }) => capped?.has(tx)));
+  }`,
+      ),
+    ],
+  },
+  {
     name: "envelope: a client writes into the answers' namespace",
     edits: [edit("protocol/chain/reserved", "(isReserved(params, tx) ? RESERVED", "(isAnswer(params, tx) ? RESERVED")],
   },

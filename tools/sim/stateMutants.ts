@@ -66,14 +66,10 @@ export const STATE_MUTANTS: readonly Mutant[] = [
     "!isReadyForSeat(node.execution, now.monotonicMs)",
     "false",
   ),
-  // A joiner also defers an offer above its tip, which would hide the bug.
-  alsoEdit(
-    bug(
-      "a joiner trusts the seats of the genesis",
-      "validator/runtime/tableFacts",
-      "node.execution?.hasCaughtUp",
-      "true",
-    ),
-    edit(JOINING, " || offer.state.tableHeight > context.facts.tip.height", ""),
+  bug(
+    "a joiner trusts the seats of the genesis",
+    JOINING,
+    "[joining, facts];",
+    "[joining, { seats: facts.seats && context.deps.genesis.signingKeys }];",
   ),
 ];
