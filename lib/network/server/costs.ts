@@ -74,12 +74,16 @@ export const FAULT_BUCKET: BucketSize = { burst: 100, perSecond: 10, keysMax: 10
 export const bodyBytesMax = (path: string): number =>
   path.startsWith("/api/") && endpointOf(path) === "moments" ? MOMENT_BYTES_MAX : BODY_BYTES_MAX;
 
+/** The icons that browsers request unprompted. The app has none of them. */
+export const MISSING_ICON = /^\/(favicon\.ico|apple-touch-icon(-\d+x\d+)?(-precomposed)?\.png)$/;
+
 /** The kind of resource at a path without its query, and the cost of a request for it. */
 export function kindOf(path: string): { readonly kind: "api" | "page" | "file"; readonly cost: number } {
   if (isRpcUrl(path)) return { kind: "api", cost: RPC_COST };
   if (path.startsWith("/api/")) return { kind: "api", cost: ENDPOINT_COST[endpointOf(path)] };
   // Next renders the "not found" page for a missing file, except below /_next/static/. Other paths therefore cost a page.
-  const isFile = path.startsWith("/_next/static/") || path === "/stream.js" || path === "/icon.svg";
+  const isFile =
+    path.startsWith("/_next/static/") || path === "/stream.js" || path === "/icon.svg" || MISSING_ICON.test(path);
   return { kind: isFile ? "file" : "page", cost: 1 };
 }
 

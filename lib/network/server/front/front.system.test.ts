@@ -196,6 +196,12 @@ describe("the front refuses", () => {
     expect(front.passed).toEqual([]);
   });
 
+  test("the icons that browsers request unprompted, without a page", async () => {
+    for (const path of ["/favicon.ico?v=2", "/apple-touch-icon.png", "/apple-touch-icon-120x120-precomposed.png"])
+      expect(await front.say(`GET ${path} HTTP/1.1\r\nhost: table.example\r\n\r\n`)).toMatch(/^HTTP\/1\.1 404 /);
+    expect(front.passed).toEqual([]);
+  });
+
   test("headers and bodies that do not come to an end, in time", async () => {
     const slow = await startFront({ headersTimeout: 200, requestTimeout: 400, connectionsCheckingInterval: 50 });
     const half = "POST /api/rooms HTTP/1.1\r\nhost: table.example\r\n";

@@ -108,7 +108,8 @@ test.each([
 test("a missing file costs a page, because Next renders a page for it", () => {
   for (let asked = 0; asked < PAGE_BUCKET.burst; asked++) expect(outcome("/")).toBe(0);
   for (const path of ["/x.y", "/_next/x", "/_next/image?url=%2Fa"]) expect(outcome(path), path).toBe("rate-limited");
-  for (const path of ["/stream.js?v=1", "/icon.svg", "/_next/static/x.js"]) expect(outcome(path), path).toBe(0);
+  for (const path of ["/stream.js?v=1", "/icon.svg", "/favicon.ico", "/_next/static/x.js"])
+    expect(outcome(path), path).toBe(0);
 });
 
 test("pages and the API have buckets of their own, and a detour leads into neither", () => {
