@@ -6,7 +6,7 @@ import { ROOT } from "@/lib/cli/tools";
 import { MUTANTS } from "./mutantList";
 
 /** Raised when bugs are added, so that none is removed by mistake. */
-const MUTANTS_MIN = 148;
+const MUTANTS_MIN = 163;
 
 test("every planned bug is in the list, once", () => {
   expect(MUTANTS.length).toBeGreaterThanOrEqual(MUTANTS_MIN);

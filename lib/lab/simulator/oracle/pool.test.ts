@@ -38,12 +38,14 @@ test("any other accepted transaction must be on the host's disk", () => {
 const FIRST_KEPT = 10;
 
 /** A host refuses a transaction that it has accepted before. The transaction is final at `position`, or pending. */
-function refuse(code: Rejection["code"], position: number | null, renewedBy?: number): void {
+function refuse(code: Rejection["code"], position: number | null, renewedBy?: number, isStored = false): void {
   const world = structuredClone(played);
   const host = present(world.hosts[0], "a host");
   const id = hashOf<TxId>("a transaction");
   world.oracle.accepted.set(id, host.index);
   if (position !== null) world.oracle.log.newest.set(id, position);
+  if (isStored)
+    host.disk.pool.set(id, { version: 1, namespace: 3, salt: new Uint8Array(0), payload: Uint8Array.of(1) });
   if (renewedBy !== undefined) world.oracle.log.renewed.set(id, renewedBy);
   host.disk.kept = { height: 2, logIndex: FIRST_KEPT };
   const responses = [{ ok: false, id, rejection: reject(code, "a refusal") }] as const;
@@ -54,6 +56,7 @@ test("P22: a host may ask a client to retry an ID that is final below its histor
   expect(() => refuse("pool-full", FIRST_KEPT - 1)).not.toThrow();
   expect(() => refuse("pool-full", FIRST_KEPT - 1, 1)).not.toThrow();
   expect(() => refuse("pool-full", FIRST_KEPT - 1, 0)).toThrow(/^S8/);
+  expect(() => refuse("pool-full", FIRST_KEPT - 1, 1, true)).toThrow(/^S8/);
   expect(() => refuse("pool-full", FIRST_KEPT)).toThrow(/^S8/);
   expect(() => refuse("pool-full", null)).toThrow(/^S8/);
   expect(() => refuse("malformed", FIRST_KEPT - 1)).toThrow(/^S8/);

@@ -41,7 +41,11 @@ function judgeResponse(world: World, host: Host, request: RequestId, response: S
 
 /** P22: whether the transaction is final in a block that the host has skipped or pruned, so that the ID is new to the host. */
 function isBelowHistory({ log }: Oracle, { disk, index }: Host, id: TxId): boolean {
-  return log.renewed.get(id) !== index && (log.newest.get(id) ?? Number.POSITIVE_INFINITY) < disk.kept.logIndex;
+  return (
+    !disk.pool.has(id) &&
+    log.renewed.get(id) !== index &&
+    (log.newest.get(id) ?? Number.POSITIVE_INFINITY) < disk.kept.logIndex
+  );
 }
 
 /**

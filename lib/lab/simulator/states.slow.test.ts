@@ -1,0 +1,7 @@
+/** E16 to E20: runs about signed states that the oracle once judged wrongly. */
+import { expect, test } from "vitest";
+import { runPart } from "@/lib/lab/simulator/campaigns/campaign";
+
+test("L14: headless validators have no chain at a table that keeps the first rules", async () => {
+  expect((await runPart({ kind: "state", from: 308, count: 1, seats: null })).failures).toEqual([]);
+});
