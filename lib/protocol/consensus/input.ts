@@ -50,8 +50,8 @@ export type Input =
     }
   /** P38: this validator is far enough with its answers to attest this valid block. */
   | { readonly type: "answered"; readonly blockId: BlockId }
-  /** P31: this node asks for a seat, so the validators must learn how far it has followed the chain. */
-  | { readonly type: "tellHeight" }
+  /** Sends a Status: to all peers if this node asks for a seat (P31), or to a peer that may read from now on (P42). */
+  | { readonly type: "tellHeight"; readonly peer?: PeerId }
   /** This block is final and stored: the response to `decide`, or the result of a sync. */
   | {
       readonly type: "decided";

@@ -71,7 +71,7 @@ function apply(context: StepContext, input: Input): void {
     case "blockChecked":
       return onBlockChecked(context, input);
     case "tellHeight":
-      return broadcastStatus(context);
+      return input.peer === undefined ? broadcastStatus(context) : sendStatus(context, input.peer);
     case "answered":
       return onAnswered(context, input.blockId);
     case "decided":

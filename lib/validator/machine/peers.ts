@@ -98,16 +98,17 @@ export function tellOutdated(context: Context, ids: readonly PeerId[]): void {
   );
 }
 
+/** P23: a peer's release cannot change while its link stays open, so its level only rises. */
 export function onLevel(context: Context, from: PeerId, level: number): void {
   const peer = context.node.peers.get(from);
-  if (peer === undefined) return;
+  if (peer === undefined || level <= peer.level) return;
   // If this node has restarted while the link stayed open, it has handled the peer's hello as that of an older release.
   const isLate = peer.network === "ours" && peer.level < WIRE_LEVEL.amendments && level >= WIRE_LEVEL.amendments;
   peer.level = level;
   if (!isLate) return;
-  context.node.seating.requests.isStirred = true;
+  if (peer.seat !== null) context.node.seating.requests.isStirred = true;
   tellStanding(context, [from]);
-  if (needsUpgrade(context.node)) feed(context, { type: "tellHeight" });
+  if (needsUpgrade(context.node)) feed(context, { type: "tellHeight", peer: from });
 }
 
 export function heardStatus({ node, now }: Context, from: PeerId, status: Status): void {

@@ -224,7 +224,7 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       return onTransactions(context, from, message);
     case "submitter":
       onSubmitterProved(context, from, message.key);
-      return greetReaders(context);
+      return greetReaders(context, [from]);
     case "standing":
       return onStanding(context, from, message);
     case "wantBlock": {

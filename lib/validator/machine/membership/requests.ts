@@ -8,6 +8,7 @@ import { MOTIONS_MAX, type Motion, motionIdOf, type Standing } from "@/lib/proto
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { type Context, feed, neighbours, sendTo } from "@/lib/validator/machine/state/context";
 import type { Wish } from "@/lib/validator/machine/state/effect";
+import { mayRead } from "@/lib/validator/machine/state/readers";
 import {
   lifetimeMsOf,
   noteRequests,
@@ -178,16 +179,20 @@ export function onStanding(context: Context, from: PeerId, standing: Standing): 
   const peer = node.peers.get(from);
   if (peer === undefined || JSON.stringify(standing) === JSON.stringify(peer.standing)) return;
   const hasVouched = standing.vouched.some((key) => !peer.standing?.vouched.includes(key));
+  const shutOut = hasVouched ? neighbours(context).filter((id) => !mayRead(node, node.peers.get(id))) : [];
   peer.standing = standing;
   peer.motionIds = motionIdsOf(standing.motions);
   if (peer.seat === null) return;
   node.seating.requests.isStirred = true;
-  if (hasVouched) greetReaders(context);
+  greetReaders(context, shutOut);
 }
 
-/** P42: a peer that may read only from now on has not been told this node's height. */
-export function greetReaders(context: Context): void {
+/**
+ * P42: a peer that may read only from now on has not been told this node's height.
+ * @param peers P23: after a peer's message, only those whose access that message can have changed
+ */
+export function greetReaders(context: Context, peers: readonly PeerId[] = neighbours(context)): void {
   if (context.node.table.params.readers === undefined) return;
-  feed(context, { type: "tellHeight" });
-  tellStanding(context, neighbours(context));
+  for (const peer of peers) feed(context, { type: "tellHeight", peer });
+  tellStanding(context, peers);
 }

@@ -1,0 +1,54 @@
+/** P23: a peer that repeats itself, or connects again and again, cannot make a node flood its other peers. */
+import { expect, test } from "vitest";
+import type { PeerId } from "@/lib/base/peer";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { DEDUP_WINDOW, type Params } from "@/lib/protocol/chain/params";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import type { WireMessage } from "@/lib/protocol/wire/message";
+import type { NodeEffect } from "./state/effect";
+import { createTestNode, sentTo, type TestNode } from "./testing/testNode";
+
+const BYSTANDER = 2;
+const GUEST = "9/0" as PeerId;
+const GUEST_KEY = "ab".repeat(32) as PublicKey;
+const LEVEL = { type: "level", level: WIRE_LEVEL.own } as const;
+
+function linkedValidator(params: Partial<Params> = {}): TestNode {
+  const validator = createTestNode({ params: { dedupWindow: DEDUP_WINDOW, ...params } });
+  for (const seat of [0, BYSTANDER]) {
+    validator.link(seat);
+    validator.hear(seat, LEVEL);
+  }
+  return validator;
+}
+
+const connect = (validator: TestNode, key: PublicKey | null = null): NodeEffect[] => [
+  ...validator.dispatch({ type: "peerUp", peer: GUEST, seat: null, key }),
+  ...validator.hear(GUEST, { type: "hello", sealed: validator.signedGenesis }),
+];
+
+const typesTo = (effects: readonly NodeEffect[], to: number | PeerId) => sentTo(effects, to).map(({ type }) => type);
+
+test("P23: an observer that lowers and raises its level gets one Status, and the other peers get nothing", () => {
+  const validator = linkedValidator();
+  validator.node.amendingAt = 1;
+  connect(validator);
+  const effects = [1, 2, 1, 2, 0, 2].flatMap((level) => validator.hear(GUEST, { type: "level", level }));
+  expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["standing", "status"], []]);
+});
+
+test("P23: only the reader that has proved its key is greeted", () => {
+  const validator = linkedValidator({ readers: [GUEST_KEY] });
+  connect(validator);
+  const effects = validator.hear(GUEST, { type: "submitter", key: GUEST_KEY } as WireMessage);
+  expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
+});
+
+test("P23: a validator's vouch greets only the peer that could not read before", () => {
+  const validator = linkedValidator({ readers: [] });
+  connect(validator, GUEST_KEY);
+  const standing = { type: "standing", release: "1", lostUntil: 0, motions: [], revival: null, bound: null } as const;
+  const seated = validator.table.validators.map(({ signingKey }) => signingKey);
+  const effects = [[GUEST_KEY], seated, []].flatMap((vouched) => validator.hear(0, { ...standing, vouched }));
+  expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
+});
