@@ -42,9 +42,14 @@ const FORMATS = [
     "The version is part of their names, so a release does not see those of another version.",
   ],
   [
-    "SQLite file of a headless seat (`user_version`)",
-    "validator/headless/seats/sqliteEngine.ts FORMAT",
-    "The validator exits with code 1 and leaves the file unchanged.",
+    "Content of a seat's store (in SQLite, `user_version`)",
+    "validator/storage/format.ts STORE_FORMAT",
+    "A store has the lowest version that its content needs. A later version stays unchanged: a validator exits with code 1, and a tab continues without the store.",
+  ],
+  [
+    "`archive.db` of a gateway (`user_version`)",
+    "gateway/archive/database.ts ARCHIVE_FORMAT",
+    "The gateway does not start, and leaves the file unchanged.",
   ],
   [
     "`devnet.json` in the folder of a devnet",
@@ -54,7 +59,7 @@ const FORMATS = [
   [
     "Storage of an Ethereum chain",
     "evm/chain/records.ts EVM_STORAGE_VERSION",
-    "Version 1 is upgraded. Otherwise the node derives the chain again.",
+    "Version 1 is upgraded. A later version stays unchanged, and the node does not execute the chain.",
   ],
   ["Snapshot file", "cli/snapshot/file.ts SNAPSHOT_VERSION", "The file is rejected."],
   ["Trace file of a tab", "trace/traceFile.ts FILE_VERSION", "The file is rejected, with the line and the reason."],

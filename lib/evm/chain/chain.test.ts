@@ -2,6 +2,7 @@ import { fromNumber, type Hex } from "ox/Hex";
 import { getContractAddress } from "viem";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { Damage } from "@/lib/evm/engine/damage";
 import { openChain } from "./chain";
 import { createMemoryStorage } from "./memoryStorage";
 import { MARK, NUMBER } from "./records";
@@ -93,6 +94,7 @@ test("refuses the storage of another network or format version", async () => {
   expect(() => openChain(chain.engine, storage, other)).toThrow(`belongs to network ${chain.genesis.networkId}`);
   storage.write([["marks", MARK.version, NUMBER.encode(3)]]);
   expect(reopen).toThrow("has format version 3, and this release reads version 2");
+  expect(reopen).not.toThrow(Damage);
 });
 
 test("keeps states for ten minutes and 128 blocks, and prunes the rest", async () => {

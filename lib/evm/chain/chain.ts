@@ -45,7 +45,7 @@ export const needsOrigin = (storage: Storage, { params }: EvmGenesis): boolean =
  * A chain that is carried over (E21) must be in the storage already.
  * @param stateSeconds how long a replaced state stays readable
  * @param origin must be given if `needsOrigin`
- * @throws Damage if the storage belongs to another table, has another format version or is damaged; and what the storage throws
+ * @throws Damage if the storage belongs to another table, or is damaged; an error for a later format; and what the storage throws
  */
 export function openChain(
   engine: Engine,

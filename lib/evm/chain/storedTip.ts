@@ -51,9 +51,14 @@ export function setProgress(batch: Batch, { tableHeight, head, oldestState, paci
   batch.set("marks", MARK.progress, PROGRESS.encode({ tableHeight, head: head.number, oldestState }));
 }
 
-/** @throws Damage */
+/** @throws Damage, or another error if a later release has written the storage */
 export function readTip(storage: Storage, genesis: EvmGenesis): Tip {
   const version = NUMBER.decode(storage.get("marks", MARK.version));
+  // A later release's storage may be the only copy of the state, and a host discards what is damaged.
+  if (version > EVM_STORAGE_VERSION)
+    throw new Error(
+      `the storage of the Ethereum chain has format version ${version}, and this release reads version ${EVM_STORAGE_VERSION}; install a newer release`,
+    );
   if (version !== EVM_STORAGE_VERSION)
     throw new Damage(
       `the storage of the Ethereum chain has format version ${version}, and this release reads version ${EVM_STORAGE_VERSION}`,

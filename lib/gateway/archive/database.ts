@@ -11,6 +11,7 @@ import { closeWhole } from "@/lib/gateway/closeWhole";
 import { codeIn, messageIn } from "@/lib/network/postgres/faults";
 import { DatabaseFault, type DatabaseHealth, type Trouble } from "@/lib/network/postgres/health";
 import { createHealth, openPostgres, type Schema, type Timing, untilAvailable } from "@/lib/network/postgres/postgres";
+import { refuseNewer } from "@/lib/validator/storage/format";
 
 /** Bytes as a driver returns them: libsql gives buffers, pg views of one. */
 export type Stored = ArrayBuffer | Uint8Array;
@@ -83,6 +84,9 @@ export interface StorageOptions {
   readonly timing: Timing;
 }
 
+/** The highest `user_version` that this release reads. Releases up to 1.2.0 ignore it. */
+const ARCHIVE_FORMAT = 0;
+
 /** SQLite waits for a lock synchronously, so the whole gateway stands still for this long. */
 const SQLITE_BUSY_MS = 500;
 
@@ -100,6 +104,8 @@ export async function openSqlite(path: string, { log, timing }: StorageOptions):
   async function prepare(): Promise<void> {
     // Another process may have locked the file.
     await sql.raw(`pragma busy_timeout = ${SQLITE_BUSY_MS}`).execute(database);
+    const { rows } = await sql<{ user_version: number }>`pragma user_version`.execute(database);
+    refuseNewer(rows[0]?.user_version ?? 0, ARCHIVE_FORMAT);
     // A power cut may take the last blocks, which the follower then copies again. The file itself stays whole.
     await sql`pragma journal_mode = WAL`.execute(database);
     await sql`pragma synchronous = NORMAL`.execute(database);

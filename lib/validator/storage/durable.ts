@@ -8,6 +8,7 @@ import type { PoolEntry, WriteBatch, WriteResult } from "@/lib/validator/records
 import { applyBatch, type TipMark } from "./apply";
 import { type Birth, readBootImage } from "./boot";
 import type { Change, Engine } from "./engine";
+import { readFormat, refuseNewer } from "./format";
 import { answerEach, createGroupCommit, type JobResult } from "./groupCommit";
 import { type IdIndex, openIdIndex } from "./idIndex";
 import { unpackIds } from "./idsRecord";
@@ -47,6 +48,7 @@ export async function openDurableStore(
   birth: Birth,
   options: DurableOptions = {},
 ): Promise<DurableStore> {
+  refuseNewer(await engine.read(["marks"], readFormat));
   const { vrfSecret } = birth.identity;
   const rebuilt = <T>(read: () => Promise<T>): Promise<T> => rebuilding(engine, read);
   const stored = openIdIndex(engine, vrfSecret, options.shape);

@@ -83,7 +83,7 @@ export async function openConnected(
 function openingFault(name: string, cause: unknown): StorageError {
   const fault = cause instanceof DOMException ? cause.name : "";
   if (fault === "QuotaExceededError") return new StorageError("quota", "the disk is full", { cause });
-  if (fault === "VersionError") return new StorageError("blocked", `${name} was created by a newer version`, { cause });
+  if (fault === "VersionError") return new StorageError("newer", `${name} was written by a newer release`, { cause });
   if (fault === "AbortError") return new StorageError("lost", `there is no seat ${name}`, { cause });
   return new StorageError("failed", `${name} cannot be opened: ${String(cause)}`, { cause });
 }

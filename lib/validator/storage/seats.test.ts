@@ -107,7 +107,7 @@ describe("a seat", () => {
   test("of a later build is left alone", async () => {
     (await createSeat(identity, publicKey)).close();
     (await openDB(name, 2)).close();
-    await expect(openSeat(name)).rejects.toMatchObject({ code: "blocked" });
+    await expect(openSeat(name)).rejects.toMatchObject({ code: "newer" });
   });
 });
 

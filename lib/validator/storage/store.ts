@@ -77,7 +77,7 @@ export interface Store {
 
 export class StorageError extends Error {
   override readonly name = "StorageError";
-  readonly code: "quota" | "lost" | "conflict" | "failed" | "blocked";
+  readonly code: "quota" | "lost" | "conflict" | "failed" | "blocked" | "newer";
   constructor(code: StorageError["code"], detail: string, options?: ErrorOptions) {
     super(`${code}: ${detail}`, options);
     this.code = code;

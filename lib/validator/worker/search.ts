@@ -40,6 +40,7 @@ export interface Search {
 export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: boolean): Search {
   const { seats, warn } = deps;
   const unreadable = new Map<string, string>();
+  let hasNewer = false;
   const details = (): string => [...unreadable].map(([name, why]) => `${name} cannot be opened (${why})`).join("; ");
 
   async function patiently<T>(name: string, attempt: () => Promise<T>): Promise<T> {
@@ -70,6 +71,7 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
       release();
       // A browser may still list a database that it has deleted.
       const isGone = !seats.isOfProcess && fault instanceof StorageError && fault.code === "lost";
+      hasNewer ||= fault instanceof StorageError && fault.code === "newer";
       if (!isGone) unreadable.set(name, fault instanceof Error ? fault.message : String(fault));
       return null;
     }
@@ -85,8 +87,9 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
     },
     refuseNew() {
       if (!seats.isOfProcess || unreadable.size === 0) return;
-      const way =
-        "Move the file out of its folder to start with an empty store. Do not restore an older copy: the validator could vote twice";
+      const way = hasNewer
+        ? "Keep the file, and install the release that wrote it or a later one"
+        : "Move the file out of its folder to start with an empty store. Do not restore an older copy: the validator could vote twice";
       throw new StorageError("failed", `${details()}. ${way}`);
     },
     report() {

@@ -15,6 +15,7 @@ import { createSerialQueue } from "@/lib/base/serialQueue";
 import { makeFile } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
 import type { Change, Engine, Reader } from "@/lib/validator/storage/engine";
+import { formatAfter, refuseNewer } from "@/lib/validator/storage/format";
 import { StorageError } from "@/lib/validator/storage/store";
 import { type Ask, convertIfSparse, createShrinker } from "./freePages";
 
@@ -48,8 +49,6 @@ interface Row {
 const BEFORE_ATTACH = ["locking_mode = EXCLUSIVE", "fullfsync = ON", "checkpoint_fullfsync = ON"];
 /** FULL: a commit waits until the disk has it. What is removed is overwritten, as keys have to be (P32). */
 const SETTINGS = ["journal_mode = WAL", "synchronous = FULL", "secure_delete = FAST"];
-/** The `user_version` of the files that this release reads. A release that changes the format raises it. */
-const FORMAT = 0;
 
 /** A row has its place in the order of writing, so the values of a table lie beside those of the same time. */
 const SCHEMA = `create table if not exists seat.records (
@@ -66,7 +65,7 @@ export interface EngineOptions {
 
 /**
  * Opens the file, or makes it.
- * @throws StorageError `blocked` while it is open elsewhere, `quota`, `failed`
+ * @throws StorageError `blocked` while it is open elsewhere, `newer`, `quota`, `failed`
  */
 export async function openSqliteEngine(
   path: string,
@@ -84,7 +83,7 @@ export async function openSqliteEngine(
       await database.exec("pragma guard.locking_mode = EXCLUSIVE");
     }
     await attach(database, path, "seat");
-    await refuseLaterFormat(database);
+    refuseNewer(await askOf(database)("pragma seat.user_version"));
     // This must precede the first write to a new file. On a file that has the setting, it would be a write itself.
     if ((await askOf(database)("pragma seat.auto_vacuum")) === 0)
       await database.exec("pragma seat.auto_vacuum = INCREMENTAL");
@@ -114,10 +113,10 @@ const askOf =
     return Number(Object.values(row)[0]);
   };
 
-async function refuseLaterFormat(database: Connection): Promise<void> {
-  const format = await askOf(database)("pragma seat.user_version");
-  if (format === FORMAT) return;
-  throw new StorageError("failed", `got storage format ${format} from a newer release, want ${FORMAT}`);
+/** Within a transaction, which covers `user_version` too. */
+async function raiseFormat(database: Connection, format: number): Promise<void> {
+  if (format > (await askOf(database)("pragma seat.user_version")))
+    await database.exec(`pragma seat.user_version = ${format}`);
 }
 
 interface Records {
@@ -205,6 +204,8 @@ function createEngine(path: string, database: Connection, { reader, begin, chang
     try {
       begin();
       for (const one of changes) change(one);
+      const format = formatAfter(changes);
+      if (format > 0) await raiseFormat(database, format);
       await database.exec("commit");
     } catch (fault) {
       const told = explain(fault);

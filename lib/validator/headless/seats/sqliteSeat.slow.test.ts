@@ -17,6 +17,7 @@ import {
   samplePoolEntry,
   sampleTx,
 } from "@/lib/validator/storage/contract/samples";
+import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
 import { StorageError } from "@/lib/validator/storage/store";
 import * as engines from "./sqliteEngine";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "./sqliteSeat";
@@ -219,10 +220,17 @@ describe("a store in a SQLite file", () => {
   test("of a later format is refused", async () => {
     const path = pathFor();
     await end(await create(path));
+    const engine = await engines.openSqliteEngine(path);
+    const later = STORE_FORMAT + 1;
+    for (const version of [later + 1, later])
+      await engine.write(["marks"], "strict", async () => ({ changes: [needsFormat(version)], value: undefined }));
+    engine.close();
+    await engine.closed();
+    await expect(openSqliteSeat(path, OPTIONS)).rejects.toThrow(`got storage format ${later + 1} from a newer release`);
+    // Releases 1.1.0 and 1.2.0 look only here.
     const file = new Sqlite(path);
-    file.exec("pragma user_version = 1");
+    expect(file.prepare("pragma user_version").all()).toEqual([{ user_version: later + 1 }]);
     file.close();
-    await expect(openSqliteSeat(path, OPTIONS)).rejects.toThrow("got storage format 1 from a newer release");
   });
 
   test("P32: given away, its key is on the disk no more", async () => {

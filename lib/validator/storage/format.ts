@@ -1,0 +1,41 @@
+/**
+ * The version of a store. The version follows the content, not the release that wrote it, so a rollback works for as long as
+ * the older release can read every record.
+ *
+ * Version 0 is what release 1.2.0 reads. A new kind of record that older releases may safely ignore needs no new version.
+ * A record that an older release would misread, call damaged or wrongly ignore is written in one transaction with
+ * {@link needsFormat}, and {@link STORE_FORMAT} rises with it.
+ *
+ * Releases 1.1.0 and 1.2.0 look only at SQLite's `user_version`, to which sqliteEngine.ts copies the version. Both accept only
+ * 0, so no version can keep 1.1.0 from an amended store without also keeping 1.2.0 from it.
+ */
+import type { Change, Put, Reader } from "./engine";
+import { numberKey, numberOf, within } from "./keys";
+import { flagRecord, put } from "./records";
+import { StorageError } from "./store";
+
+/** The highest version that this release reads. */
+export const STORE_FORMAT = 0;
+
+/** Each version has a mark of its own, so that no write can lower the version. */
+const MARKS = "format";
+
+export const needsFormat = (version: number): Put => put("marks", `${MARKS}/${numberKey(version)}`, flagRecord, true);
+
+const versionIn = (key = ""): number => (key.startsWith(`${MARKS}/`) ? numberOf(key.slice(MARKS.length + 1)) : 0);
+
+/** The version that a store has at least after these changes. */
+export const formatAfter = (changes: readonly Change[]): number =>
+  changes.reduce(
+    (most, one) => (one.type === "put" && one.table === "marks" ? Math.max(most, versionIn(one.key)) : most),
+    0,
+  );
+
+export const readFormat = async (reader: Reader): Promise<number> =>
+  versionIn(await reader.lastKey("marks", within(MARKS)));
+
+/** @throws StorageError `newer` */
+export function refuseNewer(version: number, highest = STORE_FORMAT): void {
+  if (version > highest)
+    throw new StorageError("newer", `got storage format ${version} from a newer release, want at most ${highest}`);
+}

@@ -1,0 +1,39 @@
+/** A store whose content needs a later release is refused whole, and its operator is told to keep it. */
+import "fake-indexeddb/auto";
+import { openDB } from "idb";
+import { expect, test } from "vitest";
+import { sampleIdentity, samplePublicKey } from "@/lib/validator/storage/contract/samples";
+import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
+import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
+import { createSearch } from "./search";
+import type { Seats } from "./seats";
+
+async function seatOf(name: string, ...versions: readonly number[]): Promise<string> {
+  const [identity, publicKey] = [sampleIdentity(name), samplePublicKey(name)];
+  (await createSeat(identity, publicKey)).close();
+  const seat = seatName(identity.roomCode, publicKey);
+  const database = await openDB(seat);
+  for (const { table, key, value } of versions.map(needsFormat)) await database.put(table, value, key);
+  database.close();
+  return seat;
+}
+
+test("a store of this release's version opens, and one of a later version does not, whatever was written last", async () => {
+  (await openSeat(await seatOf("own", STORE_FORMAT))).close();
+  await expect(openSeat(await seatOf("later", STORE_FORMAT + 1, STORE_FORMAT))).rejects.toMatchObject({
+    code: "newer",
+  });
+});
+
+test("a process does not advise an empty store in place of a newer one", async () => {
+  const name = await seatOf("process", STORE_FORMAT + 1);
+  const seats: Pick<Seats, "isOfProcess" | "list" | "hold" | "open"> = {
+    isOfProcess: true,
+    list: async () => [name],
+    hold: async () => () => {},
+    open: openSeat,
+  };
+  const search = createSearch("", { seats: seats as Seats, warn: () => {}, pause: async () => {} }, true);
+  expect(await search.free().next()).toMatchObject({ done: true });
+  expect(search.refuseNew).toThrow(/from a newer release.*\. Keep the file, and install/);
+});
