@@ -15,7 +15,7 @@ import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
 import { nextSeed, vrfAlpha } from "@/lib/protocol/chain/seed";
 import { provesParams, stamped } from "@/lib/protocol/chain/stamp";
-import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { bodyFault, bytesFault, drawFault, envelopesFault, headerFault, idsFault } from "@/lib/protocol/chain/validity";
 import type { CheckBlock } from "@/lib/protocol/consensus/effect";
@@ -102,11 +102,14 @@ function withChange(context: Context, taken: readonly Pooled[], height: Height) 
   for (const [id, verdict] of hasRoom ? node.changes : []) {
     const change = verdict === "valid" ? pendingChange(node.table, height, pooledTx(node.pool, id)) : null;
     if (change === null) continue;
-    const others = txIds.filter((other) => other !== id);
-    // The block may already be full. If the validator set change was not among the selected transactions, drop the last
-    // of them to make room for the change.
-    const kept = others.length === taken.length && taken.length > 0 ? others.slice(0, -1) : others;
-    return { txIds: [id, ...kept], set: change.set };
+    // The block may already be full. If the change was not among the selected transactions, drop the last of them until
+    // both the number and the bytes leave room for it.
+    const kept = taken.filter((other) => other.id !== id);
+    if (kept.length === taken.length) kept.pop();
+    const changeBytes = encodedTxBytes(present(pooledTx(node.pool, id), "a pending change"));
+    let bytes = kept.reduce((sum, other) => sum + other.bytes, changeBytes);
+    while (bytes > node.table.params.maxBlockBytes && kept.length > 0) bytes -= kept.pop()?.bytes ?? 0;
+    return { txIds: [id, ...kept.map((other) => other.id)], set: change.set };
   }
   return { txIds, set: null };
 }

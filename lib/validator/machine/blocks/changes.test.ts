@@ -7,9 +7,10 @@ import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
 import { changeIdOf, changeTransaction, NO_CONSENT, type SeatChange } from "@/lib/protocol/chain/seatChange";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { commitment, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { admit } from "@/lib/validator/machine/admit";
@@ -28,9 +29,9 @@ const about = { before: present(table.setHash, "the hash of the set"), until: 10
 const REMOVAL: SeatChange = { type: "remove", ...about, seat: 2 };
 const STRANGER = 9;
 
-function linked(): TestNode {
+function linked(limits: Partial<Params> = {}): TestNode {
   const node = createTestNode({ seat: PROPOSER, params: { awayMs: 0 } });
-  node.node.table = table;
+  node.node.table = { ...table, params: { ...table.params, ...limits } };
   for (const other of [0, 1, 2, STRANGER]) node.link(other);
   return node;
 }
@@ -78,6 +79,21 @@ describe("P29: a proposer with forged changes in its pool", () => {
     expect([block.txIds[0], block.txIds.length]).toEqual([idIn(table, genuine), FORGED.length + 1]);
     expect(block.header.seatsAfter).not.toBe(table.setHash);
   });
+
+  test.each([{ maxBlockTxs: 1 }, { maxBlockBytes: 4_096 }])(
+    "takes an approved change from the end of a long lane, within %j",
+    (limits) => {
+      const node = linked(limits);
+      const id = changeIdOf(table.networkId, REMOVAL);
+      node.hear(2, { type: "ask", change: REMOVAL, consent: NO_CONSENT });
+      for (const approval of approvalsOf(GENUINE)) node.hear(approval.seat, { type: "approval", id, approval });
+      const genuine = changeOf(GENUINE, 0);
+      const { block } = propose(node, [...Array.from({ length: 200 }, (_, at) => txOf(`pay ${at}`, 64)), genuine]);
+      const fitting =
+        "maxBlockTxs" in limits ? 0 : Math.floor((4_096 - encodedTxBytes(genuine)) / encodedTxBytes(txOf("", 64)));
+      expect([block.txIds[0], block.txIds.length]).toEqual([idIn(table, genuine), 1 + fitting]);
+    },
+  );
 });
 
 describe("P31: fake seat requests", () => {

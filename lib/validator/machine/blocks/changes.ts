@@ -8,7 +8,7 @@ import type { Pooled } from "@/lib/protocol/mempool/pool";
 import type { Context } from "@/lib/validator/machine/state/context";
 import {
   changesAmong,
-  hasOpenChanges,
+  hasQuorumForChange,
   isApprovedHere,
   pooledChanges,
 } from "@/lib/validator/machine/state/pooledChanges";
@@ -30,9 +30,10 @@ export function awaitsVerdicts(context: Context, taken: readonly Pooled[], heigh
   // changes. When only reserved capacity remains, `taken` is empty, so search the whole mempool for a change.
   const { node } = context;
   const changes = taken.length > 0 ? changesAmong(taken) : pooledChanges(node, height);
-  // P38: a block takes few envelopes, so a change behind a flood of envelopes could expire before its turn.
-  const mayBeStuck = !!node.table.params.sealedMax && hasOpenChanges(node);
-  const approved = (mayBeStuck ? pooledChanges(node, height) : changes).find((pooled) => isApprovedHere(node, pooled));
+  // If blocks are small, or take few envelopes (P38), a change at the end of a long lane could expire before its turn.
+  const approved = (hasQuorumForChange(node) ? pooledChanges(node, height) : changes).find((pooled) =>
+    isApprovedHere(node, pooled),
+  );
   return [...(approved === undefined ? [] : [approved]), ...changes.slice(0, CHANGES_PER_BLOCK_MAX)]
     .map(({ id, tx }) => judgeChange(context, id, tx, height)?.verdict)
     .includes("checking");

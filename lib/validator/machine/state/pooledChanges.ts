@@ -26,8 +26,11 @@ const EVERYTHING = { txs: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFIN
 export const pooledChanges = ({ pool }: NodeState, height: Height): Pooled[] =>
   changesAmong(takeFromPool(pool, EVERYTHING, height));
 
-export const hasOpenChanges = ({ seating }: NodeState): boolean =>
-  seating.asks.size + seating.requests.motions.size > 0;
+/** True if this validator has verified a quorum of approvals for some change. Only then is the whole mempool worth searching. */
+export const hasQuorumForChange = ({ seating, table }: NodeState): boolean =>
+  [...seating.asks.values(), ...Array.from(seating.requests.motions.values(), ({ ballot }) => ballot)].some(
+    (open) => open !== null && open.approvals.size >= table.q,
+  );
 
 export const changesAmong = (pooled: readonly Pooled[]): Pooled[] =>
   pooled.filter(({ tx }) => tx.namespace === CHANGES_NAMESPACE);
@@ -35,7 +38,7 @@ export const changesAmong = (pooled: readonly Pooled[]): Pooled[] =>
 /** True if this validator has already verified a quorum of the change's approvals (P31), which rules out a forgery. */
 export function isApprovedHere(node: NodeState, { tx }: Pooled): boolean {
   const { table, seating } = node;
-  const approved = hasOpenChanges(node) ? changeIn(tx) : null;
+  const approved = seating.asks.size + seating.requests.motions.size > 0 ? changeIn(tx) : null;
   if (approved === null || !isQuorum(table, approved.approvals)) return false;
   const id = changeIdOf(table.networkId, approved.change);
   const ask = ballotOf(seating, id) ?? seating.asks.get(id);
