@@ -3,6 +3,7 @@ import { equalBytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { flag, listUpTo, mapped, refine, struct, textUpTo, u8, u64 } from "./codec";
 import type { EvmParams } from "./evmParams";
+import { harmFault } from "./harm";
 import { type PublicKey, publicKeyPart } from "./ids";
 import { pack } from "./packing";
 import { DEDUP_WINDOW, type Params, paramsFault } from "./params";
@@ -37,8 +38,15 @@ export const SWITCHES: readonly Amendable[] = [...KEY_LISTS, "evm.faucet", "evm.
 
 export const AMENDED_KEYS_MAX = 32;
 
-/** The parameters after the amendment, or why a table with so many seats cannot take it. */
-export function amendedParams(before: Params, seats: number, { values, keys }: Amendment): Result<Params, string> {
+/** The parameters after an amendment that an operator asks for, or why a validator refuses the request. */
+export function amendedParams(before: Params, seats: number, amendment: Amendment): Result<Params, string> {
+  const after = appliedParams(before, seats, amendment);
+  const fault = after.ok ? harmFault(before, after.value) : undefined;
+  return fault === undefined ? after : err(fault);
+}
+
+/** The parameters after an approved amendment, or why it has no effect. All releases must agree on the result. */
+export function appliedParams(before: Params, seats: number, { values, keys }: Amendment): Result<Params, string> {
   if (before.dedupWindow === undefined) return err("got a table of genesis version 1 or 2, want version 3");
   const unknown = values.find(({ name }) => !AMENDABLE.some((known) => known === name));
   if (unknown !== undefined)

@@ -6,7 +6,7 @@
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { ascii } from "@/lib/protocol/crypto/hash";
-import { type Amendment, amendedParams, amendmentPart } from "./amendment";
+import { type Amendment, amendmentPart, appliedParams } from "./amendment";
 import { codec, fixedBytes, flag, listUpTo, literal, struct, u8, u64, union } from "./codec";
 import type { ChainConfig } from "./genesis";
 import {
@@ -128,7 +128,7 @@ export function changedSet(table: ChainConfig, change: TableChange, height: Heig
   const { validators, params, n, isAmended } = table;
   const from = height + 1;
   if (change.type !== "amend") return { from, seats: changedSeats(table, change), ...(isAmended && { params }) };
-  const amended = amendedParams(params, n, change.amendment);
+  const amended = appliedParams(params, n, change.amendment);
   assert(amended.ok, "the amendment is valid");
   return { from, seats: validators, params: amended.value };
 }
@@ -152,7 +152,7 @@ export function changeFault(table: ChainConfig, change: TableChange, height: Hei
   if (change.before !== setHash) return `got a change of set ${change.before}, want ${setHash}`;
   if (height > change.until) return `got a change until height ${change.until}, want at least ${height}`;
   if (change.type === "amend") {
-    const amended = amendedParams(params, n, change.amendment);
+    const amended = appliedParams(params, n, change.amendment);
     return amended.ok ? undefined : amended.error;
   }
   const isThere = change.type === "add" ? change.seat === n : change.seat < n;

@@ -197,7 +197,7 @@ test("B2: a validator approves a change of the seats only after the bridge has f
   expect(approvals(settled(0))).toEqual([]);
   expect(obstacleOf(node, removal)).toContain("yet to sign its handover");
   for (const peer of node.peers.values()) peer.level = WIRE_LEVEL.amendments;
-  const amendment = { values: [{ name: "maxBlockTxs", value: 77 }], keys: [] };
+  const amendment = { values: [{ name: "maxBlockTxs", value: 777 }], keys: [] };
   expect(obstacleOf(node, { type: "amend", amendment })).toBeUndefined();
   expect(approvals(settled(1))).toEqual([true]);
   expect(obstacleOf(node, removal)).toBeUndefined();
