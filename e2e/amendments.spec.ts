@@ -29,7 +29,7 @@ test("a page with practice validators turns sealing on, and removes a member", a
   await expect(dialog.getByRole("alert")).toContainText("want at least 65536");
   await dialog.getByLabel("maxTxBytes").fill("65536");
   await dialog.getByLabel("sealedMax").fill("16");
-  await expect(dialog).toContainText("Sealing cannot be turned off again.");
+  await expect(dialog).toContainText("this cannot be undone: sealing stays on");
   await expectAccessible(page, "the form of an amendment");
   await press(page, "Propose");
   await expect(page.getByRole("article")).toContainText("1 of the 4 needed");

@@ -9,20 +9,24 @@ import { amendmentNotes } from "@/lib/page/state/amending/motions";
 import { useAsking } from "@/lib/page/state/amending/requests";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { TableView } from "@/lib/trace/trace";
+import { olderValidators } from "@/lib/validator/session/amendmentWarnings";
 import { Changes, Choice, Confirm, Notes, Refusal, toggled } from "./parts";
 
 export function AmendDialog({ table, onClose }: { readonly table: TableView; readonly onClose: () => void }) {
   const { session } = useTab();
   const agenda = useLiveView((view) => view.agenda);
+  const past = useLiveView((view) => view.past);
+  const older = olderValidators({ table, agenda });
+  const [ignoresOlder, setIgnoresOlder] = useState(false);
   const [form, setForm] = useState(EMPTY_FORM);
   const { refusal, ask } = useAsking();
   const draft = draftOf(table, form);
   const changes = draft?.ok ? draft.value.changes : [];
+  const motion = draft?.ok ? ({ type: "amend", amendment: draft.value.amendment } as const) : null;
   const rows = paramRows(table.params);
   async function propose(): Promise<void> {
-    if (!draft?.ok) return;
-    const motion = { type: "amend", amendment: draft.value.amendment } as const;
-    if (await ask(() => session.seats.request({ type: "motion", motion }))) onClose();
+    if (motion === null) return;
+    if (await ask(() => session.seats.request({ type: "motion", motion }, false, ignoresOlder))) onClose();
   }
   return (
     <Dialog
@@ -53,11 +57,16 @@ export function AmendDialog({ table, onClose }: { readonly table: TableView; rea
           )}
         </div>
         <div className="-mx-6 sticky bottom-0 mt-4 flex flex-col gap-3 border-line border-t bg-raised px-6 py-4 shadow-[0_-8px_12px_-8px_#0006]">
-          {changes.length > 0 && (
+          {motion !== null && (
             <Scroller label="Changes" className="flex max-h-[24dvh] flex-col gap-2 overflow-y-auto [&>dl]:border-t-0">
               <Changes changes={changes} />
-              <Notes notes={amendmentNotes({ agenda }, changes)} />
+              <Notes notes={amendmentNotes({ table, past, agenda }, motion, changes)} />
             </Scroller>
+          )}
+          {older !== "" && (
+            <Choice type="checkbox" isChosen={ignoresOlder} onChange={() => setIgnoresOlder(!ignoresOlder)}>
+              {`Amend without ${older}, whose release is too old`}
+            </Choice>
           )}
           <Refusal title="Not valid" cause={draft?.ok === false ? draft.error : null} />
           <Refusal title="Refused" cause={draft?.ok ? refusal : null} />

@@ -222,7 +222,12 @@ export type Question =
   /** The changes of the set of validators (P30): those from this height on. */
   | { readonly type: "seatSteps"; readonly from: Height }
   /** P31, P41, P43: the user's request. The response comes when the request is durable. `dryRun` only checks it. */
-  | { readonly type: "request"; readonly request: RequestView; readonly dryRun?: boolean }
+  | {
+      readonly type: "request";
+      readonly request: RequestView;
+      readonly dryRun?: boolean;
+      readonly ignoreOlder?: boolean;
+    }
   /** P41: withdraws the user's request with this ID. */
   | { readonly type: "retract"; readonly id: string }
   /** Injects a fault for a limited time. */

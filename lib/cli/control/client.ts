@@ -68,7 +68,12 @@ export async function move(
   await follow(control, progress, ({ requests = [] }) => !requests.some((it) => it.id === id));
   const last = await send(control, { ...request, dryRun: true });
   if ("error" in last || last.motion?.isInEffect) return finish(control, last, "It has taken effect.");
-  return finish(control, { error: { code: "ended", detail: "the request was withdrawn or has expired" } });
+  return finish(control, {
+    error: {
+      code: "ended",
+      detail: "the request was withdrawn, replaced, overtaken by another amendment, or has expired",
+    },
+  });
 }
 
 const STORED = "The request is stored for 7 days, and takes effect when a quorum of operators has made it.";

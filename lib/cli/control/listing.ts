@@ -1,13 +1,10 @@
 /** A validator's responses as the lines that `seats`, `amend` and `revive` print. */
 import { countOf } from "@/lib/base/words";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { namesOf } from "@/lib/validator/session/requestWords";
+import { namesOf, shortId } from "@/lib/validator/session/requestWords";
 import { scopeWords } from "@/lib/validator/session/seatChoices";
 import { heldUpLines } from "./heldUp";
 import type { SeatsState } from "./seats";
-
-/** Enough to tell requests apart, also after the prefix `vouch-`. */
-const shortId = (id: string): string => id.slice(0, 14);
 
 const names = ({ seats }: SeatsState, some: readonly Seat[]): string => namesOf({ validators: seats }, some);
 

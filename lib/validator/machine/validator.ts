@@ -20,15 +20,14 @@ import {
 } from "@/lib/validator/machine/blocks/blocks";
 import { onGathered } from "@/lib/validator/machine/blocks/gather";
 import { stayAwake } from "@/lib/validator/machine/membership/absence";
+import { endOvertaken, retract } from "@/lib/validator/machine/membership/ending";
 import {
-  dropFulfilled,
   greetReaders,
   onRequestsStored,
   onStanding,
   onWish,
   pumpRequests,
   repeatStanding,
-  retract,
 } from "@/lib/validator/machine/membership/requests";
 import {
   lookAtAsks,
@@ -113,7 +112,7 @@ export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEff
   if (node.table.params.sealedMax) driveSealing(context, input, height);
   if (node.table !== table) {
     reportUnsendable(context);
-    dropFulfilled(node);
+    endOvertaken(node, table.from);
     greetReaders(context);
   }
   pumpRequests(context, node.core.tip.height > height || (input.type === "timer" && input.timer.type === "seating"));

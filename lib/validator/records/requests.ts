@@ -1,8 +1,14 @@
 /** P41: the operator's requests, as the store keeps them. */
-import { codec, listUpTo, literal, mapped, nullable, struct, u8, u64, union } from "@/lib/protocol/chain/codec";
+import { codec, hexOf, listUpTo, literal, mapped, nullable, struct, u8, u64, union } from "@/lib/protocol/chain/codec";
 import { type Height, type PublicKey, publicKeyPart } from "@/lib/protocol/chain/ids";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
-import { type Motion, motionPart, type RevivalStanding, revivalStandingPart } from "@/lib/protocol/chain/standing";
+import {
+  MOTIONS_MAX,
+  type Motion,
+  motionPart,
+  type RevivalStanding,
+  revivalStandingPart,
+} from "@/lib/protocol/chain/standing";
 
 export type Request =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly scope: VouchScope }
@@ -15,7 +21,12 @@ export interface StoredRequests {
   readonly setFrom: Height;
   /** `expiresAtMs` is on the wall clock. */
   readonly items: readonly { readonly request: Request; readonly expiresAtMs: number }[];
+  /** The IDs of the motions whose operator ignores validators of older releases. Absent if release 1.2.0 wrote the requests. */
+  readonly ignoringOlder?: readonly string[];
 }
+
+/** A record of its own, which release 1.2.0 ignores. After a rollback it may be older than the requests. */
+type RequestNotes = Required<Omit<StoredRequests, "items">>;
 
 const [HANDOVER, ANY] = [254, 255];
 
@@ -43,8 +54,16 @@ const requestPart = union<Request>({
 
 export const requestsRecord = codec(
   "requests",
-  struct<StoredRequests>({
+  struct<Omit<StoredRequests, "ignoringOlder">>({
     setFrom: u64,
     items: listUpTo(64, struct<StoredRequests["items"][number]>({ request: requestPart, expiresAtMs: u64 })),
   }),
 );
+
+export const requestNotesRecord = codec(
+  "request notes",
+  struct<RequestNotes>({ setFrom: u64, ignoringOlder: listUpTo(MOTIONS_MAX, hexOf<string>(32)) }),
+);
+
+export const withNotes = (requests: StoredRequests, notes: RequestNotes | null): StoredRequests =>
+  notes?.setFrom === requests.setFrom ? { ...requests, ...notes } : requests;

@@ -64,6 +64,40 @@ test("P41: the validators that have approved an amendment take turns, so the log
   expect(host(0).runner.node.core.tip.logSize).toBe(1);
 });
 
+test("P41: a final amendment ends the requests on its subject, also at a validator that was down, and keeps the others", async () => {
+  const hosts = await start(4);
+  const setting = (name: string, value: number): Motion => ({
+    type: "amend",
+    amendment: { values: [{ name, value }], keys: [] },
+  });
+  const other = setting("maxDriftMs", 5_000);
+  for (const motion of [setting("maxBlockTxs", 5), other]) host(3).runner.wish(motion);
+  await host(3).runner.requestsStored();
+  host(3).runner.stop();
+  for (const seat of [0, 1, 2]) host(seat).runner.wish(SMALLER);
+  await network.until(() => host(0).runner.node.sets.length === 2);
+  network.restart(3);
+  await advance(hosts);
+  await host(3).runner.requestsStored();
+  network.restart(3);
+  expect(agenda(3).requests.map(({ id }) => id)).toEqual([motionIdOf(other)]);
+});
+
+test("P41: a quorum overrides a validator that announces an old level", async () => {
+  const hosts = await start(4);
+  host(3).alter = (message) => (message.type === "level" ? { ...message, level: 1 } : message);
+  for (const seat of [0, 1, 2]) network.restart(seat);
+  const honest = hosts.slice(0, 3);
+  await advance(hosts);
+  expect(host(0).runner.wish(SMALLER)).toContain("--ignore-older");
+  expect(host(0).runner.wish({ ...SMALLER, ignoreOlder: true })).toBeUndefined();
+  await host(0).runner.requestsStored();
+  network.restart(0);
+  for (const seat of [1, 2]) host(seat).runner.wish({ ...SMALLER, ignoreOlder: true });
+  await network.until(() => honest.every(({ runner }) => runner.node.table.params.maxBlockTxs === 77));
+  await advance(honest);
+});
+
 test("P41: a quorum removes a dead member, and the table keeps its amended parameters", async () => {
   const living = (await start(5)).slice(0, 4);
   host(4).runner.stop();

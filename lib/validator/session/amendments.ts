@@ -90,16 +90,20 @@ export function readAssignments(texts: readonly string[]): Result<Record<string,
   return ok(Object.fromEntries(params));
 }
 
-/** All that the amendment changes, with the values that it implies. Empty if the table has these values already. */
+/**
+ * All that the amendment changes, with the values that it implies. Empty if the table has these values already.
+ * @param isReplacing it ends an earlier request, so revoking a key makes sense even without a list
+ */
 export function changesOf(
   { params, n }: Pick<TableView, "params" | "n">,
   amendment: Amendment,
+  isReplacing = false,
 ): Result<readonly ParamChange[], string> {
   const after = amendedParams(params, n, amendment);
   if (!after.ok && after.error !== NO_CHANGE) return after;
   const result = after.ok ? after.value : params;
   const vain = amendment.keys.find(({ list }) => result[list] === undefined);
-  return vain === undefined
+  return vain === undefined || (isReplacing && !after.ok)
     ? ok(changesBetween(params, result))
     : err(`got a key to revoke, but the table has no list of ${vain.list}: add the keys that stay instead`);
 }

@@ -3,6 +3,7 @@ import { countOf } from "@/lib/base/words";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { faultsMax } from "@/lib/protocol/chain/quorum";
 import type { Motion } from "@/lib/protocol/chain/standing";
+import { type Decision, replaces } from "@/lib/protocol/chain/subjects";
 import type { RequestView, StuckView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { changesOf, changeWords } from "./amendments";
@@ -43,6 +44,35 @@ export function requestWords(table: TableView, request: RequestView): string {
       return `revive the table${withoutWords(table, request.without)}`;
   }
 }
+
+/** This operator's requests that the given one would end. */
+export const replacedIn = (
+  { table, agenda }: Pick<View, "table" | "agenda">,
+  later: Decision,
+): View["agenda"]["requests"] =>
+  agenda.requests.filter(({ request }) => replaces(later, request, table?.validators ?? []));
+
+/** One sentence for each request that the given one ends, at once or when it takes effect. */
+export function endingLines(view: Pick<View, "table" | "agenda">, later: Decision): readonly string[] {
+  const { table, agenda } = view;
+  if (table === null) return [];
+  const own = replacedIn(view, later);
+  const others = agenda.motions.filter(
+    ({ motion, seats }) =>
+      motion.type === "amend" &&
+      seats.some((seat) => seat !== agenda.seat) &&
+      replaces(later, { type: "motion", motion }, []),
+  );
+  return [
+    ...own.map(
+      ({ id, request }) => `It replaces your earlier request ${shortId(id)} (${requestWords(table, request)}).`,
+    ),
+    ...others.map(({ id }) => `If it takes effect, it ends the other operators' requests for ${shortId(id)}.`),
+  ];
+}
+
+/** Enough to tell requests apart, also after the prefix `vouch-`. */
+export const shortId = (id: string): string => id.slice(0, 14);
 
 function keyWords({ validators }: TableView, key: PublicKey): string {
   const validator = validators.find(({ signingKey }) => signingKey === key);

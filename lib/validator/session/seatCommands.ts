@@ -15,8 +15,12 @@ export interface SeatCommands {
   vouch(signingKey: PublicKey, seat: VouchScope): Promise<void>;
   /** Gives up this validator's seat permanently: to this newcomer, or for removal if `successor` is null. */
   handOver(successor: PublicKey | null): Promise<void>;
-  /** Makes any request, and returns the agenda after it. @param dryRun only check that the validator would take it */
-  request(request: RequestView, dryRun?: boolean): Promise<AgendaView>;
+  /**
+   * Makes any request, and returns the agenda after it.
+   * @param dryRun only check that the validator would take it
+   * @param ignoreOlder amend even if a linked validator announces a release before 1.2.0
+   */
+  request(request: RequestView, dryRun?: boolean, ignoreOlder?: boolean): Promise<AgendaView>;
   withdraw(id: string): Promise<AgendaView>;
 }
 
@@ -27,8 +31,8 @@ export function createSeatCommands(node: () => NodeClient | undefined, standIn: 
     if (client === undefined) throw new NodeError("no-seat", "got a tab without a running validator");
     return client;
   }
-  const request: SeatCommands["request"] = async (request, dryRun = false) =>
-    (await running().ask({ type: "request", request, dryRun })).agenda;
+  const request: SeatCommands["request"] = async (request, dryRun = false, ignoreOlder = false) =>
+    (await running().ask({ type: "request", request, dryRun, ...(ignoreOlder && { ignoreOlder }) })).agenda;
   return {
     standIn,
     vouch: (key, scope) => ignorable(request({ type: "vouch", key, scope })),

@@ -12,8 +12,10 @@ import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 import type { AwayView, StandInView, TableView, ValidatorView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { type AmendmentInput, changesOf, readAmendment } from "./amendments";
+import { amendmentWarnings } from "./amendmentWarnings";
 import { parseKey, parseSeat, WrongArgument } from "./arguments";
 import { NodeError } from "./node";
+import { endingLines, replacedIn } from "./requestWords";
 import { canShrink, handOverEffect, soleSuccessor, vouchEffect } from "./seatChoices";
 import type { SeatCommands } from "./seatCommands";
 import type { Session } from "./session";
@@ -36,7 +38,7 @@ export interface Seats {
   standIn(): Promise<void>;
   /**
    * Declares that this validator trusts a newcomer, and for which seat. The call replaces an earlier vouch for that
-   * newcomer, but cannot withdraw an approval that the validator has already signed.
+   * newcomer, and an earlier vouch or removal for that seat, but cannot withdraw an approval that the validator has already signed.
    *
    * @example
    * const [eve] = roundtable.seats.list().standIns;
@@ -67,14 +69,22 @@ export interface Seats {
   handOver(successor?: string): Promise<void>;
   /**
    * Asks for an amendment, which takes effect when a quorum of operators has asked for the same one. `view().agenda.motions`
-   * shows who has, and `view().table.params` has the values in effect.
+   * shows who has, and `view().table.params` has the values in effect. The request replaces this validator's earlier ones on
+   * the same parameter or key, even if it asks for the present values. A final amendment ends such requests at every validator.
    *
    * @param changes An `AmendmentInput`. The names and limits are those of `roundtable amend`.
-   * @returns The request's `id`, when the request is stored.
-   * @throws `refused` if the amendment is invalid or changes nothing, or if a connected validator cannot apply it.
+   * @param options Optional. With `ignoreOlder: true`, this validator approves even if a connected validator announces a
+   * release before 1.2.0. That validator then gets no further block until it is upgraded.
+   * @returns The request's `id`, the IDs of the requests that it has `replaced`, and the `warnings` that `roundtable amend`
+   * prints, when the request is stored.
+   * @throws `refused` if the amendment is invalid, neither changes nor replaces anything, or if a connected validator cannot
+   * apply it.
    * @throws `no-seat` if this tab has no seat.
    */
-  amend(changes: AmendmentInput): Promise<{ readonly id: string }>;
+  amend(
+    changes: AmendmentInput,
+    options?: { readonly ignoreOlder?: boolean },
+  ): Promise<{ readonly id: string; readonly replaced: readonly string[]; readonly warnings: readonly string[] }>;
   /**
    * Asks for the removal of a validator, which needs a quorum of operators, but not that validator's consent.
    *
@@ -125,8 +135,8 @@ export const canChange = (table: TableView | null): boolean => table?.params.awa
 
 export function createSeats({ store, seats }: Session): Seats {
   const view = () => store.getState().view;
-  async function move(motion: Motion): Promise<{ readonly id: string }> {
-    await seats.request({ type: "motion", motion });
+  async function move(motion: Motion, ignoreOlder = false): Promise<{ readonly id: string }> {
+    await seats.request({ type: "motion", motion }, false, ignoreOlder);
     return { id: motionIdOf(motion) };
   }
   return {
@@ -139,12 +149,17 @@ export function createSeats({ store, seats }: Session): Seats {
     },
     vouch: (signingKey, seat) => planVouch(view(), signingKey, seat).perform(seats),
     handOver: (successor) => planHandOver(view(), successor).perform(seats),
-    async amend(changes) {
+    async amend(changes, options) {
       const amendment = readAmendment(changes);
       if (!amendment.ok) throw new WrongArgument(amendment.error);
-      const checked = changesOf(tableOf(view()), amendment.value);
+      const ignoreOlder = options?.ignoreOlder ?? false;
+      if (typeof ignoreOlder !== "boolean") throw new WrongArgument("got another ignoreOlder, want true or false");
+      const motion = { type: "amend", amendment: amendment.value } as const;
+      const replaced = replacedIn(view(), { type: "motion", motion }).map(({ id }) => id);
+      const checked = changesOf(tableOf(view()), amendment.value, replaced.length > 0);
       if (!checked.ok) throw new NodeError("refused", checked.error);
-      return move({ type: "amend", amendment: amendment.value });
+      const warnings = amendmentWarnings(view(), checked.value);
+      return { ...(await move(motion, ignoreOlder)), replaced, warnings };
     },
     async remove(validator) {
       const key = readSigningKey(String(validator));
@@ -193,7 +208,10 @@ export function planVouch(view: View, signingKey: unknown, given: unknown = "han
   const newcomer = newcomerWith(view, key);
   if (typeof scope === "number" && scope > table.n)
     throw new NodeError("out-of-range", `got seat ${scope}, want at most ${table.n}`);
-  return { effect: vouchEffect(table, seat, newcomer, scope), perform: (seats) => seats.vouch(key, scope) };
+  const effect = [vouchEffect(table, seat, newcomer, scope), ...endingLines(view, { type: "vouch", key, scope })].join(
+    " ",
+  );
+  return { effect, perform: (seats) => seats.vouch(key, scope) };
 }
 
 /** @throws as {@link Seats.handOver} does */

@@ -5,7 +5,7 @@
 import type { Codec } from "@/lib/protocol/chain/codec";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Candidate } from "@/lib/validator/records/blocks";
-import { requestsRecord } from "@/lib/validator/records/requests";
+import { requestNotesRecord, requestsRecord, withNotes } from "@/lib/validator/records/requests";
 import type { Engine, Reader, TableName } from "./engine";
 import { unpackIds } from "./idsRecord";
 import { readKept } from "./keptMark";
@@ -76,7 +76,8 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     const heights = await readAnchorMarks(reader, records.kept);
     const revival = open("marks", "revival", revivalRecord, await reader.get("marks", "revival"));
     const requests = open("marks", "requests", requestsRecord, await reader.get("marks", "requests"));
-    const marks = { heights, expired, revival, requests };
+    const notes = open("marks", "requestNotes", requestNotesRecord, await reader.get("marks", "requestNotes"));
+    const marks = { heights, expired, revival, requests, notes: typeof notes === "object" ? notes : null };
     return { ...records, ...marks, slots, certificates, candidates, evidence, submitted, decided };
   });
   const { voteFloor, promise, promised, slots, certificates, candidates, evidence, decided } = image;
@@ -106,7 +107,7 @@ export async function readBootImage(engine: Engine, { identity, whole }: Birth, 
     ...(typeof image.expired === "object" && image.expired.length > 0 && { expired: image.expired }),
     ...(typeof image.revival === "object" && { revival: image.revival }),
     // Damaged requests are dropped. The list of requests then shows the operator that they are gone.
-    ...(typeof image.requests === "object" && { requests: image.requests }),
+    ...(typeof image.requests === "object" && { requests: withNotes(image.requests, image.notes) }),
     evidence: evidence.values,
   };
 }

@@ -2,7 +2,8 @@
 import "fake-indexeddb/auto";
 import { openDB } from "idb";
 import { expect, test } from "vitest";
-import { fromHex } from "@/lib/base/bytes";
+import { fromHex, toHex } from "@/lib/base/bytes";
+import { requestNotesRecord } from "@/lib/validator/records/requests";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { SAMPLE_PARAMS, SAMPLE_PROMISE, SAMPLE_REQUESTS } from "./contract/requests";
 import { sampleIdentity, samplePublicKey } from "./contract/samples";
@@ -27,6 +28,16 @@ test("stored requests, a promised revival and an amended set open whole", async 
   const { intact, requests, revival, sets } = await bootWithMarks("whole");
   expect([intact, requests, revival]).toEqual([true, SAMPLE_REQUESTS, SAMPLE_PROMISE]);
   expect(sets).toEqual([{ from: 7, seats: [expect.objectContaining({ name: "ada" })], params: SAMPLE_PARAMS }]);
+});
+
+test("the notes on the requests open, unless release 1.2.0 has stored the requests of a newer set since", async () => {
+  const noted = { ...SAMPLE_REQUESTS, ignoringOlder: ["ab".repeat(32)] };
+  expect(toHex(requestNotesRecord.encode(noted))).toBe(`000000000000000700000001${"ab".repeat(32)}`);
+  expect((await bootWithMarks("noted", undefined, { requests: noted })).requests).toEqual(noted);
+  const newer = { ...SAMPLE_REQUESTS, setFrom: 9 };
+  expect((await bootWithMarks("rolled back", undefined, { requests: noted }, { requests: newer })).requests).toEqual(
+    newer,
+  );
 });
 
 test("a damaged promise counts as lost memory, and damaged requests are only dropped", async () => {

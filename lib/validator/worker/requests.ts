@@ -18,7 +18,7 @@ export async function takeRequest(
     runner.retract(question.id);
   } else {
     if (seat === null) return error("no-seat", "got a tab without a seat, want one of a validator");
-    const fault = pass(runner, question.request, question.dryRun ?? false);
+    const fault = pass(runner, question.request, question);
     if (fault !== undefined) return error("refused", fault);
   }
   return (await runner.requestsStored())
@@ -27,9 +27,13 @@ export async function takeRequest(
 }
 
 /** Returns why the validator refuses the request, or undefined. The seats API has checked a vouch and a handover. */
-function pass(runner: Runner, request: RequestView, isDryRun: boolean): string | undefined {
+function pass(
+  runner: Runner,
+  request: RequestView,
+  { dryRun: isDryRun = false, ignoreOlder = false },
+): string | undefined {
   if (request.type === "motion" || request.type === "revive") {
-    const wish = request.type === "motion" ? request.motion : request;
+    const wish = request.type === "motion" ? { ...request.motion, ignoreOlder } : request;
     return isDryRun ? wishFault(runner.node, wish) : runner.wish(wish);
   }
   if (isDryRun) return undefined;

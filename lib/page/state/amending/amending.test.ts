@@ -56,6 +56,29 @@ test("a peer's invalid amendment has no changes, and its text cannot disguise it
   expect(card).toMatchObject({ changes: [], obstacle: expect.stringContaining('"round\\u202eMs"') });
 });
 
+test.each([
+  ["maxBlockTxs", 1, "all but stop the table"],
+  ["maxBlockBytes", 2 ** 21, "roll back to release 1.1.0"],
+  ["roundMs", 600_000, "all but stop the table"],
+  ["maxDriftMs", 500, "all but stop the table"],
+  ["maxTxBytes", 2 ** 17, "cannot be undone"],
+  ["sealedMax", 256, "cannot be undone"],
+])("a pending %s of %i has the warning: %s", (name, value, warning) => {
+  expect(motionCards(pending(amend(name, value)))[0]?.notes.join()).toContain(warning);
+});
+
+test("a pending amendment names the request that an approval would replace, and the validators of an older release", () => {
+  const own = { id: hexId(2), request: { type: "motion", motion: amend("maxBlockTxs", 500) }, expiresAtMs: 1 } as const;
+  const view = viewWith({
+    ...pending(amend("maxBlockTxs", 600)).agenda,
+    requests: [own],
+    releases: ["1", "1", "1", "older"],
+  });
+  const [card] = motionCards(view);
+  expect(card?.notes.join()).toMatch(/replaces your earlier request \w+ \(maxBlockTxs: 10000 -> 500\)/);
+  expect(card?.older).toBe(table.validators[3]?.name);
+});
+
 test("a pending removal warns that f falls", () => {
   const key = present(table.validators[2], "a seat").signingKey;
   expect(motionCards(pending({ type: "remove", key }))[0]?.notes.join()).toContain("Warning: f falls from 1 to 0.");

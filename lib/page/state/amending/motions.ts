@@ -1,5 +1,5 @@
 /** P40, P41: pending amendments and removals, and the operator's other requests, as the page shows them. */
-import { countOf } from "@/lib/base/words";
+
 import { lineOf } from "@/lib/page/selectors/payload";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import type { Seat } from "@/lib/protocol/chain/ids";
@@ -8,7 +8,8 @@ import type { ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { changesOf } from "@/lib/validator/session/amendments";
-import { removalEffect, requestWords } from "@/lib/validator/session/requestWords";
+import { type AmendedView, amendmentWarnings, olderValidators } from "@/lib/validator/session/amendmentWarnings";
+import { endingLines, removalEffect, requestWords } from "@/lib/validator/session/requestWords";
 
 export interface MotionCard {
   readonly id: string;
@@ -17,6 +18,8 @@ export interface MotionCard {
   readonly changes: readonly ParamChange[];
   /** What an operator must know before approving, in sentences. */
   readonly notes: readonly string[];
+  /** The names of the validators whose release cannot apply the amendment; or empty. */
+  readonly older: string;
   readonly seats: readonly Seat[];
   /** "Approved by Ada and Ben: 2 of the 3 needed". */
   readonly tally: string;
@@ -45,7 +48,8 @@ export function motionCards(view: View): readonly MotionCard[] {
         motion,
         title: motion.type === "amend" ? "Amendment" : `Removal of ${leaver < 0 ? "a key" : seatName(view, leaver)}`,
         changes: listed,
-        notes: leaver < 0 ? amendmentNotes(view, listed) : [removalEffect(table, leaver)],
+        notes: [...(leaver < 0 ? [] : [removalEffect(table, leaver)]), ...amendmentNotes(view, motion, listed)],
+        older: motion.type === "amend" && changes?.ok ? olderValidators(view) : "",
         seats,
         tally: `Approved by ${approvers}: ${seats.length} of the ${table.q} needed`,
         obstacle: fault === null ? null : lineOf(fault, OBSTACLE_CHARS_MAX),
@@ -56,19 +60,11 @@ export function motionCards(view: View): readonly MotionCard[] {
 }
 
 /** The consequences that the old and new values do not show. */
-export function amendmentNotes({ agenda }: Pick<View, "agenda">, changes: readonly ParamChange[]): readonly string[] {
-  const has = (name: string, before: string) => changes.some((it) => it.name === name && it.before === before);
-  return [
-    has("readers", "any") &&
-      "Only validators and listed keys can read afterwards. All other tabs and gateways lose their links.",
-    has("submitters", "any") && "Only validators and listed keys can submit afterwards.",
-    has("sealedMax", "0") && "Sealing cannot be turned off again.",
-    changes.some(({ name }) => name === "maxTxBytes") && "The size of a transaction cannot be lowered again.",
-    changes.length > 0 &&
-      agenda.olderObservers > 0 &&
-      `${countOf(agenda.olderObservers, "linked observer has", "linked observers have")} an older release, and must be upgraded to follow an amended table.`,
-  ].filter((note) => note !== false);
-}
+export const amendmentNotes = (
+  view: AmendedView,
+  motion: Motion,
+  changes: readonly ParamChange[],
+): readonly string[] => [...amendmentWarnings(view, changes), ...endingLines(view, { type: "motion", motion })];
 
 /** This operator's vouches, handover and revival. */
 export const otherRequests = ({ table, agenda }: View) =>

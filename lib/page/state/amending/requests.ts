@@ -42,8 +42,8 @@ export const practiceBesides = ({ session, practice }: Tab, seats: readonly numb
     return other !== session && seat !== null && !seats.includes(seat);
   });
 
-export const requestAt = (sessions: readonly Session[], request: RequestView): Promise<unknown> =>
-  Promise.all(sessions.map(({ seats }) => seats.request(request)));
+export const requestAt = (sessions: readonly Session[], request: RequestView, ignoreOlder = false): Promise<unknown> =>
+  Promise.all(sessions.map(({ seats }) => seats.request(request, false, ignoreOlder)));
 
 /** Also at the practice validators, which have no operator but this page's user. */
 export async function withdraw(tab: Tab, id: string): Promise<void> {

@@ -1,4 +1,5 @@
 /** P41: signs a motion once a quorum of operators has asked for it, and submits the approved change. */
+import { amendedParams } from "@/lib/protocol/chain/amendment";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { quorum } from "@/lib/protocol/chain/quorum";
@@ -70,35 +71,43 @@ function renewBallot({ table, core: { tip } }: NodeState, moved: Moved): Ballot 
 }
 
 /** Why this validator refuses its operator's motion, or undefined. */
-export function motionFault(node: NodeState, motion: Motion): string | undefined {
-  const { table, core, peers } = node;
+export function motionFault(node: NodeState, motion: Motion, ignoresOlder: boolean): string | undefined {
+  const { table, core } = node;
   if (!isChanging(table)) return "got a table with a fixed validator set, want genesis version 2 or 3";
   const change = changeOf(table, motion, core.tip.height);
   if (change === null) return "got a key that has no seat, want a current validator";
   const fault = changeFault(table, change, core.tip.height + 1);
   if (fault !== undefined) return fault;
+  const amended = motion.type === "amend" ? amendedParams(table.params, table.n, motion.amendment) : null;
+  if (amended?.ok === false) return amended.error;
   const approvals = Array<Approval>(table.q).fill({ seat: 0, vouched: true, signature: NO_CONSENT });
   const bytes = encodedTxBytes(
     changeTransaction({ change, consent: NO_CONSENT, approvals }, new Uint8Array(SALT_BYTES)),
   );
   if (bytes > table.params.maxTxBytes)
     return `got a change of ${bytes} bytes, want at most maxTxBytes ${table.params.maxTxBytes}; split it`;
-  const outdated = [...peers.values()].flatMap(({ seat, network, level }) =>
-    seat !== null && network === "ours" && level < WIRE_LEVEL.amendments ? [table.validators[seat]?.name] : [],
-  );
-  return motion.type === "amend" && outdated.length > 0
-    ? `got validators of a release that cannot apply an amendment (${outdated.join(", ")}), want them upgraded first`
+  const older = olderSeats(node).map((seat) => table.validators[seat]?.name);
+  return motion.type === "amend" && older.length > 0 && !ignoresOlder
+    ? `got validators of a release that cannot apply an amendment (${older.join(", ")}), want them upgraded first, or a request that ignores them (--ignore-older)`
     : undefined;
 }
+
+/** A level is only the peer's claim, so a faulty validator can appear here at will. */
+const olderSeats = ({ peers }: NodeState): Seat[] =>
+  [...peers.values()].flatMap(({ seat, network, level }) =>
+    seat !== null && network === "ours" && level < WIRE_LEVEL.amendments ? [seat] : [],
+  );
 
 /** Why this validator would not sign the motion now, however many operators have it. */
 export function obstacleOf(node: NodeState, motion: Motion): string | undefined {
   const { table } = node;
   const leaver = motion.type === "remove" ? seatOf(table, motion.key) : null;
-  const staying = votingSeats(node).filter((seat) => seat !== leaver).length;
+  const lost = motion.type === "amend" ? olderSeats(node) : [leaver];
+  const staying = votingSeats(node).filter((seat) => !lost.includes(seat)).length;
+  const ignoresOlder = node.seating.requests.motions.get(motionIdOf(motion))?.ignoresOlder === true;
   const needed = quorum(table.n - (leaver === null ? 0 : 1));
   return (
-    motionFault(node, motion) ??
+    motionFault(node, motion, ignoresOlder) ??
     (leaver === null ? undefined : handoverObstacle(node, leaver)) ??
     (staying < needed ? `got ${staying} voting validators that stay, want a quorum of ${needed}` : undefined)
   );

@@ -1,10 +1,8 @@
-/** P41: takes, stores, expires and withdraws the operator's requests, and exchanges standings with the peers. */
+/** P41: takes, stores and expires the operator's requests, and exchanges standings with the peers. */
 
 import type { PeerId } from "@/lib/base/peer";
-import { amendedParams, NO_CHANGE } from "@/lib/protocol/chain/amendment";
-import { seatOf } from "@/lib/protocol/chain/genesis";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { MOTIONS_MAX, type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
+import { replaces } from "@/lib/protocol/chain/subjects";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { type Context, feed, neighbours, sendTo } from "@/lib/validator/machine/state/context";
 import type { Wish } from "@/lib/validator/machine/state/effect";
@@ -18,55 +16,46 @@ import {
   vouchedKeys,
 } from "@/lib/validator/machine/state/requestState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import type { StoredRequests } from "@/lib/validator/records/requests";
+import type { Request, StoredRequests } from "@/lib/validator/records/requests";
 import type { WriteBatch } from "@/lib/validator/records/writes";
+import { endAmendedSubjects, endOvertaken, endReplaced, isFulfilled, replacedBy, retract } from "./ending";
 import { motionFault, motionIdsOf, pumpMotions } from "./motions";
-import {
-  boundOf,
-  extendReach,
-  heldSeat,
-  lostUntilOf,
-  pumpRevival,
-  requestRevival,
-  retractRevival,
-  revivalFault,
-} from "./reviving";
+import { boundOf, extendReach, heldSeat, lostUntilOf, pumpRevival, requestRevival, revivalFault } from "./reviving";
 import { lookAtAsks, tellStandIns } from "./seating";
 
 /** Why this node refuses its operator's wish, or undefined. */
 export function wishFault(node: NodeState, wish: Wish): string | undefined {
   if (heldSeat(node) === null) return "got a node without a seat, want a validator";
   if (wish.type === "revive") return revivalFault(node, wish.tipId, wish.without);
+  const motion = motionOf(wish);
+  const replaced = replacedBy(node, { type: "motion", motion });
+  // An operator who asks for the present values still takes back the requests that would change them.
+  if (replaced.length > 0 && isFulfilled(node, motion)) return undefined;
   const { motions } = node.seating.requests;
-  const fault = motionFault(node, wish);
-  if (fault !== undefined || motions.size < MOTIONS_MAX || motions.has(motionIdOf(wish))) return fault;
+  const fault = motionFault(node, motion, wish.ignoreOlder === true);
+  const kept = motions.size - replaced.filter(({ type }) => type === "motion").length;
+  if (fault !== undefined || kept < MOTIONS_MAX || motions.has(motionIdOf(motion))) return fault;
   return `got more than ${MOTIONS_MAX} amendments and removals at a time, want one withdrawn first`;
 }
 
+const motionOf = (wish: Motion): Motion =>
+  wish.type === "amend" ? { type: "amend", amendment: wish.amendment } : { type: "remove", key: wish.key };
+
 export function onWish(context: Context, wish: Wish): void {
-  const { seating } = context.node;
   if (wishFault(context.node, wish) !== undefined) return;
   if (wish.type === "revive") requestRevival(context, wish.without);
-  else {
-    const id = motionIdOf(wish);
-    if (!seating.requests.motions.has(id)) seating.requests.motions.set(id, { motion: wish, ballot: null });
-    noteRequests(seating, { type: "motion", motion: wish });
-  }
+  else move(context.node, motionOf(wish), wish.ignoreOlder === true);
   lookAtAsks(context);
 }
 
-/** An approval that this validator has already signed stays valid, and so does the promise of a revival. */
-export function retract(node: NodeState, id: string): void {
-  const { seating } = node;
-  const request = requestsOf(seating).find((each) => requestIdOf(each) === id);
-  if (request === undefined) return;
-  if (request.type === "motion") seating.requests.motions.delete(id);
-  if (request.type === "revive") retractRevival(node);
-  // A vouch for this validator's own seat is also a handover.
-  const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
-  if (key) seating.words.delete(key);
-  if (key !== undefined && seating.leaving?.successor === key) Object.assign(seating, { leaving: null, own: null });
-  noteRequests(seating);
+function move(node: NodeState, motion: Motion, ignoresOlder: boolean): void {
+  const { motions } = node.seating.requests;
+  const request = { type: "motion", motion } as const;
+  endReplaced(node, request);
+  if (isFulfilled(node, motion)) return;
+  const id = motionIdOf(motion);
+  motions.set(id, { motion, ignoresOlder, ballot: motions.get(id)?.ballot ?? null });
+  noteRequests(node.seating, request);
 }
 
 /** Runs after every input. @param hasMoved true if the tip has changed, or the seating timer has fired */
@@ -99,7 +88,8 @@ function store({ node, now, out }: Context, promise: WriteBatch | undefined): vo
   for (const { request, expiresAtMs } of items) requests.expiries.set(requestIdOf(request), expiresAtMs);
   requests.isChanged = false;
   requests.writes++;
-  const batch = { ...promise, requests: { setFrom: node.table.from, items } };
+  const ignoringOlder = [...requests.motions].flatMap(([id, { ignoresOlder }]) => (ignoresOlder ? [id] : []));
+  const batch = { ...promise, requests: { setFrom: node.table.from, items, ignoringOlder } };
   out.push({ type: "write", batch, vote: null, purpose: { type: "requests" } });
 }
 
@@ -108,42 +98,41 @@ export function onRequestsStored({ seating: { requests } }: NodeState): void {
   requests.isStirred = true;
 }
 
-/** The store may be one change of the set ahead of the requests. */
-export function restoreRequests(node: NodeState, { setFrom, items }: StoredRequests): void {
+/** The store may be ahead of the requests by one change of the set, or by an anchor. */
+export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder }: StoredRequests): void {
   const { seating, table, sets } = node;
   const before = { validators: sets.find(({ from }) => from === setFrom)?.seats ?? [] };
   for (const { request, expiresAtMs } of items) {
-    seating.requests.expiries.set(requestIdOf(request), expiresAtMs);
+    const id = requestIdOf(request);
+    seating.requests.expiries.set(id, expiresAtMs);
     if (request.type === "leave") seating.leaving = { successor: request.successor };
     else if (request.type === "revive") {
       seating.requests.revival = { report: request.report, promised: request.promised };
       extendReach(node);
-    } else if (request.type === "motion")
-      seating.requests.motions.set(requestIdOf(request), { motion: request.motion, ballot: null });
-    else {
+    } else if (request.type === "motion") {
+      const ignoresOlder = ignoringOlder?.includes(id) === true;
+      seating.requests.motions.set(id, { motion: request.motion, ignoresOlder, ballot: null });
+    } else {
       const scope = scopeAfter(request.scope, before, table);
       if (scope !== null) seating.words.set(request.key, scope);
     }
   }
-  dropFulfilled(node);
+  if (ignoringOlder === undefined) migrate(node);
+  endOvertaken(node, setFrom);
+  // The requests must not be checked against the same changes again after the next restart.
+  if (setFrom !== table.from && items.length > 0) noteRequests(seating);
   seating.requests.isStirred = true;
 }
 
-/** Call after a change of the set. */
-export function dropFulfilled(node: NodeState): void {
-  const { table, seating, signingKey, sets } = node;
-  const isSeated = (key: PublicKey | null): boolean => key !== null && seatOf(table, key) !== null;
-  const hasLeft = !isSeated(signingKey) && sets.some(({ seats }) => seats.some((it) => it.signingKey === signingKey));
-  function isDone(motion: Motion): boolean {
-    if (motion.type === "remove") return !isSeated(motion.key);
-    const amended = amendedParams(table.params, table.n, motion.amendment);
-    return !amended.ok && amended.error === NO_CHANGE;
-  }
-  for (const request of requestsOf(seating)) {
-    const isOver =
-      request.type === "motion" ? isDone(request.motion) : request.type === "vouch" && isSeated(request.key);
-    if (hasLeft || isOver) retract(node, requestIdOf(request));
-  }
+/** Release 1.2.0 has kept requests that a later one replaces. All such requests last equally long, so the later one expires later. */
+function migrate(node: NodeState): void {
+  const { seating, table } = node;
+  const expiryOf = (request: Request) => seating.requests.expiries.get(requestIdOf(request)) ?? 0;
+  const held = requestsOf(seating).sort((a, b) => expiryOf(a) - expiryOf(b));
+  for (const [at, earlier] of held.entries())
+    if (held.slice(at + 1).some((later) => replaces(later, earlier, table.validators)))
+      retract(node, requestIdOf(earlier));
+  endAmendedSubjects(node);
 }
 
 function standingOf(node: NodeState): Standing {

@@ -31,6 +31,7 @@ import { ASK_HEIGHTS_MAX, type Ask, LAG_MAX } from "@/lib/validator/machine/stat
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isAway, LOOK_MS, minds, silentSince, votingSeats, welcome } from "./absence";
 import { isAskedBy, keepAsk, keysOf } from "./asks";
+import { endReplaced } from "./ending";
 import { handoverObstacle } from "./handover";
 import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
 
@@ -238,9 +239,10 @@ export function tellStandIns(context: Context): void {
   trace(context, { type: "standIns", away });
 }
 
-/** Records that the user vouches for a newcomer. The vouch replaces an earlier one for the same newcomer. */
+/** Records that the user vouches for a newcomer. The vouch replaces the earlier requests about that newcomer or seat. */
 export function onVouch(context: Context, key: PublicKey, scope: VouchScope): void {
   const { core, seating } = context.node;
+  endReplaced(context.node, { type: "vouch", key, scope });
   remember(seating.words, key, scope, VOUCHES_MAX);
   noteRequests(seating, { type: "vouch", key, scope });
   // A validator that gives its own seat to a newcomer hands that seat over.

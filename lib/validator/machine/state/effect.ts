@@ -161,7 +161,8 @@ export interface Delivery {
 
 /** P41, P43: what an operator asks for, besides vouches and handovers. */
 export type Wish =
-  | Motion
+  /** `ignoreOlder`: also if a linked validator announces a release that cannot apply an amendment. */
+  | (Motion & { readonly ignoreOlder?: boolean })
   | { readonly type: "revive"; readonly tipId: BlockId; readonly without: readonly PublicKey[] };
 
 export type NodeInput =

@@ -35,6 +35,8 @@ interface SeatingState {
 
 export interface Moved {
   readonly motion: Motion;
+  /** The operator wants the amendment even if a linked validator announces a release that cannot apply it. */
+  readonly ignoresOlder: boolean;
   /** Null while the motion is no valid change. */
   ballot: Ballot | null;
 }

@@ -1,0 +1,92 @@
+/** P41: ends the operator's requests when they are withdrawn, replaced by a later one, or overtaken by a final change. */
+import { type Amendment, amendedParams, NO_CHANGE } from "@/lib/protocol/chain/amendment";
+import { seatOf } from "@/lib/protocol/chain/genesis";
+import type { Height, PublicKey } from "@/lib/protocol/chain/ids";
+import type { Params } from "@/lib/protocol/chain/params";
+import { changeIn, type TableChange } from "@/lib/protocol/chain/seatChange";
+import type { Motion } from "@/lib/protocol/chain/standing";
+import { type Decision, replaces, sharesSubject } from "@/lib/protocol/chain/subjects";
+import { noteRequests, requestIdOf, requestsOf } from "@/lib/validator/machine/state/requestState";
+import { tableAt } from "@/lib/validator/machine/state/sets";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import type { Request } from "@/lib/validator/records/requests";
+import { retractRevival } from "./reviving";
+
+/** An approval that this validator has already signed stays valid, and so does the promise of a revival. */
+export function retract(node: NodeState, id: string): void {
+  const { seating } = node;
+  const request = requestsOf(seating).find((each) => requestIdOf(each) === id);
+  if (request === undefined) return;
+  if (request.type === "motion") seating.requests.motions.delete(id);
+  if (request.type === "revive") retractRevival(node);
+  // A vouch for this validator's own seat is also a handover.
+  const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
+  if (key) seating.words.delete(key);
+  if (key !== undefined && seating.leaving?.successor === key) Object.assign(seating, { leaving: null, own: null });
+  noteRequests(seating);
+}
+
+export const replacedBy = ({ seating, table }: NodeState, later: Decision): Request[] =>
+  requestsOf(seating).filter((earlier) => replaces(later, earlier, table.validators));
+
+export function endReplaced(node: NodeState, later: Decision): void {
+  for (const earlier of replacedBy(node, later)) retract(node, requestIdOf(earlier));
+}
+
+export function isFulfilled({ table }: NodeState, motion: Motion): boolean {
+  if (motion.type === "remove") return seatOf(table, motion.key) === null;
+  const amended = amendedParams(table.params, table.n, motion.amendment);
+  return !amended.ok && amended.error === NO_CHANGE;
+}
+
+/** Call after a restart or a change of the set. @param since the `from` of the set that the requests were last checked against */
+export function endOvertaken(node: NodeState, since: Height): void {
+  const { table, seating, signingKey, sets } = node;
+  const isIn = ({ seats }: (typeof sets)[number], key: PublicKey | null) => seats.some((it) => it.signingKey === key);
+  const hasLeft = signingKey !== null && seatOf(table, signingKey) === null && sets.some((it) => isIn(it, signingKey));
+  const newer = sets.filter(({ from }) => from > since);
+  const seen = soleChangeSince(node, since);
+  function isOver(request: Request): boolean {
+    if (request.type === "vouch")
+      return seatOf(table, request.key) !== null || newer.some((it) => isIn(it, request.key));
+    if (request.type !== "motion") return false;
+    const { motion } = request;
+    if (isFulfilled(node, motion)) return true;
+    if (motion.type === "remove") return newer.some((set) => !isIn(set, motion.key));
+    // The parameters do not show all that an unseen amendment has decided, such as the revocation of a key that was not listed yet.
+    if (seen === null) return newer.length > 0 && table.isAmended === true;
+    return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
+  }
+  for (const request of requestsOf(seating)) if (hasLeft || isOver(request)) retract(node, requestIdOf(request));
+}
+
+/** The change that has led from that set to the present one; null if there were several, or if this node lacks the block. */
+function soleChangeSince(node: NodeState, since: Height): TableChange | null {
+  const { lastFinal, table } = node;
+  const change = lastFinal?.header.height === table.from - 1 ? changeIn(lastFinal.body[0])?.change : undefined;
+  return change?.before === tableAt(node, since).setHash ? change : null;
+}
+
+/**
+ * Release 1.2.0 let a request outlast a final amendment, and its record does not tell which came first. Such a request therefore
+ * ends if any amendment has changed one of its parameters or lists.
+ */
+export function endAmendedSubjects(node: NodeState): void {
+  const history = node.sets.map(({ from }) => tableAt(node, from).params);
+  for (const [id, { motion }] of node.seating.requests.motions) {
+    if (motion.type !== "amend") continue;
+    if (history.some((after, at) => changesSubject(history[at - 1] ?? after, after, motion.amendment)))
+      retract(node, id);
+  }
+}
+
+const changesSubject = (before: Params, after: Params, { values, keys }: Amendment): boolean =>
+  [...values.map(({ name }) => name), ...keys.map(({ list }) => list)].some(
+    (name) => valueIn(before, name) !== valueIn(after, name),
+  );
+
+function valueIn(params: Params, name: string): string {
+  const { evm } = params;
+  const fields = name.startsWith("evm.") ? { ...evm, ...evm?.rules, rules: evm?.rules !== undefined } : params;
+  return String(Object.entries(fields).find(([field]) => field === name.replace("evm.", ""))?.[1]);
+}
