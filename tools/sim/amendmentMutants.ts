@@ -35,8 +35,21 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
   ),
   bug(
     "amendment: signed beside a validator of an older release",
-    inMachine("membership/motions", "outdated.length > 0", "outdated.length > 64"),
+    inMachine("membership/motions", "older.length > 0", "older.length > 64"),
   ),
+  bug(
+    "old request: outlasts a later one of its operator",
+    inMachine("membership/requests", "  endReplaced(node, request);"),
+  ),
+  bug(
+    "old request: outlasts a final amendment",
+    inMachine("membership/ending", "sharesSubject(seen.amendment, motion.amendment)", "false"),
+  ),
+  bug(
+    "old request: outlasts an amendment that its validator has skipped",
+    inMachine("membership/ending", "newer.length > 0 && table.isAmended === true", "false"),
+  ),
+  bug("amendment: one liar's level is a veto", inMachine("membership/motions", " && !ignoresOlder")),
   bug(
     "request: signed before a quorum has asked",
     inMachine("membership/motions", ".length >= node.table.q;", ".length >= node.table.q - 1;"),

@@ -44,7 +44,7 @@ const ENVELOPES = {
   isFloodProbed: false,
 };
 
-/** Amendments among changes of the set, sometimes with a peer of an older release. */
+/** Amendments among changes of the set, sometimes with a peer of an older release, or a liar that pretends to be one. */
 function amending(random: Random, plain: Dials, amendments: AmendmentDials): Dials {
   const dials = chance(random, 0.4) ? withPeople(random, plain, 0) : plain;
   const { seats, seating, chaosMs, weak } = dials;
@@ -54,6 +54,9 @@ function amending(random: Random, plain: Dials, amendments: AmendmentDials): Dia
     { host: 0, untilMs: integer(random, 0, chaosMs - 1) },
   ]);
   const hasOlder = chance(random, 0.3) && !weak.some(({ seat }) => seat === older.host);
+  const liar = weak.find(({ kind }) => kind === "liar");
+  if (liar !== undefined && chance(random, 0.5))
+    return { ...dials, amendments: { ...amendments, older: { host: liar.seat, untilMs: null } } };
   return { ...dials, amendments: { ...amendments, ...(hasOlder && { older }) } };
 }
 

@@ -9,7 +9,7 @@ import { loseWhenCalm } from "@/lib/lab/simulator/faults/lostStores";
 import { drawAmendment } from "@/lib/lab/simulator/faults/motionDraws";
 import { lieInStanding, replayApprovals, submitAtLimit } from "@/lib/lab/simulator/faults/motionLies";
 import { follows } from "@/lib/lab/simulator/oracle/access";
-import { isDone } from "@/lib/lab/simulator/oracle/motions";
+import { isDone, isRival } from "@/lib/lab/simulator/oracle/motions";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { releasePromises, releaseVoidChanges } from "@/lib/lab/simulator/oracle/pool";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
@@ -79,18 +79,22 @@ function agree(world: World, random: Random, { topics, motionEveryMs, removal }:
   if (topics.length === 0 || !chance(random, CLICK_MS_MAX / 2 / motionEveryMs)) return;
   const motion = drawAmendment(random, pick(random, topics), params, world.table.params);
   const supporters = chance(random, 0.2) ? shuffled(random, keys).slice(0, quorumOf(keys.length) - 1) : null;
+  // The operators withdraw nothing when they change their minds. Their validators must end the old requests.
+  for (const plan of operators.plans) plan.isOver ||= isRival(plan.motion, motion);
   operators.plans.push({ motion, supporters, isOver: false });
 }
 
 const isRemoval = ({ motion }: { readonly motion: Motion }): boolean => motion.type === "remove";
 
 function askForMotions(world: World, host: Host, node: NodeState): void {
+  // Operators wait for an upgrade, but not for a validator that only pretends to need one.
+  const ignoreOlder = world.hosts.some(({ liar, index }) => liar && isOlder(world, index));
   for (const plan of world.operators.plans) {
     const { motion, supporters } = plan;
     plan.isOver ||= isDone(latestSet(world.oracle), motion);
     const isWanted = !plan.isOver && (supporters === null || supporters.includes(host.index));
     if (isWanted && host.node === node && !node.seating.requests.motions.has(motionIdOf(motion)))
-      dispatch(world, host, { type: "wish", wish: motion });
+      dispatch(world, host, { type: "wish", wish: { ...motion, ignoreOlder } });
   }
 }
 

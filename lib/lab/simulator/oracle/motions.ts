@@ -1,14 +1,16 @@
 /**
  * S31: a correct validator signs an amendment or a removal only if its own operator and enough others have asked for it (P41).
- * It keeps a stored request across restarts, and never announces a withdrawn one.
+ * It keeps a stored request across restarts, and never announces or signs one that was withdrawn, or that a later request or a
+ * final amendment on the same subject has ended.
  */
 import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, isCorrect, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { TableChange } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
+import { wishFault } from "@/lib/validator/machine/membership/requests";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
-import { isFulfilled, paramsAfter } from "./ownAmendment";
+import { isFulfilled, isSameSubject, paramsAfter } from "./ownAmendment";
 import { quorumOf } from "./ownCodec";
 import type { AskedMotion } from "./requestBook";
 import { setOf } from "./setBooks";
@@ -26,12 +28,44 @@ export function noteRequest(world: World, host: Host, input: NodeInput): void {
     const key = world.hosts[indexOfPeer(input.from)]?.key;
     world.oracle.requests.told.set(`${host.index}<${key}`, input.message.motions.map(motionIdOf));
   } else if (input.type === "wish" && input.wish.type !== "revive") {
-    const request = { motion: input.wish, from: setOf(world, host).from, isWithdrawn: false, isStored: false };
-    askedAt(world, host).set(motionIdOf(input.wish), request);
-  } else if (input.type === "retract") {
-    const held = askedAt(world, host).get(input.id);
-    if (held !== undefined) askedAt(world, host).set(input.id, { ...held, isWithdrawn: true, isStored: false });
-  }
+    if (host.node === null || wishFault(host.node, input.wish) !== undefined) return;
+    const { ignoreOlder: ignoresOlder = false, ...motion } = input.wish;
+    const set = setOf(world, host);
+    withdraw(world, host, (held) => isRival(held, motion));
+    const request = { motion, from: set.from, isWithdrawn: false, ignoresOlder, isStored: false };
+    if (!isDone(set, motion)) askedAt(world, host).set(motionIdOf(motion), request);
+  } else if (input.type === "vouch" && typeof input.seat === "number") {
+    const owner = setOf(world, host).keys[input.seat];
+    withdraw(world, host, (held) => held.type === "remove" && keyIndexOf(held.key) === owner);
+  } else if (input.type === "retract") withdraw(world, host, (held) => motionIdOf(held) === input.id);
+}
+
+function withdraw(world: World, host: Host, isMeant: (motion: Motion) => boolean): void {
+  const asked = askedAt(world, host);
+  for (const [id, held] of asked)
+    if (isMeant(held.motion)) asked.set(id, { ...held, isWithdrawn: true, isStored: false });
+}
+
+/** Two different amendments on the same subject. */
+export const isRival = (a: Motion, b: Motion): boolean =>
+  a.type === "amend" &&
+  b.type === "amend" &&
+  motionIdOf(a) !== motionIdOf(b) &&
+  isSameSubject(a.amendment, b.amendment);
+
+/** Why the host must no longer have this motion, or null. */
+function whyEnded(world: World, host: Host, id: string): string | null {
+  const asked = askedAt(world, host).get(id);
+  if (asked?.isWithdrawn !== false) return "its operator does not ask for it";
+  const { motion, from: askedFrom } = asked;
+  const later = [...world.oracle.requests.amendments].find(
+    ([from, amendment]) =>
+      from > askedFrom &&
+      from <= setOf(world, host).from &&
+      motion.type === "amend" &&
+      isSameSubject(amendment, motion.amendment),
+  );
+  return later === undefined ? null : `the later amendment from height ${later[0]} has decided its subject`;
 }
 
 /** The host has handled the end of a write of requests. An operator's command returns when no such write is left. */
@@ -47,7 +81,11 @@ export function judgeKeptRequests(world: World, host: Host): void {
   for (const [id, asked] of askedAt(world, host)) {
     const isHeld = host.node?.seating.requests.motions.has(id) === true;
     const since = world.oracle.sets.filter(({ from }) => from >= asked.from && from <= own.from);
-    const hasEnded = since.some((set) => isDone(set, asked.motion) || !set.keys.includes(host.key ?? -1));
+    // A validator that has not seen the block of a change may end all its amendments.
+    const mayBeOvertaken = (set: SetBook) => set.from > asked.from && set.isAmended && asked.motion.type === "amend";
+    const hasEnded = since.some(
+      (set) => isDone(set, asked.motion) || !set.keys.includes(host.key ?? -1) || mayBeOvertaken(set),
+    );
     if (!asked.isStored) askedAt(world, host).set(id, { ...asked, isWithdrawn: !isHeld });
     else if (asked.isWithdrawn ? isHeld : !isHeld && !hasEnded)
       fail("S31", `host ${host.index} restarts ${isHeld ? "with the withdrawn" : "without the stored"} request ${id}`);
@@ -63,9 +101,10 @@ export const isDone = ({ keys, params }: SetBook, motion: Motion): boolean =>
   motion.type === "remove" ? !keys.includes(keyIndexOf(motion.key)) : isFulfilled(params, motion.amendment);
 
 export function judgeStanding(world: World, host: Host, { motions }: Standing): void {
-  for (const id of motions.map(motionIdOf))
-    if (askedAt(world, host).get(id)?.isWithdrawn !== false)
-      fail("S31", `host ${host.index} announces the motion ${id}, which its operator does not ask for`);
+  for (const id of motions.map(motionIdOf)) {
+    const cause = whyEnded(world, host, id);
+    if (cause !== null) fail("S31", `host ${host.index} announces the motion ${id}, although ${cause}`);
+  }
 }
 
 /** A correct validator is about to sign its approval of a motion. */
@@ -79,7 +118,8 @@ export function judgeMotion(world: World, host: Host, change: TableChange): void
   const id = motionIdOf(motion);
   const refuse = (cause: string) =>
     fail("S31", `host ${host.index} signs ${JSON.stringify(motion)}, although ${cause}`);
-  if (askedAt(world, host).get(id)?.isWithdrawn !== false) refuse("its operator does not ask for it");
+  const cause = whyEnded(world, host, id);
+  if (cause !== null) refuse(cause);
   const movers = set.keys.filter((key) => {
     const other = hosts[key] as Host;
     const hasTold = oracle.requests.told.get(`${host.index}<${key}`)?.includes(id);
@@ -88,6 +128,7 @@ export function judgeMotion(world: World, host: Host, change: TableChange): void
   if (movers.length < quorumOf(set.keys.length)) refuse(`only the operators of keys ${movers} ask for it`);
   if (motion.type === "remove") return;
   if (paramsAfter(set.params, set.keys.length, motion.amendment) === null) refuse("the amendment is invalid");
+  if (askedAt(world, host).get(id)?.ignoresOlder) return;
   for (const [peer, { network, seat }] of host.node?.peers ?? [])
     if (network === "ours" && seat !== null && isOlder(world, indexOfPeer(peer), peer))
       refuse(`seat ${seat} has an older release`);

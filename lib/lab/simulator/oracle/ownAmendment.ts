@@ -31,6 +31,20 @@ export function paramsAfter(before: Params, seats: number, amendment: Amendment)
 export const isFulfilled = (params: Params, amendment: Amendment): boolean =>
   sameParams(params, applied(params, amendment));
 
+/** P41: whether both amendments name one parameter or key, or one removes a list of which the other names a key. */
+export function isSameSubject(a: Amendment, b: Amendment): boolean {
+  const named = ({ values, keys }: Amendment) => [
+    ...values.map(({ name }) => name),
+    ...keys.map((it) => it.list + it.key),
+  ];
+  const removes = ({ values }: Amendment, list: string) => values.some(({ name, value }) => name === list && !value);
+  return (
+    named(a).some((name) => named(b).includes(name)) ||
+    a.keys.some(({ list }) => removes(b, list)) ||
+    b.keys.some(({ list }) => removes(a, list))
+  );
+}
+
 function applied(before: Params, { values, keys }: Amendment): Params {
   let after = before;
   for (const { name, value } of values)

@@ -1,4 +1,5 @@
 /** The oracle's records of what operators have asked for, and of lost stores (motions.ts, revivals.ts). */
+import type { Amendment } from "@/lib/protocol/chain/amendment";
 import type { Height, Round, TxId } from "@/lib/protocol/chain/ids";
 import type { Motion } from "@/lib/protocol/chain/standing";
 
@@ -7,6 +8,8 @@ export interface RequestBook {
   readonly motions: Map<number, Map<string, AskedMotion>>;
   /** "host<key" → the IDs of the motions in the last standing that the host has received from that key. */
   readonly told: Map<string, readonly string[]>;
+  /** The amendments that have taken effect, by their first height. */
+  readonly amendments: Map<Height, Amendment>;
   /** What clients have submitted to the answers' namespace before sealing was on. */
   readonly reserved: Set<TxId>;
   /** "key/tip/absent keys" of every revival that an operator has asked for. */
@@ -25,7 +28,9 @@ export interface AskedMotion {
   readonly motion: Motion;
   /** The first height of the set that the host had when its operator asked. */
   readonly from: Height;
+  /** By the operator, or by a later request on the same subject. */
   readonly isWithdrawn: boolean;
+  readonly ignoresOlder: boolean;
   /** Whether the validator has reported the request, or its withdrawal, as stored. */
   isStored: boolean;
 }
@@ -39,6 +44,7 @@ export function endRevivals({ skipped, continued }: RequestBook, from: Height): 
 export const createRequestBook = (): RequestBook => ({
   motions: new Map(),
   told: new Map(),
+  amendments: new Map(),
   reserved: new Set(),
   revivals: new Set(),
   forgotten: new Set(),
