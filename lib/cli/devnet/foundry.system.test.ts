@@ -23,8 +23,8 @@ import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
+import { installFoundry } from "@/tools/harness/foundry";
 import type { Announcement } from "./announcement";
-import { installFoundry } from "./testing/foundry";
 
 const GUIDE = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
 const TIMEOUT_MS = 120_000;

@@ -24,8 +24,8 @@ import { programArgs, ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { walletChain } from "@/lib/page/selectors/walletChain";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
+import { installTools, toolsFolder } from "@/tools/harness/installTools";
 import type { Announcement } from "./announcement";
-import { installTools } from "./testing/installTools";
 import type { FromWallet, WalletRequest, WalletSetup } from "./testing/metamaskWallet";
 
 /** Before you change a version, check which hosts the new code contacts. Later major versions need Node 22. */
@@ -38,7 +38,6 @@ const PACKAGES = [
   // network-controller imports it without declaring it.
   "deepmerge@4.3.1",
 ];
-const METAMASK = join(ROOT, ".cache", "metamask-61.2.0");
 const TIMEOUT_MS = 120_000;
 const [owner, other] = DEVELOPMENT_ACCOUNTS;
 const from = owner.address;
@@ -83,9 +82,9 @@ describe.skipIf(!isWebRtcInstalled())("MetaMask", { tags: "long", timeout: TIMEO
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "roundtable-metamask-test-"));
     child = startEvmDevnet(["--evm", "--seats", "2", "--data", folder]);
-    [devnet] = await Promise.all([child.ready, installTools(METAMASK, PACKAGES)]);
+    [devnet] = await Promise.all([child.ready, installTools(PACKAGES)]);
     const chain = walletChain({ ...devnet, origin: new URL(devnet.rpc).origin });
-    const setup: WalletSetup = { folder: METAMASK, chain, ...owner };
+    const setup: WalletSetup = { folder: toolsFolder(PACKAGES), chain, ...owner };
     wallet = spawn(
       process.execPath,
       [...programArgs("lib/cli/devnet/testing/metamaskWallet.ts"), JSON.stringify(setup)],

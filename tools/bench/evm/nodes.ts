@@ -3,11 +3,10 @@
 import { join } from "node:path";
 import type { Announcement } from "@/lib/cli/devnet/announcement";
 import { DEVNET_CHAIN_ID, evmParamsOf } from "@/lib/cli/devnet/ethereum";
-import { installTools } from "@/lib/cli/devnet/testing/installTools";
-import { ROOT } from "@/lib/cli/tools";
 import { EVM_RULES_RANGES } from "@/lib/protocol/chain/evmParams";
 import { serveApi } from "@/tools/harness/apiServer";
 import { startEvmDevnet } from "@/tools/harness/devnet";
+import { installTools, toolsFolder } from "@/tools/harness/installTools";
 import { type Peer, startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { freePort } from "@/tools/harness/ports";
 import type { Launch } from "@/tools/harness/process";
@@ -16,15 +15,15 @@ import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 import { createRpcClient, type RpcClient } from "./client";
 
 export const ANVIL_VERSION = "1.7.1";
-const ANVIL_FOLDER = join(ROOT, ".cache", `anvil-${ANVIL_VERSION}`);
+const ANVIL_PACKAGES = [`@foundry-rs/anvil@${ANVIL_VERSION}`];
 /** The package's own launcher would be one more process, so the benchmarks start the binary of this platform. */
 const PLATFORM = `${process.platform}-${process.arch === "x64" ? "amd64" : process.arch}`;
-export const ANVIL = join(ANVIL_FOLDER, "node_modules/@foundry-rs", `anvil-${PLATFORM}`, "bin/anvil");
+export const ANVIL = join(toolsFolder(ANVIL_PACKAGES), "node_modules/@foundry-rs", `anvil-${PLATFORM}`, "bin/anvil");
 /** No log, and no limit on the size of a block. */
 const ANVIL_TUNING = "--quiet --no-cors --disable-console-log --gas-limit 10000000000".split(" ");
 
 /** anvil is a large native program, so it is not in package.json. */
-export const installAnvil = (): Promise<void> => installTools(ANVIL_FOLDER, [`@foundry-rs/anvil@${ANVIL_VERSION}`]);
+export const installAnvil = (): Promise<void> => installTools(ANVIL_PACKAGES);
 
 /** @param blockSeconds the mining interval; 0 mines as soon as a transaction arrives */
 export const withAnvil = <T>(

@@ -3,33 +3,34 @@ import { execFile, spawn, spawnSync } from "node:child_process";
 import { createHmac, randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished } from "vitest";
 import { endWithUs } from "@/lib/cli/children";
-import { ROOT } from "@/lib/cli/tools";
 import { startOf } from "@/lib/evm/chain/rules";
 import type { EvmBlock, EvmChain } from "@/lib/evm/chain/types";
 import { SYSTEM_CONTRACTS } from "@/lib/evm/engine/systemContracts";
 import { formatBlock } from "@/lib/evm/rpc/format";
 import { hexOf, quantity } from "@/lib/evm/rpc/params";
 import { requestOf } from "@/lib/evm/rpc/testing/testServer";
+import { cacheFolder, fillOnce } from "@/tools/harness/cache";
 
 const VERSION = "1.17.10";
 
 /** The executable that `GETH` names, or else one that Go builds on first use. Null if there is neither. */
 export async function findGeth(): Promise<string | null> {
   if (process.env.GETH) return process.env.GETH;
-  const folder = resolve(ROOT, "node_modules", ".cache", `geth-${VERSION}`);
+  const folder = cacheFolder(`geth-${VERSION}`);
   const program = join(folder, process.platform === "win32" ? "geth.exe" : "geth");
   if (existsSync(program)) return program;
   if (spawnSync("go", ["version"]).status !== 0) return null;
-  await mkdir(folder, { recursive: true });
-  await promisify(execFile)("go", ["install", `github.com/ethereum/go-ethereum/cmd/geth@v${VERSION}`], {
-    env: { ...process.env, GOBIN: folder, CGO_ENABLED: "0" },
-  });
+  await fillOnce(folder, (draft) =>
+    promisify(execFile)("go", ["install", `github.com/ethereum/go-ethereum/cmd/geth@v${VERSION}`], {
+      env: { ...process.env, GOBIN: draft, CGO_ENABLED: "0" },
+    }),
+  );
   return program;
 }
 

@@ -1,8 +1,8 @@
 /** Prepares a project of `projects` for a run. Its packages are too large for the repository's package.json. */
 import { createHash } from "node:crypto";
-import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "@/lib/cli/tools";
+import { cacheFolder, fillOnce } from "@/tools/harness/cache";
 import { type Started, textOf } from "@/tools/harness/process";
 import type { Workspace } from "@/tools/harness/workspace";
 
@@ -36,14 +36,12 @@ export async function openProject(workspace: Workspace, tool: "hardhat" | "ponde
 /** Runs `npm ci` once for each lock file. @returns the path of `node_modules` */
 async function installPackages(workspace: Workspace, tool: string, sources: string): Promise<string> {
   const lock = readFileSync(join(sources, "package-lock.json"));
-  const cache = join(ROOT, ".cache", `${tool}-${createHash("sha256").update(lock).digest("hex").slice(0, 12)}`);
-  const installed = join(cache, "installed");
-  if (!existsSync(installed)) {
-    for (const name of ["package.json", "package-lock.json"]) cpSync(join(sources, name), join(cache, name));
+  const cache = cacheFolder(`${tool}-${createHash("sha256").update(lock).digest("hex").slice(0, 12)}`);
+  await fillOnce(cache, async (draft) => {
+    for (const name of ["package.json", "package-lock.json"]) cpSync(join(sources, name), join(draft, name));
     const args = ["ci", "--ignore-scripts", "--no-audit", "--no-fund"];
-    const npm = workspace.start("npm", args, { cwd: cache, stderr: "keep" });
-    if ((await npm.ended) !== 0) throw new Error(`npm ci has failed in ${cache}:\n${textOf(npm.err)}`);
-    writeFileSync(installed, "");
-  }
+    const npm = workspace.start("npm", args, { cwd: draft, stderr: "keep" });
+    if ((await npm.ended) !== 0) throw new Error(`npm ci has failed for ${tool}:\n${textOf(npm.err)}`);
+  });
   return join(cache, "node_modules");
 }

@@ -2,10 +2,9 @@
 import { writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
-import { installTools } from "./installTools";
+import { installTools, toolsFolder } from "./installTools";
 
 const VERSION = "1.7.1";
-const FOUNDRY = join(ROOT, ".cache", `foundry-${VERSION}`);
 const PACKAGES = ["cast", "forge"].map((name) => `@foundry-rs/${name}@${VERSION}`);
 
 /** The part of the native compiler's command line that forge uses. */
@@ -21,10 +20,10 @@ else console.log(solc.compile(require("node:fs").readFileSync(0, "utf8")));
  */
 export async function installFoundry(home: string): Promise<NodeJS.ProcessEnv> {
   writeFileSync(join(home, "solc.cjs"), SOLC, { mode: 0o755 });
-  await installTools(FOUNDRY, PACKAGES);
+  await installTools(PACKAGES);
   return {
     NODE_ENV: process.env.NODE_ENV,
-    PATH: [join(FOUNDRY, "node_modules/.bin"), process.env.PATH].join(delimiter),
+    PATH: [join(toolsFolder(PACKAGES), "node_modules/.bin"), process.env.PATH].join(delimiter),
     HOME: home,
     FOUNDRY_OFFLINE: "true",
     FOUNDRY_SOLC: join(home, "solc.cjs"),
