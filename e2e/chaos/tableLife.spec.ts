@@ -1,6 +1,7 @@
 /**
  * A table's life by the manual, from the installed package and under load (P40 to P43). Release 1.1.0 founds the table, so
- * ROUNDTABLE_RELEASE must name a checkout of that release with its packages installed.
+ * ROUNDTABLE_RELEASE must name a checkout of that release with its packages installed. If it also names a later release, two
+ * validators run that release during the first amendments.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,16 +10,20 @@ import { present } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { responds } from "@/tools/harness/process";
+import { releasesFrom, releasesOf } from "./olderRelease";
 import { type Commands, type Installation, install, type Service } from "./operators";
 import { PAYEE, rpcOf, startTraffic, type Traffic } from "./traffic";
 
 const expect = expectBriefly.configure({ timeout: 120_000 });
-const older = process.env.ROUNDTABLE_RELEASE ?? "";
+const older = releasesOf("1.1.0")[0]?.checkout ?? "";
+const newer = releasesFrom("1.2.0").at(-1)?.checkout;
+/** The validators that are upgraded in two steps. A quorum needs one of them. */
+const LAGGING = newer === undefined ? [] : ["cleo", "dan"];
 const WINDOW = 2_048;
 const FOUNDERS = ["ada", "ben", "cleo", "dan", "eve"];
 const MULTICALL3 = "0xca11bde05977b3631167028862be2a173976ca11";
 
-type Running = Service & { readonly origin: string };
+type Running = Service & { readonly origin: string; readonly commands: Commands };
 
 let installed: Installation;
 let traffic: Traffic;
@@ -40,7 +45,7 @@ test.afterEach(async () => {
 });
 
 test("a table of release 1.1.0 is upgraded, amended and revived, and loses nothing", async () => {
-  test.info().skip(older === "" || JSON.parse(read(older, "package.json")).version !== "1.1.0", "needs release 1.1.0");
+  test.info().skip(older === "", "needs release 1.1.0");
   test.setTimeout(1_500_000);
   installed = await test.step("install", install);
   for (const [name, stage] of Object.entries(STAGES))
@@ -76,7 +81,7 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   async "upgrade one process at a time"() {
     for (const name of FOUNDERS) {
       await stop(name);
-      await ready(await validator(name));
+      await ready(await validator(name, "", newer && LAGGING.includes(name) ? installed.release(newer) : installed));
       if (name !== "ada") continue;
       const refused = await installed.run("amend --param evm.gasLimit=60000000 --data ada".split(" "));
       expect(refused).toMatchObject({ code: 1, err: expect.stringMatching(/cannot apply an amendment.*upgraded/) });
@@ -94,6 +99,12 @@ const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   async "turn sealing on"() {
     await byQuorum("amend --param sealedMax=256");
     await sealAndOpen("first sealed");
+  },
+  async "upgrade the lagging validators"() {
+    for (const name of LAGGING) {
+      await stop(name);
+      await ready(await validator(name));
+    }
   },
   async "switch to the second rules"() {
     await byQuorum("amend --param evm.rules=2");
@@ -195,7 +206,8 @@ async function verifyReceipts(): Promise<void> {
   for (const [name, text] of receipts) {
     writeFileSync(join(installed.home, name), text);
     // Release 1.1.0 cannot know that an amendment has turned sealing on.
-    for (const commands of name.includes("sealed") ? [installed] : [installed, installed.release(older)])
+    const checkouts = [newer ?? [], name.includes("sealed") ? [] : older].flat();
+    for (const commands of [installed, ...checkouts.map(installed.release)])
       expect(await commands.run(["verify", name, "--network", networkId]), name).toMatchObject({ code: 0 });
   }
 }
@@ -219,10 +231,10 @@ async function must(line: string, commands: Commands = installed): Promise<strin
   return out;
 }
 
-/** Four of five operators run the command one after the other. */
+/** Four of five operators run the command one after the other, each with the release of their validator. */
 async function byQuorum(line: string): Promise<void> {
-  for (const name of ["ada", "ben", "cleo"]) await must(`${line} --data ${name}`);
-  expect(await must(`${line} --wait --data dan`)).toContain("It has taken effect");
+  for (const name of ["ada", "ben", "cleo"]) await must(`${line} --data ${name}`, at(name).commands);
+  expect(await must(`${line} --wait --data dan`, at("dan").commands)).toContain("It has taken effect");
 }
 
 async function serve(folder: string, line: string, variable: string, commands: Commands): Promise<Running> {
@@ -230,7 +242,7 @@ async function serve(folder: string, line: string, variable: string, commands: C
   const service = commands.start(`${line} --data ${folder}`.split(/ +/), { [variable]: `${port}` });
   ports.set(folder, port);
   started.push([folder, service]);
-  current.set(folder, { ...service, origin: `http://127.0.0.1:${port}` });
+  current.set(folder, { ...service, origin: `http://127.0.0.1:${port}`, commands });
   return at(folder);
 }
 

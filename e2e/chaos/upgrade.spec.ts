@@ -1,10 +1,3 @@
-/**
- * The web server is replaced by that of another release while people have tabs open: today's after an older one, and an
- * older one after today's. Their table goes on, and whoever reloads is a tab of the other release at the same table.
- * ROUNDTABLE_RELEASE names the folder of a built checkout of the older release.
- */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { test as base, expect } from "@playwright/test";
 import {
   type Actor,
@@ -21,9 +14,9 @@ import { expectOneVotePerSlot, type Vote } from "@/e2e/votes";
 import { type Served, serveBundle } from "@/tools/browser/served";
 import { keepVotes } from "./lives";
 import { beginLoad, endLoad, expectAllFinal } from "./load";
+import { RELEASES } from "./olderRelease";
 
-const older = process.env.ROUNDTABLE_RELEASE;
-const olderVersion: unknown = older && JSON.parse(readFileSync(join(older, "package.json"), "utf8")).version;
+const { checkout: older, version: olderVersion } = RELEASES.at(-1) ?? {};
 /** The server of an older release has none of the scripts that today's page loads for later. */
 const MISSING_SCRIPT = /Refused to execute script from '\S+\/_next\/static\//;
 

@@ -40,6 +40,10 @@ const exists = (path: string): boolean => existsSync(join(ROOT, path));
 const SAMPLE = "--seeds 20 --changes 20 --windows 5 --envelopes 10 --forgeries 3 --twins 50 --effects 100".split(" ");
 /** The chaos tests that kill a gateway, a browser or a tab, and do not depend on the machine's speed. */
 const KILLS = ["chaos/gateway", "chaos/killed", "chaos/renderer"];
+/** These do not depend on the machine's speed either. */
+const OLDER_PROGRAMS = process.env.ROUNDTABLE_RELEASE ? ["chaos/olderPrograms", "chaos/tableLife"] : [];
+/** As many as playwright.config.ts runs. */
+const PARALLEL = ["--workers=3", "--fully-parallel"];
 
 const STEPS: readonly Step[] = [
   { name: "browser", run: announceBrowser },
@@ -61,7 +65,7 @@ const STEPS: readonly Step[] = [
   },
 ];
 
-/** Steps that run only when they are named. `.ci/run` names `sim`, `system` and `kills`. */
+/** Steps that run only when they are named. `.ci/run` names `system` and `kills`, and runs the simulator beside them. */
 const OPTIONAL: readonly Step[] = [
   { name: "changed", run: () => biome("--no-errors-on-unmatched", ...changedFiles().filter(exists)) },
   { name: "affected", run: () => vitest(["fast"], ...affectedTests()) },
@@ -74,7 +78,10 @@ const OPTIONAL: readonly Step[] = [
         () => playwright("--project=package", "--project=tabs"),
       ),
   },
-  { name: "kills", run: () => playwright("--config=playwright.chaos.config.ts", ...KILLS) },
+  {
+    name: "kills",
+    run: () => playwright("--config=playwright.chaos.config.ts", ...PARALLEL, ...KILLS, ...OLDER_PROGRAMS),
+  },
   { name: "e2e", run: () => playwright("--grep-invert", "@long") },
   { name: "package", run: () => playwright("--project=package") },
   {
