@@ -169,6 +169,15 @@ describe.skipIf(process.platform === "win32")("a connection", { timeout: PATIENC
   });
 
   test.each([
+    ["a program", ""],
+    ["a library that sends an origin", "origin: http://localhost\r\n"],
+  ])("resolves /rpc in the WebSocket handshake of %s during a loan", async (_what, more) => {
+    const handshake = `GET /rpc HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n${more}\r\n`;
+    // This gateway serves no table, so it refuses the handshake, and names the table that it has looked for.
+    expect((await (await lend(await open())).ask(handshake))[0]).toContain(RPC_TABLE);
+  });
+
+  test.each([
     ["headers-too-large", headOf("GET /health", { cookie: "a".repeat(20_000) })],
     ["malformed", "not HTTP\r\n\r\n"],
   ])("gets the problem %s during a loan, and is closed", async (code, request) => {

@@ -5,6 +5,7 @@ import type { Gateway } from "@/lib/gateway/gateway";
 import type { Lender } from "@/lib/gateway/server/borrower";
 import type { LoanEvent } from "@/lib/network/http/gatewayDoor";
 import { handOn } from "@/lib/network/server/front/forward";
+import { forwardSocket } from "@/lib/network/server/front/forwardSocket";
 import type { FromGateway, ToGateway } from "./messages";
 
 export interface Loans {
@@ -57,10 +58,12 @@ export function takeLoans(server: ParentLink<FromGateway, ToGateway>, gateway: G
   const place = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 80), pass };
   const forward: Lender["forward"] = (request, response) =>
     handOn({ place }, request.socket.remoteAddress ?? "", request, response);
+  const forwardHandshake: Lender["forwardHandshake"] = (request, socket, head) =>
+    forwardSocket(place, request.socket.remoteAddress ?? "", { request, socket, head });
   server.onMessage((message, socket) => {
     if (message.type !== "lend") return;
     const report = (event: LoanEvent): void => void server.send({ type: "loan", id: message.id, event });
     if (socket === undefined) report("closed");
-    else gateway.borrow(socket, { report, forward, rpcTable: message.rpcTable });
+    else gateway.borrow(socket, { report, forward, forwardHandshake, rpcTable: message.rpcTable });
   });
 }

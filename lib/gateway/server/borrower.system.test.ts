@@ -9,7 +9,9 @@ async function lend() {
   const server = createServer((request, response) => passesBack(request, response) || response.end());
   const { borrow, passesBack } = createBorrower(server);
   const report = vi.fn();
-  const web = createTcpServer((socket) => borrow(socket, { report, forward: (_request, response) => response.end() }));
+  const web = createTcpServer((socket) =>
+    borrow(socket, { report, forward: (_request, response) => response.end(), forwardHandshake: vi.fn() }),
+  );
   await Promise.all([server, web].map((each) => once(each.listen(0, "127.0.0.1"), "listening")));
   const client = connect((web.address() as AddressInfo).port, "127.0.0.1");
   await once(web, "connection");

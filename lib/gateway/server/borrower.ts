@@ -5,6 +5,7 @@
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { type LoanEvent, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
 import { afterExchange, isProgramCall, isTurnedAway } from "@/lib/network/http/lending";
 
@@ -14,12 +15,16 @@ export interface Lender {
   report(event: LoanEvent): void;
   /** Has the web server answer the request. */
   forward(request: IncomingMessage, response: ServerResponse): void;
+  /** Has the web server answer the WebSocket handshake. */
+  forwardHandshake(request: IncomingMessage, socket: Duplex, head: Buffer): void;
 }
 
 export interface Borrower {
   borrow(socket: Socket, lender: Lender): void;
   /** Call this function for every request, in order. Returns true if the web server answers the request. */
   passesBack(request: IncomingMessage, response: ServerResponse): boolean;
+  /** The same for a WebSocket handshake. The connection then never returns. */
+  passesHandshakeBack(request: IncomingMessage, socket: Duplex, head: Buffer): boolean;
 }
 
 interface Loan {
@@ -58,17 +63,28 @@ export function createBorrower(server: Server): Borrower {
       // Closes only this process's handle, which the client does not notice.
       socket.destroy();
     });
-    const { rpcTable } = loan.lender;
-    if (loan.state === "serving" && isProgramCall(request, rpcTable)) {
-      request.url = withoutRpcAlias(request.url ?? "", rpcTable);
-      return false;
-    }
+    if (accept(loan, request)) return false;
     loan.state = "returning";
     loan.lender.forward(request, response);
     return true;
   }
 
+  function passesHandshakeBack(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
+    const loan = loans.get(request.socket);
+    if (loan === undefined || accept(loan, request)) return false;
+    socket.on("error", () => socket.destroy());
+    loan.lender.forwardHandshake(request, socket, head);
+    return true;
+  }
+
   // Without a listener, Node would respond with 417 itself, also on a lent connection.
   server.on("checkExpectation", (request, response) => passesBack(request, response) || response.writeHead(417).end());
-  return { borrow, passesBack };
+  return { borrow, passesBack, passesHandshakeBack };
+}
+
+/** Returns true if the gateway answers the request itself, and then resolves `/rpc` as the web server would. */
+function accept({ state, lender: { rpcTable } }: Loan, request: IncomingMessage): boolean {
+  if (state !== "serving" || !isProgramCall(request, rpcTable)) return false;
+  request.url = withoutRpcAlias(request.url ?? "", rpcTable);
+  return true;
 }

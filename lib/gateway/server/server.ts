@@ -53,9 +53,9 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
     { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
     (request, response) => afterEarlierResponses(request, response, () => respond(request, response)),
   );
-  const { borrow, passesBack } = createBorrower(server);
+  const { borrow, passesBack, passesHandshakeBack } = createBorrower(server);
   const sockets = createRpcSockets(deps);
-  server.on("upgrade", sockets.upgrade);
+  server.on("upgrade", (...handshake) => passesHandshakeBack(...handshake) || void sockets.upgrade(...handshake));
   server.on("clientError", answerClientError);
   const inTurn = afterAccepting(server);
   deferContinue(server);
