@@ -3,6 +3,7 @@
  * here. Import this only where there is WebRTC: in a page, or in Node with @roamhq/wrtc. Signals are validated by
  * sdp.ts, sending is scheduled by mux.ts, and liveness is decided by peerLink.ts.
  */
+import "./withoutWebStorage";
 import SimplePeer from "simple-peer/simplepeer.min.js";
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
