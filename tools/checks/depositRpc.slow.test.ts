@@ -15,7 +15,7 @@ import { depositHash, encodeDeposit } from "@/lib/bridge/format/deposit";
 import { hashOfWords } from "@/lib/bridge/format/parts";
 import { PASSER } from "@/lib/bridge/portal/passer";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
-import { logLines } from "@/lib/evm/development/log";
+import { entriesOf } from "@/lib/evm/development/log";
 import { hexOf } from "@/lib/evm/rpc/params";
 import { serveChain } from "@/lib/evm/rpc/testing/testServer";
 
@@ -92,7 +92,7 @@ test("traces and the devnet's log tell what a deposit has done", async () => {
   const { post } = await call("debug_traceTransaction", depositHash(FAILED), options);
   expect(post[BOB.address]).toEqual({ balance: "0x5", nonce: 1 });
   expect(await call("debug_traceTransaction", depositHash(FAILED))).toMatchObject({ failed: true, structLogs: [] });
-  expect(logLines(derived, "text", new Date())[1]).toContain("deposit of 5 wei, 100000 gas, failed");
+  expect(entriesOf(derived, () => [])[1]?.msg).toContain("deposit of 5 wei, 100000 gas, failed");
 });
 
 test("viem estimates a deposit for an account without ether", async () => {

@@ -1,6 +1,8 @@
-/** E14: the payloads with which a developer makes blocks and moves the time of a development chain. */
+/** E14: the payloads with which a developer makes blocks, moves the time and sets balances on a development chain. */
+import type { Hex } from "ox/Hex";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
-import { codec, hexOf, mapped, struct, u8, u64 } from "@/lib/protocol/chain/codec";
+import { codec, hexOf, mapped, prefixedHexOf, struct, u8, u64 } from "@/lib/protocol/chain/codec";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 
 export interface Control {
   readonly type: (typeof TYPES)[number];
@@ -8,6 +10,13 @@ export interface Control {
   readonly amount: number;
   /** 8 random bytes in hexadecimal, by which the submitter recognizes the outcome. */
   readonly tag: string;
+}
+
+export interface BalanceControl extends Pick<Control, "tag"> {
+  readonly type: "setBalance";
+  readonly address: Hex;
+  /** In wei. */
+  readonly balance: bigint;
 }
 
 /** What the controls have changed. */
@@ -41,14 +50,35 @@ const typePart = mapped(
 );
 const controlCodec = codec("control", struct<Control>({ type: typePart, amount: u64, tag: hexOf<string>(8) }));
 
-export const controlPayload = (control: Control): Bytes =>
-  concatBytes(Uint8Array.of(CONTROL_BYTE), controlCodec.encode(control));
+const BALANCE_TYPE = 3;
+const balanceCodec = codec(
+  "balance control",
+  struct<Omit<BalanceControl, "type">>({
+    address: prefixedHexOf(20),
+    balance: mapped<Hex, bigint>(prefixedHexOf(32), BigInt, (wei) => `0x${wei.toString(16).padStart(64, "0")}`),
+    tag: hexOf<string>(8),
+  }),
+);
+
+export const controlPayload = (control: Control | BalanceControl): Bytes =>
+  control.type === "setBalance"
+    ? concatBytes(Uint8Array.of(CONTROL_BYTE, BALANCE_TYPE), balanceCodec.encode(control))
+    : concatBytes(Uint8Array.of(CONTROL_BYTE), controlCodec.encode(control));
 
 /** Null if the payload is no control. */
-export function controlIn(payload: Bytes): Control | null {
-  const decoded = payload[0] === CONTROL_BYTE ? controlCodec.decode(payload.subarray(1)) : null;
-  return decoded?.ok ? decoded.value : null;
+export function controlIn(payload: Bytes): Control | BalanceControl | null {
+  if (payload[0] !== CONTROL_BYTE) return null;
+  if (payload[1] === BALANCE_TYPE) {
+    const decoded = balanceCodec.decode(payload.subarray(2));
+    return decoded.ok ? { type: "setBalance", ...decoded.value } : null;
+  }
+  const decoded = controlCodec.decode(payload.subarray(1));
+  return decoded.ok ? decoded.value : null;
 }
+
+/** With an L1, all ether must come from deposits. The control's block also shares a second with its parent. */
+export const allowsBalanceControl = ({ rules, l1, blockSeconds }: EvmParams): boolean =>
+  rules?.development === true && l1 === undefined && blockSeconds === 0;
 
 /** Returns the new steering, or the reason for which the control changes nothing. */
 export function steer(

@@ -5,7 +5,14 @@
 import type { Hex } from "ox/Hex";
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
-import type { BlockContext, Engine, Execution, Metering, SignedTransaction } from "@/lib/evm/engine/types";
+import type {
+  AccountOverride,
+  BlockContext,
+  Engine,
+  Execution,
+  Metering,
+  SignedTransaction,
+} from "@/lib/evm/engine/types";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { firstAccountOf, type Origin } from "./alloc";
 import type { Batch } from "./batch";
@@ -210,7 +217,29 @@ export function applyStep(
   addHead(derivation, draft, context, execution, body);
 }
 
-export function addHead(
+/**
+ * Adds a block without transactions that changes accounts (E14, E20). The change gets a block of its own, so that every
+ * transaction can still be replayed from its block's parent.
+ */
+export function addOverrides(
+  derivation: Derivation,
+  draft: Draft,
+  context: BlockContext,
+  accounts: readonly (Pick<AccountOverride, "address"> &
+    Partial<Pick<AccountOverride, "balance" | "nonce" | "code">>)[],
+): void {
+  const unchanged = { balance: null, nonce: null, code: null, clearsStorage: false, slots: [] };
+  const overrides = accounts.map((account) => ({ ...unchanged, ...account }));
+  const { state } = derivation.engine.rehearse(stateIn(draft.batch, draft.head.stateRoot), context, {
+    actions: [{ type: "system-calls" }, { type: "overrides", overrides }],
+    keepsState: true,
+    watch() {},
+  });
+  const execution = { ...NO_TRANSACTIONS, ...present(state ?? undefined, "the new state") };
+  addHead(derivation, draft, context, execution, EMPTY_BODY);
+}
+
+function addHead(
   derivation: Derivation,
   draft: Draft,
   context: BlockContext,

@@ -1,13 +1,10 @@
 /** The two versions of the derivation. This file is the only place that chooses between them, and that changes from one to the other. */
-import { present } from "@/lib/base/assert";
 import type { Engine } from "@/lib/evm/engine/types";
 import { startClock } from "./clock";
-import { addHead, contextAfter, type Derivation, type Draft, secondOf } from "./derive";
+import { addOverrides, contextAfter, type Derivation, type Draft, secondOf } from "./derive";
 import { applyFirstRules } from "./firstRules";
-import { EMPTY_BODY, NO_TRANSACTIONS } from "./header";
 import multicall3 from "./multicall3.json" with { type: "json" };
 import { applySecondRules, startPacing } from "./secondRules";
-import { stateIn } from "./states";
 import type { EvmGenesis, Pacing, TableBlock } from "./types";
 
 type Contracts = NonNullable<Parameters<Engine["genesis"]>[1]>;
@@ -46,24 +43,9 @@ export const startOf = ({
         pacing: startPacing(rules, startClock(genesisTimeMs)),
       };
 
-/** E20: the contracts get a block of their own, so that every transaction can still be replayed from its block's parent. */
+/** E20 */
 function addContracts(derivation: Derivation, draft: Draft, source: TableBlock): void {
   const timestamp = Math.max(secondOf(source.timestampMs), draft.head.timestamp + draft.params.blockSeconds);
-  const context = contextAfter(draft, source, timestamp);
-  const overrides = SECOND_RULES_CONTRACTS.map(({ address, nonce, code }) => ({
-    ...{ address, nonce: BigInt(nonce), code },
-    ...{ balance: null, clearsStorage: false, slots: [] },
-  }));
-  const { state } = derivation.engine.rehearse(stateIn(draft.batch, draft.head.stateRoot), context, {
-    actions: [{ type: "system-calls" }, { type: "overrides", overrides }],
-    keepsState: true,
-    watch() {},
-  });
-  addHead(
-    derivation,
-    draft,
-    context,
-    { ...NO_TRANSACTIONS, ...present(state ?? undefined, "the new state") },
-    EMPTY_BODY,
-  );
+  const contracts = SECOND_RULES_CONTRACTS.map(({ address, nonce, code }) => ({ address, nonce: BigInt(nonce), code }));
+  addOverrides(derivation, draft, contextAfter(draft, source, timestamp), contracts);
 }

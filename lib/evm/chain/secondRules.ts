@@ -6,8 +6,17 @@ import { assert, present } from "@/lib/base/assert";
 import type { Execution } from "@/lib/evm/engine/types";
 import type { EvmRules } from "@/lib/protocol/chain/evmParams";
 import { clockAfter } from "./clock";
-import { controlIn, type Steering, steer, UNSTEERED } from "./controls";
 import {
+  allowsBalanceControl,
+  type BalanceControl,
+  type Control,
+  controlIn,
+  type Steering,
+  steer,
+  UNSTEERED,
+} from "./controls";
+import {
+  addOverrides,
   applyStep,
   candidatesOf,
   contextAfter,
@@ -90,7 +99,15 @@ function* takeArrivals(rules: EvmRules, derivation: Derivation, draft: Draft, pa
     const { payload, isOpened } = transaction;
     if (at % PAYLOADS_PER_SLICE === PAYLOADS_PER_SLICE - 1) yield;
     if (draft.params.faucet && requestedAddress(payload) !== null) continue;
-    if (rules.development && applyControl(draft, pacing, payload)) continue;
+    const control = rules.development ? controlIn(payload) : null;
+    if (control !== null) {
+      const refusal =
+        control.type === "setBalance"
+          ? setBalance(rules, derivation, draft, pacing, { ...control, source })
+          : applyControl(draft, pacing, control);
+      draft.controls.push({ tag: control.tag, refusal });
+      continue;
+    }
     const settling = !isOpened && draft.settling?.isMessage(payload) ? draft.settling : undefined;
     // Opening a payload has cost more than its recovery, and E13 needs its hash.
     if (!isOpened && !settling?.isOwed() && pacing.allowance <= -BURST_SECONDS * rules.workPerSecond) {
@@ -118,14 +135,27 @@ function* takeArrivals(rules: EvmRules, derivation: Derivation, draft: Draft, pa
   pacing.arrivals = [...pacing.arrivals, { tableHeight: source.height, atMs: pacing.nowMs }];
 }
 
-/** E14. Returns false if the payload is no control. */
-function applyControl(draft: Draft, pacing: Paced, payload: TableBlock["transactions"][number]["payload"]): boolean {
-  const control = controlIn(payload);
-  if (control === null) return false;
+/** E14. Returns the reason for which the control changes nothing, or null. */
+function applyControl(draft: Draft, pacing: Paced, control: Control): string | null {
   const steered = steer(pacing, control, pacing.nowMs, draft.head.timestamp);
-  if (typeof steered !== "string") Object.assign(pacing, steered);
-  draft.controls.push({ tag: control.tag, refusal: typeof steered === "string" ? steered : null });
-  return true;
+  if (typeof steered === "string") return steered;
+  Object.assign(pacing, steered);
+  return null;
+}
+
+/** E14. The block has its parent's timestamp, so a timestamp that a developer has set is kept for the developer's block. */
+function setBalance(
+  { workPerSecond }: EvmRules,
+  derivation: Derivation,
+  draft: Draft,
+  pacing: Paced,
+  { address, balance, source }: BalanceControl & { readonly source: TableBlock },
+): string | null {
+  if (!allowsBalanceControl(draft.params)) return "this chain does not allow setting a balance";
+  if (pacing.allowance <= -BURST_SECONDS * workPerSecond) return "the chain has used up its allowance; try again";
+  pacing.allowance -= STEP_WORK.fixed;
+  addOverrides(derivation, draft, contextAfter(draft, source, draft.head.timestamp), [{ address, balance }]);
+  return null;
 }
 
 /** E6 */

@@ -2,9 +2,13 @@
 import {
   createTestClient,
   custom,
+  encodeFunctionData,
   type Hex,
+  maxUint256,
+  parseAbi,
   parseEther,
   publicActions,
+  toHex,
   verifyMessage,
   verifyTypedData,
   walletActions,
@@ -15,7 +19,7 @@ import { secondRules } from "@/lib/evm/chain/testing/testChain";
 import { createTestServer, STORE_ABI, STORE_CODE, ZERO_ERROR } from "@/lib/evm/rpc/testing/testServer";
 import { developmentNode } from "./development";
 import { DEVELOPMENT_ACCOUNTS } from "./keys";
-import { logLines } from "./log";
+import { entriesOf, logLine } from "./log";
 
 const [{ address: account }, { address: to, privateKey }] = DEVELOPMENT_ACCOUNTS;
 const chain = null;
@@ -73,13 +77,82 @@ test("gives the reason if the chain skips a transaction for good", async () => {
   await expect(node.sendTransaction(hugeLog)).rejects.toThrow("stores too many bytes");
 });
 
-test("names its instance, and raises a balance but lowers none", async () => {
-  const { server, node } = await openNode();
+test("names its instance", async () => {
+  const { server } = await openNode();
   expect(await server.call("hardhat_metadata")).toMatchObject({ instanceId: `0x${server.chain.genesis.networkId}` });
-  await node.setBalance({ address: to, value: 500n });
-  await node.setBalance({ address: to, value: 800n });
-  expect(await node.getBalance({ address: to })).toBe(800n);
-  await expect(node.setBalance({ address: to, value: 1n })).rejects.toThrow("only raise");
+});
+
+/** It has no `receive` function. */
+const MULTICALL3 = "0xca11bde05977b3631167028862be2a173976ca11";
+
+test.each(["anvil_setBalance", "hardhat_setBalance"])("%s sets any balance, and changes no other", async (method) => {
+  const { server, node } = await openNode();
+  const hash = await node.deployContract({ account, chain, abi: STORE_ABI, bytecode: STORE_CODE });
+  const store = { address: (await node.getTransactionReceipt({ hash })).contractAddress as Hex, abi: STORE_ABI };
+  await node.writeContract({ ...store, account, chain, functionName: "set", args: [7n] });
+  for (const address of [to, MULTICALL3, store.address, account] as const)
+    for (const wei of [parseEther("10000"), 1n, 0n, maxUint256]) {
+      await server.call(method, address, toHex(wei));
+      expect(await node.getBalance({ address })).toBe(wei);
+    }
+  expect(await node.readContract({ ...store, functionName: "get" })).toBe(7n);
+  expect(await node.getTransactionCount({ address: account })).toBe(2);
+  expect(await node.getBalance(DEVELOPMENT_ACCOUNTS[9])).toBe(parseEther("100"));
+  // The largest balance can be spent, and a payment that would overflow a balance fails without stopping the chain.
+  await expect(node.sendTransaction({ account, chain, to, value: 1n, gas: 21_000n })).rejects.toThrow();
+  await node.sendTransaction({ account, chain, to: DEVELOPMENT_ACCOUNTS[9].address, value: 2n ** 255n });
+  expect(await node.getBalance(DEVELOPMENT_ACCOUNTS[9])).toBe(parseEther("100") + 2n ** 255n);
+});
+
+test("setting a balance keeps the timestamp that is set for the next block", async () => {
+  const { node } = await openNode();
+  const timestamp = (await node.getBlock()).timestamp + 5_000n;
+  await node.setNextBlockTimestamp({ timestamp });
+  await node.setBalance({ address: to, value: 1n });
+  await node.sendTransaction({ account, chain, to });
+  expect(await node.getBlock()).toMatchObject({ number: 2n, timestamp });
+});
+
+test("a chain that cannot create ether raises a balance by a payment, also that of a contract that refuses ether", async () => {
+  const { node } = await openNode(false);
+  for (const address of [to, MULTICALL3] as const) {
+    await node.setBalance({ address, value: 500n });
+    await node.setBalance({ address, value: 800n });
+    expect(await node.getBalance({ address })).toBe(800n);
+  }
+  for (const value of [1n, parseEther("10000")])
+    await expect(node.setBalance({ address: to, value })).rejects.toThrow(/only raise .* which has 99\.9\d+ ether/);
+});
+
+test("logs console.log once for each transaction and call, also after a revert, and as harmless text", async () => {
+  const { server, node, lines } = await openNode();
+  // The contract passes its input on to the console, and then reverts if it has received ether.
+  const code = "365f5f375f5f365f6a636f6e736f6c652e6c6f675afa34601b57005b5f5ffd";
+  const hash = await node.sendTransaction({ account, chain, data: `0x601f8060095f395ff3${code}` });
+  const printer = (await node.getTransactionReceipt({ hash })).contractAddress;
+  const abi = parseAbi(["function log(string)"]);
+  const saying = (text: string, more = {}) => ({
+    ...{ from: account, to: printer, data: encodeFunctionData({ abi, args: [text] }) },
+    ...more,
+  });
+  await server.call("eth_estimateGas", saying("estimated"));
+  await server.call("eth_sendTransaction", saying("mined"));
+  await server.call("eth_call", saying("called\n\u001b[2J\u202e"), "pending");
+  for (const [method, request] of [
+    ["eth_sendTransaction", saying("mined and reverted", { value: "0x1", gas: "0x20000" })],
+    ["eth_sendTransaction", saying("never sent", { value: "0x1" })],
+    ["eth_call", saying("called and reverted", { value: "0x1" })],
+  ] as const)
+    await expect(server.call(method, request)).rejects.toMatchObject({ code: 3 });
+  expect(lines.slice(1).map((line) => line.replace(/^\S+ INFO +|: 0x.*/g, ""))).toEqual([
+    "Block 2",
+    "console.log: mined",
+    "console.log: called\\n\\u{1b}[2J\\u{202e}",
+    "Block 3",
+    "console.log: mined and reverted",
+    "console.log: never sent",
+    "console.log: called and reverted",
+  ]);
 });
 
 test("signs messages and typed data", async () => {
@@ -111,12 +184,9 @@ test("gives a revert's data for a failed estimate, and logs the reason of an exe
   const block = server.chain.block(2) as NonNullable<ReturnType<typeof server.chain.block>>;
   const hostile = ZERO_ERROR.replace("7a65726f", "1b0ac29b") as Hex;
   const reverts = new Map(block.transactions.map((tx) => [tx.hash, hostile]));
-  const [line] = logLines(
-    { blocks: [block], skipped: [], faucetRefusals: [], controls: [], reverts },
-    "text",
-    new Date(0),
-  );
-  expect(line).toMatch(/^[ -~]+$/);
+  const entries = entriesOf({ blocks: [block], skipped: [], faucetRefusals: [], controls: [], reverts }, () => []);
+  for (const format of ["text", "json"] as const)
+    expect(entries.map((entry) => logLine(entry, format, new Date(0))).join()).toMatch(/^[ -~]+$/);
 });
 
 test("answers eth_sendTransaction with a failed transaction's data and hash, but a signed one with its hash", async () => {

@@ -2,35 +2,43 @@
 import type { Extended, Extension } from "@/lib/evm/rpc/rpc";
 import { accountMethods } from "./accounts";
 import { createAutomine } from "./automine";
+import { consoleOfBlock, printingCallMethods } from "./console";
+import { createControlling } from "./controlling";
 import { hardhatMethods } from "./hardhat";
-import { type LogFormat, logLines } from "./log";
+import { type Entry, entriesOf, type LogFormat, logLine } from "./log";
 import { createReverts } from "./reverts";
-import { createTimeTravel } from "./timeTravel";
+import { timeTravelMethods } from "./timeTravel";
 
-/** @param print gets the log's lines of one table block */
+/** @param print gets the log's lines of one table block, or of one call */
 export const developmentNode =
   (format: LogFormat | "quiet", print: (text: string) => void) =>
-  (server: Extended): Extension => {
+  (plain: Extended): Extension => {
+    function log(entries: readonly Entry[]): void {
+      if (format !== "quiet" && entries.length > 0)
+        print(entries.map((entry) => logLine(entry, format, new Date())).join("\n"));
+    }
+    const calls = format === "quiet" ? {} : printingCallMethods(plain, (lines) => log(lines.map((msg) => ({ msg }))));
+    const server = { ...plain, methods: { ...plain.methods, ...calls } };
     const automine = createAutomine(server);
     const reverts = createReverts(automine.send);
-    const timeTravel = createTimeTravel(server);
+    const controlling = createControlling(server);
     return {
       methods: {
         eth_sendRawTransaction: ([raw]) => automine.send(raw),
+        ...calls,
         ...accountMethods(server, reverts.send),
-        ...hardhatMethods(server, reverts.send),
-        ...timeTravel.methods,
+        ...hardhatMethods(server, reverts.send, controlling.submit),
+        ...timeTravelMethods(server, controlling.submit),
       },
       onDerived(derived) {
-        const lines = format === "quiet" ? [] : logLines(derived, format, new Date());
-        if (lines.length > 0) print(lines.join("\n"));
+        if (format !== "quiet") log(entriesOf(derived, (block) => consoleOfBlock(server.chain, block)));
         reverts.onDerived(derived);
         automine.onDerived(derived);
-        timeTravel.onDerived(derived);
+        controlling.onDerived(derived);
       },
       close() {
         automine.close();
-        timeTravel.close();
+        controlling.close();
       },
     };
   };

@@ -1,6 +1,6 @@
 /**
  * The development accounts of anvil and Hardhat, from the mnemonic "test test … junk". Their keys are public, so a
- * devnet that funds them listens only on loopback.
+ * devnet that funds them listens beyond loopback only with `--host`.
  */
 export const DEVELOPMENT_ACCOUNTS = [
   {

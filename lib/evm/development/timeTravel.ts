@@ -1,41 +1,12 @@
 /** The methods that make blocks and move the time. Each goes through the table's log (E14), so every tab derives the same chain. */
-import { toHex } from "@/lib/base/bytes";
-import { type Control, controlPayload, OWED_BLOCKS_MAX, TIMESTAMP_MAX } from "@/lib/evm/chain/controls";
-import type { Derived } from "@/lib/evm/chain/types";
-import { invalidParams, refused, unavailable } from "@/lib/evm/rpc/errors";
-import { invalid, isAbsent, isRecord, type Methods, parseCount, randomBytes } from "@/lib/evm/rpc/params";
-import { newSalt } from "@/lib/evm/rpc/pool";
+import { type Control, OWED_BLOCKS_MAX, TIMESTAMP_MAX } from "@/lib/evm/chain/controls";
+import { invalidParams } from "@/lib/evm/rpc/errors";
+import { invalid, isAbsent, isRecord, type Methods, parseCount } from "@/lib/evm/rpc/params";
 import type { Extended } from "@/lib/evm/rpc/rpc";
-import { createWaits } from "./waits";
+import type { SubmitControl } from "./controlling";
 
-const CONTROL_WAIT_MS = 20_000;
-
-export function createTimeTravel(server: Omit<Extended, "pool" | "methods">) {
-  const { chain } = server;
-  const waits = createWaits();
-  /** By tag: undefined until the table has ordered the control, and then its refusal or null. */
-  const outcomes = new Map<string, string | null | undefined>();
-
-  /** Resolves when the control is applied, and all requested blocks exist. */
-  async function order(type: Control["type"], amount: number): Promise<void> {
-    if (!chain.genesis.params.rules?.development)
-      throw refused("this table's genesis does not allow blocks on request or time travel; start a new devnet");
-    const tag = toHex(randomBytes(8));
-    outcomes.set(tag, undefined);
-    try {
-      const payload = controlPayload({ type, amount, tag });
-      const [reason] = await server.submit([{ payload, salt: newSalt() }], server.client?.() ?? "");
-      if (reason) throw refused(`the table refused the request: ${reason}`);
-      const isDone = () =>
-        Boolean(outcomes.get(tag)) || (outcomes.get(tag) === null && chain.steering().owedBlocks === 0);
-      if (!(await waits.until(isDone, CONTROL_WAIT_MS)))
-        throw unavailable(`the request was not carried out within ${CONTROL_WAIT_MS / 1000} s, but may still be`);
-      const refusal = outcomes.get(tag);
-      if (refusal) throw invalidParams(refusal);
-    } finally {
-      outcomes.delete(tag);
-    }
-  }
+export function timeTravelMethods({ chain }: Extended, submit: SubmitControl): Methods {
+  const order = (type: Control["type"], amount: number) => submit({ type, amount });
 
   async function mineMany([blocks, interval]: readonly unknown[]): Promise<void> {
     const count = parseBlocks(blocks);
@@ -44,7 +15,7 @@ export function createTimeTravel(server: Omit<Extended, "pool" | "methods">) {
     await order("mine", count);
   }
 
-  const methods: Methods = {
+  return {
     async evm_mine([given]) {
       const { timestamp, blocks } = isRecord(given) ? given : { timestamp: given, blocks: null };
       const count = parseBlocks(blocks);
@@ -59,15 +30,6 @@ export function createTimeTravel(server: Omit<Extended, "pool" | "methods">) {
       return Math.round(chain.steering().offsetMs / 1000);
     },
     evm_setNextBlockTimestamp: ([timestamp]) => order("setNextTimestamp", parseAmount(timestamp, "timestamp")),
-  };
-
-  return {
-    methods,
-    onDerived({ controls }: Derived): void {
-      for (const { tag, refusal } of controls) if (outcomes.has(tag)) outcomes.set(tag, refusal);
-      waits.check();
-    },
-    close: waits.close,
   };
 }
 

@@ -91,7 +91,7 @@ function parentState(chain: EvmChain, { number }: EvmBlock): State {
   return parseState(chain, quantity(number - 1)).state;
 }
 
-const replayOf = ({ transactions }: EvmBlock, firstTraced: number, until: number): Action[] => [
+export const replayOf = ({ transactions }: EvmBlock, firstTraced: number, until: number): Action[] => [
   { type: "system-calls" },
   ...transactions
     .slice(0, until)

@@ -1,0 +1,50 @@
+/** Submits controls to the table's log (E14), and waits for their outcome. */
+import { toHex } from "@/lib/base/bytes";
+import { type BalanceControl, type Control, controlPayload } from "@/lib/evm/chain/controls";
+import type { Derived } from "@/lib/evm/chain/types";
+import { invalidParams, refused, unavailable } from "@/lib/evm/rpc/errors";
+import { randomBytes } from "@/lib/evm/rpc/params";
+import { newSalt } from "@/lib/evm/rpc/pool";
+import type { Extended } from "@/lib/evm/rpc/rpc";
+import { createWaits } from "./waits";
+
+const CONTROL_WAIT_MS = 20_000;
+
+/** Resolves when the control is applied, and all requested blocks exist. @throws RpcError */
+export type SubmitControl = (control: Omit<Control, "tag"> | Omit<BalanceControl, "tag">) => Promise<void>;
+
+export function createControlling(server: Omit<Extended, "pool" | "methods">) {
+  const { chain } = server;
+  const waits = createWaits();
+  /** By tag: undefined until the table has ordered the control, and then its refusal or null. */
+  const outcomes = new Map<string, string | null | undefined>();
+
+  const submit: SubmitControl = async (control) => {
+    if (!chain.genesis.params.rules?.development)
+      throw refused("this table's genesis does not allow blocks on request or time travel; start a new devnet");
+    const tag = toHex(randomBytes(8));
+    outcomes.set(tag, undefined);
+    try {
+      const payload = controlPayload({ ...control, tag });
+      const [reason] = await server.submit([{ payload, salt: newSalt() }], server.client?.() ?? "");
+      if (reason) throw refused(`the table refused the request: ${reason}`);
+      const isDone = () =>
+        Boolean(outcomes.get(tag)) || (outcomes.get(tag) === null && chain.steering().owedBlocks === 0);
+      if (!(await waits.until(isDone, CONTROL_WAIT_MS)))
+        throw unavailable(`the request was not carried out within ${CONTROL_WAIT_MS / 1000} s, but may still be`);
+      const refusal = outcomes.get(tag);
+      if (refusal) throw invalidParams(refusal);
+    } finally {
+      outcomes.delete(tag);
+    }
+  };
+
+  return {
+    submit,
+    onDerived({ controls }: Derived): void {
+      for (const { tag, refusal } of controls) if (outcomes.has(tag)) outcomes.set(tag, refusal);
+      waits.check();
+    },
+    close: waits.close,
+  };
+}
