@@ -26,7 +26,7 @@ const QUOTED_CHARS_MAX = 300;
  * A user and a password in the URL become basic authentication. Redirects are refused. Calls are not repeated.
  * @throws Error if `url` is no HTTP URL
  */
-export function httpCall(url: string): Call {
+export function httpCall(url: string, timeoutMs = TIMEOUT_MS): Call {
   const target = URL.canParse(url) ? new URL(url) : null;
   if (target === null || !/^https?:$/.test(target.protocol))
     throw new Error("The endpoint's URL must start with http:// or https://.");
@@ -53,12 +53,12 @@ export function httpCall(url: string): Call {
       headers,
       body,
       redirect: "error",
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+      signal: AbortSignal.timeout(timeoutMs),
     } as const;
     const { status, answer } = await fetch(target, request)
       .then(async (response) => ({ status: response.status, answer: await answerOf(response) }))
       .catch((failure: unknown) => {
-        throw new Error(`${host} did not answer ${method}: ${quoted(causeOf(failure))}`);
+        throw new Error(`${host} did not answer ${method}: ${quoted(causeOf(failure, timeoutMs))}`);
       });
     if (answer?.error)
       throw new RpcRefusal(
@@ -108,9 +108,9 @@ async function answerOf({ body }: Response): Promise<Answer | null> {
 }
 
 /** Node.js says only "fetch failed", and puts the reason into `cause`. */
-function causeOf(failure: unknown): string {
+function causeOf(failure: unknown, timeoutMs: number): string {
   if (!(failure instanceof Error)) return String(failure);
-  if (failure.name === "TimeoutError") return `no answer within ${TIMEOUT_MS / 1000} s`;
-  if (failure instanceof AggregateError) return causeOf(failure.errors[0]);
-  return failure.cause === undefined ? failure.message : causeOf(failure.cause);
+  if (failure.name === "TimeoutError") return `no answer within ${timeoutMs / 1000} s`;
+  if (failure instanceof AggregateError) return causeOf(failure.errors[0], timeoutMs);
+  return failure.cause === undefined ? failure.message : causeOf(failure.cause, timeoutMs);
 }

@@ -4,6 +4,7 @@ import { countOf } from "@/lib/base/words";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { RPC_ALIAS } from "@/lib/network/http/gatewayDoor";
+import { type Interfaces, isEveryInterface, lanAddresses, originOfAddress } from "@/lib/network/http/reach";
 import { BALANCE_ETHER, DEPOSIT_ETHER } from "./ethereum";
 import type { KeptTable } from "./keptTable";
 
@@ -57,6 +58,20 @@ export const announcementText = (
     "",
     `Ctrl+C stops the devnet. ${folder === null ? "The table is then deleted; --data keeps it." : `The table is kept in ${folder}.`}`,
   ].join("\n");
+
+/** For an Ethereum devnet that listens beyond loopback. */
+export function exposureWarning(
+  { hostname, port }: { hostname: string; port: number },
+  interfaces: Interfaces,
+): string {
+  const addresses = isEveryInterface(hostname) ? lanAddresses(interfaces) : [hostname];
+  const urls = addresses.map((address) => originOfAddress(address, port) + RPC_ALIAS);
+  return (
+    `Other machines and containers can reach this devnet${urls.length === 0 ? "" : `, at ${urls.join(" and ")}`}. ` +
+    "The keys of its accounts are public, so every client can spend their ether, set balances and move the time. " +
+    "Use it only on a network that you trust."
+  );
+}
 
 const ethereumLines = ({
   rpc,

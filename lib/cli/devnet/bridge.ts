@@ -1,26 +1,26 @@
 /** The L1's side of `roundtable devnet --l1`: funds the accounts, runs the relayer, and deposits. A restart continues where the L1 is. */
-import { setTimeout as pause } from "node:timers/promises";
 import { keccak256 } from "ox/Hash";
 import { fromNumber, fromString, type Hex } from "ox/Hex";
 import type { BridgeView } from "@/lib/bridge/format/view";
-import { type Call, checkL1, httpCall } from "@/lib/bridge/l1/call";
+import { type Call, checkL1, httpCall, RpcRefusal } from "@/lib/bridge/l1/call";
 import { readStatus } from "@/lib/bridge/l1/read";
 import { startRelayer } from "@/lib/bridge/relay/relayer";
 import { deposit } from "@/lib/bridge/user/actions";
-import { addressOf, quantity, receiptOf, send, transact } from "@/lib/bridge/user/sender";
+import { addressOf, quantity, receiptOf, send } from "@/lib/bridge/user/sender";
 import type { Log } from "@/lib/cli/log";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
+import { CODES } from "@/lib/evm/rpc/errors";
 import { DEPOSIT_ETHER } from "./ethereum";
+import { STEP_MS_MAX, until } from "./patience";
 
 const ETHER = 10n ** 18n;
 /** Accounts of their own, so that the ten keep their nonces on both chains. Their keys are as public. */
 const [PAYER, RELAYER] = [keccak256(fromString("devnet payer")), keccak256(fromString("devnet relayer"))];
 const ZERO_ADDRESS: Hex = `0x${"00".repeat(20)}`;
-const WAIT = { mostMs: 120_000, pauseMs: 50 };
 
 /** @throws Error with the cause if the endpoint does not answer, serves the mainnet, or serves another chain than `wanted` */
 export async function chainIdAt(url: string, wanted?: number): Promise<number> {
-  const l1 = httpCall(url);
+  const l1 = httpCall(url, STEP_MS_MAX);
   const chainId = wanted ?? Number(await l1("eth_chainId"));
   await checkL1(l1, chainId);
   return chainId;
@@ -28,22 +28,16 @@ export async function chainIdAt(url: string, wanted?: number): Promise<number> {
 
 /** `ready` resolves to the portal's address when the ten accounts have ether on both chains, and is rejected with the cause. */
 export function startBridge(urls: { readonly l1: string; readonly l2: string }, log: Log) {
-  const [l1, l2] = [httpCall(urls.l1), httpCall(urls.l2)];
+  const closing = new AbortController();
+  const { signal } = closing;
+  const l1 = patient(httpCall(urls.l1, STEP_MS_MAX), signal);
+  const l2 = patient(httpCall(urls.l2, STEP_MS_MAX), signal);
   let relayer: ReturnType<typeof startRelayer> | undefined;
-  let isClosed = false;
   let fault: string | undefined;
   const bridge = () => l2("roundtable_getBridge") as Promise<BridgeView>;
 
-  async function until<T>(what: string, look: () => Promise<T | null | false>): Promise<T> {
-    for (const endMs = Date.now() + WAIT.mostMs; !isClosed && Date.now() < endMs; await pause(WAIT.pauseMs)) {
-      const found = await look().catch(() => null);
-      if (found) return found;
-    }
-    throw new Error(`It has waited ${WAIT.mostMs / 1_000} s for ${what}.`);
-  }
-
   async function start(): Promise<Hex> {
-    const portal = await until("the first committee", async () => (await bridge()).portal);
+    const portal = await until("the first committee", async () => (await bridge()).portal, signal);
     const { executed } = await bridge();
     const status = await readStatus(l1, portal);
     const deposited = status?.depositCount ?? 0;
@@ -51,29 +45,47 @@ export function startBridge(urls: { readonly l1: string; readonly l2: string }, 
       throw new Error("The L1 has lost the table's deposits. Restore the L1, or choose another folder with --data.");
     if (status?.frozen) log("warn", "The portal is frozen, so the Ethereum chain makes no further blocks.");
     const owed = status?.frozen ? [] : DEVELOPMENT_ACCOUNTS.slice(deposited);
-    await fund(l1, owed.length, (hash) => until("a payment on the L1", () => receiptOf(l1, hash)));
-    if (isClosed) return portal;
+    await fund(l1, owed.length, (hash) => until("a payment on the L1", () => receiptOf(l1, hash), signal));
+    if (signal.aborted) return portal;
     relayer = startRelayer({
-      ...{ l1, l2, privateKey: RELAYER },
+      // The relayer repeats its work itself.
+      ...{ l1: httpCall(urls.l1), l2: httpCall(urls.l2), privateKey: RELAYER },
       onStatus(now) {
         if (now.fault !== null && now.fault.reason !== fault) log("warn", `Relayer: ${now.fault.detail}`);
         fault = now.fault?.reason;
       },
     });
-    await until("the portal's deployment", () => readStatus(l1, portal));
+    await until("the portal's deployment", () => readStatus(l1, portal), signal);
     for (const { address: to } of owed) await send(l1, PAYER, deposit(portal, { to, value: DEPOSIT_ETHER * ETHER }));
-    if (owed.length > 0) await until("the deposits", async () => (await bridge()).executed >= deposited + owed.length);
+    if (owed.length > 0)
+      await until("the deposits", async () => (await bridge()).executed >= deposited + owed.length, signal);
     return portal;
   }
 
   return {
     ready: start(),
     async close(): Promise<void> {
-      isClosed = true;
+      closing.abort();
       await relayer?.close();
     },
   };
 }
+
+/** Repeats a read until the endpoint gives a result or a definite refusal. A payment is sent once, because it may have arrived. */
+export const patient =
+  (call: Call, signal: AbortSignal): Call =>
+  async (method, params) => {
+    if (method.startsWith("eth_send")) return call(method, params);
+    const attempt = async () => {
+      const response = call(method, params);
+      await response.catch((fault) => (isDefinite(fault) ? undefined : Promise.reject(fault)));
+      return { response };
+    };
+    return (await until(`a response to ${method}`, attempt, signal)).response;
+  };
+
+const isDefinite = (fault: unknown): boolean =>
+  fault instanceof RpcRefusal && fault.code !== CODES.timeout && fault.code !== CODES.limit;
 
 /** Gives the payer what it needs for this many deposits, and has it pay each account that has less than half of its due. */
 async function fund(l1: Call, deposits: number, untilMined: (hash: Hex) => Promise<unknown>): Promise<void> {
@@ -101,5 +113,7 @@ async function fund(l1: Call, deposits: number, untilMined: (hash: Hex) => Promi
       );
     await untilMined((await l1("eth_sendTransaction", [{ from, to: payer, value: fromNumber(lacking) }])) as Hex);
   }
-  for (const payment of payments) await (payment === payments.at(-1) ? transact : send)(l1, PAYER, payment);
+  let last: Hex | undefined;
+  for (const payment of payments) last = await send(l1, PAYER, payment);
+  if (last !== undefined) await untilMined(last);
 }

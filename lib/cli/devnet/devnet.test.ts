@@ -8,7 +8,7 @@ import type { Result } from "@/lib/base/result";
 import { readTable } from "@/lib/cli/tableOptions";
 import { destinationOf } from "@/lib/page/state/joining/roomCode";
 import { tableOf } from "@/lib/sdk/arguments";
-import { announcementOf } from "./announcement";
+import { announcementOf, exposureWarning } from "./announcement";
 import { openDevnetFolder, validatorFolder } from "./folder";
 import { readKept } from "./keptTable";
 import { readEnvironment, readWanted } from "./options";
@@ -67,6 +67,17 @@ test.each([
 ])("with HOSTNAME %s the web server listens on %s, and the gateway on loopback", (HOSTNAME, want) => {
   const environment = readEnvironment({ NODE_ENV: "test", HOSTNAME, GATEWAY_HOST: "0.0.0.0", GATEWAY_PORT: "3001" });
   expect(taken(environment)).toMatchObject({ hostname: want, settings: { host: "127.0.0.1", port: 0 } });
+});
+
+test.each([
+  ["0.0.0.0", "0.0.0.0", "at http://172.17.0.1:3000/rpc."],
+  ["[fd00::1]", "fd00::1", "at http://[fd00::1]:3000/rpc."],
+])("--host %s replaces HOSTNAME, and the warning names the URL and the public keys", (given, want, url) => {
+  const { host } = taken(readWanted(["--evm", "--host", given]));
+  const listening = taken(readEnvironment({ NODE_ENV: "test", HOSTNAME: "127.0.0.2" }, host));
+  expect(listening).toMatchObject({ hostname: want, settings: { host: "127.0.0.1" } });
+  const bridge = { address: "172.17.0.1", family: "IPv4", internal: false, netmask: "", mac: "", cidr: null } as const;
+  expect(exposureWarning(listening, { docker0: [bridge] })).toContain(`${url} The keys of its accounts are public`);
 });
 
 test("the link with its secret names the table for commands, the SDK and the page's join field", () => {

@@ -3,12 +3,18 @@
  * validators. The children start at the same time. Next.js is loaded when the first page is requested, because a
  * program needs no page.
  */
+import { networkInterfaces } from "node:os";
 import { join } from "node:path";
-import { setTimeout } from "node:timers/promises";
 import { withoutSecrets } from "@/lib/base/address";
 import { err, ok, type Result } from "@/lib/base/result";
 import { onUnread, print } from "@/lib/cli/command";
-import { isWebRtcInstalled, keepGateway, type Launch } from "@/lib/cli/gateway/keepGateway";
+import {
+  type GatewayKeeper,
+  isWebRtcInstalled,
+  keepGateway,
+  type Launch,
+  NO_RESPONSE,
+} from "@/lib/cli/gateway/keepGateway";
 import { type Log, readLogSettings } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
@@ -26,7 +32,7 @@ import { CONTROL_PATH } from "@/lib/network/signaling/devnet";
 import { parse } from "@/lib/network/signaling/fields";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
-import { type Announcement, announcementOf, announcementText } from "./announcement";
+import { type Announcement, announcementOf, announcementText, exposureWarning } from "./announcement";
 import { createControl } from "./control";
 import { evmParamsOf, settledParamsOf } from "./ethereum";
 import { type DevnetFolder, openDevnetFolder } from "./folder";
@@ -34,6 +40,7 @@ import { keepValidators, type Validators } from "./keepValidators";
 import type { KeptTable } from "./keptTable";
 import { chooseL1, l1UrlOf } from "./layer1";
 import { type Environment, readEnvironment, type Wanted } from "./options";
+import { STEP_MS_MAX, until } from "./patience";
 import { SHARED_VARIABLE } from "./sharedExecutor";
 
 /** With `--json`, standard output has the announcement and nothing else. */
@@ -41,12 +48,12 @@ export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? pro
 
 /** Resolves to the exit code. */
 export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale): Promise<number> {
-  const environment = readEnvironment(process.env);
+  const environment = readEnvironment(process.env, wanted.host);
   if (!environment.ok) return giveUp(environment.error);
   if (!wanted.isTcpOnly && !isWebRtcInstalled())
     return giveUp("The package @roamhq/wrtc is not installed. Install it, or add --no-webrtc.");
   const { hostname, port } = environment.value;
-  if (wanted.evm && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
+  if (wanted.evm && wanted.host === null && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
   // Pages read this variable to decide whether other devices can open a link (app/origins.ts).
   process.env.HOSTNAME = hostname;
   const listening = await listen(hostname, port, "devnet");
@@ -60,7 +67,7 @@ export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale):
 }
 
 const publicKeysOn = (hostname: string): string =>
-  `Got HOSTNAME ${hostname}, but a devnet with --evm listens only on loopback, because the keys of its accounts are public.`;
+  `Got HOSTNAME ${hostname}, but a devnet with --evm listens only on loopback, because the keys of its accounts are public. To listen there all the same, pass --host ${hostname}.`;
 
 interface Devnet extends Environment {
   readonly wanted: Wanted;
@@ -76,7 +83,10 @@ type PlannedTable = Omit<KeptTable, "networkId">;
 async function run(devnet: Devnet): Promise<number> {
   const { wanted, listening, folder, stunPort, stopped } = devnet;
   const { origin, hostname } = listening;
-  if (folder.kept?.evm && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
+  if ((wanted.evm || folder.kept?.evm) && !isLoopback(hostname)) {
+    if (wanted.host === null) return giveUp(publicKeysOn(hostname));
+    devnet.log("warn", exposureWarning(listening, networkInterfaces()));
+  }
   const l1 = await chooseL1(wanted, folder.kept);
   if (!l1.ok) return giveUp(l1.error);
   // No room files are needed: the validators restore their room from its signed genesis (P25).
@@ -102,7 +112,8 @@ async function run(devnet: Devnet): Promise<number> {
   };
   const gateway = keepGateway(origin, join(folder.path, "gateway"), devnet.settings, directory, launch);
   hub.gateway = gateway;
-  const served = gateway.serve(code);
+  const ending = new AbortController();
+  const served = refusalOf(gateway, code, ending.signal);
   const place = { origin, folder: folder.path, isTemporary: folder.isTemporary, gatewayPid: gateway.pid };
   const networkId = folder.kept?.networkId ?? null;
   const plan = { ...place, code, seats, hasEvm, networkId, isTcpOnly: wanted.isTcpOnly };
@@ -116,13 +127,14 @@ async function run(devnet: Devnet): Promise<number> {
   });
   try {
     const refused = served.then(async (refusal) =>
-      refusal === undefined ? stopped : err(`The devnet cannot start: ${refusal.detail}.`),
+      refusal === undefined ? stopped : err(`The devnet cannot start: ${refusal}.`),
     );
     const ready = await Promise.race([stopped, refused, untilReady(devnet, table.value, validators)]);
     if (typeof ready === "number") return ready;
     if (!ready.ok) return giveUp(ready.error);
     return await whileReady(devnet, ready.value, Promise.race([stopped, validators.failed.then(giveUp)]));
   } finally {
+    ending.abort();
     // The children leave their room first, which needs the server.
     await Promise.all([validators.end(), gateway.end()]);
     stop();
@@ -186,8 +198,6 @@ function pagesOnDemand(listening: Listening): Handle {
   };
 }
 
-const GATEWAY_WAIT = { mostMs: 60_000, pauseMs: 50 };
-
 /** Resolves when a block is final and the gateway serves the chain. */
 async function untilReady(
   { folder, listening }: Devnet,
@@ -199,15 +209,26 @@ async function untilReady(
   const table = { ...planned, networkId };
   if (folder.kept === null) folder.keep(table);
   const { api, rpc } = announcementOf(listening.origin, table);
-  const signal = AbortSignal.timeout(GATEWAY_WAIT.mostMs);
-  while (!signal.aborted) {
-    const response = await fetch(`${api}/blocks/1`, { signal }).catch(() => null);
-    await response?.body?.cancel();
-    if (response?.ok && (rpc === undefined || (await answersRpc(rpc, signal)))) return ok(table);
-    await setTimeout(GATEWAY_WAIT.pauseMs);
+  const signal = AbortSignal.timeout(STEP_MS_MAX);
+  async function isServed(): Promise<boolean> {
+    const response = await fetch(`${api}/blocks/1`, { signal });
+    await response.body?.cancel();
+    return response.ok && (rpc === undefined || answersRpc(rpc, signal));
   }
-  const what = table.evm ? "Ethereum block" : "block";
-  return err(`The devnet cannot start: its gateway has served no ${what} within ${GATEWAY_WAIT.mostMs / 1_000} s.`);
+  return until(`its gateway's first ${table.evm ? "Ethereum block" : "block"}`, isServed, signal).then(
+    () => ok(table),
+    (fault) => err(`The devnet cannot start. ${messageOf(fault)}`),
+  );
+}
+
+/** Resolves to the reason if the gateway does not serve the table. A gateway that is only slow is asked again. */
+async function refusalOf(gateway: GatewayKeeper, code: string, signal: AbortSignal): Promise<string | undefined> {
+  const ask = async () => {
+    const refusal = await gateway.serve(code);
+    return refusal !== NO_RESPONSE && { refusal };
+  };
+  const { refusal } = await until("its gateway", ask, signal).catch(() => ({ refusal: NO_RESPONSE }));
+  return refusal?.detail;
 }
 
 const answersRpc = (url: string, signal: AbortSignal): Promise<boolean> =>

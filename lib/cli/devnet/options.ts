@@ -26,6 +26,11 @@ const OPTIONS = {
   seats: { type: "integer", what: "number of validators", min: 1, max: SEATS_MAX, default: 4 },
   preset: { type: "choice", what: "timing of the table", of: Object.keys(PRESETS), default: "live" },
   data: { type: "text", what: "folder in which the table is kept and resumed (default: nothing is kept)", default: "" },
+  host: {
+    type: "text",
+    what: "address to listen on, in place of HOSTNAME; with --evm, the only way to listen beyond loopback",
+    default: "",
+  },
   evm: {
     type: "flag",
     what: "add an Ethereum chain with JSON-RPC and funded accounts; the default preset is then fast",
@@ -71,6 +76,8 @@ export interface Wanted {
   readonly given: readonly { readonly option: string; readonly field: (typeof KEPT)[keyof typeof KEPT] }[];
   /** Null for a temporary folder. */
   readonly folder: string | null;
+  /** Null leaves the address to HOSTNAME. */
+  readonly host: string | null;
   readonly evm: boolean;
   readonly chainId: number;
   readonly workPerSecond: number;
@@ -87,7 +94,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (!parsed.ok) return parsed;
   const tcpOnly = readTcpOnly(process.env);
   if (!tcpOnly.ok) return tcpOnly;
-  const { data, "no-sealing": noSealing, "no-webrtc": noWebRtc, ...rest } = parsed.value;
+  const { data, host, "no-sealing": noSealing, "no-webrtc": noWebRtc, ...rest } = parsed.value;
   const {
     "chain-id": chainId,
     "work-per-second": workPerSecond,
@@ -115,6 +122,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     l1: hasL1 ? { url: url || null, deadlineSeconds, hasDeadline: has("l1-deadline") } : null,
     sealing: !noSealing,
     isTcpOnly: noWebRtc || tcpOnly.value,
+    host: host === "" ? null : host.replace(/^\[(.*)\]$/, "$1"),
     folder: data === "" ? null : data,
   });
 }
@@ -135,7 +143,8 @@ function transactionLogOf(env: NodeJS.ProcessEnv): Settings["devnet"] & string {
   return log.value.isJson ? "json" : "text";
 }
 
-export function readEnvironment(env: NodeJS.ProcessEnv): Result<Environment, string> {
+/** @param host the option --host */
+export function readEnvironment(env: NodeJS.ProcessEnv, host: string | null = null): Result<Environment, string> {
   const port = parsePort(env.PORT);
   if (!port.ok) return port;
   const iceServers = readIceServers(env.ICE_SERVERS);
@@ -143,7 +152,7 @@ export function readEnvironment(env: NodeJS.ProcessEnv): Result<Environment, str
   // The system chooses the ports of STUN and of the gateway, so that several devnets can run on one machine.
   const stunPort = readStunPort(env.ICE_SERVERS, env.STUN_PORT || "0");
   if (!stunPort.ok) return stunPort;
-  const hostname = listenAddress(env.HOSTNAME, machineName(), "127.0.0.1");
+  const hostname = host ?? listenAddress(env.HOSTNAME, machineName(), "127.0.0.1");
   const gatewayEnv = {
     ...env,
     // Programs reach the gateway through the web server.

@@ -37,7 +37,7 @@ const RESPONSE_MS = 30_000;
 /** Far less than the day for which pruning validators keep their blocks by default. */
 const RETRY_MS = 300_000;
 const CANNOT_START = refuse("gateway-down", "the gateway cannot start; see the server's log for the reason");
-const NO_RESPONSE = refuse("gateway-down", "the gateway did not respond");
+export const NO_RESPONSE = refuse("gateway-down", "the gateway did not respond");
 
 /**
  * @param origin where the gateway reaches this server
