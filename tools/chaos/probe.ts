@@ -26,8 +26,6 @@ export interface Usage {
   readonly files: number | null;
 }
 
-const TELL_MS = 60_000;
-
 /** Returns a function that measures resource use after a full garbage collection, so that garbage is not counted. */
 export function openUsage(): () => Usage {
   setFlagsFromString("--expose-gc");
@@ -68,5 +66,5 @@ if (folder !== undefined && isMainThread) {
     renameSync(`${path}.new`, path);
   };
   tell();
-  setInterval(tell, TELL_MS).unref();
+  setInterval(tell, Number(process.env.ROUNDTABLE_PROBE_MS ?? 60_000)).unref();
 }

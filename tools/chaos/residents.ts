@@ -64,7 +64,7 @@ export function openResidents(place: Place, wanted: readonly ValidatorWanted[]):
 
 const MEGABYTE = 1e6;
 
-function sampleOf(usage: Usage | null, about: Partial<Sample> = {}): Sample | null {
+export function sampleOf(usage: Usage | null, about: Partial<Sample> = {}): Sample | null {
   if (usage === null) return null;
   const { rssBytes, mappedBytes, heapBytes, heldBytes, threads, files } = usage;
   return {

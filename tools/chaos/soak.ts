@@ -1,5 +1,5 @@
 /** Formats the resource samples of `npm run chaos:soak`, and checks them for growth. */
-import { type Trend, trendOf } from "./trend";
+import { hasSteppedUp, type Trend, trendOf } from "./trend";
 
 export interface Sample {
   readonly rssMb: number;
@@ -18,6 +18,7 @@ export interface Sample {
 }
 
 interface Level {
+  readonly what: string;
   readonly say: (value: number) => string;
   readonly read: (sample: Sample) => number | null;
 }
@@ -29,12 +30,13 @@ interface Level {
  */
 const LEVEL: readonly Level[] = [
   {
+    what: "off-heap memory",
     say: (value) => `${value.toFixed(1)} MB off-heap`,
     read: ({ rssMb, mappedMb, heldMb }) => rssMb - mappedMb - heldMb,
   },
-  { say: (value) => `heap ${value.toFixed(1)} MB`, read: ({ heapMb }) => heapMb },
-  { say: (value) => `${value.toFixed(0)} threads`, read: ({ threads }) => threads },
-  { say: (value) => `${value.toFixed(0)} files`, read: ({ files }) => files },
+  { what: "heap", say: (value) => `heap ${value.toFixed(1)} MB`, read: ({ heapMb }) => heapMb },
+  { what: "threads", say: (value) => `${value.toFixed(0)} threads`, read: ({ threads }) => threads },
+  { what: "open files", say: (value) => `${value.toFixed(0)} files`, read: ({ files }) => files },
 ];
 
 const LABELS: Readonly<Record<keyof Sample, (value: number) => string>> = {
@@ -58,24 +60,23 @@ export function sampleLine(name: string, sample: Sample): string {
 
 export interface Verdict {
   readonly lines: readonly string[];
-  /** True if some value grows significantly. */
-  readonly rises: boolean;
+  /** The values that grow significantly, each with the name of its process. */
+  readonly rising: readonly string[];
 }
 
 /**
- * Computes a process's trends over the second half of its samples. The first half is ignored because caches are still
- * filling.
+ * Judges a process by the second half of its samples. The first half is ignored because caches are still filling.
  */
 export function judgeSamples(name: string, samples: readonly Sample[], everyMs: number): Verdict {
-  const half = samples.slice(Math.floor(samples.length / 2));
-  const trends = LEVEL.flatMap(({ say, read }) => {
-    const values = half.map(read);
-    const trend = values.every((value) => value !== null) ? trendOf(values, everyMs) : null;
-    return trend === null ? [] : [{ say, trend }];
+  const trends = LEVEL.flatMap(({ what, say, read }) => {
+    const values = samples.map(read);
+    if (!values.every((value) => value !== null)) return [];
+    const trend = trendOf(values.slice(Math.floor(values.length / 2)), everyMs);
+    return trend === null ? [] : [{ what, say, ...trend, rises: trend.rises || hasSteppedUp(values, everyMs) }];
   });
   return {
-    lines: trends.map(({ say, trend }) => `${name.padEnd(9)} ${say(trend.mean)}: ${changeOf(trend)}`),
-    rises: trends.some(({ trend }) => trend.rises),
+    lines: trends.map((trend) => `${name.padEnd(9)} ${trend.say(trend.mean)}: ${changeOf(trend)}`),
+    rising: trends.filter(({ rises }) => rises).map(({ what }) => `${name}'s ${what}`),
   };
 }
 

@@ -45,6 +45,19 @@ export function trendOf(values: readonly number[], everyMs: number): Trend | nul
   return { mean, perHour, plusMinus, rises: perHour - plusMinus > GROWTH_MAX * mean };
 }
 
+/**
+ * Whether the series ends above every value of the stretch before its middle, by more than GROWTH_MAX allows. A line fits
+ * a few large steps so badly that its confidence interval would excuse them.
+ */
+export function hasSteppedUp(values: readonly number[], everyMs: number): boolean {
+  const middle = Math.floor(values.length / 2);
+  const before = Math.max(...values.slice(Math.floor(0.75 * middle), middle));
+  const hours = ((values.length - middle) * everyMs) / HOUR_MS;
+  return Math.min(...values.slice(-LAST_SAMPLES)) > before * (1 + GROWTH_MAX * hours);
+}
+
+/** A peak that is shorter than this is no step. */
+const LAST_SAMPLES = 5;
 const HOUR_MS = 3_600_000;
 const CORRELATION_MAX = 0.9;
 

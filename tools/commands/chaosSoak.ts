@@ -1,7 +1,7 @@
 /**
  * `npm run chaos:soak`: runs a gateway and headless validators under light load for hours, while other members join and
- * leave. Prints each long-lived process's resource use every minute. Fails if memory, threads or open files grow, if a
- * process exits, or if an accepted transaction is not finalized exactly once.
+ * leave. Prints each long-lived process's resource use every minute. Fails if memory, threads or open files keep growing,
+ * if a process exits, or if an accepted transaction is not finalized exactly once.
  */
 
 import { mkdirSync } from "node:fs";
@@ -16,8 +16,9 @@ import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
 import { createClient } from "@/lib/sdk/client";
 import { serveBundle } from "@/tools/browser/served";
 import { onServer } from "@/tools/browser/stage";
+import { findLeaks } from "@/tools/chaos/leaks";
 import { openResidents, type Place, type Residents } from "@/tools/chaos/residents";
-import { judgeSamples, type Sample, sampleLine } from "@/tools/chaos/soak";
+import { type Sample, sampleLine } from "@/tools/chaos/soak";
 import { startTraffic, type Traffic } from "@/tools/chaos/traffic";
 import type { ValidatorWanted } from "@/tools/chaos/validatorProcess";
 import { comeAndGo } from "@/tools/chaos/visitors";
@@ -27,7 +28,13 @@ import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
-  minutes: { type: "integer", what: "duration of the test, in minutes", min: 1, max: 7 * 24 * 60, default: 120 },
+  minutes: {
+    type: "integer",
+    what: "duration in minutes; it doubles, at most twice, while a value rises",
+    min: 1,
+    max: 7 * 24 * 60,
+    default: 120,
+  },
   seats: {
     type: "integer",
     what: "number of validators; one of them is restarted repeatedly",
@@ -36,11 +43,13 @@ const OPTIONS = {
     default: 4,
   },
   // The transaction ID index is flushed to disk every 16,384 IDs, which shrinks the heap by 4 MB. At the default rate
-  // this happens every 7 minutes, often enough to distinguish the pattern from a leak.
-  rate: { type: "integer", what: "transactions per second", min: 1, max: 100, default: 40 },
+  // this happens every 3 minutes, often enough to distinguish the pattern from a leak. The index's merges of 262,144 IDs
+  // raise off-heap memory in steps, up to about 25 MB. At a lower rate, that rise needs a longer run to end.
+  rate: { type: "integer", what: "transactions per second", min: 1, max: 100, default: 100 },
   // Off-heap memory rises for about 13,000 blocks, while the trace buffer, the archive's page cache and the allocator's
   // arenas fill. With the default preset and rate, that ends in the first half of a two-hour run.
   preset: { type: "choice", what: "preset for the round timing", of: ["fast", "live", "lecture"], default: "fast" },
+  "sample-seconds": { type: "integer", what: "time between two samples", min: 1, max: 600, default: 60 },
 } as const satisfies Record<string, OptionSpec>;
 
 const MINUTE_MS = 60_000;
@@ -57,7 +66,11 @@ async function chaosSoak(options: Options<typeof OPTIONS>, workspace: Workspace)
   const probes = join(folder, "probes");
   mkdirSync(probes);
   const gatewayPort = await freePort();
-  const env = { NODE_OPTIONS: `--import ${await buildProbe(folder)}`, ROUNDTABLE_PROBE: probes };
+  const env = {
+    NODE_OPTIONS: `--import ${await buildProbe(folder)}`,
+    ROUNDTABLE_PROBE: probes,
+    ROUNDTABLE_PROBE_MS: String(1_000 * options["sample-seconds"]),
+  };
   const serve = () => serveBundle(undefined, { ...env, GATEWAY_PORT: String(gatewayPort) });
   return onServer(
     ({ url: origin, process: { pid: serverPid = 0 } }) =>
@@ -97,49 +110,47 @@ async function live({ minutes, seats, rate, preset, workspace, env, ...place }: 
   const client = createClient({ url: origin, table: room, timeoutMs: BEGIN_MS });
   await client.getTable();
   const traffic = startTraffic(client, rate);
-  const record = await watchFor(minutes, residents, traffic);
+  const record = await watch(minutes, 1_000 * place["sample-seconds"], residents, traffic);
   await traffic.settle(SETTLE_MS);
   over.abort();
   await Promise.all([visits, residents.close()]);
 
-  const verdicts = Array.from(record.samples, ([name, samples]) => judgeSamples(name, samples, MINUTE_MS));
-  console.log(["", stateOf(traffic), ...verdicts.flatMap(({ lines }) => lines)].join("\n"));
+  console.log(["", stateOf(traffic), ...record.lines].join("\n"));
+  if (record.leaks.length > 0) console.log(`These rises have not ended: ${record.leaks.join(", ")}.`);
   if (traffic.strange > 0)
     console.log(`${countOf(traffic.strange, "transaction")} finalized twice or without being accepted`);
   for (const [fault, times] of traffic.faults) console.log(`${times} times: ${fault}`);
   const isWell = traffic.accepted > 0 && traffic.waiting + traffic.strange + record.ended.size === 0;
-  return isWell && !verdicts.some(({ rises }) => rises) ? 0 : 1;
+  return isWell && record.leaks.length === 0 ? 0 : 1;
 }
 
-interface SoakRecord {
-  /** One sample per minute, by process name. */
-  readonly samples: ReadonlyMap<string, readonly Sample[]>;
-  readonly ended: ReadonlySet<string>;
-}
-
-/**
- * Samples and prints each process's resource use every minute. An interrupt ends the run early, and the samples so far
- * are evaluated.
- */
-async function watchFor(minutes: number, { all }: Residents, traffic: Traffic): Promise<SoakRecord> {
+/** Samples and prints each process's resource use. An interrupt ends the run early, and the samples so far are judged. */
+async function watch(minutes: number, everyMs: number, { all }: Residents, traffic: Traffic) {
   const interrupted = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => interrupted.abort());
-  const samples = new Map<string, Sample[]>(all.map(({ name }) => [name, []]));
   const ended = new Set<string>();
+  const planned = Math.ceil((minutes * MINUTE_MS) / everyMs);
   const startMs = Date.now();
-  for (let minute = 1; minute <= minutes; minute++) {
-    const untilMs = startMs + minute * MINUTE_MS;
-    await pause(untilMs - Date.now(), undefined, { signal: interrupted.signal }).catch(() => undefined);
-    if (interrupted.signal.aborted) break;
-    console.log(`${new Date().toISOString()} ${countOf(minute, "minute")}: ${stateOf(traffic)}`);
+  async function take(count: number): Promise<ReadonlyMap<string, Sample> | null> {
+    // The run has failed, so it need not be extended.
+    if (count > planned && ended.size > 0) return null;
+    await pause(startMs + count * everyMs - Date.now(), undefined, { signal: interrupted.signal }).catch(
+      () => undefined,
+    );
+    if (interrupted.signal.aborted) return null;
+    console.log(`${new Date().toISOString()} sample ${count}: ${stateOf(traffic)}`);
+    const samples = new Map<string, Sample>();
     for (const { name, read } of all) {
       const sample = await read();
       if (sample === null) ended.add(name);
-      else samples.get(name)?.push(sample);
+      else samples.set(name, sample);
       console.log(sample === null ? `${name} has exited` : sampleLine(name, sample));
     }
+    return samples;
   }
-  return { samples, ended };
+  const onExtended = (rising: readonly string[]) =>
+    console.log(`The run takes twice as long, to see whether these rises end: ${rising.join(", ")}.`);
+  return { ...(await findLeaks({ planned, everyMs, take, onExtended })), ended };
 }
 
 function stateOf({ accepted, waiting }: Traffic): string {

@@ -1,0 +1,47 @@
+/** Plants leaks in a real process, which the soak test's probe measures. Each request for a sample stands for six minutes. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { buildSync } from "esbuild";
+import { expect, onTestFinished, test } from "vitest";
+import { findLeaks } from "./leaks";
+import type { Usage } from "./probe";
+import { sampleOf } from "./residents";
+import type { Sample } from "./soak";
+
+/** Keeps 12 MB off the heap, where V8 alone varies by a few, 2 MB on the heap and an open file, if the message is true. */
+const PROGRAM = `
+import { openSync } from "node:fs";
+import { openUsage } from "./probe";
+const [usage, kept] = [openUsage(), []];
+process.on("message", (keeps) => {
+  if (keeps) kept.push(new Uint8Array(12e6).fill(1), new Array(250_000).fill(0.5), openSync(process.execPath));
+  process.send(usage());
+});`;
+
+test("finds a steady and a stepwise leak, and passes a process whose rise ends", { timeout: 120_000 }, async () => {
+  const stdin = { contents: PROGRAM, resolveDir: import.meta.dirname };
+  const { outputFiles } = buildSync({ stdin, bundle: true, write: false, platform: "node" });
+  const processes = Object.entries({
+    steady: (count: number) => count % 4 === 0,
+    stepwise: (count: number) => count % 7 === 0,
+    ending: (count: number) => count % 7 === 0 && count < 30,
+  }).map(([name, keeps]) => {
+    const child = spawn(process.execPath, ["-e", outputFiles[0]?.text ?? ""], { stdio: [0, 1, 2, "ipc"] });
+    onTestFinished(() => void child.kill());
+    return async (count: number) => {
+      child.send(keeps(count));
+      const [usage] = await once(child, "message");
+      return [name, sampleOf(usage as Usage) as Sample] as const;
+    };
+  });
+  const extensions: string[] = [];
+  const { leaks } = await findLeaks({
+    planned: 20,
+    everyMs: 6 * 60_000,
+    take: async (count) => new Map(await Promise.all(processes.map((sample) => sample(count)))),
+    onExtended: (rising) => extensions.push(...rising),
+  });
+  const valuesOf = (name: string) => ["off-heap memory", "heap", "open files"].map((what) => `${name}'s ${what}`);
+  expect(extensions).toEqual(expect.arrayContaining(valuesOf("ending")));
+  expect(leaks).toEqual([...valuesOf("steady"), ...valuesOf("stepwise")]);
+});

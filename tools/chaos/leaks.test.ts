@@ -1,0 +1,52 @@
+/** The judgement of a two-hour soak test, on series with the noise and the sawtooth of real processes. */
+import { expect, test } from "vitest";
+import { integer, randomStream } from "@/lib/lab/simulator/world/random";
+import { findLeaks } from "./leaks";
+import type { Sample } from "./soak";
+
+/** The megabytes that a process has gained after so many minutes. */
+type Rise = (minute: number) => number;
+
+const level: Rise = () => 0;
+const step = (atMinute: number, mb: number) => (minute: number) => (minute >= atMinute ? mb : 0);
+const stairs = (everyMinutes: number, mb: number) => (minute: number) => mb * Math.floor(minute / everyMinutes);
+/** The ID index merges every 44 minutes at 100 tx/s. */
+const merges: Rise = (minute) => Math.min(stairs(44, 8)(minute), 25);
+
+async function soak(seed: number, offHeap: Rise, heap: Rise, lastMinute = Number.POSITIVE_INFINITY) {
+  const noise = randomStream(seed, "leaks");
+  let minutes = 0;
+  const sampleAt = (minute: number): Sample => ({
+    ...{ mappedMb: 20, heldMb: 50, threads: 12, files: 40, streams: null, block: null },
+    rssMb: 130 + offHeap(minute) + integer(noise, 0, 20) / 10,
+    heapMb: 30 + heap(minute) + (4 * (minute % 3)) / 3,
+  });
+  async function take(minute: number) {
+    if (minute > lastMinute) return null;
+    minutes = minute;
+    return new Map([["seat", sampleAt(minute)]]);
+  }
+  const { leaks } = await findLeaks({ planned: 120, everyMs: 60_000, take, onExtended() {} });
+  return { leaks, minutes };
+}
+
+const [OFF_HEAP, HEAP] = ["seat's off-heap memory", "seat's heap"];
+
+test.each<[string, Rise, Rise, number, string[]]>([
+  ["a level process", level, level, 120, []],
+  ["one step of the heap", level, step(90, 54), 240, []],
+  ["steps that end at 25 MB", merges, level, 480, []],
+  ["those steps, and a late step of the heap", merges, step(400, 33), 480, []],
+  ["a leak of 3 MB an hour", (minute) => minute / 20, level, 480, [OFF_HEAP]],
+  ["steps of 8 MB that go on", stairs(44, 8), level, 480, [OFF_HEAP]],
+  ["a step of the heap every 100 minutes", level, stairs(100, 33), 480, [HEAP]],
+  ["a leak behind steps that end", (minute) => merges(minute) + minute / 30, level, 480, [OFF_HEAP]],
+  ["a leak behind one large step", level, (minute) => step(90, 54)(minute) + minute / 30, 480, [HEAP]],
+])("%s", async (_what, offHeap, heap, minutes, leaks) => {
+  for (let seed = 0; seed < 3; seed++)
+    expect(await soak(seed, offHeap, heap), `seed ${seed}`).toEqual({ minutes, leaks });
+});
+
+test("a rise that an interrupted run has not seen end counts as a leak", async () => {
+  expect(await soak(1, merges, level, 150)).toEqual({ minutes: 150, leaks: [OFF_HEAP] });
+});
