@@ -40,6 +40,8 @@ export function forwardSocket(place: GatewayPlace | null, address: string, { req
     gateway.setTimeout(0).setNoDelay().write(head);
     socket.write(headOf(101, accepted.headers));
     socket.write(rest);
+    // Each pipeline adds several listeners. With those of a lent connection, Node 26 would warn of a leak above ten.
+    for (const each of [socket, gateway]) each.setMaxListeners(20);
     function end(): void {
       socket.destroy();
       gateway.destroy();
