@@ -11,6 +11,7 @@ function callOf(types: string, values: readonly unknown[]): Hex {
 
 test.each<[string, unknown[], string]>([
   ["", [], ""],
+  ["string", ["100%% %s"], "100% %s"],
   ["int256", [-5n], "-5"],
   ["bytes", ["0x0102"], "0x0102"],
   ["bytes3", ["0x010203"], "0x010203"],

@@ -61,7 +61,7 @@ function argumentAt(body: string, type: string, at: number): Argument | null {
   return { type, value: type === "bytes" ? `0x${digits}` : new TextDecoder().decode(bytesOf(`0x${digits}`)) };
 }
 
-/** If a string comes first and has further arguments, its placeholders take them. The remaining arguments follow it. */
+/** If a string comes first, its placeholders take the further arguments. The remaining arguments follow it. */
 function formatted([first, ...rest]: readonly Argument[]): string {
   const fill = (found: string): string => {
     if (found === "%%") return "%";
@@ -69,7 +69,7 @@ function formatted([first, ...rest]: readonly Argument[]): string {
     return argument === undefined ? found : filled(found.slice(1), argument);
   };
   const text = String(first?.value ?? "");
-  const start = first?.type === "string" && rest.length > 0 ? text.replace(/%(?:[%sdifoOx]|\d{0,2}e)/g, fill) : text;
+  const start = first?.type === "string" ? text.replace(/%(?:[%sdifoOx]|\d{0,2}e)/g, fill) : text;
   return [start, ...rest.map(({ value }) => value)].join(" ");
 }
 
