@@ -1,9 +1,9 @@
 /** A store whose content needs a later release is refused whole, and its operator is told to keep it. */
 import "fake-indexeddb/auto";
-import { openDB } from "idb";
 import { expect, test } from "vitest";
 import { sampleIdentity, samplePublicKey } from "@/lib/validator/storage/contract/samples";
 import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
+import { connect } from "@/lib/validator/storage/seatDatabase";
 import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
 import { createSearch } from "./search";
 import type { Seats } from "./seats";
@@ -12,9 +12,9 @@ async function seatOf(name: string, ...versions: readonly number[]): Promise<str
   const [identity, publicKey] = [sampleIdentity(name), samplePublicKey(name)];
   (await createSeat(identity, publicKey)).close();
   const seat = seatName(identity.roomCode, publicKey);
-  const database = await openDB(seat);
-  for (const { table, key, value } of versions.map(needsFormat)) await database.put(table, value, key);
-  database.close();
+  const { engine } = await connect(seat, {}, () => {});
+  await engine.write(["marks"], "strict", async () => ({ changes: versions.map(needsFormat), value: undefined }));
+  engine.close();
   return seat;
 }
 
