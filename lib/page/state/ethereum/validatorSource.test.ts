@@ -150,6 +150,17 @@ test("becomes live although another block is final after each read", async () =>
   expect(reports.at(-1)?.status).toBe("live");
 });
 
+test("becomes live although its validator is always a block behind its peers", async () => {
+  const { feed, grow, show, reports } = open();
+  show({ behindBy: 1 });
+  feed.appended(0);
+  for (const height of range(1, 5)) {
+    grow(height);
+    await pass();
+  }
+  expect([reports[0]?.status, reports.at(-1)?.status]).toEqual(["syncing", "live"]);
+});
+
 test("does not wait for ever for silent peers, because an escape needs the chain (B5)", async () => {
   const { feed, grow, session, reports } = open();
   session.store.setState({ online: null });

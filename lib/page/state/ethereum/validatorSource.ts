@@ -28,15 +28,18 @@ export function validatorSource(deps: SourceDeps, wake: () => void): BlockSource
   let isLevel = false;
   /** The height that makes the node level. It does not follow the tip, which a busy tab may never reach. */
   let goal: number | null = null;
+  /** True if the goal includes blocks that only the peers had. A busy validator may always lack the newest one. */
+  let isGoalOfPeers = false;
   let unheardSinceMs: number | null = null;
 
   /** @param height the last block that the worker has or is about to get */
   function progressAt(height: number): Progress {
     const state = session.store.getState();
     unheardSinceMs = awaitsPeers(state) ? (unheardSinceMs ?? performance.now()) : null;
-    const isOutdated = source.tip() - height > LIVE_BLOCKS || (!isLevel && state.view.behindBy > 0);
+    const isBehind = state.view.behindBy > 0;
+    const isOutdated = source.tip() - height > LIVE_BLOCKS || (!isLevel && isBehind && !isGoalOfPeers);
     if (unheardSinceMs !== null && performance.now() - unheardSinceMs < PEERS_MS) goal = null;
-    else if (goal === null || isOutdated) goal = source.tip();
+    else if (goal === null || isOutdated) [goal, isGoalOfPeers] = [source.tip(), isBehind];
     isLevel = goal !== null && height >= Math.min(goal, source.tip());
     return isLevel ? LIVE : syncing(null);
   }
