@@ -95,7 +95,8 @@ test.skipIf(!isWebRtcInstalled())("only readers have links", { timeout: 6 * PATI
   const former = await start("eve");
   await until(() => expect(stateOf(former).unlisted).toEqual({ key: eveKey }));
   expect(stateOf(former).view).toMatchObject({ seat: null, tip: { height: removedAt }, peers: [] });
-  await until(async () => expect((await (await fetch(`${url}`)).json()).tip.height).toBeGreaterThan(listedAt));
+  const gatewayTip = () => fetch(`${url}`).then(async (response) => (await response.json()).tip?.height, String);
+  await gateway.until("a block after the listing", async () => (await gatewayTip()) > listedAt);
   await agree(validators, (seats) => seats.amend({ revokeReaders: [ofGateway.key] }));
   await until(() => expect(guests()).toEqual([]));
 
