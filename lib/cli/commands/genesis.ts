@@ -3,8 +3,9 @@ import { ok, type Result } from "@/lib/base/result";
 import { EXIT_USAGE, runCommand } from "@/lib/cli/command";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/keys/genesisOptions";
 import { genesisSummary } from "@/lib/cli/keys/genesisSummary";
+import { genesisWarnings } from "@/lib/cli/keys/genesisWarnings";
 import { carryingOver, inheritedParams } from "@/lib/cli/snapshot/carry";
-import { verifySnapshot } from "@/lib/cli/snapshot/verify";
+import { type Snapshot, verifySnapshot } from "@/lib/cli/snapshot/verify";
 import { withOwnCode } from "@/lib/network/server/rooms/ownCode";
 import {
   createGenesisFile,
@@ -15,8 +16,9 @@ import {
 
 process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run });
 
-async function run({ path, pinned: given, from, json }: Wanted): Promise<number> {
-  const pinned = from ? await carriedOver(from) : ok(given);
+async function run({ path, pinned: given, from, allocated, json }: Wanted): Promise<number> {
+  const snapshot = from && (await verifySnapshot(from.path, null));
+  const pinned = from && snapshot ? carriedOver(from, snapshot) : ok(given);
   if (!pinned.ok) {
     console.error(pinned.error);
     return EXIT_USAGE;
@@ -29,12 +31,12 @@ async function run({ path, pinned: given, from, json }: Wanted): Promise<number>
     return 1;
   }
   console.log(json ? JSON.stringify(genesisJson(read.value)) : genesisSummary(read.value).join("\n"));
+  for (const warning of genesisWarnings(read.value, { allocated, snapshot })) console.error(warning);
   return 0;
 }
 
-/** E21. @throws SnapshotError, and the errors of the file system */
-async function carriedOver({ path, pin }: NonNullable<Wanted["from"]>): Promise<Result<GenesisFile, string>> {
-  const snapshot = await verifySnapshot(path, null);
+/** E21. */
+function carriedOver({ pin }: NonNullable<Wanted["from"]>, snapshot: Snapshot): Result<GenesisFile, string> {
   const pinned = pin(inheritedParams(snapshot));
   if (!pinned.ok) return pinned;
   return ok({ ...pinned.value, genesis: carryingOver(pinned.value.genesis, snapshot) });

@@ -1,24 +1,81 @@
-/** Reads the file of `roundtable genesis --alloc`: a genesis file of geth, a state file of anvil, or only their accounts. */
+/** Reads the file of `roundtable genesis --alloc`: a genesis file or a dump of geth, a state of anvil, or only their accounts. */
+import { gunzipSync } from "node:zlib";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
+import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { readAlloc } from "@/lib/validator/headless/keys/allocJson";
-import { readJsonFile } from "@/lib/validator/headless/keys/document";
+import { FILE_BYTES_MAX, parseJson, readBounded } from "@/lib/validator/headless/keys/document";
+import { dumpOfLines, isDump, isDumpLine, readDump } from "./gethDump";
 
 export interface Allocated {
   readonly alloc: Alloc;
   /** Of the pieces (E15). */
   readonly hashes: readonly string[];
+  /** Of the chain that the file describes, if the file says. */
+  readonly chainId: string | undefined;
+  /** The addresses whose private keys stand in the file. */
+  readonly keyed: readonly string[];
 }
+
+const KIND = "a genesis file or a dump of geth, or a state of anvil";
+/** `anvil_dumpState` returns gzip in hexadecimal. `cast rpc` prints it in quotes. */
+const HEX_GZIP = /^\s*"?(?:0x)?(1f8b[0-9a-f\s]*)"?\s*$/i;
 
 export function readAllocFile(path: string): Result<Allocated, string> {
   const refuse = (cause: string) => err(`--alloc ${path}: ${cause}`);
-  const file = readJsonFile(path, "a genesis file of geth");
-  if (!file.ok) return refuse(file.error);
-  const { json } = file.value;
-  const { alloc: ofGeth, accounts: ofAnvil } = Object(json);
-  const alloc = readAlloc(ofGeth ?? ofAnvil ?? json);
+  const file = readBounded(path);
+  const json = file.ok ? jsonIn(file.value.bytes) : file;
+  if (!json.ok) return refuse(json.error);
+  const { alloc: ofGeth, accounts: ofAnvil } = Object(json.value);
+  const accounts = ofGeth ?? ofAnvil ?? json.value;
+  const alloc = isDump(json.value) ? readDump(json.value) : readAlloc(accounts);
   if (!alloc.ok) return refuse(alloc.error);
   if (alloc.value.length === 0) return refuse("got no account with a balance, a nonce or code");
   const pieces = piecesOf(alloc.value);
-  return pieces.ok ? ok({ alloc: alloc.value, hashes: pieces.value.map(pieceHash) }) : refuse(pieces.error);
+  if (!pieces.ok) return refuse(pieces.error);
+  const keyed = Object.keys(accounts).filter((key) => accounts[key].privateKey || accounts[key].secretKey);
+  return ok({ alloc: alloc.value, hashes: pieces.value.map(pieceHash), chainId: chainIdIn(json.value), keyed });
+}
+
+/** Takes the state out of gzip, hexadecimal digits, lines of JSON or a JSON-RPC response. */
+function jsonIn(bytes: Uint8Array): Result<unknown, string> {
+  if (bytes[0] === 0x1f && bytes[1] === 0x8b) return unzipped(bytes);
+  const json = jsonOfText(textOfFile(bytes));
+  if (!json.ok || !("jsonrpc" in Object(json.value))) return json;
+  const { result } = Object(json.value);
+  if (result === undefined || result === null) return err(`got a JSON-RPC response without a result, want ${KIND}`);
+  return typeof result === "string" ? jsonOfText(result) : ok(result);
+}
+
+function jsonOfText(text: string): Result<unknown, string> {
+  const digits = HEX_GZIP.exec(text)?.[1];
+  return digits === undefined ? jsonOrLines(text) : unzipped(Buffer.from(digits.replace(/\s/g, ""), "hex"));
+}
+
+function unzipped(bytes: Uint8Array): Result<unknown, string> {
+  try {
+    return jsonOrLines(textOfFile(gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX })));
+  } catch {
+    return err(`got gzip data that is cut short or damaged, or that unpacks to more than ${FILE_BYTES_MAX} bytes`);
+  }
+}
+
+function jsonOrLines(text: string): Result<unknown, string> {
+  const first = parseJson(text.trimStart().split(/[\r\n]/, 1)[0] ?? "", KIND);
+  if (!first.ok || !isDumpLine(first.value)) return parseJson(text, KIND);
+  const values: unknown[] = [];
+  for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
+    if (line.trim() === "") continue;
+    const value = parseJson(line, "an account");
+    if (!value.ok) return err(`line ${at + 1}: ${value.error}`);
+    values.push(value.value);
+  }
+  return dumpOfLines(values);
+}
+
+/** A state of anvil has the chain ID only in the transactions of its blocks. */
+function chainIdIn(json: unknown): string | undefined {
+  const { config, blocks = [] } = Object(json);
+  const given = String(config?.chainId ?? /"chainId":"(\w+)"/.exec(JSON.stringify(blocks))?.[1]);
+  return /^(0x[0-9a-f]{1,16}|\d{1,20})$/i.test(given) ? String(BigInt(given)) : undefined;
 }

@@ -34,7 +34,7 @@ export const USAGE = helpText("genesis", "FILE [options]", [
   ["--fund <address=ether>", "an account that the Ethereum chain funds at its start; repeatable (default: none)"],
   [
     "--alloc <file>",
-    "accounts with code and storage for the chain's start, from a genesis file of geth; at most 8 MiB",
+    "accounts with code and storage for the chain's start, from geth's genesis file or dump, or anvil's state; at most 8 MiB",
   ],
   ["--no-faucet", "give the Ethereum chain no faucet, so that only the funded accounts have ether"],
   [
@@ -60,6 +60,7 @@ export interface Wanted {
   readonly pinned: GenesisFile | null;
   /** The snapshot file, and the genesis that follows once the old table's parameters have been read from it. */
   readonly from?: { readonly path: string; pin(inherited: Params): Result<GenesisFile, string> };
+  readonly allocated?: Allocated | undefined;
   readonly json: boolean;
 }
 
@@ -94,10 +95,12 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const validators = readEach(values.validator ?? [], readValidator);
   if (!validators.ok) return validators;
   if (validators.value.length === 0) return err("missing required option --validator");
-  const pin = (inherited?: Params) => pinnedOf(values, validators.value, inherited);
+  const pin = (inherited: Params) => pinnedOf(values, validators.value, undefined, inherited);
   if (values.from === undefined) {
-    const pinned = pin();
-    return pinned.ok ? ok({ path, pinned: pinned.value, json }) : pinned;
+    const allocated = values.alloc === undefined ? ok(undefined) : readAllocFile(values.alloc);
+    if (!allocated.ok) return allocated;
+    const pinned = pinnedOf(values, validators.value, allocated.value);
+    return pinned.ok ? ok({ path, pinned: pinned.value, allocated: allocated.value, json }) : pinned;
   }
   if (
     values.fund !== undefined ||
@@ -108,10 +111,13 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   return ok({ path, pinned: null, from: { path: values.from, pin }, json });
 }
 
-function pinnedOf(values: Values, validators: readonly Validator[], inherited?: Params): Result<GenesisFile, string> {
-  const allocated = values.alloc === undefined ? ok(undefined) : readAllocFile(values.alloc);
-  if (!allocated.ok) return allocated;
-  const params = paramsOf(values, allocated.value, inherited);
+function pinnedOf(
+  values: Values,
+  validators: readonly Validator[],
+  allocated: Allocated | undefined,
+  inherited?: Params,
+): Result<GenesisFile, string> {
+  const params = paramsOf(values, allocated, inherited);
   if (!params.ok) return params;
   const genesis: Genesis = {
     version: UNBOUNDED_LOG_VERSION,
@@ -124,7 +130,7 @@ function pinnedOf(values: Values, validators: readonly Validator[], inherited?: 
   const fault = genesisFault(genesis);
   if (fault !== undefined)
     return err(inherited ? `${fault}; with --from, the old table's parameters are the defaults` : fault);
-  return ok({ genesis, api: values.api ?? false, alloc: allocated.value?.alloc });
+  return ok({ genesis, api: values.api ?? false, alloc: allocated?.alloc });
 }
 
 function readValidator(text: string): Result<Validator, string> {

@@ -22,7 +22,7 @@ const KINDS: Readonly<Record<Format, string>> = {
 };
 
 /** A genesis file with the most accounts (E15) has about 40 MB. */
-const FILE_BYTES_MAX = 64 * 1024 * 1024;
+export const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 export interface Document {
   readonly json: unknown;
@@ -31,13 +31,17 @@ export interface Document {
 }
 
 /** An error does not repeat the path, and never quotes the file. @param kind what the file should be */
-export function readJsonFile(path: string, kind: string): Result<Document, string> {
+function readJsonFile(path: string, kind: string): Result<Document, string> {
   const read = readBounded(path);
   if (!read.ok) return read;
-  const parsed = parseSaved(textOfFile(read.value.bytes), FILE_BYTES_MAX, kind);
+  const parsed = parseJson(textOfFile(read.value.bytes), kind);
+  return parsed.ok ? ok({ json: parsed.value, stats: read.value.stats }) : parsed;
+}
+
+export function parseJson(text: string, kind: string): Result<unknown, string> {
+  const parsed = parseSaved(text, FILE_BYTES_MAX, kind);
   // The message of JSON.parse may quote the text around the fault, which could be a secret key.
-  if (!parsed.ok) return err(parsed.error.replace(/^got invalid JSON \(.*?(position \d+|$).*/s, damaged));
-  return ok({ json: parsed.value, stats: read.value.stats });
+  return parsed.ok ? parsed : err(parsed.error.replace(/^got invalid JSON \(.*?(position \d+|$).*/s, damaged));
 }
 
 /** Reads a file and checks its field `format`. An error does not repeat the path, and never quotes a key file. */
@@ -55,7 +59,7 @@ export function readDocument(path: string, format: Format): Result<Document, str
 const damaged = (_message: string, place: string): string =>
   `the file is damaged or of another kind: got invalid JSON${place === "" ? "" : ` at ${place}`}`;
 
-function readBounded(path: string): Result<{ bytes: Uint8Array; stats: Stats }, string> {
+export function readBounded(path: string): Result<{ bytes: Uint8Array; stats: Stats }, string> {
   try {
     const file = openSync(path, "r");
     try {
