@@ -1,7 +1,7 @@
 /** `roundtable snapshot` against a real devnet. */
 import { execFile } from "node:child_process";
 import { readdirSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
@@ -10,6 +10,8 @@ import { withDevnet } from "@/tools/bench/evm/nodes";
 import { checkBalances, signSetup, signTransfers } from "@/tools/bench/evm/token";
 import { execute } from "@/tools/bench/evm/transfers";
 import { openWorkspace } from "@/tools/harness/workspace";
+
+const SAMPLE = join(import.meta.dirname, "../snapshot/testing/version1.snapshot");
 
 async function snapshot(...args: readonly string[]) {
   const command = [...programArgs("lib/cli/commands/snapshot.ts"), ...args, "--json"];
@@ -26,6 +28,7 @@ test("E18: a snapshot file restores the only node that had the chain", { timeout
     const head = Number(await client.call("eth_blockNumber"));
     const certified = async () => Number(Object(await client.call("roundtable_getCertificate")).blockNumber);
     await expect.poll(certified, { timeout: 60_000 }).toBeGreaterThanOrEqual(head);
+    await expect(snapshot("restore", SAMPLE, "--data", data)).rejects.toThrow("another network");
     const result = await snapshot("write", file, "--room", link);
     await execute(client, signTransfers(chainId, 3, 10));
     return result;
@@ -40,10 +43,10 @@ test("E18: a snapshot file restores the only node that had the chain", { timeout
       "the chain's file",
     ),
   );
-  const restore = () => snapshot("restore", file, "--data", dirname(dirname(chainFile)));
+  const restore = () => snapshot("restore", file, "--data", data);
   await expect(restore()).rejects.toThrow("already exists");
   rmSync(chainFile);
-  expect(await restore()).toEqual(written);
+  expect(await restore()).toEqual({ ...written, file: chainFile });
 
   await withDevnet(["--data", data], async ({ chainId, client }) => {
     await execute(client, signTransfers(chainId, 13, 1));

@@ -6,9 +6,10 @@ import { attemptParse } from "@/lib/cli/arguments";
 import { clientOptionsOf, KEY_VARIABLE } from "@/lib/cli/client/options";
 import { interrupted, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
-import { restoreSnapshot } from "@/lib/cli/snapshot/restore";
+import { laterWarning } from "@/lib/cli/snapshot/later";
+import { type Restored, restoreSnapshot } from "@/lib/cli/snapshot/restore";
 import { type Snapshot, verifySnapshot } from "@/lib/cli/snapshot/verify";
-import { writeSnapshot } from "@/lib/cli/snapshot/write";
+import { type Written, writeSnapshot } from "@/lib/cli/snapshot/write";
 import { readNetwork } from "@/lib/cli/tableOptions";
 import { connect, TIMEOUT_MS } from "@/lib/sdk/connection";
 import { readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
@@ -19,9 +20,15 @@ const USAGE = helpText(
   "snapshot",
   "write|verify|restore FILE [options]",
   [
-    ["write FILE", "save a gateway's newest certified state; an existing file is never overwritten"],
+    [
+      "write FILE",
+      "save a gateway's newest certified state, and warn of final transactions that it lacks; never overwrites a file",
+    ],
     ["verify FILE", "check the certificate and every piece, without a server"],
-    ["restore FILE", "verify the file, and make it the chain of a gateway or validator that has none"],
+    [
+      "restore FILE",
+      "verify the file, and make it the chain of a stopped gateway, validator, observer or devnet that has none",
+    ],
     ["--room <text>", "with write: room code or link of the table (required)"],
     ["--server <url>", "with write: URL of the gateway (default: the link's server, or http://localhost:3000)"],
     [
@@ -45,7 +52,7 @@ const ACTIONS = {
 interface Wanted {
   readonly action: keyof typeof ACTIONS;
   readonly json: boolean;
-  work(): Promise<Snapshot>;
+  work(): Promise<Snapshot & Partial<Written & Restored>>;
 }
 
 process.exitCode = await runCommand({ usage: USAGE, read, run });
@@ -99,7 +106,7 @@ function createWaitLog(): (error: Error) => void {
 async function run({ action, json, work }: Wanted): Promise<number> {
   // An exit, unlike a signal, removes the partial file.
   if (action === "write") void interrupted().then((code) => process.exit(code));
-  const { table, certificate, progress } = await work();
+  const { table, certificate, progress, later, restored } = await work();
   const { networkId, validators, n } = table;
   const { state, votes } = certificate;
   const { pieces, bytes } = progress;
@@ -109,7 +116,10 @@ async function run({ action, json, work }: Wanted): Promise<number> {
     `${ACTIONS[action].done} Ethereum block ${state.blockNumber} (${state.blockHash}): ${countOf(pieces, "piece")}, ${countOf(bytes, "byte")}.`,
     `It is the state after table block ${state.tableHeight} of network ${networkId}, at ${new Date(state.timestampMs).toJSON()}.`,
     `Signed by ${names.length} of ${countOf(n, "validator")}: ${names.join(", ")}.`,
+    ...(restored ? [`The chain is in ${restored.file}, for ${restored.node}.`] : []),
   ];
-  console.log(json ? JSON.stringify({ networkId, ...state, signers, pieces, bytes }) : lines.join("\n"));
+  const more = { later: later ?? undefined, file: restored?.file };
+  console.log(json ? JSON.stringify({ networkId, ...state, signers, pieces, bytes, ...more }) : lines.join("\n"));
+  if (later) console.error(laterWarning(later));
   return 0;
 }

@@ -10,7 +10,7 @@ import { fileFault } from "@/lib/base/fileFault";
 import { ok } from "@/lib/base/result";
 import { addressLines, parsePort } from "@/lib/cli/address";
 import { runCommand } from "@/lib/cli/command";
-import { type GatewayFolder, takeGatewayFolder } from "@/lib/cli/gateway/gatewayFolder";
+import { type GatewayFolder, takeGatewayFolder, takeRestoredChains } from "@/lib/cli/gateway/gatewayFolder";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
 import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
 import { helpText } from "@/lib/cli/help";
@@ -163,9 +163,17 @@ async function gatewayFolder(port: number, log: Log): Promise<GatewayFolder> {
       warn(`The rooms of port ${lastPort} cannot be moved to port ${port}: ${fileFault(fault)}`);
     }
   }
-  if (!chosen) return takeGatewayFolder(resolve(".data", "gateway"), port, warn, moveRooms);
   // The parent of a chosen folder may be read-only, so the lock and the note are inside the folder.
-  return { ...(await takeGatewayFolder(resolve(chosen), port, () => undefined, moveRooms)), path: resolve(chosen) };
+  if (chosen)
+    return { ...(await takeGatewayFolder(resolve(chosen), port, () => undefined, moveRooms)), path: resolve(chosen) };
+  const root = resolve(".data", "gateway");
+  const folder = await takeGatewayFolder(root, port, warn, moveRooms);
+  try {
+    takeRestoredChains(root, folder.path);
+  } catch (fault) {
+    warn(`A restored Ethereum chain cannot be moved to ${folder.path}: ${fileFault(fault)}`);
+  }
+  return folder;
 }
 
 function giveUp(reason: string): number {

@@ -6,6 +6,7 @@
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { takeRestored } from "@/lib/cli/snapshot/restored";
 import { tablesIn } from "@/lib/gateway/tableFolder";
 import { acquireLock, type FileLock } from "@/lib/validator/headless/fileLock";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
@@ -32,7 +33,7 @@ export async function takeGatewayFolder(
   onMoved: (lastPort: number) => void = () => undefined,
 ): Promise<GatewayFolder> {
   const names = namesIn(root);
-  const folders = names.flatMap((name) => (NAME.test(name) ? [join(root, name)] : []));
+  const folders = serverFoldersIn(root);
   // A server whose gateway has never been needed has only a note.
   const noted = names.flatMap((name) => (name.endsWith(NOTE) ? [join(root, basename(name, NOTE))] : []));
   const own = [...folders, ...noted].find((path) => lastPortOf(path) === port);
@@ -52,6 +53,15 @@ export async function takeGatewayFolder(
       warn(`The gateway uses the new folder ${path}. To use another folder in ${root}, set GATEWAY_DATA.`);
     return taken;
   }
+}
+
+export const serverFoldersIn = (root: string): readonly string[] =>
+  namesIn(root).flatMap((name) => (NAME.test(name) ? [join(root, name)] : []));
+
+/** Moves the chains that were restored into the root, unless the root is a standalone gateway's. @throws the errors of the file system */
+export function takeRestoredChains(root: string, folder: string): void {
+  if (!existsSync(root) || existsSync(join(root, "archive.db"))) return;
+  for (const name of tablesIn(root)) takeRestored(join(root, name), join(folder, name));
 }
 
 function namesIn(root: string): readonly string[] {

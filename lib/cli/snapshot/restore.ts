@@ -1,6 +1,5 @@
 /** Makes the chain file of a gateway or a validator from a snapshot file. The node continues with the table block after the snapshot. */
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Bytes } from "@/lib/base/bytes";
 import { isEmpty } from "@/lib/evm/chain/storedTip";
@@ -8,31 +7,55 @@ import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
 import { type Certified, install, isLoading, writePieces } from "@/lib/evm/snapshot/store";
 import { openChainFile } from "@/lib/gateway/evm/chainFile";
 import { chainFileIn } from "@/lib/gateway/evm/plan";
-import { tableFolder } from "@/lib/gateway/tableFolder";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
+import { acquireLock } from "@/lib/validator/headless/fileLock";
+import { StorageError } from "@/lib/validator/storage/store";
 import { firstStateOf } from "./carry";
 import { readPieces, SnapshotError } from "./file";
+import { placeIn } from "./place";
 import { type Snapshot, type VerifiedHead, withSnapshot } from "./verify";
 import { createWhole, removeWithLog } from "./wholeFile";
+
+export interface Restored extends Snapshot {
+  /** The chain's file, and the node that will read it. */
+  readonly restored: { readonly file: string; readonly node: string };
+}
 
 /**
  * @param data the node's data folder
  * @param successor the genesis of a table that has taken this snapshot over (E21)
  * @throws SnapshotError, and the errors of the file system
  */
-export const restoreSnapshot = (path: string, network: LinkIdentity | null, data: string, successor?: Genesis) =>
-  withSnapshot(path, network, (file, head) => {
+export async function restoreSnapshot(
+  path: string,
+  network: LinkIdentity | null,
+  data: string,
+  successor?: Genesis,
+): Promise<Restored> {
+  let restored = { file: "", node: "" };
+  const snapshot = await withSnapshot(path, network, async (file, head) => {
     const genesis = successor ?? head.table.genesis;
-    const known = tableFolder(data, genesis.roomCode, () => {}).signedGenesis();
-    if (known !== null && networkIdOf(known.genesis) !== networkIdOf(genesis))
-      throw new SnapshotError(
-        `In ${data}, the code ${genesis.roomCode} belongs to another network than the snapshot's.`,
-      );
-    // A gateway has a folder for each table, which looks like a validator's whole folder.
-    const folder = existsSync(join(data, "memory.json")) ? data : join(data, genesis.roomCode);
+    const { folder, node, locks } = placeIn(data, genesis);
+    for (const lock of locks) await refuseRunning(lock);
+    restored = { file: chainFileIn(folder, networkIdOf(genesis)), node };
+    if (successor) firstStateOf(successor, head);
+    // A node that found no snapshot among its peers has left such a file.
+    if (existsSync(restored.file) && lacksChain(restored.file)) removeWithLog(restored.file);
     return createChainFile(folder, file, head, successor);
   });
+  return { ...snapshot, restored };
+}
+
+/** A running node would not notice the new file. */
+async function refuseRunning(lock: string): Promise<void> {
+  if (!existsSync(lock)) return;
+  const held = await acquireLock(lock).catch((fault) => {
+    if (!(fault instanceof StorageError)) throw fault;
+    throw new SnapshotError(`A running process holds ${lock}. Stop that node before you restore its chain.`);
+  });
+  await held.release();
+}
 
 /**
  * E21: gives a validator the first state of its table. Reads the snapshot only if the validator has no chain yet.

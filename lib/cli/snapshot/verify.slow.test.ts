@@ -1,11 +1,23 @@
-import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { concatBytes } from "@/lib/base/bytes";
+import { takeRestoredChains } from "@/lib/cli/gateway/gatewayFolder";
 import type { Certificate } from "@/lib/evm/certificates/format";
+import { openChainFile } from "@/lib/gateway/evm/chainFile";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { openFolder } from "@/lib/validator/headless/folder";
 import { encodeHead, readHead, SnapshotError, type SnapshotHead } from "./file";
@@ -81,4 +93,56 @@ test("a validator's folder gets the chain's file where the validator reads it", 
   await seat.release();
   await restoreSnapshot(SAMPLE, null, data);
   expect(readdirSync(data)).toContain(`evm-${NETWORK}.db`);
+});
+
+const CHAIN = `evm-${NETWORK}.db`;
+const { roomCode } = (await verifySnapshot(SAMPLE, null)).table.genesis;
+
+function folderWith(...files: readonly string[]): string {
+  const data = mkdtempSync(join(folder, "data-"));
+  for (const path of files.map((file) => join(data, file))) {
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, "");
+  }
+  return data;
+}
+
+test.each([
+  ["an observer", [`${roomCode}-${NETWORK}.db`], ""],
+  ["a standalone gateway", ["archive.db"], roomCode],
+  ["a gateway that names the table after its network", ["archive.db", `${NETWORK}/peers.json`], NETWORK],
+  ["a web server", ["server.port", "server/archive.db"], `server/${roomCode}`],
+])("the folder of %s gets the chain's file where that node reads it", async (_, files, place) => {
+  const data = folderWith(...files);
+  const { restored } = await restoreSnapshot(SAMPLE, null, data);
+  expect([restored.file, existsSync(restored.file)]).toEqual([join(data, place, CHAIN), true]);
+});
+
+test.each([
+  ["several web servers", ["server/archive.db", "3001/archive.db"], ""],
+  ["belongs to the table AAAAAAAA", [`AAAAAAAA-${NETWORK}.db`], ""],
+  ["use the chain of its gateway", ["devnet.json", "validators/0/memory.json"], "validators/0"],
+])("a folder whose node would not read the chain is refused: %s", async (cause, files, inner) => {
+  await expect(restoreSnapshot(SAMPLE, null, join(folderWith(...files), inner))).rejects.toThrow(cause);
+});
+
+test("a running node is refused, and a stopped one that has found no snapshot gets the chain", async () => {
+  const data = folderWith("memory.json");
+  openChainFile(join(data, CHAIN)).close();
+  const running = await openFolder(data);
+  await expect(restoreSnapshot(SAMPLE, null, data)).rejects.toThrow("Stop that node");
+  await running.release();
+  await restoreSnapshot(SAMPLE, null, data);
+  await expect(restoreSnapshot(SAMPLE, null, data)).rejects.toThrow("already exists");
+});
+
+test.each([
+  [[], true],
+  [["archive.db"], false],
+])("a web server takes a restored chain unless a standalone gateway has the folder (%j)", async (files, isTaken) => {
+  const data = folderWith(...files);
+  await restoreSnapshot(SAMPLE, null, data);
+  takeRestoredChains(data, join(data, "server"));
+  const found = [join(data, "server"), data].map((root) => existsSync(join(root, roomCode, CHAIN)));
+  expect(found).toEqual([isTaken, !isTaken]);
 });

@@ -1,5 +1,6 @@
 /** Downloads the newest certified state from a gateway into a snapshot file. The gateway is untrusted. */
 import { type FileHandle, open } from "node:fs/promises";
+import { setTimeout } from "node:timers/promises";
 import { certificateCodec, type SignedState } from "@/lib/evm/certificates/format";
 import { bytesOf, hexOf } from "@/lib/evm/rpc/params";
 import { PIECES_PER_REQUEST_MAX } from "@/lib/evm/snapshot/pieces";
@@ -13,13 +14,22 @@ import { notProven, stale } from "@/lib/sdk/refusals";
 import { headersForm, read, seatsForm, tableForm } from "@/lib/sdk/responses";
 import { whileStale } from "@/lib/sdk/retry";
 import type { OpenTable } from "@/lib/sdk/table";
-import { type Ask, createAsk, dataForm } from "@/lib/sdk/verifying/gateway";
+import { type Ask, createAsk, dataForm, quantityForm } from "@/lib/sdk/verifying/gateway";
 import { encodeHead, encodePieces, SnapshotError } from "./file";
+import { type Later, laterThan, newestBlock } from "./later";
 import { type Snapshot, type VerifiedHead, verifyHead } from "./verify";
 import { createWhole } from "./wholeFile";
 
+/** A running table certifies its state every two seconds (E16). */
+const CERTIFICATE_WAIT = { tries: 12, pauseMs: 500 };
+
+export interface Written extends Snapshot {
+  /** The transactions that were final when the command started, and that the snapshot lacks. */
+  readonly later: Later | null;
+}
+
 /** @throws SnapshotError, RoundtableError, and the errors of the file system */
-export const writeSnapshot = (path: string, connection: Connection): Promise<Snapshot> =>
+export const writeSnapshot = (path: string, connection: Connection): Promise<Written> =>
   createWhole(path, async (partial) => {
     const file = await open(partial, "wx");
     try {
@@ -27,17 +37,32 @@ export const writeSnapshot = (path: string, connection: Connection): Promise<Sna
       const set = createCurrentSet({ ...connection, ...table, headAgeMaxMs: Number.POSITIVE_INFINITY });
       if (!hasStateCertificates((await set()).params.evm))
         throw new SnapshotError("This table has no snapshots, because it has no Ethereum chain with the second rules.");
-      const head = await whileStale(connection.timeoutMs, () => fetchHead(table, ask), connection.onRetry);
+      const fetch = () => whileStale(connection.timeoutMs, () => fetchHead(table, ask), connection.onRetry);
+      const { head, later } = await newestHead(fetch, ask);
       await file.appendFile(encodeHead(head));
       const { progress, remainder } = await copyPieces(ask, head.certificate.state, file);
       await file.sync();
-      return { ...head, progress, remainder };
+      return { ...head, progress, remainder, later };
     } finally {
       await file.close();
     }
   });
 
-const certificateForm = orNull(fields({ certificate: dataForm }));
+/** Waits some seconds for a certificate that covers every transaction which is final now. */
+async function newestHead(fetch: () => Promise<VerifiedHead>, ask: Ask) {
+  const first = await fetch();
+  const newest = await newestBlock(ask);
+  const laterOf = ({ certificate }: VerifiedHead) => laterThan(certificate.state.blockNumber, newest, ask);
+  if ((await laterOf(first)) === null) return { head: first, later: null };
+  for (let tries = 0; tries < CERTIFICATE_WAIT.tries; tries++) {
+    await setTimeout(CERTIFICATE_WAIT.pauseMs);
+    if (((await ask(certificateForm, "roundtable_getCertificate"))?.blockNumber ?? 0) >= newest) break;
+  }
+  const head = await fetch();
+  return { head, later: await laterOf(head) };
+}
+
+const certificateForm = orNull(fields({ certificate: dataForm, blockNumber: quantityForm }));
 
 /** Around a change of the validator set, the responses may not fit together. The caller then tries again. */
 async function fetchHead({ transport, heads }: OpenTable, ask: Ask): Promise<VerifiedHead> {

@@ -2,8 +2,11 @@
  * Keeps the executor of a headless validator or observer running, once its table has state certificates (E17, E20). The executor
  * is a gateway's EVM worker without clients. Its failure never stops the validator, which votes without it.
  */
+import { join } from "node:path";
 import { present } from "@/lib/base/assert";
+import { fileFault } from "@/lib/base/fileFault";
 import type { L1Endpoint } from "@/lib/bridge/format/view";
+import { takeRestored } from "@/lib/cli/snapshot/restored";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { sessionBlocks } from "@/lib/evm/host/sessionBlocks";
@@ -74,6 +77,7 @@ export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
   let state: State | null = null;
   const unsubscribe = deps.session.store.subscribe(({ record, view }, before) => {
     if (state === null && record !== null && hasStateCertificates(paramsIn({ record, view })?.evm)) {
+      takeRestoredChain(deps, record.genesis.roomCode);
       state = createState(deps, present(evmGenesisOf(record.genesis), "the genesis of the Ethereum chain"));
       start(state, false);
     } else if (state !== null && view.tip !== before.view.tip) look(state);
@@ -88,6 +92,18 @@ export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
       await state.thread?.close();
     },
   };
+}
+
+function takeRestoredChain({ folder, tell }: ExecutionDeps, roomCode: string): void {
+  try {
+    takeRestored(join(folder, roomCode), folder);
+  } catch (fault) {
+    tell({
+      event: "warning",
+      code: "folder",
+      detail: `the restored Ethereum chain cannot be moved: ${fileFault(fault)}`,
+    });
+  }
 }
 
 const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
