@@ -49,7 +49,10 @@ export function RoundDetails({ height, round: number }: RoundDetailsProps) {
       </Section>
       {round.refused !== null && (
         <Section title="Rejected here">
-          <p className="text-sm">{round.refused.detail}</p>
+          <p className="text-sm">
+            {round.proposal !== null && `The proposal of ${seatName(view, round.proposal.proposer)}: `}
+            {round.refused.detail}
+          </p>
         </Section>
       )}
     </>

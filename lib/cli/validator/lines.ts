@@ -37,7 +37,7 @@ export function lineOf(event: HeadlessEvent): string {
     case "round-failed": {
       const reasons = Object.entries(event.reasons).map(([reason, seats]) => `${reason} (seats ${seats.join(", ")})`);
       const waited = event.waitedFor ? ` waiting for ${seatWords(event.waitedFor.seat, event.waitedFor.name)}` : "";
-      return `round ${event.round} of height ${event.height} failed${waited}: ${reasons.join("; ")}`;
+      return `round ${event.round} of height ${event.height} failed${waited}: ${reasons.join("; ")}${rejectedWords(event)}`;
     }
     case "peer-up":
       return `link to ${seatWords(event.seat, event.validator)} is up`;
@@ -84,6 +84,14 @@ export function lineOf(event: HeadlessEvent): string {
     default:
       return unreachable(event);
   }
+}
+
+function rejectedWords({ rejected }: Extract<HeadlessEvent, { event: "round-failed" }>): string {
+  if (rejected === undefined) return "";
+  const proposal = `the proposal of ${seatWords(rejected.seat, rejected.name)}`;
+  return rejected.detail === undefined
+    ? `; other validators rejected ${proposal}, and their logs say why`
+    : `; ${proposal} was rejected: ${rejected.detail}`;
 }
 
 function setChangeLine({ from, validators, joined, left }: Extract<HeadlessEvent, { event: "validators" }>): string {

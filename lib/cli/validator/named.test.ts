@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
-import { drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
+import { block, drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { report } from "@/lib/validator/headless/events";
 import type { Session } from "@/lib/validator/session/session";
@@ -49,6 +49,17 @@ test.each([
   const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [why] } as const;
   const [line] = linesOf(entered(), ...facts, { type: "certified", certificate });
   expect(line?.split(":")[0]).toBe(`round 0 of height 1 failed${named}`);
+});
+
+test("a failed round names the proposer of a rejected block, and the cause if this node knows it", () => {
+  const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [3] } as const;
+  const failed = { type: "certified", certificate } as const;
+  const cause = { code: "clock-off", detail: "a clock is wrong", blockId: block(1).id };
+  const refused = { type: "refused", height: 1, round: 0, proposer: 2, ...cause } as const;
+  expect([linesOf(entered(), proposed(2), refused, failed), linesOf(entered(), proposed(2), failed)].flat()).toEqual([
+    "round 0 of height 1 failed: invalid-proposal (seats 1); the proposal of Cleo (seat 2) was rejected: a clock is wrong",
+    "round 0 of height 1 failed: invalid-proposal (seats 1); other validators rejected the proposal of Cleo (seat 2), and their logs say why",
+  ]);
 });
 
 test("a recovering validator logs each count of reported heights once", () => {

@@ -43,7 +43,15 @@ export function takeProposal(
   countProposal(context, proposal);
   const fault = proposalFault(context, bundle);
   if (fault !== undefined)
-    return note(context, { type: "refused", height, round, blockId, code: "wrong-proposer", detail: fault });
+    return note(context, {
+      type: "refused",
+      height,
+      round,
+      proposer: seat,
+      blockId,
+      code: "wrong-proposer",
+      detail: fault,
+    });
   if (roundOf(context, round).proposal !== null) return;
   draftRound(context, round).proposal = { proposal, from, asked: false };
   const { carriedFrom } = proposal;

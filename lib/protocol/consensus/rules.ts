@@ -10,6 +10,7 @@ import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { type NullifyReason, type SlotMessage, slotOf, type Unsigned } from "@/lib/protocol/chain/votes";
 import { awaitsAnswers, isValid } from "./blocks";
 import { deadlineMs } from "./clock";
+import { earlyMs, objectionTo, UNJUSTIFIED } from "./objections";
 import { carriable, isSkipped, revivalAt } from "./revival";
 import { enterRound, schedule, startGrace } from "./rounds";
 import { spread } from "./spread";
@@ -22,6 +23,7 @@ import {
   draftPhase,
   draftRound,
   emit,
+  note,
   roundOf,
   type StepContext,
 } from "./stepContext";
@@ -179,10 +181,9 @@ function allNullified(state: State, from: Round, until: Round): boolean {
 
 /** P15: whether the timestamp is acceptable. If it will be before the deadline, a timer checks it again then. */
 function isTimely(context: StepContext, blockId: BlockId): boolean {
-  const { tip, current } = context.state;
+  const { current } = context.state;
   const { table, now } = context;
-  const timestampMs = current.blocks.get(blockId)?.header?.timestampMs ?? Number.POSITIVE_INFINITY;
-  const early = timestampMs - Math.max(tip.timestampMs + 1, now.wallMs + table.params.maxDriftMs);
+  const early = earlyMs(context, blockId);
   if (early <= 0) return true;
   const leftMs = current.enteredAtMs + deadlineMs(table, current, current.round) - now.monotonicMs;
   if (early < leftMs && !current.phase.holdScheduled) {
@@ -197,9 +198,20 @@ function nullify(context: StepContext, seat: Seat, at: RoundState): boolean {
   const { height, round, phase } = context.state.current;
   if (at.mine.resolved !== null || !(phase.deadlinePassed || isGivenUp(context, at))) return false;
   const reason = phase.deadlinePassed ? reasonOf(context) : 6;
+  noteObjection(context, at);
   draftMine(context, round).resolved = "nullify";
   persist(context, { type: "nullify", height, round, seat, reason }, []);
   return true;
+}
+
+/** Says why this seat has not attested a valid block. The verdict on an invalid block has its own note. */
+function noteObjection(context: StepContext, { proposal: received, mine, attested }: RoundState): void {
+  if (received === null || mine.attested || attested !== null || !isValid(context, received.proposal.blockId)) return;
+  const { height, round, seat: proposer, blockId, carriedFrom } = received.proposal;
+  const objection = isJustified(context, carriedFrom, blockId)
+    ? carriedFrom === null && objectionTo(context, blockId)
+    : UNJUSTIFIED;
+  if (objection) note(context, { type: "refused", height, round, proposer, blockId, ...objection });
 }
 
 /** Whether a correct seat has nullified the round. */

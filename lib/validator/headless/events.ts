@@ -75,6 +75,8 @@ export type HeadlessEvent =
       readonly reasons: Readonly<Record<string, Seat[]>>;
       /** The validator whose commitment or proposal did not arrive. */
       readonly waitedFor?: Member;
+      /** The proposer whose block was rejected, with the cause if this node has rejected the block too. */
+      readonly rejected?: Member & { readonly code?: string; readonly detail?: string };
     }
   /** `validator` is the name of the validator in `seat`. */
   | {
@@ -134,6 +136,9 @@ interface Known {
   from: Height;
   /** The seat whose message the current round is waiting for, and the reason that voters give if it does not arrive. */
   leader: { readonly height: Height; readonly round: Round; readonly seat: Seat; readonly reason: string } | null;
+  /** The newest proposal, and the newest one that this node has rejected. */
+  proposed: Extract<TraceEvent, { type: "proposed" }> | null;
+  refused: Extract<TraceEvent, { type: "refused" }> | null;
 }
 
 /** Reports the events of a session from now on. */
@@ -142,7 +147,7 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
     for (const event of changes(state, before)) tell(event);
   });
   const milestoneOf = createMilestones();
-  const known: Known = { validators: [], from: 1, leader: null };
+  const known: Known = { validators: [], from: 1, leader: null, proposed: null, refused: null };
   let lastMode = "";
   for (const type of REPORTED)
     session.onEvent(type, (event) => {
@@ -162,6 +167,8 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
 }
 
 function learn(known: Known, event: TraceEvent): void {
+  if (event.type === "proposed") known.proposed = event;
+  if (event.type === "refused") known.refused = event;
   if (event.type === "began") [known.validators, known.from] = [event.table.validators, 1];
   else if (event.type === "sets") known.from = event.from;
   else if (event.type === "seated") [known.validators, known.from] = [event.validators, event.from];
@@ -183,6 +190,7 @@ const REPORTED = [
   "entered",
   "drawn",
   "proposed",
+  "refused",
   "disputed",
   "mode",
   "final",
@@ -351,5 +359,26 @@ function failedRound(
   // A node that has just connected lacks messages that the voters received, and must not blame their sender.
   const leader = isLed(known, certificate) ? known.leader : null;
   const waitedFor = membersOf(known.validators).find(({ seat }) => seat === leader?.seat && leader.reason in reasons);
-  return { event: "round-failed", height, round, reasons, ...(waitedFor && { waitedFor }) };
+  const rejected = rejectedIn(known, certificate, "invalid-proposal" in reasons);
+  return {
+    event: "round-failed",
+    height,
+    round,
+    reasons,
+    ...(waitedFor && { waitedFor }),
+    ...(rejected && { rejected }),
+  };
+}
+
+function rejectedIn(
+  known: Known,
+  { height, round }: { readonly height: Height; readonly round: Round },
+  isInvalid: boolean,
+) {
+  const ofRound = <T extends Known["proposed" | "refused"]>(event: T) =>
+    event?.height === height && event.round === round ? event : null;
+  const refused = ofRound(known.refused);
+  const proposer = refused?.proposer ?? (isInvalid ? ofRound(known.proposed)?.proposer : undefined);
+  const member = membersOf(known.validators).find(({ seat }) => seat === proposer);
+  return member && { ...member, ...(refused && { code: refused.code, detail: refused.detail }) };
 }

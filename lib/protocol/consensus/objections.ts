@@ -1,0 +1,30 @@
+/** Why a seat does not attest a block that is valid (P8, P15, P38), in words for the log and the page. */
+import type { BlockId } from "@/lib/protocol/chain/ids";
+import { awaitsAnswers } from "./blocks";
+import type { StepContext } from "./stepContext";
+
+export const UNJUSTIFIED = {
+  code: "unjustified",
+  detail: "the certificates of earlier rounds that justify it have not arrived",
+};
+
+/** The objection to a fresh block, or null. */
+export function objectionTo(context: StepContext, blockId: BlockId): typeof UNJUSTIFIED | null {
+  if (earlyMs(context, blockId) > 0) {
+    const aheadMs = Math.round(timestampOf(context, blockId) - context.now.wallMs);
+    const detail = `its timestamp is ${aheadMs} ms ahead of this validator's clock, and maxDriftMs is ${context.table.params.maxDriftMs}, so the proposer's clock or this validator's clock is wrong`;
+    return { code: "clock-off", detail };
+  }
+  return awaitsAnswers(context, blockId)
+    ? { code: "unanswered", detail: "this validator's answers to earlier sealed transactions do not allow it yet" }
+    : null;
+}
+
+/** P15: the time until the block's timestamp is acceptable. */
+export function earlyMs(context: StepContext, blockId: BlockId): number {
+  const { state, table, now } = context;
+  return timestampOf(context, blockId) - Math.max(state.tip.timestampMs + 1, now.wallMs + table.params.maxDriftMs);
+}
+
+const timestampOf = ({ state }: StepContext, blockId: BlockId): number =>
+  state.current.blocks.get(blockId)?.header?.timestampMs ?? Number.POSITIVE_INFINITY;
