@@ -8,7 +8,7 @@ import { seatDelays } from "@/lib/trace/lateness";
 import type { View } from "@/lib/trace/view";
 import { connectedSeats } from "@/lib/validator/headless/attendance";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import { clockAheadMs, missingIn, REASONS, stuckIn, type Vitals, whyNotReady } from "./readiness";
+import { clockAheadMs, isDiskFull, missingIn, REASONS, stuckIn, type Vitals, whyNotReady } from "./readiness";
 
 export interface ValidatorMetrics {
   readonly contentType: string;
@@ -48,7 +48,7 @@ const GAUGES: readonly (readonly [
   ],
   ["mempool_transactions", "Pending transactions in the mempool", ({ pool }) => pool.waiting],
   ["own_pending_transactions", "Transactions that were accepted here and are not final", ({ pool }) => pool.own],
-  ["disk_full", "1 while the validator refuses transactions for lack of disk space", ({ storageFull }) => storageFull],
+  ["disk_full", "1 while the validator or its executor lacks disk space", (_, vitals) => isDiskFull(vitals)],
   [
     "log_used_ratio",
     "Used part of the log's limit, from 0 to 1",

@@ -4,7 +4,7 @@ import { block, counted, entered, IDLE, peerUp, tableOf, viewOf } from "@/lib/tr
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_SEAT } from "@/lib/trace/view";
 import { missingWords } from "@/lib/validator/headless/attendance";
-import { clockAheadMs, missingIn, NO_VITALS, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
+import { clockAheadMs, isDiskFull, missingIn, NO_VITALS, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
 import { DUTIES, executing, STUCK, vitalsAfter } from "./testing";
 
 const WELL = vitalsAfter([]);
@@ -16,7 +16,7 @@ const observer = (why: Extract<Mode, { type: "observing" }>["why"]): Vitals =>
 const withClocks = (...offsMs: (number | null)[]): Vitals =>
   vitalsAfter([], { seats: offsMs.map((clockOffMs) => ({ ...EMPTY_SEAT, clockOffMs })) });
 const LOADING = executing({ waiting: "it loads a snapshot" }, { height: null });
-const FAILED = executing({}, { failure: "the disk is full" });
+const FAILED = executing({}, { failure: "the engine has trapped" });
 const lagging = (lateMs: number): Vitals => executing({}, { lateMs });
 const settling = (l1LateMs: number, bridge: Partial<BridgeView> = {}): Vitals =>
   executing({ bridge: { deadlineSeconds: 604_800, isFrozen: false, ...bridge } as BridgeView }, { l1LateMs });
@@ -88,6 +88,20 @@ test("an executor that has failed makes its validator unhealthy, and one that is
   const alone = (vitals: Vitals): Vitals => ({ ...vitals, view: { ...vitals.view, peers: [] } });
   const reasons = [alone(FAILED), LOADING, alone(LOADING), lagging(60_000)].map((each) => whyUnhealthy(each)?.reason);
   expect(reasons).toEqual(["executor-failed", undefined, undefined, undefined]);
+});
+
+test.each([
+  ["is almost full", vitalsAfter([], { storageFull: true })],
+  ["has stopped the validator", inMode({ type: "stopped", code: "storage-quota", detail: "full" })],
+  ["has stopped the executor", executing({}, { status: null, failure: "database or disk is full" })],
+  ["has stopped the executor with another error", { ...FAILED, view: { ...FAILED.view, storageFull: true } }],
+])("a disk that %s fails readiness and is reported, but passes the liveness check", (_, vitals) => {
+  expect([whyUnhealthy(vitals), isDiskFull(vitals), reasonsOf(vitals).length > 0]).toEqual([null, true, true]);
+});
+
+test("a locked store passes the liveness check, and a failed store does not", () => {
+  const reasonOf = (code: string) => whyUnhealthy(inMode({ type: "stopped", code, detail: "" }))?.reason;
+  expect(["storage-blocked", "storage-failed"].map(reasonOf)).toEqual([undefined, "stopped"]);
 });
 
 test("a table that stands makes no validator unhealthy, and names the validators that it waits for", () => {

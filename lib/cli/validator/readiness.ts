@@ -50,11 +50,23 @@ export interface Unready {
 
 /**
  * Why the validator or its executor does not run; null if both do. A missing quorum is no reason, because a restart won't
- * help, and neither is an executor that is loading its state.
+ * help. Neither is an executor that is loading its state, a full disk or a locked store: the validator resumes by itself.
  */
 export function whyUnhealthy(vitals: Vitals): Unready | null {
-  return whyEnded(vitals) ?? whyNotReady(vitals).find(({ reason }) => reason === "executor-failed") ?? null;
+  if (isStoppedBy(vitals, "storage-quota") || isStoppedBy(vitals, "storage-blocked")) return null;
+  const ended = whyEnded(vitals);
+  if (ended !== null || isDiskFull(vitals)) return ended;
+  return whyNotReady(vitals).find(({ reason }) => reason === "executor-failed") ?? null;
 }
+
+/** The disk is almost full, or a write of the validator or of its executor has found it full. */
+export const isDiskFull = (vitals: Vitals): boolean =>
+  vitals.view.storageFull ||
+  isStoppedBy(vitals, "storage-quota") ||
+  /SQLITE_FULL|ENOSPC|EDQUOT|disk is full/.test(vitals.execution?.failure ?? "");
+
+const isStoppedBy = ({ view: { mode } }: Vitals, code: string): boolean =>
+  mode.type === "stopped" && mode.code === code;
 
 function whyEnded({ view: { mode } }: Vitals): Unready | null {
   if (mode.type === "halted")
