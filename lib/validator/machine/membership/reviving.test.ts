@@ -8,7 +8,7 @@ import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attested, nullifyVote, status } from "@/lib/protocol/consensus/testing/testMessages";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { createTestNode, effectsOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
-import { stuckOf } from "./reviving";
+import { revivalFault, stuckOf } from "./reviving";
 
 const OTHERS = [0, 2, 3];
 const BLANK: Standing = {
@@ -102,6 +102,16 @@ test("a table is stuck if a promise and a revival that left a validator out spli
   survivor.hear(2, { ...BLANK, bound });
   survivor.hear(3, { ...BLANK, bound: { ...bound, isOpen: false } });
   expect(stuckOf(survivor.node)).toEqual({ lost: [], apart: [1, 3], absent: [], isCertain: true });
+});
+
+test("a liar that claims to have opened a plan cannot prevent a revival without it", () => {
+  const survivor = promising();
+  const { node, table } = survivor;
+  const bound = { height: 1, round: 2, finalRound: null, isOpen: true, wasLost: false };
+  for (const seat of OTHERS) survivor.hear(seat, { ...BLANK, bound });
+  const liar = present(table.validators[0], "seat 0").signingKey;
+  expect(revivalFault(node, node.core.tip.id, [])).toMatch(/not stuck/);
+  expect(revivalFault(node, node.core.tip.id, [liar])).toBeUndefined();
 });
 
 /** All four have opened the plan for round 2, and have then nullified that round. */

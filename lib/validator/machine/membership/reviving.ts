@@ -49,14 +49,17 @@ export interface Stuck {
   readonly isCertain: boolean;
 }
 
-/** Null unless lost memory or an earlier revival keeps the linked validators from being a quorum. */
-export function stuckOf(node: NodeState): Stuck | null {
+/**
+ * Null unless lost memory or an earlier revival keeps the linked validators from being a quorum.
+ * @param without count as absent even if they are linked, because a liar can claim that it votes, and so hide that the table is stuck
+ */
+export function stuckOf(node: NodeState, without: readonly PublicKey[] = []): Stuck | null {
   const { table, core, sync, peers } = node;
   if (sync.goal > core.tip.height || isBelowCheckpoint(node) || !hasWindow(node)) return null;
   const own = heldSeat(node);
   const linked = new Map<Seat, Partial<Pick<Standing, "lostUntil" | "bound">>>();
-  for (const { seat, network, standing = {} } of peers.values())
-    if (seat !== null && network === "ours") linked.set(seat, standing);
+  for (const { seat, key, network, standing = {} } of peers.values())
+    if (seat !== null && network === "ours" && !without.some((named) => named === key)) linked.set(seat, standing);
   if (own !== null) linked.set(own, { lostUntil: lostUntilOf(node), bound: boundOf(node) });
   const seats = [...table.validators.keys()];
   const lost = seats.filter((seat) => (linked.get(seat)?.lostUntil ?? 0) > core.current.height);
@@ -93,7 +96,8 @@ function lacksKeptBlock({ core: { revival, current } }: NodeState): boolean {
 /** Why this validator refuses its operator's request for a revival after this block, or undefined. */
 export function revivalFault(node: NodeState, tipId: BlockId, without: readonly PublicKey[]): string | undefined {
   const { table, core, signingKey } = node;
-  if (stuckOf(node) === null) return "got a table that is not stuck, want one that lost stores keep from a quorum";
+  if (stuckOf(node, without) === null)
+    return "got a table that is not stuck, want one that lost stores keep from a quorum";
   if (tipId !== core.tip.id) return `got block ${tipId}, want this validator's newest block, ${core.tip.id}`;
   if (without.some((key) => key === signingKey || seatOf(table, key) === null))
     return "got an absent key that is not another validator's, want a current validator";
