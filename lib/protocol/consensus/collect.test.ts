@@ -67,6 +67,9 @@ describe("P35: a seat votes", () => {
     seat.store();
     expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(2) }))).toEqual([]);
     expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(PROPOSER) }))).toMatchObject([{ type: "attest" }]);
+    seat.dispatch({ type: "peerUp", peer: peerOf(PROPOSER), seat: PROPOSER });
+    seat.dispatch({ type: "near", peer: peerOf(PROPOSER) });
+    expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(PROPOSER) }))).toEqual([]);
   });
 
   test("to everybody now and then, so that it is not taken for gone", () => {

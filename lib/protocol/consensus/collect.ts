@@ -68,7 +68,8 @@ export const isCollector = (context: StepContext, peer: PeerId): boolean =>
  */
 export function voteToAll(context: StepContext): void {
   const { current } = context.state;
-  if (current.decision !== null) return;
+  // P23: once in a round, however often the proposer connects and disconnects.
+  if (current.decision !== null || current.phase.isUncollected) return;
   draftPhase(context).isUncollected = true;
   for (const vote of current.own)
     if (vote.type !== "propose" && vote.round === current.round)

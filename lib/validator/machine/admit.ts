@@ -97,6 +97,8 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
   const peer = node.peers.get(from);
   if (peer === undefined) return UNKNOWN_PEER;
   if (signedGenesis === null) return "deliver";
+  // P23: a peer that has left this network returns only on a new link, or it could get the welcome of a new peer for every hello.
+  if (peer.network === "other" && node.core.peers.has(from)) return UNKNOWN_PEER;
   // Skip hashing the genesis if both peers run in one process and share the genesis object, as in the sandbox. With 64
   // validators, hashing once per pair of peers would take seconds.
   if (signedGenesis.genesis === node.table.genesis) return "deliver";

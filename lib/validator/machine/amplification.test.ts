@@ -1,11 +1,15 @@
 /** P23: a peer that repeats itself, or connects again and again, cannot make a node flood its other peers. */
 import { expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { PublicKey, SetHash } from "@/lib/protocol/chain/ids";
 import { DEDUP_WINDOW, type Params } from "@/lib/protocol/chain/params";
+import { NO_CONSENT } from "@/lib/protocol/chain/seatChange";
+import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
+import { admit } from "./admit";
 import type { NodeEffect } from "./state/effect";
+import { RELAY_RATE } from "./state/seatingState";
 import { createTestNode, sentTo, type TestNode } from "./testing/testNode";
 
 const BYSTANDER = 2;
@@ -51,4 +55,32 @@ test("P23: a validator's vouch greets only the peer that could not read before",
   const seated = validator.table.validators.map(({ signingKey }) => signingKey);
   const effects = [[GUEST_KEY], seated, []].flatMap((vouched) => validator.hear(0, { ...standing, vouched }));
   expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
+});
+
+test("P23: a peer that connects again for each seat request gets no more of them passed on", () => {
+  const validator = linkedValidator();
+  const removal = { type: "remove", before: validator.table.setHash as SetHash, seat: 3 } as const;
+  function askOnNewLink(until: number): NodeEffect[] {
+    const ask = { type: "ask", change: { ...removal, until }, consent: NO_CONSENT } as const;
+    return [
+      ...validator.link(3),
+      ...validator.hear(3, ask),
+      ...validator.dispatch({ type: "peerDown", peer: peerOf(3) }),
+    ];
+  }
+  const flood = Array.from({ length: 100 }, (_, at) => askOnNewLink(100 + at)).flat();
+  expect(typesTo(flood, BYSTANDER)).toEqual(Array(RELAY_RATE.burst).fill(["ask", "status"]).flat());
+  validator.wait(1_000);
+  expect(typesTo(askOnNewLink(200), BYSTANDER)).toEqual(["ask", "status"]);
+});
+
+test("P23: a peer that has changed to another network is not welcomed again on the same link", () => {
+  const validator = linkedValidator();
+  connect(validator);
+  const { node, signedGenesis } = validator;
+  const foreign = { ...signedGenesis, genesis: { ...signedGenesis.genesis, name: "another table" } };
+  const admissions = [signedGenesis, foreign, signedGenesis].map((sealed) =>
+    admit(node, GUEST, { type: "hello", sealed }, 0),
+  );
+  expect(admissions).toMatchObject(["deliver", { code: "wrong-network" }, { code: "wrong-network" }]);
 });

@@ -1,7 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
-import { BURST_MAX, createAllowances, MESSAGES_PER_SECOND, SLICE_MS } from "./allowance";
+import { fullBucket } from "@/lib/base/tokenBucket";
+import type { Standing } from "@/lib/protocol/chain/standing";
+import { BURST_MAX, chargeStanding, createAllowances, MESSAGES_PER_SECOND, SLICE_MS, takeMessage } from "./allowance";
 import type { Clock } from "./timers";
 
 const [ADA, BEN] = ["ada", "ben"] as PeerId[] as [PeerId, PeerId];
@@ -137,4 +139,15 @@ describe("P23: the allowance of a neighbour", () => {
       { numRuns: 50 },
     );
   });
+});
+
+test.each([
+  ["its standing", (nonce: number) => ({ lostUntil: nonce }), 51],
+  ["its report", (nonce: number) => ({ revival: { report: { nonce } } }), 201],
+])("P23: a peer that keeps changing %s pays for each change", (_, standingOf, cost) => {
+  const allowance = fullBucket();
+  let changes = 0;
+  for (let nowMs = takeMessage(allowance, 0); nowMs < 60_000; nowMs += takeMessage(allowance, nowMs))
+    chargeStanding(allowance, standingOf(changes) as Standing, standingOf(++changes) as Standing);
+  expect(changes / ((BURST_MAX + 60 * MESSAGES_PER_SECOND) / cost)).toBeCloseTo(1, 1);
 });

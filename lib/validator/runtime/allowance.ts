@@ -6,6 +6,8 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import { fullBucket, spend, type TokenBucket, type TokenRate } from "@/lib/base/tokenBucket";
+import type { Priority } from "@/lib/port/mesh";
+import type { Standing } from "@/lib/protocol/chain/standing";
 import type { Clock } from "./timers";
 
 /**
@@ -17,8 +19,10 @@ export const MESSAGES_PER_SECOND = 400;
 export const BURST_MAX = 2_000;
 const RATE: TokenRate = { burst: BURST_MAX, perSecond: MESSAGES_PER_SECOND };
 /** P41: a changed standing can cause a write, a trace event and messages to every peer. Honest standings change rarely. */
-export const STANDING_COST = 50;
-/** How long a peer waits after using up its allowance. Its messages are then processed in batches. */
+const STANDING_COST = 50;
+/** P43: a new report can make every participant send two changed standings, so it costs twice as much as those two. */
+const REPORT_COST = 4 * STANDING_COST;
+/** The least time that a peer waits after using up its allowance. Its messages are then processed in batches. */
 const WAIT_MS = 250;
 /**
  * After one peer's messages have been processed for this long without a break, that peer pauses for the same time. The
@@ -40,8 +44,8 @@ export interface Allowances {
    * per peer may be pending.
    */
   take(peer: PeerId): Promise<void> | null;
-  /** Spends more of the allowance, for a message that has turned out to be costly. */
-  charge(peer: PeerId, messages: number): void;
+  /** See {@link chargeStanding}. */
+  charge(peer: PeerId, before: Standing | undefined, after: Standing | undefined): void;
   drop(peer: PeerId): void;
 }
 
@@ -95,15 +99,33 @@ export function createAllowances(clock: Clock, onLimited: (peer: PeerId) => void
     },
     take(peer) {
       const allowance = refilled(peer);
-      allowance.tokens--;
-      if (allowance.tokens >= 0) return null;
+      const waitMs = takeMessage(allowance, allowance.atMs);
+      if (waitMs === 0) return null;
       if (!allowance.isLimited) onLimited(peer);
       allowance.isLimited = true;
-      return wait(allowance, WAIT_MS);
+      return wait(allowance, waitMs);
     },
-    charge(peer, messages) {
-      refilled(peer).tokens -= messages;
-    },
+    charge: (peer, before, after) => chargeStanding(refilled(peer), before, after),
     drop: (peer) => void allowances.delete(peer),
   };
 }
+
+/** Spends one message of a peer's allowance, and returns how long the message must wait. The simulator calls this too. */
+export function takeMessage(allowance: TokenBucket, nowMs: number): number {
+  const left = spend(allowance, RATE, 1, nowMs);
+  return left >= 0 ? 0 : Math.max(WAIT_MS, Math.ceil((-1_000 * left) / MESSAGES_PER_SECOND));
+}
+
+/** Spends more if a message has replaced the peer's standing. The state machine keeps a standing only if it has changed. */
+export function chargeStanding(
+  allowance: TokenBucket,
+  before: Standing | undefined,
+  after: Standing | undefined,
+): void {
+  if (after === undefined || after === before) return;
+  const [was, is] = [before, after].map((standing) => JSON.stringify(standing?.revival?.report));
+  allowance.tokens -= is === undefined || is === was ? STANDING_COST : REPORT_COST;
+}
+
+/** Among a peer's waiting messages, those of these lanes go first, as they do on the link. */
+export const isUrgentLane = (priority: Priority): boolean => priority === "control" || priority === "votes";

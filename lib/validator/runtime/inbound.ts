@@ -22,7 +22,7 @@ import {
   pastCertificate,
   WAITS,
 } from "@/lib/validator/machine/admit";
-import { STANDING_COST } from "./allowance";
+import { isUrgentLane } from "./allowance";
 import { blame, compare, dispatch } from "./perform";
 import { halt, type Received, type ValidatorRuntime } from "./validatorRuntime";
 
@@ -92,9 +92,7 @@ function mostUrgent(queue: Received[] = []): Received | undefined {
   return queue[0];
 }
 
-const isUrgent = (received: Received): boolean => received.type === "decoded" || URGENT.has(received.priority);
-
-const URGENT: ReadonlySet<Priority> = new Set(["control", "votes"]);
+const isUrgent = (received: Received): boolean => received.type === "decoded" || isUrgentLane(received.priority);
 
 /** Resolves when the message may be processed; null means at once. A reconsidered message is not rate-limited twice. */
 function delayOf({ pause, allowances }: ValidatorRuntime, peer: PeerId, { type }: Received): Promise<unknown> | null {
@@ -172,10 +170,9 @@ function accept(
 ): void {
   const { watch, node } = runtime.deps;
   watch.message({ direction: "in", peer, message, bytes, verified });
+  const before = node.peers.get(peer)?.standing;
   dispatch(runtime, { type: "message", from: peer, message });
-  // The state machine keeps a standing only if it has changed.
-  if (message.type === "standing" && node.peers.get(peer)?.standing === message)
-    runtime.allowances.charge(peer, STANDING_COST);
+  if (message.type === "standing") runtime.allowances.charge(peer, before, node.peers.get(peer)?.standing);
   watch.handled();
 }
 

@@ -9,6 +9,7 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { remember } from "@/lib/base/recent";
+import { spend, tokensAt } from "@/lib/base/tokenBucket";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { ChangeId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
@@ -27,7 +28,7 @@ import { type Context, feed, neighbours, seatedPeers, sendTo, trace } from "@/li
 import type { SeatingPurpose } from "@/lib/validator/machine/state/effect";
 import { isStranded } from "@/lib/validator/machine/state/logRoom";
 import { ballotOf, noteRequests, requestsOf, scopeAfter } from "@/lib/validator/machine/state/requestState";
-import { ASK_HEIGHTS_MAX, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
+import { ASK_HEIGHTS_MAX, type Ask, LAG_MAX, RELAY_RATE } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { isAway, LOOK_MS, minds, silentSince, votingSeats, welcome } from "./absence";
 import { isAskedBy, keepAsk, keysOf } from "./asks";
@@ -71,17 +72,26 @@ function takeAsk(context: Context, from: PeerId | null, message: Extract<SeatMes
   if (!isFirstHand && earlier.some(([, ask]) => isKept(ask.change))) return;
   for (const [other] of earlier) asks.delete(other);
   if (earlier.length === 0) inviteAgain(context, change);
-  keepAsk(node, id, { change, consent, approvals: new Map() });
-  sendTo(
-    context,
-    neighbours(context).filter((peer) => peer !== from),
-    message,
-  );
-  // P14: leave idle mode (one block per minute), because a newcomer is approved only after several more blocks.
-  feed(context, { type: "rouse" });
+  const isQuiet = from !== null && !mayRelay(context);
+  keepAsk(node, id, { change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
+  if (!isQuiet) {
+    sendTo(context, othersThan(context, from), message);
+    // P14: leave idle mode (one block per minute), because a newcomer is approved only after several more blocks.
+    feed(context, { type: "rouse" });
+  }
   tellStandIns(context);
   lookAtAsks(context);
 }
+
+/** P23: a newcomer does not depend on the relay, because it repeats its request to every validator that can approve it. */
+function mayRelay({ node: { seating }, now }: Context): boolean {
+  if (tokensAt(seating.relayed, RELAY_RATE, now.monotonicMs) < 1) return false;
+  spend(seating.relayed, RELAY_RATE, 1, now.monotonicMs);
+  return true;
+}
+
+const othersThan = (context: Context, from: PeerId | null): PeerId[] =>
+  neighbours(context).filter((peer) => peer !== from);
 
 const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
   a.type === "remove" || b.type === "remove"
@@ -102,11 +112,8 @@ function takeApproval(context: Context, from: PeerId | null, id: ChangeId, appro
   // one.
   if (ask === undefined || (held !== undefined && (held.vouched || !approval.vouched))) return;
   ask.approvals.set(approval.seat, approval);
-  sendTo(
-    context,
-    neighbours(context).filter((peer) => peer !== from),
-    { type: "approval", id, approval },
-  );
+  // `repeatAsks` sends this validator's own approval of a quiet request.
+  if (!ask.isQuiet) sendTo(context, othersThan(context, from), { type: "approval", id, approval });
   tellStandIns(context);
   lookAtAsks(context);
   gather(context, id, ask);

@@ -37,6 +37,8 @@ export interface SeatingState {
   readonly invitations: Map<Seat, Seat>;
   /** The rate limiter for this node's own seat requests. */
   readonly bucket: TokenBucket;
+  /** The rate limiter for the seat requests that this node passes on, from all peers together. */
+  readonly relayed: TokenBucket;
   timerScheduled: boolean;
   /** P36: set if this node's keys may have voted with another store, so that a seat it gets may not be new to them. */
   mayHaveVoted?: boolean;
@@ -49,6 +51,8 @@ export interface Ask {
   readonly change: SeatChange;
   readonly consent: Bytes;
   readonly approvals: Map<Seat, Approval>;
+  /** Set if the request came in above {@link RELAY_RATE}. The node then passes on neither the request nor its approvals. */
+  readonly isQuiet?: true;
   /**
    * The IDs of the transactions that this validator accepted from clients and that are not final yet. If `change`
    * removes or replaces this validator, the validator does not approve the change until this list is empty.
@@ -74,6 +78,8 @@ export const ASKS_MAX = 8;
  * change and one after it.
  */
 export const ASK_RATE = { burst: 2 * ASKS_MAX, perSecond: 0.2 } as const;
+/** P23: a peer gets a new {@link ASK_RATE} with each link, so the node also limits what it passes on for all peers together. */
+export const RELAY_RATE = { burst: 4 * ASKS_MAX, perSecond: 1 } as const;
 /**
  * P31: how many blocks a newcomer may lag behind the tip and still be approved. Some lag must be allowed, because a
  * newcomer is always a few blocks behind under load.
@@ -97,5 +103,6 @@ export const createSeatingState = (nowMs: number): SeatingState => ({
   own: null,
   invitations: new Map(),
   bucket: fullBucket(),
+  relayed: fullBucket(),
   timerScheduled: false,
 });
