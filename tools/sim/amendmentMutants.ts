@@ -71,6 +71,11 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
     inMachine("state/readers", "needsUpgrade(node) && peer.level <", "peer.level <"),
     inMachine("state/readers", "table.isAmended === true ||", "table.isAmended !== false ||"),
   ),
+  bug(
+    "amendment: each rise of a peer's level is answered with a broadcast",
+    inMachine("peers", " || level <= peer.level"),
+    inMachine("peers", '{ type: "tellHeight", peer: from }', '{ type: "tellHeight" }'),
+  ),
   bug("readers: any proven key may read", inMachine("state/readers", "listed === provenKey", "provenKey !== null")),
   bug(
     "revival: forgets a block that one survivor voted to finalize",
@@ -97,6 +102,10 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
   bug(
     "revival: no second recovery after a change of the set",
     inProtocol("consensus/memory", "(isRevived || (voteFloor", "((isRevived && false) || (voteFloor"),
+  ),
+  bug(
+    "revival: a liar that claims to vote prevents the revival without it",
+    inReviving(" && !without.some((named) => named === key)"),
   ),
   bug("revival: an unfinished one is not reported as stuck", inReviving("lost.length + apart.length", "lost.length")),
   bug(

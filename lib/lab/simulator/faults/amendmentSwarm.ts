@@ -1,22 +1,21 @@
 /**
  * Draws runs about amendments, readers and revivals (P40 to P43). Each is a run about the window (windowSwarm.ts) with operators
- * (hosts/operators.ts), and has one of four stories.
+ * (hosts/operators.ts), and has one of five stories.
  */
-import type { AmendmentDials, Dials, LossDials, Topic } from "@/lib/lab/simulator/world/dials";
+import type { AmendmentDials, Dials, LossDials, RevivalLie, Topic } from "@/lib/lab/simulator/world/dials";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { withPeople } from "./seatingSwarm";
 import { windowDials } from "./windowSwarm";
 
-const STORIES = [amending, reviving, removing, reviving, amending, rotating, reviving] as const;
+const STORIES = [amending, reviving, removing, reviving, amending, rotating, revivingWithLiar] as const;
 const TOPICS: readonly Topic[] = ["timing", "sizes", "sealing", "submitters", "readers", "readers", "invalid"];
 const KIB = 1024;
 
 export function amendmentsOf(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "amendments");
   const story = STORIES[seed % STORIES.length] ?? amending;
-  const size =
-    seats ?? pick(random, story === amending || story === reviving ? [3, 4, 4, 4, 4, 5, 7] : [4, 4, 5, 5, 7]);
+  const size = seats ?? pick(random, sizesOf(story));
   const plain = windowDials(seed, size);
   const { window, params, weak } = plain;
   const topics = shuffled(random, TOPICS).slice(0, integer(random, 1, 3));
@@ -31,7 +30,19 @@ export function amendmentsOf(seed: number, seats?: number): Dials {
     ...(window && { window: { ...window, burstEveryMs: 600, faultEveryMs: 1_500 } }),
     ...(topics.includes("sealing") && size >= 4 && { envelopes: ENVELOPES }),
   };
-  return story(random, dials, { ...amendments, topics: topics.filter((it) => it !== "sealing" || dials.envelopes) });
+  const told = story(random, dials, {
+    ...amendments,
+    topics: topics.filter((it) => it !== "sealing" || dials.envelopes),
+  });
+  const hasObserver = story === amending;
+  const hasRepeater =
+    hasObserver || (told.amendments?.loss === undefined && told.weak.some(({ kind }) => kind === "liar"));
+  return hasRepeater ? { ...told, repeats: { everyMs: 300, hasObserver } } : told;
+}
+
+function sizesOf(story: (typeof STORIES)[number]): readonly number[] {
+  if (story === revivingWithLiar) return [4, 5, 5, 5, 7];
+  return story === amending || story === reviving ? [3, 4, 4, 4, 4, 5, 7] : [4, 4, 5, 5, 7];
 }
 
 const ENVELOPES = {
@@ -85,6 +96,42 @@ function reviving(random: Random, dials: Dials, amendments: AmendmentDials): Dia
   const grown = chance(random, 0.2) && loss.after !== "calm" ? joinable(dials, 1) : dials;
   const topics = loss.after === "calm" ? (["timing"] as const) : [...amendments.topics, "timing" as const];
   return { ...grown, weak: [], keyFiles: true, amendments: { ...amendments, topics, loss } };
+}
+
+const LIES: readonly RevivalLie[] = [
+  "hidden vote",
+  "invented vote",
+  "far round",
+  "two reports",
+  "restless",
+  "partial promise",
+];
+
+/** One validator lies, and n − q + 1 honest ones survive. A table that is too small for that loses its stores at a calm moment. */
+function revivingWithLiar(random: Random, dials: Dials, amendments: AmendmentDials): Dials {
+  const { seats, weak } = dials;
+  if (seats < 4) return reviving(random, dials, amendments);
+  const spare = seats - quorum(seats);
+  const [seat = 0, ...others] = shuffled(random, [...Array(seats).keys()]);
+  const drawn = lossOf(random, dials);
+  const isCalm = drawn.after === "calm" || seats < 2 * (spare + 1) + 1;
+  const doomed = isCalm ? others : others.slice(0, spare + 1);
+  const absent = !isCalm && spare > 1 && chance(random, 0.4) ? doomed.slice(0, 1) : [];
+  const loss: LossDials = {
+    ...drawn,
+    ...(isCalm && { after: "calm", again: 0 }),
+    lost: doomed.filter((each) => !absent.includes(each)),
+    absent,
+    liar: { seat, lie: pick(random, LIES), patienceMs: pick(random, [2_000, 5_000]) },
+  };
+  const behaviours = pick(random, [
+    [],
+    ["equivocate attestation", "equivocate finality", "equivocate proposal"],
+    ["withhold attestation", "withhold finality", "withhold nullification"],
+    ...weak.flatMap((it) => (it.kind === "liar" ? [it.behaviours] : [])),
+  ] as const);
+  const liar = { seat, kind: "liar", behaviours } as const;
+  return { ...dials, weak: [liar], keyFiles: true, amendments: { ...amendments, topics: ["timing"], loss } };
 }
 
 /** One newcomer, and no validator that leaves by chance. */

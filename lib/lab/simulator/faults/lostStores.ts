@@ -43,11 +43,13 @@ export function failAtVote(world: World, host: Host, vote: SlotMessage): void {
   if (isAwaited) startLoss(world, loss);
   // The survivors that a quorum does not need hear no attestation, so they do not vote for finality.
   else if (kind === "finality" && vote.type === "attest" && loss.isolates)
-    cutOff(world, survivorsOf(world, loss).slice(quorumOf(world.dials.seats) - loss.lost.length - loss.absent.length));
+    cutOff(world, survivorsOf(world, loss).slice(quorumOf(world.dials.seats) - unreliableIn(loss)));
 }
 
+const unreliableIn = ({ lost, absent, liar }: LossDials): number => lost.length + absent.length + (liar ? 1 : 0);
+
 const survivorsOf = ({ hosts }: World, { lost, absent }: LossDials): Host[] =>
-  hosts.filter(({ role, index }) => role === "seat" && !lost.includes(index) && !absent.includes(index));
+  hosts.filter(({ role, index, liar }) => role === "seat" && !liar && !lost.includes(index) && !absent.includes(index));
 
 function cutOff({ hosts, cut }: World, deaf: readonly Host[]): void {
   for (const to of deaf) for (const from of hosts) cut.add(`${from.index}>${to.index}`);

@@ -15,6 +15,7 @@ const SHORT_ROUND_MS = 2_000;
 const COUNTS = [0, 1, 1, 1, 1, 2, 2, 2, 3] as const;
 /** More observers than the requests for a seat that a validator keeps. Only short runs of small tables can afford them. */
 const CROWD = { count: 10, share: 0.15, seatsMax: 4 };
+const REPEATS_SHARE = 0.5;
 
 export function withProbe(seed: number, dials: Dials): Dials {
   const random = randomStream(seed, "probe");
@@ -26,5 +27,6 @@ export function withProbe(seed: number, dials: Dials): Dials {
     shuffled(random, OBSERVER_FAULTS).slice(0, integer(random, 2, 5)),
   );
   const attackEveryMs = Math.ceil(dials.params.roundMs * pick(random, [0.1, 0.3, 0.6]));
-  return { ...dials, probe: { faultyObservers, attackEveryMs } };
+  const repeats = chance(random, REPEATS_SHARE) && { everyMs: 2 * dials.params.roundMs, hasObserver: false };
+  return { ...dials, probe: { faultyObservers, attackEveryMs }, ...(repeats && { repeats }) };
 }

@@ -14,6 +14,8 @@ import { withFalseStamp } from "@/lib/lab/simulator/faults/falseStamps";
 import { forgedResponse } from "@/lib/lab/simulator/faults/forger";
 import { falsified } from "@/lib/lab/simulator/faults/historyFaults";
 import { failInRevival } from "@/lib/lab/simulator/faults/lostStores";
+import { overhear } from "@/lib/lab/simulator/faults/repeaters";
+import { withFalseReport } from "@/lib/lab/simulator/faults/revivalLies";
 import { send } from "@/lib/lab/simulator/network/network";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";
 import { retentionOf } from "@/lib/lab/simulator/oracle/pruning";
@@ -64,6 +66,7 @@ export function boot(world: World, host: Host): void {
   const restarted = host.incarnation > 0;
   host.incarnation++;
   host.busyUntilMs = 0;
+  host.inboxes.clear();
   const { signedGenesis, table } = world;
   const newcomer = host.key === null ? null : identityOf(host.key, `host ${host.index}`);
   const signingKey = newcomer?.signingKey ?? null;
@@ -94,16 +97,17 @@ export function boot(world: World, host: Host): void {
   if (host.paused !== null) recordMode(world, host);
 }
 
-/** Gives the validator an input and carries out the effects. */
-export function dispatch(world: World, host: Host, input: NodeInput): void {
+/** Gives the validator an input, carries out the effects, and returns them. */
+export function dispatch(world: World, host: Host, input: NodeInput): readonly NodeEffect[] {
   const { node } = host;
-  if (node === null) return;
+  if (node === null) return [];
   const witnessed = observe.before(world, host, input);
   const effects = host.liar ? handleAsLiar(world, host, input) : handle(node, input, instantOf(world, host));
   if (host.node !== null) noteSeat(world, host, host.node);
   perform(world, host, effects);
   observe.after(world, host, input, witnessed, effects);
   recordHandled(world, host);
+  return effects;
 }
 
 /** After a validator set change (P28) the host may have a different seat, or none. */
@@ -150,6 +154,7 @@ function act(world: World, host: Host, immediate: ImmediateAct): void {
   if (host.node === null) return;
   if (host.tampering !== null && immediate.type !== "forge") return tampered(world, host, host.tampering, immediate);
   const lies =
+    withFalseReport(world, host, immediate) ??
     withFalseStamp(world, host, immediate) ??
     atWindowEdge(world, host, immediate) ??
     withEnvelopeLies(world, host, immediate);
@@ -231,6 +236,7 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
   };
   switch (effect.type) {
     case "send":
+      overhear(world, host, effect.message);
       for (const to of effect.to) {
         recordMessage(world, host, { direction: "out", peer: to, message: effect.message, verified: null });
         send(world, host, to, effect.message);

@@ -8,6 +8,7 @@ import { crashAndReturn } from "@/lib/lab/simulator/faults/failures";
 import { loseWhenCalm } from "@/lib/lab/simulator/faults/lostStores";
 import { drawAmendment } from "@/lib/lab/simulator/faults/motionDraws";
 import { lieInStanding, replayApprovals, submitAtLimit } from "@/lib/lab/simulator/faults/motionLies";
+import { lieInRevival } from "@/lib/lab/simulator/faults/revivalLies";
 import { follows } from "@/lib/lab/simulator/oracle/access";
 import { isDone, isRival } from "@/lib/lab/simulator/oracle/motions";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
@@ -49,10 +50,13 @@ export function operate(world: World, number: number): void {
   loseWhenCalm(world);
   upgrade(world, amendments);
   if (!world.healed) agree(world, random, amendments);
+  lieInRevival(world);
+  if (haveAllAsked(world)) world.operators.askedAtMs ??= world.nowMs;
   const able = world.hosts.filter(({ node, paused, index }) => node && paused === null && !isOlder(world, index));
   const host = able[integer(random, 0, Math.max(0, able.length - 1))];
   if (!host?.node) return;
-  if (host.liar && chance(random, SHARE.lie)) return lieInStanding(world, random, host);
+  if (host.liar && amendments.loss === undefined && chance(random, SHARE.lie))
+    return lieInStanding(world, random, host);
   if (!world.healed && chance(random, SHARE.replay)) return replayApprovals(world, random, host, host.node);
   if (!world.healed && chance(random, SHARE.limit)) return submitAtLimit(world, random, host, host.node);
   if (host.seat === null) return;
@@ -109,21 +113,25 @@ function withdraw(world: World, random: Random, host: Host, { seating }: NodeSta
   dispatch(world, host, { type: "retract", id });
 }
 
+const haveAllAsked = ({ hosts }: World): boolean =>
+  hosts.every(({ role, liar, present, node }) => role !== "seat" || liar || !present || node?.seating.requests.revival);
+
 function revive(world: World, host: Host, node: NodeState): void {
   const { operators, dials, oracle } = world;
-  const stuck = stuckOf(node);
-  if (stuck === null) return;
-  if (stuck.isCertain) mark(world, "a table said that it was stuck");
   const loss = dials.amendments?.loss;
+  const { liar } = loss ?? {};
+  const shunned = liar && world.nowMs - (operators.askedAtMs ?? world.nowMs) > liar.patienceMs ? [liar.seat] : [];
+  const without = [...(loss?.absent ?? []).filter((key) => !world.hosts[key]?.present), ...shunned]
+    .map((key) => signerOf(key).publicKey)
+    .filter((key) => node.table.validators.some(({ signingKey }) => signingKey === key))
+    .sort();
+  const stuck = stuckOf(node, without);
+  if (stuck === null || host.index === liar?.seat) return;
+  if (stuck.isCertain) mark(world, "a table said that it was stuck");
   // Without a loss a liar has made the table look stuck, and only one operator believes it.
   if (loss === undefined && host.index !== 0) return;
   // With too few survivors, the operators first connect the observer that has the newest blocks.
   if (loss?.after === "calm" && node.core.tip.height < oracle.chain.size) return;
-  const without = (loss?.absent ?? [])
-    .filter((key) => !world.hosts[key]?.present)
-    .map((key) => signerOf(key).publicKey)
-    .filter((key) => node.table.validators.some(({ signingKey }) => signingKey === key))
-    .sort();
   const isAsked = node.seating.requests.revival?.report.without.join() === without.join();
   if (isAsked && world.nowMs - operators.revivedAtMs < PATIENCE_MS) return;
   dispatch(world, host, { type: "wish", wish: { type: "revive", tipId: node.core.tip.id, without } });

@@ -173,6 +173,9 @@ export const MARKS = [
   "a revival kept a block that changes the set",
   "a revival had forgotten votes at the next height",
   "a revived validator voted",
+  "a table was revived with a participant that lied",
+  "a table was revived without a liar that kept running",
+  "a faulty peer used up its message allowance",
   "an empty block became final",
   "a block was full",
 ] as const;

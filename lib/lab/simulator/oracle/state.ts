@@ -1,6 +1,7 @@
 /** The oracle's records of a run: plain data that no validator sees. */
 
 import type { Bytes } from "@/lib/base/bytes";
+import type { TokenBucket } from "@/lib/base/tokenBucket";
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -231,6 +232,8 @@ export interface FinalBook {
 
 /** The oracle's record of one host since the host last started. */
 export interface HostBook {
+  /** S37: the host's messages to third parties, by their cause (amplification.ts). */
+  readonly echoes: Map<string, TokenBucket>;
   readonly admission: AdmissionBook;
   height: Height;
   round: Round;
@@ -322,6 +325,7 @@ export function heightBook({ heights }: Oracle, height: Height): HeightBook {
 }
 
 export const freshHostBook = (): HostBook => ({
+  echoes: new Map(),
   admission: { requests: new Map(), serial: 0, newest: new Map(), passedBy: new Map(), fullAtHeight: null },
   height: 0,
   round: 0,

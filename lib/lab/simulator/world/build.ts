@@ -5,6 +5,7 @@ import { scheduleEnvelopes } from "@/lib/lab/simulator/faults/envelopeSenders";
 import type { FaultName } from "@/lib/lab/simulator/faults/faultNames";
 import { scheduleAttack } from "@/lib/lab/simulator/faults/faultyObservers";
 import { scheduleHistoryFault } from "@/lib/lab/simulator/faults/historyFaults";
+import { scheduleRepeat } from "@/lib/lab/simulator/faults/repeaters";
 import { startWindowFaults } from "@/lib/lab/simulator/faults/windowFaults";
 import { genesisDisk, markedDisk } from "@/lib/lab/simulator/hosts/disk";
 import { boot } from "@/lib/lab/simulator/hosts/host";
@@ -55,7 +56,7 @@ export function createWorld(seed: number, dials: Dials, options: RunOptions = {}
     acting: null,
     epochs: 0,
     oracle: createOracle(options.judging ?? true, firstSet(table)),
-    operators: { plans: [], hasFailed: false, losses: 0, revivedAtMs: 0, upgradedEpoch: null },
+    operators: { plans: [], hasFailed: false, losses: 0, revivedAtMs: 0, askedAtMs: null, upgradedEpoch: null },
     counts: new Map(),
     faults: new Map(),
     marks: new Map(),
@@ -101,6 +102,8 @@ function seatHosts(world: World): void {
     const key = asks && injectFault(world, "unvouched seat request", `host ${hosts.length}`) ? hosts.length : null;
     hosts.push({ ...createHost(world, hosts.length, key, "faultyObserver"), seat: null, liar: true, observerFaults });
   }
+  if (dials.repeats?.hasObserver)
+    hosts.push({ ...createHost(world, hosts.length, null, "faultyObserver"), liar: true });
   if (dials.forgery) hosts.push({ ...createHost(world, hosts.length, null, "forger"), liar: true, ...absent });
 }
 
@@ -147,6 +150,8 @@ function createHost(world: World, index: number, key: number | null, role: Host[
     clock: { offsetMs: integer(random, -Math.floor(offsetMs), Math.floor(offsetMs)), rate },
     cpuMs: isSlow ? cpuMs : 0,
     links: new Map(),
+    inboxes: new Map(),
+    overheard: new Map(),
     nextRequest: 0,
   };
 }
@@ -171,6 +176,7 @@ function scheduleFaults(world: World): void {
   startPeople(world);
   startOperators(world);
   scheduleAttack(world, 0);
+  scheduleRepeat(world, 0);
   if (chance(random, dials.node.allCrash)) put(world.heap, during(unit(random)), { type: "crashAll" });
   scheduleHistoryFault(world, 0);
   startWindowFaults(world);

@@ -40,6 +40,8 @@ export interface Dials {
   readonly forgery?: ForgeryDials;
   /** Operators who amend and revive the table (operators.ts). Requires `window`. */
   readonly amendments?: AmendmentDials;
+  /** Liars and faulty observers repeat valid messages (repeaters.ts). `hasObserver` adds a faulty observer that does only that. */
+  readonly repeats?: { readonly everyMs: number; readonly hasObserver: boolean };
   /** Which hosts are connected in each round of the first heights; null if that is random. */
   readonly script: Script | null;
 }
@@ -168,6 +170,8 @@ export interface AmendmentDials {
   readonly loss?: LossDials;
 }
 
+export type RevivalLie = "hidden vote" | "invented vote" | "far round" | "two reports" | "restless" | "partial promise";
+
 /** Founders lose their stores or are absent, so that the table is stuck (lostStores.ts). Requires `keyFiles`. */
 export interface LossDials {
   readonly lost: readonly Seat[];
@@ -186,6 +190,8 @@ export interface LossDials {
   /** The probabilities of a crash, and of a further loss of the same store, after each write of a revival. */
   readonly crashes: number;
   readonly again: number;
+  /** How the run's liar falsifies its report (revivalLies.ts). The operators name the liar as absent after `patienceMs`. */
+  readonly liar?: { readonly seat: Seat; readonly lie: RevivalLie; readonly patienceMs: number };
 }
 
 export interface NodeDials {

@@ -20,6 +20,7 @@ import { attack } from "@/lib/lab/simulator/faults/faultyObservers";
 import { isHeardByForger } from "@/lib/lab/simulator/faults/forger";
 import { historyFault } from "@/lib/lab/simulator/faults/historyFaults";
 import { failAtVote, loseStore, vanish } from "@/lib/lab/simulator/faults/lostStores";
+import { overhear, repeatMessages } from "@/lib/lab/simulator/faults/repeaters";
 import { burst, goAway, windowFault } from "@/lib/lab/simulator/faults/windowFaults";
 import { carryThrough } from "@/lib/lab/simulator/hosts/disk";
 import { actLate, boot, dispatch } from "@/lib/lab/simulator/hosts/host";
@@ -27,8 +28,10 @@ import { crowd, submit } from "@/lib/lab/simulator/hosts/load";
 import { received } from "@/lib/lab/simulator/hosts/messageVerifier";
 import { operate } from "@/lib/lab/simulator/hosts/operators";
 import { act, onSeated, quit } from "@/lib/lab/simulator/hosts/people";
+import { throughInbox } from "@/lib/lab/simulator/network/inbox";
 import { connect, connectAll, greetAll, onLinkDown, onLinkUp } from "@/lib/lab/simulator/network/links";
 import { mend, peerOf } from "@/lib/lab/simulator/network/network";
+import { judgeAmplification } from "@/lib/lab/simulator/oracle/amplification";
 import { recordLink } from "@/lib/lab/simulator/traces/recording";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import { isLarge } from "@/lib/protocol/consensus/spread";
@@ -39,7 +42,16 @@ import { digestEvent } from "./digest";
 import { put } from "./heap";
 import { exponential } from "./random";
 import { streamOf } from "./streams";
-import { count, type Host, type IncarnationEvent, mark, type RepeatedFault, type SimEvent, type World } from "./world";
+import {
+  count,
+  type Delivery,
+  type Host,
+  type IncarnationEvent,
+  mark,
+  type RepeatedFault,
+  type SimEvent,
+  type World,
+} from "./world";
 
 export function happen(world: World, event: SimEvent): void {
   digestEvent(world, event);
@@ -51,6 +63,7 @@ export function happen(world: World, event: SimEvent): void {
     case "written":
     case "reconsider":
     case "act":
+    case "allowed":
     case "work":
       return forHost(world, event);
     case "linkUp":
@@ -69,6 +82,8 @@ export function happen(world: World, event: SimEvent): void {
       return sendJunk(world, event.number);
     case "attack":
       return attack(world, event.number);
+    case "repeat":
+      return repeatMessages(world, event.number);
     case "operate":
       return operate(world, event.number);
     case "vanish":
@@ -112,7 +127,7 @@ export function happen(world: World, event: SimEvent): void {
 
 const hostAt = (world: World, index: number): Host => world.hosts[index] as Host;
 
-function onDeliver(world: World, event: Extract<SimEvent, { type: "deliver" }>): void {
+function onDeliver(world: World, event: Delivery): void {
   const host = hostAt(world, event.to);
   if (host.links.get(event.from)?.epoch !== event.epoch) return;
   // Survivors that are cut off at a vote must not get the votes that are on their way (lostStores.ts).
@@ -129,7 +144,7 @@ function forHost(world: World, event: IncarnationEvent): void {
   if (isFree(world, host, event)) attend(world, host, event);
 }
 
-type HostEvent = IncarnationEvent | Extract<SimEvent, { type: "deliver" }>;
+type HostEvent = IncarnationEvent | Delivery;
 
 /** False if the event has to wait, because the host is paused or still busy. */
 function isFree(world: World, host: Host, event: HostEvent): boolean {
@@ -164,19 +179,15 @@ function attend(world: World, host: Host, event: HostEvent): void {
   if (host.node === null) return;
   world.acting = host.index;
   switch (event.type) {
-    case "deliver": {
-      if (host.links.get(event.from)?.epoch !== event.epoch) return;
-      if (isUnheard(world, host, event) || (host.role === "forger" && !isHeardByForger(event.message))) return;
-      if (event.message.type === "executor")
-        return world.executors?.receive(host, hostAt(world, event.from), event.message.bytes);
-      return hear(world, host, received(world, host, peerOf(event.from, event.epoch), event.message));
-    }
+    case "deliver":
+    case "allowed":
+      return throughInbox(world, host, event, (delivery) => read(world, host, delivery));
     case "reconsider":
       return hear(world, host, received(world, host, event.from, event.message));
     case "input": {
       const input = seated(host.node, event.input);
       recordLink(world, host, input);
-      return dispatch(world, host, input);
+      return void dispatch(world, host, input);
     }
     case "timer":
       return onTimer(world, host, event);
@@ -191,16 +202,22 @@ function attend(world: World, host: Host, event: HostEvent): void {
   }
 }
 
+function read(world: World, host: Host, event: Delivery): void {
+  if (isUnheard(world, host, event) || (host.role === "forger" && !isHeardByForger(event.message))) return;
+  if (event.message.type === "executor")
+    return world.executors?.receive(host, hostAt(world, event.from), event.message.bytes);
+  overhear(world, host, event.message);
+  const input = received(world, host, peerOf(event.from, event.epoch), event.message);
+  if (input !== null) judgeAmplification(world, host, event, dispatch(world, host, input));
+}
+
 /** A new link carries the peer's key. The peer's seat is looked up in the receiver's current validator set. */
 const seated = ({ table }: NodeState, input: NodeInput): NodeInput =>
   input.type === "peerUp" && input.key ? { ...input, seat: seatOf(table, input.key) } : input;
 
 /** If the receiver has an injected fault that cuts this link, it drops every message except a hello. */
-const isUnheard = (
-  { hosts }: World,
-  { tampering }: Host,
-  { from, message }: Extract<SimEvent, { type: "deliver" }>,
-): boolean => tampering !== null && message.type !== "hello" && isDeafTo(tampering, hosts[from]?.seat ?? null);
+const isUnheard = ({ hosts }: World, { tampering }: Host, { from, message }: Delivery): boolean =>
+  tampering !== null && message.type !== "hello" && isDeafTo(tampering, hosts[from]?.seat ?? null);
 
 function hear(world: World, host: Host, input: NodeInput | null): void {
   if (input !== null) dispatch(world, host, input);
@@ -232,7 +249,7 @@ function onWritten(world: World, host: Host): void {
   const outcome = carryThrough(world, host, write);
   if (outcome.type === "written" && outcome.slot !== null) failAtVote(world, host, outcome.slot);
   if (outcome.type === "written")
-    return dispatch(world, host, { type: "written", purpose: write.purpose, slot: outcome.slot });
+    return void dispatch(world, host, { type: "written", purpose: write.purpose, slot: outcome.slot });
   if (outcome.type === "quota" && write.purpose.type === "submitted") {
     dispatch(world, host, { type: "notWritten", purpose: write.purpose });
     return sayFull(world, host, host.fullUntilMs, true);

@@ -5,6 +5,7 @@
 
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
+import type { TokenBucket } from "@/lib/base/tokenBucket";
 import type { FaultName, ObserverFault } from "@/lib/lab/simulator/faults/faultNames";
 import type { Mark } from "@/lib/lab/simulator/oracle/marks";
 import type { Oracle } from "@/lib/lab/simulator/oracle/state";
@@ -90,6 +91,8 @@ export interface Operators {
   losses: number;
   /** The time of the last write of a revival. */
   revivedAtMs: number;
+  /** When all honest validators that are present first had a request for a revival; null before. */
+  askedAtMs: number | null;
   /** The epoch of the newest link when the host with the older release was upgraded; null before. */
   upgradedEpoch: number | null;
 }
@@ -157,7 +160,28 @@ export interface Host {
   readonly cpuMs: number;
   /** Live links by the other host's index. */
   readonly links: Map<number, Link>;
+  /** The message allowances of this incarnation, by the sender's index (inbox.ts). */
+  readonly inboxes: Map<number, Inbox>;
+  /** The newest messages of each type that the host has sent or received, if it repeats messages (repeaters.ts). */
+  readonly overheard: Map<WireMessage["type"], WireMessage[]>;
   nextRequest: number;
+}
+
+export interface Inbox {
+  readonly epoch: number;
+  readonly allowance: TokenBucket;
+  /** The first one has been paid for, and waits for an `allowed` event. */
+  readonly waiting: Delivery[];
+}
+
+export interface Delivery {
+  readonly type: "deliver";
+  readonly from: number;
+  readonly to: number;
+  readonly epoch: number;
+  readonly message: WireMessage;
+  /** The sender has just sent the same message on this link (repeaters.ts). */
+  readonly isRepeat?: true;
 }
 
 /** One direction of a link. */
@@ -175,17 +199,11 @@ export interface Link {
 }
 
 export type SimEvent =
-  | {
-      readonly type: "deliver";
-      readonly from: number;
-      readonly to: number;
-      readonly epoch: number;
-      readonly message: WireMessage;
-    }
+  | Delivery
   | IncarnationEvent
   | { readonly type: "linkUp"; readonly pair: string; readonly a: number; readonly b: number; readonly epoch: number }
   | { readonly type: "linkDown"; readonly host: number; readonly other: number; readonly epoch: number }
-  | { readonly type: "submit" | "crowd" | "attack" | "junk" | "operate"; readonly number: number }
+  | { readonly type: "submit" | "crowd" | "attack" | "junk" | "operate" | "repeat"; readonly number: number }
   /** A client submits the envelope with this number, or a flood of this many (envelopeSenders.ts). */
   | { readonly type: "envelope" | "flood"; readonly number: number }
   | { readonly type: RepeatedFault; readonly number: number }
@@ -222,6 +240,7 @@ export type IncarnationEvent = { readonly host: number; readonly incarnation: nu
   | { readonly type: "timer"; readonly timer: NodeTimer; readonly dueMs: number }
   | { readonly type: "written" }
   | { readonly type: "act"; readonly act: ImmediateAct }
+  | { readonly type: "allowed"; readonly from: number; readonly epoch: number }
   | { readonly type: "work" }
 );
 
