@@ -24,5 +24,6 @@ export const BRIDGE_MUTANTS: readonly Mutant[] = [
   bug("any key's vote counts", OUTPUTS, "!members.includes(signer) || "),
   bug("an output needs a vote less", OUTPUTS, "votes.length < quorum(", "votes.length + 1 < quorum("),
   bug("a handover is dropped before the L1 has it", OUTPUTS, "[...handovers, ", "["),
+  bug("a seat signs beside an output of another chain", "bridge/seat/seat", "if (!isPortalsChain) return payloads;"),
   bug("a seat never repeats a message", "bridge/seat/seat", " && nowMs < last.atMs + last.pauseMs"),
 ];

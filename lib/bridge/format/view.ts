@@ -62,6 +62,26 @@ export interface PortalReading extends Pick<Output, "l2BlockNumber"> {
   readonly deposits: readonly Deposit[];
 }
 
+/** The portal's newest output, at the L1's newest block. */
+export interface NewestOutput extends Pick<Output, "number" | "l2BlockNumber" | "outputRoot"> {
+  /** Whether the seat's chain has the block that the output describes. Null if the seat lacks the state of that block number. */
+  readonly hasBlock: boolean | null;
+}
+
+/** The portal has no output, or is not deployed. */
+export const NO_OUTPUT: NewestOutput = { number: 0, l2BlockNumber: 0, outputRoot: "0x00", hasBlock: true };
+
+/** B4: says that the portal has an output that this chain has not made; null if it has none, as far as the seat can tell. */
+export function portalConflict({ open, certified }: BridgeView, newest: NewestOutput): string | null {
+  const { number, l2BlockNumber, outputRoot, hasBlock } = newest;
+  const kept = [...certified, ...(open === null ? [] : [open])].map(({ output }) => output);
+  const own = kept.find((output) => output.number === number);
+  const isMade = own ? own.outputRoot === outputRoot : number <= (kept.at(-1)?.number ?? 0) && hasBlock !== false;
+  return isMade
+    ? null
+    : `the portal has output ${number}, of Ethereum block ${l2BlockNumber}, which this chain has not made`;
+}
+
 /** Where a seat reads the L1. */
 export interface L1Endpoint {
   readonly url: string;

@@ -46,7 +46,7 @@ export async function readStatus(
   portal: Hex,
   block: string | number = "latest",
 ): Promise<PortalStatus | null> {
-  const result = await view(call, portal, encodeData(STATUS), block);
+  const result = await callView(call, portal, encodeData(STATUS), block);
   if (result === "0x") return null;
   const [outputNumber, l2BlockNumber, executed, depositCount, freezeAt, frozen, committee] = decodeResult(
     STATUS,
@@ -89,7 +89,10 @@ export async function readInbox(
   count: number,
   block: string | number = "latest",
 ) {
-  return decodeResult(DEPOSITS, await view(call, portal, encodeData(DEPOSITS, [BigInt(first), BigInt(count)]), block));
+  return decodeResult(
+    DEPOSITS,
+    await callView(call, portal, encodeData(DEPOSITS, [BigInt(first), BigInt(count)]), block),
+  );
 }
 
 async function blockAt(call: Call, depth: number | null): Promise<string | number> {
@@ -97,7 +100,7 @@ async function blockAt(call: Call, depth: number | null): Promise<string | numbe
   return depth === 0 ? "latest" : Math.max(0, Number(await call("eth_blockNumber")) - depth);
 }
 
-async function view(call: Call, to: Hex, data: Hex, block: string | number): Promise<Hex> {
+export async function callView(call: Call, to: Hex, data: Hex, block: string | number): Promise<Hex> {
   const result = await call("eth_call", [{ to, data }, typeof block === "number" ? fromNumber(block) : block]);
   if (typeof result !== "string" || !/^0x[0-9a-f]*$/i.test(result))
     throw new Error("The L1 endpoint's answer to eth_call is not hexadecimal.");

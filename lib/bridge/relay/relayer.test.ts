@@ -7,12 +7,13 @@ import { type RelayerStatus, startRelayer } from "./relayer";
 const WEEK_SECONDS = 604_800;
 
 test.each([
-  [1_200, WEEK_SECONDS, undefined],
-  [3_600, WEEK_SECONDS, "stalled"],
-  [400, 600, "stalled"],
-])("a deposit that has waited %i s of %i s gives the fault %s", async (waitedSeconds, deadlineSeconds, reason) => {
+  [1_200, WEEK_SECONDS, 0n, undefined],
+  [3_600, WEEK_SECONDS, 0n, "stalled"],
+  [400, 600, 0n, "stalled"],
+  [0, 600, 3n, "l2"],
+])("after %i s of %i s, a deposit and output %i give the fault %s", async (waitedSeconds, deadlineSeconds, output, reason) => {
   const freezeAt = BigInt(Math.floor(Date.now() / 1_000) - waitedSeconds + deadlineSeconds);
-  const portal = [0n, 0n, 0n, 1n, freezeAt, false, fromNumber(0, { size: 32 })] as const;
+  const portal = [output, 0n, 0n, 1n, freezeAt, false, fromNumber(0, { size: 32 })] as const;
   const results: Readonly<Record<string, string>> = {
     eth_chainId: "0x5",
     eth_getBalance: "0x1",

@@ -110,7 +110,14 @@ function createRounds({ l1, l2, privateKey, patienceMs = 3_000, feeMax }: Relaye
       if (job && hash) status = { ...status, sent: { what: job.what, hash: turn.note(hash) } };
     }
     if (fresh instanceof RelayerFault) throw fresh;
-    if (portal !== null) checkDeposits(bridge, portal);
+    if (portal === null) return;
+    // Another relayer may have submitted an output since the view was read.
+    if (lacksOutput(bridge, portal) && lacksOutput(await readBridge(l2), portal))
+      throw new RelayerFault(
+        "l2",
+        `The portal has output ${portal.outputNumber}, which the L2 has not made. Unless the L2 endpoint lags, the table has lost blocks or was founded again.`,
+      );
+    checkDeposits(bridge, portal);
   }
 
   return async (): Promise<RelayerStatus> => {
@@ -122,6 +129,9 @@ function createRounds({ l1, l2, privateKey, patienceMs = 3_000, feeMax }: Relaye
 }
 
 const FROZEN = "The portal is frozen, and takes no further output. Users can withdraw, escape and get refunds.";
+
+const lacksOutput = ({ open, certified }: BridgeView, { outputNumber }: PortalStatus): boolean =>
+  outputNumber > ((open ?? certified.at(-1))?.output.number ?? 0);
 
 /** Both endpoints can answer while the table is dead, or while its validators do not see the deposits. */
 function checkDeposits(bridge: BridgeView, { freezeAt, executed }: PortalStatus): void {

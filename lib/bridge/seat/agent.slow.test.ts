@@ -16,7 +16,7 @@ test("B2: a leaver that has restarted also votes for the output before the hando
     bridgeKey: async () => secretOf("c"),
     submit: (payload) => void sent.push(payload),
   };
-  const agent = startAgent({ view, links: () => [{ link, signingKey: null }] });
+  const agent = startAgent({ view, l2: async () => null, links: () => [{ link, signingKey: null }] });
   onTestFinished(agent.close);
   for (const _ of ["the first output", "the handover"]) {
     agent.wake();

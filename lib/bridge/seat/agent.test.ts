@@ -4,7 +4,7 @@ import { startAgent } from "./agent";
 test("an agent with nothing to read says that it has no fault, because its validator's readiness waits for that", async () => {
   const first = new Promise((onL1Fault) => {
     const l1 = { url: "http://127.0.0.1:1", depth: 0 };
-    onTestFinished(startAgent({ l1, links: () => [], view: () => null, onL1Fault }).close);
+    onTestFinished(startAgent({ l1, l2: async () => null, links: () => [], view: () => null, onL1Fault }).close);
   });
   expect(await first).toBeNull();
 });

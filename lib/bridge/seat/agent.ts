@@ -1,7 +1,14 @@
 /** Runs the seats that share one executor: gets their keys, reads the L1 for all of them, and submits their messages. */
 import { toHex } from "@/lib/base/bytes";
-import type { BridgeView, L1Endpoint, PortalReading } from "@/lib/bridge/format/view";
-import { checkL1, httpCall } from "@/lib/bridge/l1/call";
+import {
+  type BridgeView,
+  type L1Endpoint,
+  type NewestOutput,
+  NO_OUTPUT,
+  type PortalReading,
+} from "@/lib/bridge/format/view";
+import { type Call, checkL1, httpCall } from "@/lib/bridge/l1/call";
+import { readNewestOutput } from "@/lib/bridge/l1/newest";
 import { readPortal } from "@/lib/bridge/l1/read";
 import { createStateSigner } from "@/lib/evm/certificates/signatures";
 import type { TableLink } from "@/lib/port/execution";
@@ -14,6 +21,11 @@ export interface AgentDeps {
   links(): readonly { readonly link: TableLink; readonly signingKey: string | null }[];
   /** Null unless the executor has caught up. */
   view(): BridgeView | null;
+  /** The JSON-RPC of the executor's own chain. */
+  readonly l2: Call;
+  /** True for a validator that has a seat, even if it may not use it. Before a revival (P43), it must know the portal. */
+  ownsSeat?: (() => boolean) | undefined;
+  onNewestOutput?: ((newest: NewestOutput) => void) | undefined;
   /** Why the L1 cannot be read; null after the first reading, and when it can be read again. */
   onL1Fault?: ((text: string | null) => void) | undefined;
 }
@@ -30,6 +42,12 @@ interface Held {
   seat: Seat | null;
 }
 
+/** What the seats know of the portal. */
+interface Seen {
+  reading: PortalReading | null;
+  newest: NewestOutput | null;
+}
+
 const TICK_MS = 1_000;
 /** The pause between readings. Finality takes minutes, so the finalized block need not be read often. */
 const PAUSE_MS = { newest: 400, deeper: 4_000, longest: 15_000 };
@@ -37,7 +55,7 @@ const PAUSE_MS = { newest: 400, deeper: 4_000, longest: 15_000 };
 export function startAgent(deps: AgentDeps): Agent {
   /** A seat stays after its validator has left the set, because its vote may be needed for the handover. */
   const held = new WeakMap<TableLink, Held>();
-  let reading: PortalReading | null = null;
+  const seen: Seen = { reading: null, newest: deps.l1 ? null : NO_OUTPUT };
 
   function wake(): void {
     const view = deps.view();
@@ -47,7 +65,8 @@ export function startAgent(deps: AgentDeps): Agent {
     for (const { link, signingKey } of deps.links()) {
       const isNew = signingKey === null ? isHandingOver && !held.has(link) : held.get(link)?.signingKey !== signingKey;
       if (isNew) void hold(link, signingKey);
-      for (const payload of held.get(link)?.seat?.next(view, reading, performance.now()) ?? []) link.submit(payload);
+      for (const payload of held.get(link)?.seat?.next(view, seen.reading, seen.newest, performance.now()) ?? [])
+        link.submit(payload);
     }
   }
 
@@ -65,12 +84,7 @@ export function startAgent(deps: AgentDeps): Agent {
   }
 
   const ticks = setInterval(wake, TICK_MS);
-  const stopReading =
-    deps.l1 &&
-    keepReading(deps, deps.l1, (next) => {
-      reading = next;
-      wake();
-    });
+  const stopReading = deps.l1 && keepReading(deps, deps.l1, seen, wake);
   return {
     wake,
     close() {
@@ -81,7 +95,7 @@ export function startAgent(deps: AgentDeps): Agent {
 }
 
 /** Returns a function that stops it. */
-function keepReading(deps: AgentDeps, { url, depth }: L1Endpoint, take: (reading: PortalReading | null) => void) {
+function keepReading(deps: AgentDeps, { url, depth }: L1Endpoint, seen: Seen, wake: () => void) {
   const call = httpCall(url);
   const usualMs = depth === 0 ? PAUSE_MS.newest : PAUSE_MS.deeper;
   let [pauseMs, isChecked, isStopped] = [usualMs, false, false];
@@ -90,11 +104,17 @@ function keepReading(deps: AgentDeps, { url, depth }: L1Endpoint, take: (reading
 
   async function read(): Promise<void> {
     const view = deps.view();
-    if (!view?.portal || view.isFrozen || deps.links().every(({ signingKey }) => signingKey === null)) return;
+    if (!view?.portal || view.isFrozen) return;
+    const hasSeat = deps.links().some(({ signingKey }) => signingKey !== null);
+    if (!hasSeat && !deps.ownsSeat?.() && !awaitsLeaver(view)) return;
     if (!isChecked) await checkL1(call, view.l1ChainId);
     isChecked = true;
-    const reading = await readPortal(call, { portal: view.portal, depth, from: view.accepted });
-    if (!isStopped) take(reading);
+    // The newest output comes first, so that votes do not depend on the endpoint's logs.
+    seen.newest = await readNewestOutput({ l1: call, l2: deps.l2 }, view.portal, seen.newest);
+    if (isStopped) return;
+    if (seen.newest !== null) deps.onNewestOutput?.(seen.newest);
+    if (hasSeat) seen.reading = await readPortal(call, { portal: view.portal, depth, from: view.accepted });
+    if (!isStopped) wake();
   }
 
   async function turn(): Promise<void> {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import { createTestBridge, depositAt, NO_READING, SEATS, signerOf } from "@/lib/bridge/chain/testing/testBridge";
-import type { PortalReading } from "@/lib/bridge/format/view";
+import { type NewestOutput, NO_OUTPUT, type PortalReading } from "@/lib/bridge/format/view";
 import { bindingOf } from "@/lib/evm/executor/testing/testTable";
 import { EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { createSeat } from "./seat";
@@ -11,16 +11,19 @@ async function createSeats(names = SEATS) {
   const seats = names.map((name) =>
     createSeat(signerOf(name), bindingOf(name, bridge.genesis.networkId, signerOf(name).address)),
   );
+  const portal: { newest: NewestOutput | null } = { newest: NO_OUTPUT };
   /** One table block a second. Returns all that the seats have sent. */
   function run(seconds: number, read: (from: number, at: number) => PortalReading | null, isLost = false): Bytes[] {
     return Array.from({ length: seconds }, () => {
       const view = bridge.view();
-      const payloads = seats.flatMap((seat, at) => seat.next(view, read(view.accepted, at), 1000 * view.tableHeight));
+      const payloads = seats.flatMap((seat, at) =>
+        seat.next(view, read(view.accepted, at), portal.newest, 1000 * view.tableHeight),
+      );
       bridge.order(isLost ? [] : payloads);
       return payloads;
     }).flat();
   }
-  return { ...bridge, run };
+  return { ...bridge, run, portal };
 }
 
 const inboxOf =
@@ -68,4 +71,36 @@ test("B2: a leaver votes for the handover that one silent member would otherwise
   seat(["a", "b", "c", "e"]);
   run(3, () => null);
   expect(view().committee).toContain(signerOf("e").address);
+});
+
+const FOREIGN: NewestOutput = { number: 1, l2BlockNumber: 0, outputRoot: `0x${"11".repeat(32)}`, hasBlock: false };
+
+test.each<[string, NewestOutput | null]>([
+  ["have not read the portal", null],
+  ["see a higher output than their chain's", { ...FOREIGN, number: 5, hasBlock: null }],
+  ["see another output with the open one's number", { ...FOREIGN, hasBlock: null }],
+])("B4: seats that %s sign no output, and report no deposit", async (_, newest) => {
+  const { run, view, portal } = await createSeats();
+  portal.newest = newest;
+  run(10, inboxOf(2));
+  expect(view()).toMatchObject({ open: { signers: [] }, certified: [], accepted: 0 });
+});
+
+test("B4: a chain that has passed the number of another chain's output signs no more, and ends with the freeze", async () => {
+  const { run, view, portal } = await createSeats();
+  run(10, inboxOf(1));
+  const { certified } = view();
+  expect(certified.map(({ output }) => output.number)).toEqual([2]);
+  portal.newest = FOREIGN;
+  expect(run(10, inboxOf(2))).toEqual([]);
+  run(3, (from) => ({ ...inboxOf(2)(from), outputNumber: 1, isFrozen: true }));
+  expect(view()).toMatchObject({ certified, accepted: 1, isFrozen: true, l1OutputNumber: 0 });
+});
+
+test.each([true, null])("B4: an older output whose hasBlock is %s stops no seat", async (hasBlock) => {
+  const { run, view, portal } = await createSeats();
+  run(10, inboxOf(1));
+  portal.newest = { ...FOREIGN, hasBlock };
+  run(10, inboxOf(2));
+  expect(view().certified.at(-1)?.output.deposits).toBe(2);
 });

@@ -4,7 +4,13 @@ import { DEPOSITS_AHEAD_MAX, type Deposit, depositHash } from "@/lib/bridge/form
 import { type Body, encodeMessage } from "@/lib/bridge/format/messages";
 import { outputDigest } from "@/lib/bridge/format/output";
 import { ZERO_ADDRESS } from "@/lib/bridge/format/parts";
-import type { BridgeView, PortalReading, SeatView } from "@/lib/bridge/format/view";
+import {
+  type BridgeView,
+  type NewestOutput,
+  type PortalReading,
+  portalConflict,
+  type SeatView,
+} from "@/lib/bridge/format/view";
 import type { StateSigner } from "@/lib/evm/certificates/signatures";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 
@@ -13,8 +19,9 @@ export interface Seat {
    * The payloads to submit now. The host calls it after each change of an argument, and about once a second.
    * @param view of an executor that has caught up
    * @param reading the newest one, or null
+   * @param newest null until the seat has read it
    */
-  next(view: BridgeView, reading: PortalReading | null, nowMs: number): readonly Bytes[];
+  next(view: BridgeView, reading: PortalReading | null, newest: NewestOutput | null, nowMs: number): readonly Bytes[];
 }
 
 /** A message is repeated until it has had its effect. A seat whose endpoint disagrees with the others slows down. */
@@ -53,7 +60,7 @@ export function createSeat(signer: StateSigner, binding: StateBinding | null): S
   }
 
   return {
-    next(view, reading, nowMs) {
+    next(view, reading, newest, nowMs) {
       const { networkId, open, portal } = view;
       if (view.isFrozen) return [];
       const payloads: Bytes[] = [];
@@ -62,7 +69,11 @@ export function createSeat(signer: StateSigner, binding: StateBinding | null): S
       const own = view.seats.find(({ signingKey }) => signingKey === binding?.signingKey);
       if (binding !== null && own?.address === null && isDue("binding", "", nowMs))
         send({ type: "binding", ...binding });
-      if (own?.address === signer.address && reading !== null) send(report(view, own, reading, nowMs));
+      // B4: a chain that lacks an output of the portal may lack withdrawals that the portal has paid.
+      const isPortalsChain = newest !== null && portalConflict(view, newest) === null;
+      if (own?.address === signer.address && reading !== null && (isPortalsChain || reading.isFrozen))
+        send(report(view, own, isPortalsChain ? reading : onlyFreeze(own), nowMs));
+      if (!isPortalsChain) return payloads;
       // B2: a validator that has lost its seat is a member until the handover is certified.
       const mayVote = view.committee.includes(signer.address) && !open?.signers.includes(signer.address);
       if (portal !== null && open !== null && mayVote && isDue("vote", `${open.output.number}`, nowMs))
@@ -78,6 +89,15 @@ export function createSeat(signer: StateSigner, binding: StateBinding | null): S
 export const awaitsLeaver = ({ open, committee, seats }: BridgeView): boolean =>
   open !== null &&
   committee.some((member) => member !== ZERO_ADDRESS && !seats.some(({ address }) => address === member));
+
+/** A freeze ends every chain of the portal. Block 0 lets no node prune a state that an escape may need. */
+const onlyFreeze = ({ outputNumber }: SeatView): PortalReading => ({
+  outputNumber,
+  l2BlockNumber: 0,
+  isFrozen: true,
+  first: 0,
+  deposits: [],
+});
 
 /** The next deposits, as many as the chain would remember and one report can hold. */
 function unaccepted({ accepted, executed }: BridgeView, { first, deposits }: PortalReading): readonly Deposit[] {

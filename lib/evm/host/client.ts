@@ -9,7 +9,7 @@ import { createFeed, type OpenSource } from "./feed";
 import type { EthereumHead, FromWorker, Submitted, ToWorker } from "./messages";
 import { createTableLinks } from "./tableLinks";
 
-export interface ClientDeps extends Pick<AgentDeps, "l1" | "onL1Fault"> {
+export interface ClientDeps extends Pick<AgentDeps, "l1" | "onL1Fault" | "ownsSeat" | "onNewestOutput"> {
   readonly source: OpenSource;
   tell(message: ToWorker): void;
   /** Resolves to null for each transaction that is durable, else to `<code>: <detail>`. Never rejects. */
@@ -62,9 +62,16 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
   let headNumber = -1;
   let status: ExecutorStatus | null = null;
   let isClosed = false;
+  const request: WorkerClient["request"] = async (text, socket, isCurrent, client) =>
+    isClosed
+      ? null
+      : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent, client, refusal: deps.refusal?.() }));
   const agent = lazyAgent({
     l1: deps.l1,
     onL1Fault: deps.onL1Fault,
+    ownsSeat: deps.ownsSeat,
+    onNewestOutput: deps.onNewestOutput,
+    l2: (method, params) => callOwnChain(request, method, params),
     links: links.seats,
     view: () => status?.bridge ?? null,
   });
@@ -115,12 +122,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
     attach: links.attach,
     status: () => status,
     waiting: () => status?.waiting ?? null,
-    request: async (text, socket, isCurrent, client) =>
-      isClosed
-        ? null
-        : requests.ask((id) =>
-            tell({ type: "request", id, socket, text, isCurrent, client, refusal: deps.refusal?.() }),
-          ),
+    request,
     headsAt: async (numbers) => (height === null ? null : heads.ask((id) => tell({ type: "getHeads", id, numbers }))),
     stopFeeding: feed.close,
     close() {
@@ -133,4 +135,12 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
       heads.settleAll(null);
     },
   };
+}
+
+async function callOwnChain(request: WorkerClient["request"], method: string, params: unknown = []): Promise<unknown> {
+  const text = await request(JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }), null, true);
+  const { result, error } = JSON.parse(text ?? "{}");
+  if (result === undefined)
+    throw new Error(`The executor does not answer ${method}: ${error?.message ?? "it has ended"}`);
+  return result;
 }

@@ -150,6 +150,7 @@ export const FAULT_NAMES = [
   "replayed message of a seat",
   "message of a former member",
   "withheld vote for an output",
+  "output of a lost chain",
   "freeze",
 ] as const;
 

@@ -35,6 +35,11 @@ export function readAt({ inbox, history }: L1, timeMs: number, first: number): P
   return { outputNumber: newest?.number ?? 0, l2BlockNumber: newest?.l2BlockNumber ?? 0, isFrozen, first, deposits };
 }
 
+export const newestAt = ({ foreign, history }: L1, timeMs: number): Output | null =>
+  foreign !== null && foreign.atMs <= timeMs
+    ? foreign.output
+    : (history.findLast(({ atMs }) => atMs <= timeMs)?.portal.newest ?? null);
+
 /** Why `submit` reverts on a portal that is not frozen; null if it takes the output. */
 export function refusalOf(
   run: BridgeRun,

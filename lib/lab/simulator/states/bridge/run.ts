@@ -73,7 +73,7 @@ function playBridge(states: StateRun): void {
   const [leaversWait, isAbandoned] = [chance(random, 0.85), chance(random, 0.2)];
   const run: BridgeRun = {
     ...states,
-    l1: { inbox: [], portal: NEW_PORTAL, history: [] },
+    l1: { inbox: [], portal: NEW_PORTAL, foreign: null, history: [] },
     liars: shuffled(random, world.hosts.slice(0, seats)).slice(0, liarCount),
     signatures: new Map(),
     sent: [],
@@ -89,8 +89,10 @@ function playBridge(states: StateRun): void {
   // L4 needs a moment without pending transactions, and some tables order only two in a block.
   every(world, 700, () => (world.healed && world.oracle.waiting > 0) || attack(run));
   every(world, pick(random, [300, 2_000, 9_000]), () => (isAbandoned && world.nowMs > chaosMs / 2) || relay(run));
+  const rival = streamOf(world, "lost chain");
+  if (chance(rival, 0.15)) every(world, 1_000, () => world.nowMs < chaosMs / 2 || submitForeign(run, rival));
   every(world, 1_000, () => {
-    if (isAbandoned || (world.healed && !hasQuorum(run, (host) => !host.gone))) freeze(run);
+    if (isAbandoned || run.l1.foreign !== null || (world.healed && !hasQuorum(run, (host) => !host.gone))) freeze(run);
   });
   playStates(run);
   deposit(run);
@@ -130,13 +132,21 @@ function relay(run: BridgeRun): void {
   for (const certified of view?.certified ?? []) {
     const { output } = certified;
     const newest = l1.portal.newest?.number ?? 0;
-    if (!view || l1.portal.isFrozen || output.number <= newest) continue;
+    if (!view || l1.portal.isFrozen || l1.foreign !== null || output.number <= newest) continue;
     const refusal = refusalOf(run, l1.portal, view, certified);
     if (refusal !== null) fail("S36", `the portal refuses output ${output.number} after ${newest}, for ${refusal}`);
     setPortal(l1, { newest: output, isFrozen: false }, world.nowMs);
     if (output.number > newest + 1) mark(world, "a relayer skipped an output");
     if (output.committee !== viewOf(run).firstCommittee) mark(world, "the portal took an output of a new committee");
   }
+}
+
+/** The portal gets an output of a chain that the same keys have lost. Its number is one that this chain has used, or will use. */
+function submitForeign({ world, l1 }: BridgeRun, random: Random): void {
+  const { newest, isFrozen } = l1.portal;
+  if (newest === null || isFrozen || l1.foreign !== null || !injectFault(world, "output of a lost chain", "")) return;
+  const output = { ...newest, number: newest.number + pick(random, [1, 1, 3, 100]), outputRoot: word(world.seed + 1) };
+  l1.foreign = { atMs: world.nowMs, output };
 }
 
 /** A user gives up on a bridge without a relayer, or without a quorum of its committee. */

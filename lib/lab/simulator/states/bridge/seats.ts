@@ -5,24 +5,36 @@ import { getPublicKey, sign } from "ox/Secp256k1";
 import { toBytes } from "ox/Signature";
 import type { Bytes } from "@/lib/base/bytes";
 import { decodeMessage, encodeMessage } from "@/lib/bridge/format/messages";
-import type { BridgeView, PortalReading } from "@/lib/bridge/format/view";
+import type { Output } from "@/lib/bridge/format/output";
+import { hashOfWords } from "@/lib/bridge/format/parts";
+import { type BridgeView, type NewestOutput, NO_OUTPUT, type PortalReading } from "@/lib/bridge/format/view";
+import { PASSER } from "@/lib/bridge/portal/passer";
 import { awaitsLeaver, createSeat, type Seat } from "@/lib/bridge/seat/seat";
 import type { StateSigner } from "@/lib/evm/certificates/signatures";
+import type { EvmChain } from "@/lib/evm/chain/types";
 import { drawFault, injectFault } from "@/lib/lab/simulator/faults/draws";
 import { noise } from "@/lib/lab/simulator/faults/envelopeMakers";
 import { submitTo } from "@/lib/lab/simulator/hosts/load";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
+import { fail } from "@/lib/lab/simulator/oracle/state";
 import type { EvmNode, Worker } from "@/lib/lab/simulator/states/types";
 import { instantOf } from "@/lib/lab/simulator/world/clock";
 import { chance, integer, pick } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { type Host, mark } from "@/lib/lab/simulator/world/world";
-import { digestOf, readAt, word } from "./l1";
+import { digestOf, newestAt, readAt, word } from "./l1";
 import type { BridgeRun } from "./types";
 
 /** The part of a seat that a crash destroys. */
-const agents = new WeakMap<Worker, { readonly seat: Seat; readonly isBound: boolean; reading: PortalReading | null }>();
+interface Agent {
+  readonly seat: Seat;
+  readonly isBound: boolean;
+  reading: PortalReading | null;
+  newest: NewestOutput | null;
+}
+
+const agents = new WeakMap<Worker, Agent>();
 
 export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
   const { world, genesis } = run;
@@ -33,19 +45,35 @@ export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
   if (isBound ? !agents.get(worker)?.isBound : isHandingOver && !agents.has(worker)) {
     const signer = signerOf(run, host.index);
     const binding = isBound ? run.keys.bind(host.index, signer.address) : null;
-    agents.set(worker, { seat: createSeat(signer, binding), isBound, reading: null });
+    agents.set(worker, { seat: createSeat(signer, binding), isBound, reading: null, newest: null });
   }
   const agent = agents.get(worker);
   if (agent === undefined) return;
   const random = streamOf(world, `endpoint ${host.index}`);
-  if (view.portal !== null && isBound && chance(random, 0.25))
-    agent.reading = readEndpoint(run, host, view) ?? agent.reading;
-  for (const payload of agent.seat.next(view, agent.reading, instantOf(world, host).monotonicMs)) {
+  const isReading = view.portal !== null && (isBound || isHandingOver) && chance(random, 0.25);
+  const answer = isReading ? readEndpoint(run, host, view) : null;
+  if (answer !== null && worker.chain) {
+    agent.newest = compared(worker.chain, answer.newest);
+    if (isBound) agent.reading = answer.reading;
+  }
+  for (const payload of agent.seat.next(view, agent.reading, agent.newest, instantOf(world, host).monotonicMs)) {
     const isVote = decodeMessage(genesis.networkId, payload)?.body.type === "vote";
+    if (isVote && run.l1.foreign && [undefined, run.l1.foreign.output.outputRoot].includes(agent.newest?.outputRoot))
+      fail("S36", `host ${host.index} signs an output, although the portal has one that its chain has not made`);
     if (isVote && isLying(run, host) && injectFault(world, "withheld vote for an output", "")) continue;
     run.sent.push({ host, payload });
     if (!drawFault(world, random, "lost message of a seat", 0.05)) submit(run, host, payload);
   }
+}
+
+/** As lib/bridge/l1/newest.ts does through JSON-RPC. */
+function compared(chain: EvmChain, output: Output | null): NewestOutput {
+  if (output === null) return NO_OUTPUT;
+  if (output.l2BlockNumber > chain.head().number) return { ...output, hasBlock: false };
+  const [header, state] = [chain.header(output.l2BlockNumber), chain.stateAt(output.l2BlockNumber)];
+  if (header === null || state === null) return { ...output, hasBlock: null };
+  const root = hashOfWords(0, header.stateRoot, chain.engine.account(state, PASSER.address).storageRoot, header.hash);
+  return { ...output, hasBlock: root === output.outputRoot };
 }
 
 /** Whether the members for which `counts` holds are a quorum of the committee. */
@@ -66,14 +94,15 @@ function isLying(run: BridgeRun, host: Host): boolean {
 }
 
 /** Null if the request fails. As behind a load balancer, each answer can lag by another time. */
-function readEndpoint(run: BridgeRun, host: Host, { accepted }: BridgeView): PortalReading | null {
+function readEndpoint(run: BridgeRun, host: Host, { accepted }: BridgeView) {
   const { world, l1 } = run;
   const random = streamOf(world, `endpoint ${host.index}`);
   const isDown = (Math.floor(world.nowMs / 3_000) + host.index + world.seed) % 7 === 0;
   if (drawFault(world, random, "failing endpoint", isDown ? 1 : 0.05)) return null;
   const lagMs = drawFault(world, random, "lagging endpoint", 0.3) ? integer(random, 0, 5_000) : 100 * host.index;
   const reading = readAt(l1, world.nowMs - lagMs, accepted);
-  return isLying(run, host) && injectFault(world, "lying endpoint", "") ? falsified(run, reading) : reading;
+  const isFalse = isLying(run, host) && injectFault(world, "lying endpoint", "");
+  return { reading: isFalse ? falsified(run, reading) : reading, newest: newestAt(l1, world.nowMs - lagMs) };
 }
 
 /** All liars tell the same lie for a while. */

@@ -20,6 +20,8 @@ export interface BridgeRun extends StateRun {
 export interface L1 {
   readonly inbox: { readonly deposit: Deposit; readonly atMs: number; readonly hash: Hex }[];
   portal: Portal;
+  /** An output that the portal has taken from a chain with the same keys, after `portal.newest`. */
+  foreign: { readonly atMs: number; readonly output: Output } | null;
   /** Every state of the portal, for endpoints that lag. */
   readonly history: { readonly atMs: number; readonly portal: Portal }[];
 }

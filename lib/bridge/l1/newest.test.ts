@@ -1,0 +1,43 @@
+import { encodeData, encodeResult, fromAbi } from "ox/AbiFunction";
+import { expect, test } from "vitest";
+import { hashOfWords } from "@/lib/bridge/format/parts";
+import { PORTAL_ABI } from "@/lib/bridge/portal/portal";
+import type { Call } from "./call";
+import { readNewestOutput } from "./newest";
+
+const [STATUS, GET_OUTPUT] = [fromAbi(PORTAL_ABI, "status"), fromAbi(PORTAL_ABI, "getL2Output")];
+const [stateRoot, storageHash, hash] = [hashOfWords(1), hashOfWords(2), hashOfWords(3)];
+const ROOT = hashOfWords(0, stateRoot, storageHash, hash);
+const ZERO = `0x${"00".repeat(32)}` as const;
+
+/** The portal's newest output is number 7, of block 5. */
+const l1With =
+  (outputRoot: `0x${string}`): Call =>
+  async (_, params) =>
+    JSON.stringify(params).includes(encodeData(STATUS))
+      ? encodeResult(STATUS, [7n, 5n, 0n, 0n, 0n, false, ZERO], { as: "Array" })
+      : encodeResult(GET_OUTPUT, { outputRoot, timestamp: 1n, l2BlockNumber: 5n });
+
+const l2With =
+  (changes: Readonly<Record<string, unknown>>): Call =>
+  async (method) => {
+    const usual = { eth_blockNumber: "0x9", eth_getBlockByNumber: { stateRoot, hash }, eth_getProof: { storageHash } };
+    const results: Readonly<Record<string, unknown>> = { ...usual, ...changes };
+    return results[method] ?? Promise.reject(new Error("pruned"));
+  };
+
+test.each([
+  ["has the block", {}, true],
+  ["has another block of that number", { eth_getBlockByNumber: { stateRoot, hash: ZERO } }, false],
+  ["is shorter", { eth_blockNumber: "0x4" }, false],
+  ["has pruned the state", { eth_getProof: null }, null],
+])("B4: the portal's newest output is compared with a chain that %s", async (_, changes, hasBlock) => {
+  const newest = await readNewestOutput({ l1: l1With(ROOT), l2: l2With(changes) }, "0x01", null);
+  expect(newest).toEqual({ number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock });
+});
+
+test("B4: neither pruning nor a lagging node ends a conflict", async () => {
+  const last = { number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock: false };
+  for (const l1 of [l1With(ROOT), l1With(ZERO)])
+    expect(await readNewestOutput({ l1, l2: l2With({ eth_getProof: null }) }, "0x01", last)).toEqual(last);
+});
