@@ -30,6 +30,10 @@ const USAGE = helpText(
       "--without <key>",
       "a validator that cannot take part, by public identity, signing key or seat; repeatable for up to n − q validators. All operators must name the same ones",
     ],
+    [
+      "--accept-loss",
+      "also revive from block 0, or from a chain that lacks the portal's newest output or cannot be compared with the portal",
+    ],
     ["--wait", "wait until the table runs, also while other operators have yet to run the command"],
     ["--dry-run", "print the block from which the table would continue, and do nothing"],
     ["--yes", "do not ask for confirmation, and wait only if all other operators have run the command"],
@@ -41,6 +45,7 @@ const USAGE = helpText(
 const OPTIONS = {
   data: { type: "string" },
   without: { type: "string", multiple: true },
+  "accept-loss": { type: "boolean" },
   wait: { type: "boolean" },
   "dry-run": { type: "boolean" },
   yes: { type: "boolean" },
@@ -66,7 +71,9 @@ function read(args: readonly string[]): Result<Wanted, string> {
   if (data === "") return err("missing required option --data");
   if (json && !yes && !dryRun) return err("got --json, want --yes or --dry-run with it");
   for (const validator of without.map(readValidator)) if (!validator.ok) return err(`--without: ${validator.error}`);
-  const request = { action: "revive", without, dryRun } as const;
+  // A validator of release 1.2.0 refuses a request that has this field.
+  const acceptLoss = parsed.value.values["accept-loss"];
+  const request = { action: "revive", without, dryRun, ...(acceptLoss && { acceptLoss }) } as const;
   return ok({ folder: data, json, mustAsk: !yes, request, wait: wait || (!yes && isAtTerminal()) });
 }
 
@@ -93,13 +100,19 @@ function isRunning({ isLacking, notReady = [] }: SeatsState): boolean {
   return !isLacking && !notReady.some(({ reason }) => ["no-quorum", "behind", "no-blocks"].includes(reason));
 }
 
+/** B4: only a loaded Ethereum chain can be compared with the portal. */
+function isSettled(state: SeatsState): boolean {
+  const awaitsPortal = state.notReady?.some(({ reason }) => ["executor-loading", "l1-unreadable"].includes(reason));
+  return state.stuck === null ? isRunning(state) : !(state.bridge && awaitsPortal);
+}
+
 /** Waits until the validator knows whether the table is stuck. Time in which it downloads blocks does not count. */
 async function settle(control: Control): Promise<void> {
   let [height, sinceMs, isTold] = [-1, performance.now(), false];
   for (; performance.now() - sinceMs < SETTLE_MS; await sleep(POLL_MS)) {
     const state = await send(control, { action: "list" });
     const starting = performance.now() - sinceMs < START_MS ? ["not-started", "not-running"] : ["not-started"];
-    if ("error" in state ? !starting.includes(state.error.code) : state.stuck !== null || isRunning(state)) return;
+    if ("error" in state ? !starting.includes(state.error.code) : isSettled(state)) return;
     if ("height" in state && state.height !== height) [height, sinceMs] = [state.height ?? 0, performance.now()];
     if (!isTold) say(control, "Waiting for the validator to start and to hear from the others.");
     isTold = true;

@@ -1,6 +1,6 @@
 /** The validator's side of `amend`, `seats remove`, `seats withdraw` and `revive`: what each request would do (P41, P43). */
 import { countOf } from "@/lib/base/words";
-import { stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
+import { conflictIn, stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";
@@ -81,16 +81,40 @@ const planOf = (motion: Motion, isInEffect: boolean, effect: string, more?: Part
 });
 
 /** Refuses until the table has been stuck at one block for some seconds, because a request ends when the tip changes. */
-export function planRevival(vitals: Vitals, absent: readonly string[]): Plan {
+export function planRevival(vitals: Vitals, absent: readonly string[], acceptsLoss = false): Plan {
   const { view } = vitals;
   const table = tableOf(view);
   const without = [...new Set(absent.map((validator) => validatorKey(table, validator)))].sort();
   if (stuckIn(vitals) === null) throw new NodeError("not-stuck", NOT_STUCK);
   const { effect, warning } = revivalOutlook(table, view, without);
+  const danger = dangerOf(vitals, warning !== null);
+  if (danger !== null && !acceptsLoss)
+    throw new NodeError(danger.code, `${danger.detail}. ${danger.remedy}. To revive it anyway, add --accept-loss`);
   return {
-    effect: warning === null ? effect : `${effect}\n${warning}`,
+    effect: [effect, warning, danger && `Warning: ${danger.detail}.`].filter((line) => line !== null).join("\n"),
     request: { type: "revive", tipId: view.tip.id, without },
   };
+}
+
+const FIND_BLOCKS = "First start a gateway or an observer that has the newer blocks, if necessary from a backup";
+
+/** What a revival from this tip is known to lose, or cannot be checked for. @param mayLoseBlocks too few stores survive */
+function dangerOf({ view, execution }: Vitals, mayLoseBlocks: boolean) {
+  const conflict = conflictIn(execution);
+  if (conflict !== null) {
+    const detail = `${conflict}, so the revived table would sign no output, and its bridge would end`;
+    return { code: "portal-conflict", detail, remedy: FIND_BLOCKS };
+  }
+  if (!mayLoseBlocks) return null;
+  if (view.tip.height === 0) {
+    const detail = "no connected peer has a block, so the revival would start a second chain under the same network ID";
+    return { code: "no-chain", detail, remedy: `${FIND_BLOCKS}, or write a new genesis file` };
+  }
+  if (tableOf(view).params.evm?.l1 === undefined || execution?.status?.bridge?.isFrozen) return null;
+  if (execution?.newestOutput !== undefined && !execution.l1Fault) return null;
+  const why = execution?.l1Fault ?? "its Ethereum chain has not loaded, or has no portal yet";
+  const detail = `this validator cannot tell whether the portal has an output that the chain lacks: ${why}`;
+  return { code: "portal-unread", detail, remedy: "Check --l1-url and the validator's log, and run the command again" };
 }
 
 const NOT_STUCK =

@@ -43,7 +43,12 @@ const requestSchema = z.discriminatedUnion("action", [
     ...review,
   }),
   z.strictObject({ action: z.literal("remove"), validator: keyField, ...review }),
-  z.strictObject({ action: z.literal("revive"), without: z.array(z.string()), ...review }),
+  z.strictObject({
+    action: z.literal("revive"),
+    without: z.array(z.string()),
+    acceptLoss: z.optional(z.boolean()),
+    ...review,
+  }),
   z.strictObject({ action: z.literal("withdraw"), id: z.string() }),
 ]);
 export type SeatsRequest = z.output<typeof requestSchema>;
@@ -139,7 +144,7 @@ async function pass(
       ? planAmendment(vitals.view, asked.changes)
       : asked.action === "remove"
         ? planRemoval(vitals.view, asked.validator)
-        : planRevival(vitals, asked.without);
+        : planRevival(vitals, asked.without, asked.acceptLoss);
   if (request !== null) {
     checkExpected(asked, effect);
     await validator.session.seats.request(request, asked.dryRun);

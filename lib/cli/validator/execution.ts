@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { present } from "@/lib/base/assert";
 import { fileFault } from "@/lib/base/fileFault";
-import type { L1Endpoint } from "@/lib/bridge/format/view";
+import type { L1Endpoint, NewestOutput } from "@/lib/bridge/format/view";
 import { takeRestored } from "@/lib/cli/snapshot/restored";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
@@ -39,6 +39,8 @@ export interface Execution {
   readonly failure: string | null;
   /** B3: why the seat cannot read the Layer 1, or null. Absent if the node does not read one. */
   readonly l1Fault?: string | null | undefined;
+  /** B4: undefined until the seat has read the portal. */
+  readonly newestOutput?: NewestOutput | undefined;
   /** Roughly how long a certified output waits until this seat has seen it on the Layer 1. */
   readonly l1LateMs?: number;
 }
@@ -65,6 +67,7 @@ interface State extends ExecutionDeps {
   isFileNew: boolean;
   /** Undefined until the first reading has ended. */
   l1Fault: string | null | undefined;
+  newestOutput: NewestOutput | undefined;
   isClosed: boolean;
 }
 
@@ -120,15 +123,18 @@ const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
   failure: null,
   isFileNew: false,
   l1Fault: undefined,
+  newestOutput: undefined,
   isClosed: false,
 });
 
-function read({ thread, failure, session, lateMs, l1, l1Fault, l1LateMs, genesis }: State): Execution {
+function read(state: State): Execution {
+  const { thread, failure, session, lateMs, l1, l1Fault, newestOutput, l1LateMs, genesis } = state;
   const height = thread?.height() ?? null;
   const { tip, seat } = session.store.getState().view;
   const bridge = thread?.status()?.bridge;
   // A script that restarts validators in turn must not go on before the endpoint has answered.
-  const unread = bridge === undefined ? null : "the endpoint has not answered yet";
+  const awaitsPortal = seat !== null && bridge?.portal && !bridge.isFrozen && newestOutput === undefined;
+  const unread = bridge && (l1Fault === undefined || awaitsPortal) ? "the endpoint has not answered yet" : null;
   const own = seat === null ? undefined : bridge?.seats[seat];
   const certified = bridge?.certified.at(-1)?.output.number ?? 0;
   return {
@@ -136,7 +142,7 @@ function read({ thread, failure, session, lateMs, l1, l1Fault, l1LateMs, genesis
     height,
     lateMs: lateMs(height ?? 0, tip.height),
     failure: failure?.detail ?? null,
-    ...(l1 && genesis.params.l1 && { l1Fault: l1Fault === undefined ? unread : l1Fault }),
+    ...(l1 && genesis.params.l1 && { l1Fault: l1Fault ?? unread, newestOutput }),
     l1LateMs: l1LateMs(own?.outputNumber ?? certified, certified),
   };
 }
@@ -153,6 +159,10 @@ function start(state: State, isDamaged: boolean): void {
     notify: () => undefined,
     l1: state.l1,
     onL1Fault: (text) => noteL1Fault(state, text),
+    ownsSeat: () => session.store.getState().view.seat !== null,
+    onNewestOutput(newest) {
+      state.newestOutput = newest;
+    },
     onStatus: () => look(state),
     onHead: () => look(state),
     warn(fault) {
@@ -164,6 +174,7 @@ function start(state: State, isDamaged: boolean): void {
   void thread.ended.then((ending) => {
     state.thread = null;
     state.l1Fault = undefined;
+    state.newestOutput = undefined;
     if (state.isClosed) return;
     // E19: a newcomer whose executor has failed must not take a seat.
     link.report({ keepFrom: 0, isReady: false });

@@ -21,6 +21,10 @@ export const KNOWN_OPTIONS = {
     default: "",
   },
   key: { type: "text", what: "key file to use instead of keys in the data folder", default: "" },
+  "found-again": {
+    type: "flag",
+    what: "sign a genesis that has been founded before; starts a second chain under the same network ID",
+  },
   "stand-in": { type: "flag", what: "join a running table as a newcomer that waits for a seat" },
 } as const satisfies Record<string, OptionSpec>;
 

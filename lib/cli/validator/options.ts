@@ -41,6 +41,8 @@ export const USAGE = usage("validator", OPTIONS, [
 
 export type Wanted = HeadlessOptions & {
   readonly keyPath?: string;
+  readonly genesisPath?: string;
+  readonly foundAgain?: boolean;
   readonly from?: string;
   readonly l1?: L1Endpoint;
 } & Pick<KnownTable, "alloc" | "authorization" | "isServerOptional"> &
@@ -56,6 +58,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     from,
     key,
     "stand-in": standIn,
+    "found-again": foundAgain,
     data,
     name,
     watch,
@@ -70,6 +73,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     ...flags
   } = parsed.value;
   if (watch && standIn) return err("got --watch and --stand-in, want at most one of them");
+  if (foundAgain && (genesis === "" || key === "")) return err("got --found-again, want --genesis and --key with it");
   const table = readKnownTable(genesis, { room, server });
   if (!table.ok) return table;
   const { query, ...place } = table.value;
@@ -95,6 +99,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     addresses: addresses.value,
     keep: keep.value,
     ...(key !== "" && { keyPath: key }),
+    ...(genesis !== "" && { genesisPath: genesis }),
+    ...(foundAgain && { foundAgain }),
     ...(from !== "" && { from }),
     ...(l1.value && { l1: l1.value }),
     ...(standIn && { standIn }),

@@ -5,7 +5,7 @@ import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_SEAT } from "@/lib/trace/view";
 import { missingWords } from "@/lib/validator/headless/attendance";
 import { clockAheadMs, isDiskFull, missingIn, NO_VITALS, type Vitals, whyNotReady, whyUnhealthy } from "./readiness";
-import { DUTIES, executing, STUCK, vitalsAfter } from "./testing";
+import { DUTIES, executing, IN_CONFLICT, STUCK, vitalsAfter } from "./testing";
 
 const WELL = vitalsAfter([]);
 const { params } = tableOf();
@@ -80,6 +80,7 @@ test.each<[string, Vitals, string]>([
   ["cannot read its Layer 1", executing({}, { l1Fault: "the endpoint is down" }), "l1-unreadable"],
   ["has not seen an output on its Layer 1 for an hour", settling(3_600_000), "l1-behind"],
   ["has not seen an output for half of a short deadline", settling(31_000, { deadlineSeconds: 60 }), "l1-behind"],
+  ["lacks the portal's newest output", IN_CONFLICT, "portal-conflict"],
   ["has a frozen portal", settling(3_600_000, { isFrozen: true }), "portal-frozen"],
   ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
 ])("a process that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));

@@ -3,7 +3,7 @@
  * the table's newest block. `/ready`, the metrics, the log and `roundtable seats list` all use this one list of reasons.
  */
 import { countOf } from "@/lib/base/words";
-import { stallSeconds } from "@/lib/bridge/format/view";
+import { portalConflict, stallSeconds } from "@/lib/bridge/format/view";
 import type { Duties } from "@/lib/port/port";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
@@ -27,6 +27,8 @@ export interface Vitals {
   readonly isStopping: boolean;
   /** The file that records a fork (P24) which this validator saw before its start; null if there is none. */
   readonly forkFile: string | null;
+  /** P36: why this founder does not sign the genesis; null if it would. */
+  readonly foundingRefusal: string | null;
   /** Null on a table without state certificates. */
   readonly execution: Execution | null;
 }
@@ -40,6 +42,7 @@ export const NO_VITALS: Vitals = {
   isOnline: false,
   isStopping: false,
   forkFile: null,
+  foundingRefusal: null,
   execution: null,
 };
 
@@ -76,13 +79,15 @@ function whyEnded({ view: { mode } }: Vitals): Unready | null {
 
 /** All reasons why the process is not ready, the most basic first. Empty if the process is ready. */
 export function whyNotReady(vitals: Vitals): readonly Unready[] {
-  const { view, duties, isStopping, forkFile } = vitals;
+  const { view, duties, isStopping, forkFile, foundingRefusal } = vitals;
   const { table } = view;
   const first = whyEnded(vitals);
   if (first !== null) return [first];
   if (isStopping) return [{ reason: "stopped", detail: "the validator is shutting down" }];
   if (forkFile !== null)
     return [{ reason: "fork", detail: `the validator saw two final blocks at one height, as ${forkFile} records` }];
+  if (table === null && foundingRefusal !== null)
+    return [{ reason: "not-started", detail: `the table has not started: ${foundingRefusal}` }];
   if (table === null || duties === null) return [{ reason: "not-started", detail: "the table has not started" }];
   return (Object.keys(CHECKS) as (keyof typeof CHECKS)[]).flatMap((reason) => {
     const detail = CHECKS[reason]({ ...vitals, table, duties });
@@ -162,6 +167,10 @@ const CHECKS = {
     isLoaded(execution) &&
     execution.lateMs > EXECUTION_LATE_MS &&
     `the Ethereum chain's executor is ${Math.round(execution.lateMs / 1_000)} s behind the table`,
+  "portal-conflict"({ execution }) {
+    const conflict = conflictIn(execution);
+    return conflict !== null && `${conflict}, so this validator signs no output and reports no deposit`;
+  },
   "portal-frozen": ({ execution }) =>
     execution?.status?.bridge?.isFrozen === true &&
     "the portal is frozen, so the Ethereum chain has ended, and users must escape",
@@ -177,6 +186,12 @@ const CHECKS = {
 
 type Reason = "fork" | "stopped" | "not-started" | keyof typeof CHECKS;
 export const REASONS = ["fork", "stopped", "not-started", ...Object.keys(CHECKS)] as readonly Reason[];
+
+/** B4: null unless the validator has seen an output in the portal that its chain has not made. */
+export function conflictIn(execution: Execution | null): string | null {
+  const [bridge, newest] = [execution?.status?.bridge, execution?.newestOutput];
+  return bridge && newest ? portalConflict(bridge, newest) : null;
+}
 
 const failureOf = ({ failure, status }: Execution): string | null =>
   failure ?? (status?.hasGivenUp ? status.waiting : null);

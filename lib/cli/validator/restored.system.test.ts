@@ -1,5 +1,5 @@
-/** P36: a founder of a table of three loses its data folder after the table has grown. Real sessions, folders and TCP. */
-import { mkdtempSync, rmSync } from "node:fs";
+/** P36: founders that have lost their data folders. Real sessions, folders and TCP. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -72,4 +72,31 @@ test("a restored validator votes again without a restart and without a server", 
   await dan.close();
   await vi.waitFor(() => expect(ada.api.view().tip.height).toBeGreaterThan(height + 3), PATIENCE);
   expect(told.filter(({ event }) => ["offline", "warning", "failed"].includes(event))).toEqual([]);
+});
+
+test("a founder that has lost its folder and its server founds again only with --found-again", PATIENCE, async () => {
+  const home = mkdtempSync(join(tmpdir(), "roundtable-founded-"));
+  onTestFinished(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
+  const [identity, genesisPath] = [generateKeyPair(), join(home, "table.json")];
+  const asked = readWanted([genesisPath, "--preset=fast", `--validator=ada=${identityLine(identity)}`]);
+  assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
+  const pinned = { genesis: await withOwnCode(asked.value.pinned.genesis), api: false };
+  writeFileSync(genesisPath, "");
+  const table = { roomCode: pinned.genesis.roomCode, networkId: networkIdOf(pinned.genesis), genesis: pinned };
+  const own = { name: "ada", identity, genesisPath, addresses: { isTcpOnly: true }, watch: false };
+  async function outcome(folder: string, foundAgain = false) {
+    const server = await serveSignaling(authorization);
+    const place = { origin: server.url, authorization, folder: join(home, folder) };
+    let last: HeadlessEvent | undefined;
+    const seat = runSeat({ ...table, ...own, ...place, foundAgain, stdin: false, json: true }, null, (event) => {
+      if (!["sealed", "warning", "failed"].includes(event.event)) return;
+      if ("code" in event && event.code === "found-again") return;
+      last ??= event;
+      seat.stop();
+    });
+    await seat.ended.finally(server.stop);
+    return last;
+  }
+  const outcomes = [await outcome("first"), await outcome("second"), await outcome("second", true)];
+  expect(outcomes).toMatchObject([{ event: "sealed" }, { code: "founded-before" }, { event: "sealed" }]);
 });

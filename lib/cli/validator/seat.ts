@@ -17,6 +17,7 @@ import { submitAlloc } from "./alloc";
 import { fillingGap } from "./continuity";
 import { ignoringAbsentServer } from "./defaultServer";
 import { keepExecutor } from "./execution";
+import { checkFounding } from "./founded";
 import { keepWarning } from "./keep";
 import { checkEndpoint } from "./l1";
 import type { Monitor } from "./monitor";
@@ -86,7 +87,8 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
         : undefined;
     const fetch = createServerFetch({ origin: wanted.origin, authorization: wanted.authorization, onRefused });
     const warn = (code: string, detail: string) => take({ event: "warning", code, detail });
-    const opened = await openHeadless({ ...wanted, warn, fetch });
+    const { refusal, watch: markFounding } = checkFounding(wanted, take);
+    const opened = await openHeadless({ ...wanted, warn, fetch, isFounded: refusal !== null });
     if (!opened.ok) {
       console.error(opened.error);
       return 1;
@@ -97,10 +99,11 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
     const { session, pending, close } = headless;
     process.once("unhandledRejection", (reason) => take({ event: "failed", code: "crash", detail: String(reason) }));
     take({ event: "listening", peers: headless.address, metrics: monitor?.url ?? null });
+    markFounding(session.store);
     report(session, take);
     const executor = keepExecutor({ session, folder: wanted.folder, l1: wanted.l1, linkOf, tell: take });
-    watch = watchVitals(session, wanted.folder, take, executor.read);
-    const stopReporting = reportWaits(session.store, take, wanted.genesis?.genesis.validators);
+    watch = watchVitals(session, wanted.folder, take, executor.read, refusal);
+    const stopReporting = reportWaits(session.store, take, wanted.genesis?.genesis.validators, refusal);
     const closeControl = await openControl(wanted, headless, vitals, take);
     if (restart === null) checkEndpoint(session, wanted, take);
     void session.start();

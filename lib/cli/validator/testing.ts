@@ -1,4 +1,5 @@
 /** The vitals of Ada, a healthy validator in seat 0 of four, for the tests of her signals. */
+import type { BridgeView } from "@/lib/bridge/format/view";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { block, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
@@ -52,3 +53,9 @@ export const executing = (status: Partial<ExecutorStatus>, changes: Partial<Exec
   ...vitalsAfter([]),
   execution: { status: { ...STATUS, ...status }, height: 1, lateMs: 0, failure: null, ...changes },
 });
+
+/** Ada's chain has made no output, and the portal has one. */
+export const IN_CONFLICT: Vitals = executing(
+  { bridge: { open: null, certified: [], deadlineSeconds: 60, isFrozen: false } as unknown as BridgeView },
+  { l1Fault: null, newestOutput: { number: 3, l2BlockNumber: 2, outputRoot: "0x11", hasBlock: false } },
+);

@@ -24,6 +24,7 @@ export function watchVitals(
   folder: string,
   tell: (event: HeadlessEvent) => void,
   execution = (): Vitals["execution"] => null,
+  foundingRefusal: string | null = null,
 ): VitalsWatch {
   const path = join(folder, "halted");
   const forkFile = existsSync(path) ? path : null;
@@ -46,6 +47,7 @@ export function watchVitals(
       isOnline: online === true,
       isStopping,
       forkFile,
+      foundingRefusal,
       execution: execution(),
     };
   }

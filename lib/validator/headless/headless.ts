@@ -51,6 +51,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly identity?: KeyPair | undefined;
   /** P36: the only genesis to sign. `roomCode` and `networkId` must be those of this genesis. */
   readonly genesis?: PinnedGenesis | undefined;
+  /** P36: `genesis` has been founded before, so the validator does not sign it, and waits for the signed genesis. */
+  readonly isFounded?: boolean;
   /** Join as a newcomer (P31). A key that is not in `genesis` always does. */
   readonly standIn?: boolean;
 }
@@ -109,6 +111,7 @@ export async function openHeadless(
     // B2: after a restart, only the key file shows that a former validator is listed, and may vote for the handover.
     submitterKey: watch || options.genesis?.genesis.params.evm?.l1 ? options.identity?.secretKey : undefined,
     pinned: options.genesis,
+    isFounded: options.isFounded ?? false,
     standIn: isNewcomer(options),
     another: false,
     practice: false,

@@ -14,11 +14,13 @@ const LOOK_MS = 2_500;
 /**
  * Reports each wait once; returns how to stop.
  * @param founders the validators of a genesis file
+ * @param refusal why this founder does not sign that genesis (P36); reported instead of a wait for the other founders
  */
 export function reportWaits(
   store: Pick<TabStore, "getState">,
-  tell: (event: Waiting) => void,
+  tell: (event: HeadlessEvent) => void,
   founders: readonly ValidatorView[] = [],
+  refusal: string | null = null,
 ): () => void {
   let seen: string | undefined;
   let told: string | undefined;
@@ -27,7 +29,8 @@ export function reportWaits(
     if (waiting === null) told = undefined;
     else if (waiting.detail === seen && waiting.detail !== told) {
       told = waiting.detail;
-      tell(waiting);
+      const isRefusing = refusal !== null && waiting.what === "seats";
+      tell(isRefusing ? { event: "warning", code: "founded-before", detail: refusal } : waiting);
     }
     seen = waiting?.detail;
   }, LOOK_MS);

@@ -46,6 +46,8 @@ export interface SessionOptions {
   readonly submitterKey?: Bytes | undefined;
   /** P36: the content of a genesis file. */
   readonly pinned?: PinnedGenesis | undefined;
+  /** P36: the pinned genesis has been founded before, so no draft is signed. */
+  readonly isFounded?: boolean;
   /** Join as a newcomer (P31), not as a founder. */
   readonly standIn?: boolean;
 }
@@ -68,6 +70,8 @@ export interface ActiveSession {
   hasRefused: boolean;
   /** It has a genesis file, so a later draft may be acceptable after a refused one (P36). */
   readonly isPinned: boolean;
+  /** As in {@link SessionOptions}. */
+  readonly isFounded?: boolean | undefined;
   close(): void;
 }
 
@@ -132,6 +136,7 @@ export async function openActiveSession(
     networkId: null,
     hasRefused: false,
     isPinned: options.pinned !== undefined,
+    isFounded: options.isFounded,
     async presence() {
       const presence = await maker.make(
         { ...opened, isStandIn: isStandIn(store, options.standIn ? { type: "standIn" } : wish, opened) },

@@ -10,7 +10,7 @@ import type { TabStore } from "./store";
 import { userErrorOf, userErrorOfProblem } from "./userError";
 
 /** The part of a session that events of the room read and change. */
-export interface RoomSide extends Pick<ActiveSession, "store" | "networkId" | "hasRefused" | "refresh"> {
+export interface RoomSide extends Pick<ActiveSession, "store" | "networkId" | "hasRefused" | "isFounded" | "refresh"> {
   readonly node: Pick<ActiveSession["node"], "post">;
   readonly opened: Pick<ActiveSession["opened"], "signingKey">;
 }
@@ -37,7 +37,7 @@ export async function onSignaling(active: RoomSide, event: SignalingEvent): Prom
       store.setState({ acknowledged: store.getState().acknowledged ?? [], freed: null });
       // An observer, or a tab whose seat was freed, has nothing to sign.
       const isAsked = genesis.validators.some(({ signingKey }) => signingKey === opened.signingKey);
-      return isAsked ? node.post({ type: "draft", genesis, attempt }) : undefined;
+      return isAsked && !active.isFounded ? node.post({ type: "draft", genesis, attempt }) : undefined;
     }
     case "acknowledged":
       return store.setState({ acknowledged: [...(store.getState().acknowledged ?? []), event.seat] });

@@ -147,7 +147,7 @@ function keepEvidence(tables: Tables, evidence: Evidence): void {
 
 function refuse(tables: Tables, batch: WriteBatch): void {
   if (batch.final !== undefined) refuseBlocks(tables.tip, batch.final);
-  if (batch.signedGenesis !== undefined) refuseGenesis(tables, batch.signedGenesis, batch.promisedAttempt);
+  if (batch.signedGenesis !== undefined) refuseGenesis(tables, batch.signedGenesis, batch);
   for (const message of batch.slots ?? []) {
     if (message.height < Math.max(tables.voteFloor, batch.voteFloor ?? 0)) continue;
     // It must not be overwritten, and its message is lost: the seat can vote again above a raised floor (P17).
@@ -192,8 +192,11 @@ function refuseBlocks(tip: TipMark | null, { anchor, skipped, blocks }: NonNulla
   }
 }
 
-/** P25: a store belongs to one network for ever, and a genesis below the promised attempt is refused. */
-function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, promisedWith: number | undefined): void {
+/**
+ * P25: a store belongs to one network for ever, and a genesis below the promised attempt is refused. P36 excepts a store
+ * that is marked as having lost memory in the same write.
+ */
+function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, { promisedAttempt, forgot }: WriteBatch): void {
   const { signedGenesis: held } = tables;
   if (held !== null) {
     if (compareBytes(genesisCodec.encode(held.genesis), genesisCodec.encode(signedGenesis.genesis)) === 0) return;
@@ -202,8 +205,8 @@ function refuseGenesis(tables: Tables, signedGenesis: SignedGenesis, promisedWit
       "got a second signed genesis, but this store already belongs to another network",
     );
   }
-  const promised = Math.max(tables.promisedAttempt, promisedWith ?? tables.promisedAttempt);
-  if (signedGenesis.attempt < promised)
+  const promised = Math.max(tables.promisedAttempt, promisedAttempt ?? tables.promisedAttempt);
+  if (signedGenesis.attempt < promised && !forgot)
     throw new StorageError(
       "conflict",
       `got the signed genesis of attempt ${signedGenesis.attempt}, but this validator has acknowledged attempt ${promised}`,

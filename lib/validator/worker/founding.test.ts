@@ -76,6 +76,13 @@ test("P36: acknowledging one attempt does not vouch for the record of another", 
   expect(await founder.isIntact()).toBe(false);
 });
 
+test("P36: a restored founder that has acknowledged a second founding still takes the first, with lost memory", async () => {
+  const restored = await startAt(START_MS + 60_000);
+  expect(await restored.acknowledge(genesis, FIRST + 60)).toMatchObject({ ok: true });
+  expect(await restored.take(await recordOf(FIRST), "peer")).toMatchObject({ ok: true });
+  expect(await restored.isIntact()).toBe(false);
+});
+
 test.each<readonly [string, Genesis, number, string]>([
   ["another genesis", { ...genesis, name: "another" }, FIRST, "of the genesis file"],
   ["an attempt in the future", genesis, FIRST + 60, "ahead of the local clock"],

@@ -100,13 +100,15 @@ export function createLobby(
           `got the signed genesis of attempt ${attempt}, but this validator has acknowledged attempt ${promised}`,
         ),
       );
-    if (keys !== null && attempt < promised) return stale();
+    const isPromisedNetwork = opened.value.table.networkId === promisedNetwork;
+    // P36: an earlier signed genesis of the pinned network shows that the table exists, so it ends a second founding.
+    if (keys !== null && attempt < promised && !(isOfKeyFile && isPromisedNetwork)) return stale();
     if (!(await areValid(verifier, opened.value.toVerify)))
       return err(reject("bad-signature", "got a signed genesis with a wrong signature"));
     const hadBegun = begun;
     begun = true;
     // P36: only the store that acknowledged this very attempt knows that its keys have not voted yet.
-    const isFounding = attempt === promised && opened.value.table.networkId === promisedNetwork;
+    const isFounding = attempt === promised && isPromisedNetwork;
     if (await isStored(store, { signedGenesis: record, ...(isOfKeyFile && !isFounding && { forgot: true }) }))
       return ok(opened.value.table);
     begun = hadBegun;

@@ -95,7 +95,7 @@ function conflicts({ blocks, signedGenesis, promisedAttempt }: Naive, batch: Wri
   if (!linked) return true;
   if (batch.signedGenesis === undefined) return false;
   if (signedGenesis !== null) return signedGenesis.genesis.name !== batch.signedGenesis.genesis.name;
-  return batch.signedGenesis.attempt < Math.max(promisedAttempt, batch.promisedAttempt ?? -1);
+  return !batch.forgot && batch.signedGenesis.attempt < Math.max(promisedAttempt, batch.promisedAttempt ?? -1);
 }
 
 function vote({ slots, voteFloor }: Naive, message: SlotMessage): SlotMessage | null {

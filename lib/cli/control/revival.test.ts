@@ -1,0 +1,38 @@
+/** P43: which revivals `roundtable revive` refuses without --accept-loss. */
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { NO_OUTPUT } from "@/lib/bridge/format/view";
+import type { Execution } from "@/lib/cli/validator/execution";
+import type { Vitals } from "@/lib/cli/validator/readiness";
+import { IN_CONFLICT, STUCK } from "@/lib/cli/validator/testing";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
+import { planRevival } from "./requests";
+
+const { view } = STUCK;
+const stuck = { lost: [0, 1, 2, 3], apart: [], absent: [], isCertain: true };
+const ALL_LOST: Vitals = { ...STUCK, view: { ...view, agenda: { ...view.agenda, stuck } } };
+
+function settling(vitals: Vitals, changes: Partial<Execution>): Vitals {
+  const table = present(view.table, "the table");
+  const params = { ...table.params, evm: { l1: { chainId: 900, deadlineSeconds: 60 } } as EvmParams };
+  const execution = { ...present(IN_CONFLICT.execution, "the execution"), ...changes };
+  return { ...vitals, view: { ...vitals.view, table: { ...table, params } }, execution };
+}
+
+test.each<[string, Vitals, string]>([
+  ["from block 0", { ...ALL_LOST, view: { ...ALL_LOST.view, tip: { ...view.tip, height: 0 } } }, "no-chain"],
+  ["below the portal's newest output", settling(ALL_LOST, {}), "portal-conflict"],
+  ["before the portal is read", settling(ALL_LOST, { newestOutput: undefined }), "portal-unread"],
+  ["with an outdated reading", settling(ALL_LOST, { newestOutput: NO_OUTPUT, l1Fault: "down" }), "portal-unread"],
+])("a revival %s needs --accept-loss, and then warns", (_, vitals, code) => {
+  expect(() => planRevival(vitals, [])).toThrow(expect.objectContaining({ code }));
+  expect(planRevival(vitals, [], true).effect.match(/^Warning/gm)).toHaveLength(2);
+});
+
+test.each<[string, Vitals]>([
+  ["of a table without a Layer 1", ALL_LOST],
+  ["of a chain that has the portal's outputs", settling(ALL_LOST, { newestOutput: NO_OUTPUT })],
+  ["with enough survivors and no endpoint", settling(STUCK, { newestOutput: undefined, l1Fault: "down" })],
+])("a revival %s needs no flag", (_, vitals) => {
+  expect(planRevival(vitals, []).request).toMatchObject({ type: "revive" });
+});

@@ -1,0 +1,81 @@
+/** P36: which files keep a founder from signing its genesis again. */
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { assert } from "@/lib/base/assert";
+import { readWanted } from "@/lib/cli/keys/genesisOptions";
+import { chainFileIn } from "@/lib/gateway/evm/plan";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { identityLine } from "@/lib/protocol/chain/identityLine";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { generateKeyPair } from "@/lib/validator/headless/keys/keyFile";
+import { initialState } from "@/lib/validator/session/state";
+import { createTabStore } from "@/lib/validator/session/store";
+import { checkFounding } from "./founded";
+
+const identity = generateKeyPair();
+const PLACES = ["keys", "etc", "data"];
+
+function createSite() {
+  const home = mkdtempSync(join(tmpdir(), "roundtable-founded-"));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const [keyPath, genesisPath, folder] = [join(home, "keys/key"), join(home, "etc/table.json"), join(home, "data")];
+  /** Leaves only the key file and the genesis file in these folders. */
+  function reset(places: readonly string[]): void {
+    for (const place of places) rmSync(join(home, place), { recursive: true, force: true });
+    for (const place of places) mkdirSync(join(home, place));
+    for (const path of [keyPath, genesisPath]) writeFileSync(path, "");
+  }
+  reset(PLACES);
+  const asked = readWanted(["table.json", `--validator=ada=${identityLine(identity)}`]);
+  assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
+  const { pinned } = asked.value;
+  const founder = { genesis: pinned, identity, keyPath, genesisPath, folder };
+  const told: HeadlessEvent[] = [];
+  const start = (changes: Partial<Parameters<typeof checkFounding>[0]> = {}) => {
+    const { refusal, watch } = checkFounding({ ...founder, ...changes }, (event) => told.push(event));
+    const store = createTabStore(initialState(pinned.genesis.roomCode, "ada", null));
+    watch(store);
+    store.setState({ online: true });
+    const record = { genesis: pinned.genesis, attempt: 1, acknowledgements: [] };
+    return { refusal, found: () => store.setState({ record }) };
+  };
+  return { home, folder, pinned, told, reset, start };
+}
+
+test("P36: a founder may start again and again until the table is founded", () => {
+  const { start, told } = createSite();
+  expect([start().refusal, start().refusal]).toEqual([null, null]);
+  expect(told).toEqual([]);
+});
+
+test.each(PLACES)("P36: the marker in the folder %s alone prevents a second founding", (kept) => {
+  const { start, reset, home } = createSite();
+  start().found();
+  reset(PLACES.filter((place) => place !== kept));
+  expect(start().refusal).toContain(join(home, kept));
+  expect(start().refusal).toMatch(/revive.*--found-again/);
+  expect(start({ foundAgain: true }).refusal).toBeNull();
+});
+
+test("P36: the Ethereum state of a folder without a marker prevents it too", () => {
+  const { start, folder, pinned } = createSite();
+  writeFileSync(chainFileIn(folder, networkIdOf(pinned.genesis)), "");
+  expect(start().refusal).toContain("evm-");
+});
+
+test("P36: the same key founds a new genesis in the same place", () => {
+  const { start, pinned } = createSite();
+  start().found();
+  expect(start({ genesis: { ...pinned, genesis: { ...pinned.genesis, name: "new" } } }).refusal).toBeNull();
+});
+
+test("P36: a founder that can mark only its data folder asks for a copy, and accepts it", () => {
+  const { start, told, home, folder, reset } = createSite();
+  start({ keyPath: join(home, "pipe"), genesisPath: join(home, "pipe") }).found();
+  expect(told).toMatchObject([{ code: "founding-unmarked" }]);
+  cpSync(folder, join(home, "etc"), { recursive: true });
+  reset(["data"]);
+  expect(start().refusal).not.toBeNull();
+});
