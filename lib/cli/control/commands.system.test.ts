@@ -32,6 +32,13 @@ test("operators amend a table, remove a dead member, and admit a newcomer that m
     said: expect.stringMatching(/from 250 to/),
   });
   expect(await must("amend --data ben")).toMatch(/ maxBlockTxs=10000\n.*No amendment/s);
+  expect(await must("amend --param maxBlockTxs=1 --ignore-older --data ada")).toMatch(
+    /all but stop.*roll back to release 1\.1\.0/s,
+  );
+  expect(await must("amend --param maxBlockTxs=10000 --data ada")).toMatch(
+    /already has.*replaces your earlier request/s,
+  );
+  expect(await list("ada")).toMatchObject({ requests: [] });
   await must(`${amend} --data ada`);
   await at("ada").end("SIGKILL");
   await must(`${amend} --data ben`);

@@ -1,5 +1,4 @@
 /** The validator's side of `amend`, `seats remove`, `seats withdraw` and `revive`: what each request would do (P41, P43). */
-import { countOf } from "@/lib/base/words";
 import { conflictIn, stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
@@ -7,14 +6,15 @@ import type { ParamChange } from "@/lib/trace/paramChanges";
 import type { RequestView, TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { type AmendmentInput, changesOf, changeWords, readAmendment } from "@/lib/validator/session/amendments";
+import { amendmentWarnings } from "@/lib/validator/session/amendmentWarnings";
 import { NodeError } from "@/lib/validator/session/node";
-import { namesOf, removalEffect, revivalOutlook } from "@/lib/validator/session/requestWords";
+import { endingLines, removalEffect, replacedIn, revivalOutlook } from "@/lib/validator/session/requestWords";
 import { tableOf, validatorKey } from "@/lib/validator/session/seatsApi";
 
 export interface Plan {
   /** All that the request does, in sentences. */
   readonly effect: string;
-  /** Null if the table is already as the request asks. */
+  /** Null if the table is already as the request asks, and the request replaces no other. */
   readonly request: RequestView | null;
   /** For an amendment or a removal. */
   readonly motion?: Moved;
@@ -23,6 +23,8 @@ export interface Plan {
 export interface Moved {
   readonly id: string;
   readonly isInEffect: boolean;
+  /** The IDs of this validator's earlier requests that the request ends. */
+  readonly replaced: readonly string[];
   readonly changes?: readonly ParamChange[];
 }
 
@@ -30,12 +32,13 @@ export function planAmendment(view: View, input: AmendmentInput): Plan {
   const amendment = readAmendment(input);
   if (!amendment.ok) throw new NodeError("refused", amendment.error);
   const table = tableOf(view);
-  const checked = changesOf(table, amendment.value);
+  const motion = { type: "amend", amendment: amendment.value } as const;
+  const checked = changesOf(table, amendment.value, replacedIn(view, { type: "motion", motion }).length > 0);
   if (!checked.ok) throw new NodeError("refused", checked.error);
   const changes = checked.value;
   // A mistyped key must not look like a revoked one.
   const idle = amendment.value.keys
-    .filter(({ list, key, isListed }) => isListed === table.params[list]?.includes(key))
+    .filter(({ list, key, isListed }) => isListed === (table.params[list]?.includes(key) ?? false))
     .map(({ list, key, isListed }) => `${key} is ${isListed ? "already" : "not"} among the ${list}.`);
   const lines =
     changes.length === 0
@@ -44,23 +47,9 @@ export function planAmendment(view: View, input: AmendmentInput): Plan {
           "The amendment changes:",
           ...changes.map((it) => `  ${changeWords(it)}`),
           ...idle,
-          ...warningsOf(view, changes),
+          ...amendmentWarnings(view, changes),
         ];
-  return planOf({ type: "amend", amendment: amendment.value }, changes.length === 0, lines.join("\n"), { changes });
-}
-
-function warningsOf(view: View, changes: readonly ParamChange[]): readonly string[] {
-  const { releases, olderObservers } = view.agenda;
-  const unknown = releases.flatMap((release, seat) => (release === null ? [seat] : []));
-  const starts = (list: string) => changes.some(({ name, after }) => name === list && after === "listed");
-  return [
-    starts("submitters") && "only validators and listed keys can submit afterwards, so list your gateways' keys",
-    starts("readers") && "only validators and listed keys can read afterwards, so list your gateways' keys",
-    olderObservers > 0 &&
-      `${countOf(olderObservers, "connected observer or gateway", "connected observers or gateways")} of a release before 1.2.0 will get no further block until upgraded`,
-    unknown.length > 0 &&
-      `the release of ${namesOf(tableOf(view), unknown)} is unknown; one before 1.2.0 cannot follow`,
-  ].flatMap((warning) => (warning ? [`Warning: ${warning}.`] : []));
+  return planOf(view, motion, changes.length === 0, lines.join("\n"), { changes });
 }
 
 export function planRemoval(view: View, key: PublicKey): Plan {
@@ -71,14 +60,20 @@ export function planRemoval(view: View, key: PublicKey): Plan {
   if (former === undefined) validatorKey(table, key);
   const seat = table.validators.findIndex(({ signingKey }) => signingKey === key);
   const effect = former ? `${former.name} has no seat any more.` : removalEffect(table, seat);
-  return planOf({ type: "remove", key }, former !== undefined, effect);
+  return planOf(view, { type: "remove", key }, former !== undefined, effect);
 }
 
-const planOf = (motion: Motion, isInEffect: boolean, effect: string, more?: Partial<Moved>): Plan => ({
-  effect,
-  request: isInEffect ? null : { type: "motion", motion },
-  motion: { id: motionIdOf(motion), isInEffect, ...more },
-});
+function planOf(view: View, motion: Motion, isInEffect: boolean, effect: string, more?: Partial<Moved>): Plan {
+  const request = { type: "motion", motion } as const;
+  const replaced = replacedIn(view, request).map(({ id }) => id);
+  // A request that changes nothing never becomes final, so it ends only this validator's requests.
+  const ending = endingLines(view, request).slice(0, isInEffect ? replaced.length : undefined);
+  return {
+    effect: [effect, ...ending].join("\n"),
+    request: isInEffect && replaced.length === 0 ? null : request,
+    motion: { id: motionIdOf(motion), isInEffect, replaced, ...more },
+  };
+}
 
 /** Refuses until the table has been stuck at one block for some seconds, because a request ends when the tip changes. */
 export function planRevival(vitals: Vitals, absent: readonly string[], acceptsLoss = false): Plan {

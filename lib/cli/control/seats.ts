@@ -40,6 +40,7 @@ const requestSchema = z.discriminatedUnion("action", [
       addReaders: texts,
       revokeReaders: texts,
     }),
+    ignoreOlder: z.optional(z.boolean()),
     ...review,
   }),
   z.strictObject({ action: z.literal("remove"), validator: keyField, ...review }),
@@ -147,7 +148,7 @@ async function pass(
         : planRevival(vitals, asked.without, asked.acceptLoss);
   if (request !== null) {
     checkExpected(asked, effect);
-    await validator.session.seats.request(request, asked.dryRun);
+    await validator.session.seats.request(request, asked.dryRun, asked.action === "amend" && asked.ignoreOlder);
   }
   return { ...stateOf(validator, await presentVitals(validator)), effect, motion };
 }
