@@ -173,6 +173,65 @@ describe("a server that lies is found out", () => {
   });
 });
 
+describe("a checkpoint store", () => {
+  function storing() {
+    const saved: Checkpoint[] = [];
+    const checkpoint = { load: () => saved.at(-1) ?? null, save: (point: Checkpoint) => void saved.push(point) };
+    return { checkpoint, heights: () => saved.map(({ height }) => height) };
+  }
+  async function forkAfter2(): Promise<void> {
+    const forked = chain.fork(2);
+    for (const body of [[txOf("other")], [], []]) await forked.add(body);
+    gateway = createTestGateway(forked);
+  }
+
+  test.each<[string, (client: Client) => Promise<unknown>]>([
+    ["getHeaders", (client) => client.getHeaders({ count: 3 })],
+    ["getBlock", (client) => client.getBlock({ height: 3 })],
+    ["getBlocks", (client) => client.getBlocks({ count: 3, opened: true })],
+    ["getNamespaceBlocks", (client) => client.getNamespaceBlocks({ namespace: 7, count: 3 })],
+    ["getTransaction", (client) => client.getTransaction({ id: tx })],
+    ["getReceipt", (client) => client.getReceipt({ id: tx })],
+    ["waitForReceipt", (client) => client.waitForReceipt({ id: tx })],
+  ])("is written by %s, so that the next run refuses another chain", async (_, read) => {
+    const { checkpoint, heights } = storing();
+    const client = open({ checkpoint });
+    await read(client);
+    await client.getBlock({ height: 2 });
+    expect(heights()).toEqual([3]);
+    await forkAfter2();
+    expect(await codeOf(client.getBlock({ height: 5 }))).toBe("diverged");
+    expect(await codeOf(open({ checkpoint }).getNamespaceBlocks({ namespace: 7, from: 4 }))).toBe("diverged");
+    expect(heights()).toEqual([3]);
+  });
+
+  test.each(["watchBlocks", "watchNamespace"] as const)(
+    "is written by %s before each block is delivered, without further requests",
+    async (name) => {
+      const { checkpoint, heights } = storing();
+      gateway.change = (path, response) => (path === "consistency" ? null : response);
+      const atDelivery: unknown[] = [];
+      await new Promise<void>((done, onError) => {
+        function onBlock(): void {
+          if (atDelivery.push(heights().at(-1)) < 5) return;
+          stop();
+          done();
+        }
+        const stop = open({ checkpoint })[name]({ namespace: 7, onBlock, onError } as Parameters<Client["watchNamespace"]>[0]);
+      });
+      expect(atDelivery).toEqual([1, 2, 3, 4, 5]);
+    },
+  );
+
+  test("that fails makes the read fail, and is written by the next read", async () => {
+    const save = vi.fn().mockRejectedValueOnce(new Error("disk full"));
+    const client = open({ checkpoint: { load: () => null, save } });
+    await expect(client.getBlocks()).rejects.toThrow("disk full");
+    await client.getBlocks();
+    expect(save.mock.calls).toMatchObject([[{ height: 5 }], [{ height: 5 }]]);
+  });
+});
+
 describe("a head", () => {
   const saved: Checkpoint[] = [];
   const store = { load: () => saved.at(-1) ?? null, save: (point: Checkpoint) => void saved.push(point) };

@@ -15,6 +15,7 @@ import type { Lineage } from "./lineage";
 import type { Prover } from "./prover";
 import { notProven, stale } from "./refusals";
 import { consistencyForm, headForm, read } from "./responses";
+import { hasCode } from "./retry";
 import type { Transport } from "./transport";
 import type { Checkpoint, Head } from "./values";
 
@@ -28,6 +29,11 @@ export interface Growth {
 export interface Heads {
   /** Asks for the newest head and keeps it. @throws RoundtableError `stale`, `diverged`, `not-proven` */
   advance(): Promise<Growth>;
+  /**
+   * With a store, keeps the last of these proven headers as the head, if that header is newer.
+   * @throws RoundtableError as `advance`
+   */
+  keep(headers: readonly Header[], certificate: FinalityCertificate | null): Promise<void>;
 }
 
 export interface HeadsDeps {
@@ -66,6 +72,19 @@ export function createHeads({ transport, prover, lineage, table, linked, known, 
     return { older, newer, head: { header, blockId: newer.blockId } };
   }
 
+  async function keep(headers: readonly Header[], certificate: FinalityCertificate, newest: Header): Promise<void> {
+    if (last !== null && newest.height <= last.height) return;
+    const newer = pointOf(table, [newest], certificate);
+    for (const older of linked !== null && linked.height > (last?.height ?? 0) ? [last, linked] : [last]) {
+      // A block below the link's block has been proven to be its ancestor.
+      if (older === null || older.height > newer.height) continue;
+      // A reader of consecutive blocks needs no consistency proof.
+      if (!headers.some(({ parentId }) => parentId === older.blockId)) await compare(older, newer);
+    }
+    await store?.save(newer);
+    last = newer;
+  }
+
   async function compare(older: Checkpoint, newer: Checkpoint): Promise<void> {
     if (newer.height < older.height)
       throw new RoundtableError("stale", behind(newer.height, older.height), true, [older, newer]);
@@ -92,7 +111,17 @@ export function createHeads({ transport, prover, lineage, table, linked, known, 
       );
   }
 
-  return { advance: () => queue(advance) };
+  return {
+    advance: () => queue(advance),
+    async keep(headers, certificate) {
+      const newest = headers.at(-1);
+      if (store === undefined || newest === undefined || certificate === null) return;
+      await queue(() => keep(headers, certificate, newest)).catch((fault: unknown) => {
+        // Behind a load balancer, the request for the consistency proof may reach a gateway that is behind.
+        throw hasCode(fault, "not-final") ? stale(fault.detail) : fault;
+      });
+    },
+  };
 }
 
 /** @param headers the head's, then later ones up to the one that the certificate is of */

@@ -10,7 +10,7 @@ import { checkpointOf, type WantedTable } from "./arguments";
 import type { BlocksDeps } from "./blocks";
 import { RoundtableError } from "./error";
 import { createHeads, type Heads, pointOf } from "./heads";
-import { createLineage, type TrustedBlock } from "./lineage";
+import { createLineage, type Lineage, type TrustedBlock } from "./lineage";
 import { createProver, type Prover } from "./prover";
 import { notProven, stale } from "./refusals";
 import { headersForm, read, seatsForm, tableForm } from "./responses";
@@ -57,7 +57,13 @@ export async function openTable({ transport, verifier, store, wanted }: OpenDeps
   if (pinned !== null) await lineage.pin(pinned);
   const heads = createHeads({ transport, prover, lineage, table, linked, known, store });
   if (known !== null) await heads.advance();
-  return { transport, lineage, table, heads, first };
+  // Every read, receipt and stream proves its headers with this function, so none can leave the checkpoint behind.
+  const prove: Lineage["prove"] = async (headers, certificate) => {
+    const ids = await lineage.prove(headers, certificate);
+    await heads.keep(headers, certificate);
+    return ids;
+  };
+  return { transport, lineage: { ...lineage, prove }, table, heads, first };
 }
 
 /**
