@@ -17,16 +17,19 @@ export interface ClientOptions {
    */
   readonly table: string;
   /**
-   * The expected network ID. If neither this option nor the link gives a network ID, the client trusts the ID in the
-   * server's first response.
+   * The expected network ID, or the table's link. If the link has lost its network ID, this option throws `malformed`.
+   * If neither this option nor the link gives a network ID, the client trusts the ID in the server's first response,
+   * and the SDK warns once on the console.
    */
   readonly networkId?: string;
+  /** Set it to trust the server's network ID without a warning. Default: false. */
+  readonly allowUnknownNetwork?: boolean;
   /**
    * An API key, for gateways that require one. The client sends it as `Authorization: Bearer`, or as `X-API-Key` if
    * `url` includes a password.
    */
   readonly key?: string;
-  /** A store that keeps the newest verified head across restarts. Default: the head is kept in memory only. */
+  /** A store that keeps the newest verified block across restarts. Default: the head is kept in memory only. */
   readonly checkpoint?: CheckpointStore;
   /**
    * How long a request is retried after retryable errors, in milliseconds. `Infinity` means no limit. Default: 60,000.
@@ -47,8 +50,8 @@ export interface CheckpointStore {
   /** Returns the checkpoint that was saved last, or null if none was saved. */
   load(): Checkpoint | null | Promise<Checkpoint | null>;
   /**
-   * Stores the checkpoint. The client calls it when `getHead` or `checkGrowth` has verified a newer head, and when the
-   * first call after a restart finds a newer head.
+   * Stores the checkpoint. Whenever a read, a receipt or a watch has verified a newer block, the client awaits this call
+   * before it passes the block on. If the call throws, so does the read.
    */
   save(point: Checkpoint): void | Promise<void>;
 }

@@ -11,6 +11,7 @@ import type { Checkpoint } from "./values";
 const COUNT = 20;
 const COUNT_MAX = 256;
 const ID_DIGITS = 64;
+export const QUOTE_THE_LINK = "In a .env file, put the link in quotes, because # starts a comment.";
 
 export interface WantedTable {
   /** The name by which the server knows it. */
@@ -60,8 +61,9 @@ function namedBy(table: string): { readonly table: string; readonly identity: Li
 export function identityOf(given: string): LinkIdentity {
   const text = typeof given === "string" ? given : "";
   const identity = readIdentity(identityIn(text)) ?? readIdentity(tableLinkIn(text)?.identity ?? "");
-  if (identity === null) throw malformed(`got networkId ${shown(given)}, want ${ID_DIGITS} hexadecimal digits`);
-  return identity;
+  if (identity !== null) return identity;
+  const want = `want ${ID_DIGITS} hexadecimal digits, or a link that has the network ID after its #`;
+  throw malformed(`got networkId ${shown(given)}, ${want}. ${QUOTE_THE_LINK}`);
 }
 
 const shown = (given: unknown): string => withoutPassword(String(given)).slice(0, 80);

@@ -1,6 +1,6 @@
 /** A client of one table over its server's HTTP interface. It puts the parts of this folder together. */
 import type { Client, ClientOptions, Payload } from "./api";
-import { durationOf, heightOf, idOf, namespaceOf, rangeOf, watchOf } from "./arguments";
+import { durationOf, heightOf, idOf, namespaceOf, QUOTE_THE_LINK, rangeOf, tableOf, watchOf } from "./arguments";
 import { readBlock, readBlocks, readHeaders, readNamespace } from "./blocks";
 import { connect, TIMEOUT_MS } from "./connection";
 import { KEPT_MS } from "./currentSet";
@@ -19,6 +19,7 @@ import { watch } from "./watch";
 /** @throws RoundtableError `malformed` if an option is not what it should be */
 export function createClient(options: ClientOptions): Client {
   const { transport, verifier, timeoutMs, headAgeMaxMs, onRetry, verifyTable } = connect(options);
+  warnOfUnknownNetwork(options);
   const open = once(async () => {
     const opened = await verifyTable();
     const outbox = createOutbox({ ...opened, timeoutMs, onRetry });
@@ -83,6 +84,20 @@ export function createClient(options: ClientOptions): Client {
       return { older, newer };
     },
   };
+}
+
+let hasWarned = false;
+
+/** Every entry point of the package that takes a table creates a client, so a program gets one warning in all. */
+function warnOfUnknownNetwork(options: ClientOptions): void {
+  const { table, networkId } = tableOf(options);
+  if (hasWarned || networkId !== undefined || options.allowUnknownNetwork === true) return;
+  hasWarned = true;
+  // biome-ignore lint/suspicious/noConsole: the console is the one channel that Node and browsers share.
+  console.warn(
+    `roundtable-sdk: got no network ID for table ${table}, so the server chooses the validators whose signatures count. ` +
+      `Pass the table's whole link, or set allowUnknownNetwork: true. ${QUOTE_THE_LINK}`,
+  );
 }
 
 function singleOf(payload: Payload, namespace: number) {
