@@ -52,6 +52,10 @@ export function readTable({
   return ok({ roomCode, ...named, origin: origin.value, ...passwordIn(address), query });
 }
 
+/** What a command says if `--room` has no network ID, which happens unnoticed if an unquoted link is cut at its #. */
+export const NO_NETWORK_ID =
+  "--room has no network ID, so the server chooses the network and its validators. Pass the table's whole link, in quotes.";
+
 /** The option `--network`: a table's link, or its part after `#`. Null if the option is absent. */
 export function readNetwork(text: string | undefined): Result<LinkIdentity | null, string> {
   if (text === undefined) return ok(null);

@@ -24,7 +24,8 @@ async function table(making = growingChain()) {
   /** @param files paths to open as the standard input and output, in place of pipes */
   function start(command: string, args: readonly string[], files: { stdin?: string; stdout?: string } = {}) {
     const stdio = [files.stdin && openSync(files.stdin, "r"), files.stdout && openSync(files.stdout, "w")];
-    const all = [...programArgs(`lib/cli/commands/${command}.ts`), "--room", `${served.url}/r/7QK4MZ2X`, ...args];
+    const link = `${served.url}/r/7QK4MZ2X#${chain.table.networkId}`;
+    const all = [...programArgs(`lib/cli/commands/${command}.ts`), "--room", link, ...args];
     const child = spawn(process.execPath, all, { cwd: ROOT, stdio: stdio.map((file) => file || "pipe") });
     for (const file of stdio) if (file) closeSync(file);
     const said = { out: "", err: "" };

@@ -1,7 +1,10 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { clientOf } from "./options";
 
-afterEach(() => vi.unstubAllGlobals());
+afterEach(() => {
+  vi.unstubAllGlobals();
+  vi.restoreAllMocks();
+});
 
 test.each([
   { room: "(https://ada:lemons@table.example/tables/r/7QK4MZ2X?watch)", server: "" },
@@ -15,4 +18,15 @@ test.each([
   const client = clientOf(options, undefined, () => {});
   await expect(client.ok && client.value.getTable()).rejects.toMatchObject({ code: "unknown-endpoint" });
   expect(sent).toEqual([["https://table.example/tables/api/v1/tables/7QK4MZ2X", `Basic ${btoa("ada:lemons")}`]]);
+});
+
+test.each([
+  ["https://table.example/r/7QK4MZ2X", 1],
+  ["7QK4MZ2X", 1],
+  [`https://table.example/r/7QK4MZ2X#${"ab".repeat(32)}`, 0],
+])("with --room %s, a command gives %i warnings, and the SDK adds none", (room, count) => {
+  const [error, warn] = [vi.spyOn(console, "error").mockReturnValue(), vi.spyOn(console, "warn")];
+  expect(clientOf({ room, server: "" }, undefined, () => {}).ok).toBe(true);
+  expect(error.mock.calls).toEqual(Array(count).fill([expect.stringContaining("--room has no network ID")]));
+  expect(warn).not.toHaveBeenCalled();
 });

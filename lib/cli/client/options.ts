@@ -5,7 +5,7 @@ import { addressIn, serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse, type Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
-import { readTable, type TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { NO_NETWORK_ID, readTable, type TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { identityText } from "@/lib/protocol/chain/checkpoint";
 import type { Client, ClientOptions } from "@/lib/sdk/api";
 import { createClient } from "@/lib/sdk/client";
@@ -23,7 +23,10 @@ export function clientOf(...given: Parameters<typeof clientOptionsOf>): Result<C
   return options.ok ? attemptParse(() => createClient(options.value)) : options;
 }
 
-/** @param key the API key, from the environment because other users can read a process's arguments */
+/**
+ * Warns on standard error if the table has no network ID.
+ * @param key the API key, from the environment because other users can read a process's arguments
+ */
 export function clientOptionsOf(
   options: Options<typeof TABLE_OPTIONS>,
   key: string | undefined,
@@ -36,8 +39,9 @@ export function clientOptionsOf(
     networkId === null || checkpoint === null
       ? (networkId ?? roomCode)
       : `/r/${roomCode}#${identityText({ networkId, checkpoint })}`;
+  if (networkId === null) console.error(`Warning: ${NO_NETWORK_ID}`);
   const url = addressIn(options.server) || serverIn(options.room) || origin;
-  return ok({ url, table, timeoutMs: PATIENCE_MS, onRetry, ...(key && { key }) });
+  return ok({ url, table, allowUnknownNetwork: true, timeoutMs: PATIENCE_MS, onRetry, ...(key && { key }) });
 }
 
 /** The newest height that the gateway has; 0 before the first block. */

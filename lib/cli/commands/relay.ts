@@ -10,6 +10,7 @@ import { type Log, withLog } from "@/lib/cli/log";
 import { serveMonitor } from "@/lib/cli/monitorServer";
 import { answerTo, createRelayerMetrics } from "@/lib/cli/relay/monitor";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/relay/options";
+import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
 
 const MISTAKES: readonly RelayerReason[] = ["no-bridge", "wrong-chain", "no-funds", "no-deployer"];
 /** These faults pass without the operator, as a rule. */
@@ -17,7 +18,7 @@ const PASSING: readonly RelayerReason[] = ["l1", "l2", "fees"];
 
 process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: withLog("relayer", relay) });
 
-async function relay({ relayer, monitor }: Wanted, log: Log): Promise<number> {
+async function relay({ relayer, monitor, isNetworkUnknown }: Wanted, log: Log): Promise<number> {
   let latest: RelayerStatus | null = null;
   const metrics = createRelayerMetrics(() => latest);
   const server = monitor && (await serveMonitor(monitor, metrics, (path) => answerTo(path, latest)));
@@ -35,6 +36,7 @@ async function relay({ relayer, monitor }: Wanted, log: Log): Promise<number> {
         void running.close();
         return end(1);
       }
+      if (isNetworkUnknown && !hasWorked && fault === null) log("warn", NO_NETWORK_ID);
       hasWorked ||= fault === null;
       tell(log, latest, status);
       latest = status;

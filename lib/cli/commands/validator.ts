@@ -10,6 +10,7 @@ import { onUnread, runCommand } from "@/lib/cli/command";
 import { type Line, linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
 import { EARLIER_RUNS, IS_SUPERVISOR } from "@/lib/cli/supervise";
+import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
 import { readIdentity } from "@/lib/cli/validator/known";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
@@ -38,6 +39,8 @@ process.exit(
 /** Resolves to the exit code. */
 async function validate(wanted: Wanted, log: Log): Promise<number> {
   let logSize: number | undefined;
+  const warnOfUnknownNetwork = () =>
+    wanted.json ? void process.stderr.write(`Warning: ${NO_NETWORK_ID}\n`) : log("warn", NO_NETWORK_ID);
   // With --json, the events are output for a program, so LOG_LEVEL must not drop any.
   const write = (event: HeadlessEvent): void => {
     if (event.event === "table" || event.event === "block") logSize = event.logSize;
@@ -45,6 +48,8 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
       if (!wanted.json) log.started(lineOf(event), event);
     } else if (wanted.json) process.stdout.write(`${JSON.stringify({ at: new Date().toISOString(), ...event })}\n`);
     else log(levelOf(event), lineOf(event), event);
+    // A founder signs the genesis itself, before any link can have the network ID.
+    if (event.event === "table" && event.seat === null && wanted.networkId === null) warnOfUnknownNetwork();
   };
   const read = await readIdentity(wanted);
   if (!read.ok) {

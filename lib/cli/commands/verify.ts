@@ -153,5 +153,7 @@ async function verify({ text, network, server }: Wanted): Promise<number> {
   console.log(
     holds ? `Transaction ${proof.txId} is final in network ${got}.\n${payloadLineOf(proof)}` : "Verification failed.",
   );
+  if (holds && network === null)
+    console.error("Warning: an attacker can create a network with valid proofs. Pass the table's link as --network.");
   return holds ? 0 : 1;
 }

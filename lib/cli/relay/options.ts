@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { Hex } from "ox/Hex";
 import { fileFault } from "@/lib/base/fileFault";
-import { addressIn, serverIn } from "@/lib/base/pasted";
+import { addressIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { savedText } from "@/lib/base/savedText";
 import { httpCall } from "@/lib/bridge/l1/call";
@@ -43,6 +43,8 @@ export const USAGE = usage("relay", OPTIONS, [
 export interface Wanted {
   readonly relayer: RelayerOptions;
   readonly monitor: MonitorAddress | null;
+  /** True if `--room` has no network ID. */
+  readonly isNetworkUnknown: boolean;
 }
 
 /** With the default pause, a transaction waits for three blocks of a public L1. */
@@ -70,7 +72,8 @@ export function readWanted(
   if (!monitor.ok) return monitor;
   const terms = { pollMs, patienceMs: PATIENCE_POLLS * pollMs, feeMax: BigInt(given["max-fee-gwei"]) * 10n ** 9n };
   const calls = { l1: httpCall(urls["--l1-url"]), l2: httpCall(l2.value) };
-  return ok({ relayer: { ...calls, ...terms, privateKey: key.value }, monitor: monitor.value });
+  const isNetworkUnknown = tableLinkIn(room)?.identity === "";
+  return ok({ relayer: { ...calls, ...terms, privateKey: key.value }, monitor: monitor.value, isNetworkUnknown });
 }
 
 /** The URL keeps the user and the password of the link. */
