@@ -72,34 +72,50 @@ export interface VerifyingOptions extends ClientOptions {
    * table certifies once a minute. `Infinity` means no limit. Default: 120,000 plus four times the table's `roundMs`.
    */
   readonly stateAgeMaxMs?: number;
-  /** Gets the methods that have no proof, such as sending, receipts, logs and the pending nonce. Default: they are refused. */
-  readonly unverified?: Transport;
+  /**
+   * A transport for the methods that have no proof, such as sending, estimates and the pending nonce. With `methods`, it gets
+   * only the named ones, and those may include reads of blocks, receipts and logs. Default: methods without a proof are refused.
+   */
+  readonly unverified?: Transport | { readonly transport: Transport; readonly methods: readonly string[] };
 }
 
 /**
- * A viem transport that checks balances, nonces, code, storage and `eth_call` against a state that a quorum has signed.
+ * A viem transport that checks accounts, `eth_call`, blocks, transactions, receipts and logs against what a quorum has signed.
  * After a failed check, `error.walk()` returns a `RoundtableError`.
  *
  * @param options As for `createClient`. `timeoutMs` also bounds the wait for a certificate.
  * @throws RoundtableError `malformed` if an option is invalid.
  */
 export function verifyingTransport(options: VerifyingOptions): Transport {
-  const { unverified, stateAgeMaxMs: ageMs } = options;
+  const { stateAgeMaxMs: ageMs } = options;
   // This only checks the options, so that a mistake shows before the first read.
   createClient(options);
-  if (unverified !== undefined && typeof unverified !== "function")
-    throw malformed(`got unverified of type ${typeof unverified}, want a viem transport such as http()`);
-  const requestWith = createRequests(options, ageMs === undefined ? null : durationOf(ageMs, "stateAgeMaxMs"));
+  const { transport, methods } = unverifiedOf(options);
+  const requestWith = createRequests(options, ageMs === undefined ? null : durationOf(ageMs, "stateAgeMaxMs"), methods);
   return (parameters) => {
-    const inner = unverified?.(parameters);
-    const request = requestWith(inner?.request) as EIP1193RequestFn;
+    const inner = transport?.(parameters);
+    const verifying = requestWith(inner);
+    const request = verifying.request as EIP1193RequestFn;
     // viem's `createTransport` would replace the errors' messages.
     return {
       config: { key: "verifying", name: "Roundtable verifying", type: "verifying", request },
       request,
-      value: inner?.value,
+      value: { ...inner?.value, subscribe: verifying.subscribe },
     };
   };
+}
+
+function unverifiedOf({ unverified }: VerifyingOptions): {
+  transport?: Transport | undefined;
+  methods: string[] | null;
+} {
+  if (unverified === undefined || typeof unverified === "function") return { transport: unverified, methods: null };
+  const { transport, methods } = Object(unverified);
+  if (typeof transport === "function" && Array.isArray(methods) && methods.every((name) => typeof name === "string"))
+    return { transport, methods: [...methods] };
+  throw malformed(
+    "got an invalid unverified, want a viem transport such as http(), or { transport, methods: [names] }",
+  );
 }
 
 export interface SealedOptions extends ClientOptions {

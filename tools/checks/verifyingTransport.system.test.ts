@@ -157,12 +157,29 @@ describe.skipIf(!isWebRtcInstalled())("the verifying transport", { timeout: 90_0
     expect(cause).toBeInstanceOf((await import(pathToFileURL(installed("index.mjs")).href)).RoundtableError);
   });
 
-  test("the program of the guide runs", async () => {
+  test("blocks, receipts and logs equal the gateway's, and a false status or table height is not passed on", async () => {
+    const [client, direct] = [await clientOf(), createWalletClient({ transport: http(devnet.rpc) }).extend(publicActions)];
+    const receipt = await client.writeContractSync({ address, abi, functionName: "set", args: [77n] });
+    const [hash, at] = [receipt.transactionHash, { blockNumber: receipt.blockNumber, includeTransactions: true }];
+    expect(receipt).toEqual(await direct.getTransactionReceipt({ hash }));
+    expect(await client.getBlock(at)).toEqual(await direct.getBlock(at));
+    expect(await client.getLogs({ fromBlock: 0n })).toEqual(await direct.getLogs({ fromBlock: 0n }));
+    lies = {
+      eth_getTransactionReceipt: (given) => ({ ...given, status: "0x0" }),
+      eth_getBlockByNumber: (given) => ({ ...given, tableHeight: "0x1" }),
+    };
+    expect(await client.getBlock(at)).not.toHaveProperty("tableHeight");
+    expect(await client.waitForTransactionReceipt({ hash }).catch((error) => error.walk().code)).toBe("not-proven");
+  });
+
+  test("the program of the guide runs, and throws if its link is cut", async () => {
     const programs = blocksIn(readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8"), "js");
     writeFileSync(join(folder, "guide.mjs"), programs.find((code) => code.includes("verifyingTransport")) ?? "");
     const env = { ...process.env, TABLE_URL: devnet.link };
     const { stdout } = await promisify(execFile)(process.execPath, ["guide.mjs"], { cwd: folder, env });
     expect(stdout).toContain(`${10n ** 22n}n`);
+    const cut = { cwd: folder, env: { ...env, TABLE_URL: devnet.link.split("#")[0] } };
+    await expect(promisify(execFile)(process.execPath, ["guide.mjs"], cut)).rejects.toThrow("network ID after its #");
   });
 
   test("a page loads the verifier with its first read and the engine with its first call, and refuses a lie", async () => {

@@ -15,26 +15,34 @@ import {
   quantity,
 } from "./params";
 
-export interface LogQuery {
-  /** Null stands for the newest block at the time of the search. */
-  readonly from: number | null;
-  readonly to: number | null;
-  /** An empty set matches every value. */
+/** An empty set matches every value. */
+export interface LogTerms {
   readonly addresses: ReadonlySet<Hex>;
   readonly topics: readonly ReadonlySet<Hex>[];
 }
 
-export function parseLogQuery(chain: EvmChain, value: unknown): LogQuery {
-  const { address, topics, fromBlock, toBlock, blockHash } = parseRecord(value, "filter");
+export interface LogQuery extends LogTerms {
+  /** Null stands for the newest block at the time of the search. */
+  readonly from: number | null;
+  readonly to: number | null;
+}
+
+export function parseLogTerms({ address, topics }: Readonly<Record<string, unknown>>): LogTerms {
   const alternatives = (terms: unknown, name: string) =>
     typeof terms === "string" ? [terms] : parseList(terms ?? [], name, FILTER_TERMS_MAX);
-  const terms = {
+  return {
     addresses: new Set(alternatives(address, "address").map((term) => parseAddress(term))),
     topics: parseList(topics ?? [], "topics", 4).map((position) => {
       const list = alternatives(position, "topics");
       return new Set(list.includes(null) ? [] : list.map((term) => parseHash(term, "topics")));
     }),
   };
+}
+
+export function parseLogQuery(chain: EvmChain, value: unknown): LogQuery {
+  const filter = parseRecord(value, "filter");
+  const { fromBlock, toBlock, blockHash } = filter;
+  const terms = parseLogTerms(filter);
   if (isAbsent(blockHash)) {
     const bound = (block: unknown) => (isLatest(block) ? null : parseBlockNumber(chain, block));
     const [from, to] = [bound(fromBlock), bound(toBlock)];
@@ -67,26 +75,30 @@ export function getLogs(chain: EvmChain, query: LogQuery) {
 export function scanLogs(chain: EvmChain, query: LogQuery, from: number, to: number) {
   if (from < chain.firstBlock() && from <= to) throw pruned();
   const deadline = performance.now() + SEARCH_MS_MAX;
-  const groups = [query.addresses, ...query.topics]
-    .filter((terms) => terms.size > 0)
-    .map((terms) => [...terms].map(bloomBits));
+  const mayMatch = bloomTest(query);
   const logs: ReturnType<typeof formatLog>[] = [];
   let next = from;
   for (; next <= to && logs.length <= LOGS_MAX && (next === from || performance.now() < deadline); next++) {
     const bloom = chain.header(next)?.logsBloom;
-    if (bloom === undefined || bloom === EMPTY_BLOOM) continue;
-    if (!groups.every((terms) => terms.some((bits) => bits.every((bit) => hasBit(bloom, bit))))) continue;
+    if (bloom === undefined || !mayMatch(bloom)) continue;
     const block = chain.block(next);
     for (const log of block ? logsIn(block, query) : []) logs.push(log);
   }
   return { logs, next };
 }
 
+/** The returned function is false only if a block with this bloom filter has no matching log. */
+export function bloomTest({ addresses, topics }: LogTerms): (bloom: Hex) => boolean {
+  const groups = [addresses, ...topics].filter((terms) => terms.size > 0).map((terms) => [...terms].map(bloomBits));
+  return (bloom) =>
+    bloom !== EMPTY_BLOOM && groups.every((terms) => terms.some((bits) => bits.every((bit) => hasBit(bloom, bit))));
+}
+
 const EMPTY_BLOOM = `0x${"0".repeat(512)}`;
 const hasBit = (bloom: Hex, bit: number) =>
   (Number.parseInt(bloom.charAt(2 + (bit >> 2)), 16) & (8 >> (bit & 3))) !== 0;
 
-export function logsIn(block: EvmBlock, { addresses, topics }: LogQuery) {
+export function logsIn(block: EvmBlock, { addresses, topics }: LogTerms) {
   const allows = (terms: ReadonlySet<Hex>, term: Hex | undefined) =>
     term !== undefined && (terms.size === 0 || terms.has(term));
   const found = [];

@@ -27,11 +27,13 @@ export interface CertifiedDeps extends CurrentSetDeps {
   readonly stateAgeMaxMs: number | null;
 }
 
-/** Both methods wait for a recent certificate of at least the block `least`. They throw `stale` or `not-proven`. */
+/** `newest` and `latest` wait for a recent certificate of at least the block `least`. They throw `stale` or `not-proven`. */
 export interface Certified {
   newest(least: number): Promise<ProvenBlock>;
   /** Also waits until the certificate covers the gateway's newest block. */
   latest(least: number): Promise<ProvenBlock>;
+  /** The hash of the validator set that has signed the newest certificate. */
+  signers(): ChainConfig["setHash"] | undefined;
 }
 
 /** A running table has certified a new block after this time. */
@@ -80,6 +82,7 @@ export function createCertified(deps: CertifiedDeps): Certified {
 
   return {
     newest: wait,
+    signers: () => follower.known()?.set.setHash,
     async latest(least) {
       const wanted = Math.max(least, Number(await ask(quantityForm, "eth_blockNumber")));
       const found = covering(wanted);

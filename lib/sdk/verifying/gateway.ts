@@ -1,7 +1,7 @@
 /** JSON-RPC requests for proofs. A gateway's error is unproven, so its code and data never reach viem. */
 import type { Hex } from "ox/Hex";
 import { CODES } from "@/lib/evm/rpc/errors";
-import { type Form, refuseForm } from "@/lib/protocol/lightClient/forms";
+import { type Form, list, refuseForm } from "@/lib/protocol/lightClient/forms";
 import type { Connection } from "@/lib/sdk/connection";
 import { RoundtableError } from "@/lib/sdk/error";
 import { stale, unverifiable } from "@/lib/sdk/refusals";
@@ -14,12 +14,33 @@ export type Ask = <T>(form: Form<T>, method: string, ...params: readonly unknown
 export function createAsk({ transport, timeoutMs, onRetry }: Connection): Ask {
   return (form, method, ...params) => {
     async function attempt(untilMs: number) {
-      const { result, error } = Object(await transport.post("rpc", { jsonrpc: "2.0", id: 1, method, params }, untilMs));
-      if (error) throw errorOf(method, error);
-      return read((value, _, unknownFields) => form(value, method, unknownFields), result);
+      return resultOf(form, method, await transport.post("rpc", { jsonrpc: "2.0", id: 1, method, params }, untilMs));
     }
     return persist(timeoutMs, attempt, onRetry);
   };
+}
+
+/** As {@link Ask}, with one batch that calls the method once for each argument. */
+export type AskEach = <T>(form: Form<T>, method: string, args: readonly unknown[]) => Promise<readonly T[]>;
+
+export function createAskEach({ transport, timeoutMs, onRetry }: Connection): AskEach {
+  return (form, method, args) => {
+    const batch = args.map((arg, id) => ({ jsonrpc: "2.0", id, method, params: [arg] }));
+    async function attempt(untilMs: number) {
+      const response = await transport.post("rpc", batch, untilMs);
+      // A gateway refuses a whole batch with a single error.
+      const responses = Array.isArray(response) ? response : resultOf(list(0, form), method, response);
+      const byId = new Map(responses.map((each) => [Object(each).id, each]));
+      return batch.map(({ id }) => resultOf(form, method, byId.get(id)));
+    }
+    return persist(timeoutMs, attempt, onRetry);
+  };
+}
+
+function resultOf<T>(form: Form<T>, method: string, response: unknown): T {
+  const { result, error } = Object(response);
+  if (error) throw errorOf(method, error);
+  return read((value, _, unknownFields) => form(value, method, unknownFields), result);
 }
 
 function errorOf(method: string, { code, message }: Readonly<Record<string, unknown>>): RoundtableError {

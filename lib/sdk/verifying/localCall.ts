@@ -3,6 +3,7 @@ import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
 import { loadEngine } from "@/lib/evm/engine/engine";
+import type { Engine } from "@/lib/evm/engine/types";
 import { parseCall } from "@/lib/evm/rpc/callFields";
 import { callAt, outputOf } from "@/lib/evm/rpc/calls";
 import { bytesOf, hexOf, quantity } from "@/lib/evm/rpc/params";
@@ -12,6 +13,9 @@ import { list } from "@/lib/protocol/lightClient/forms";
 import { notProven } from "@/lib/sdk/refusals";
 import { type Ask, dataForm } from "./gateway";
 import type { ProvenBlock } from "./proofs";
+
+/** The engine also computes the roots of a block's lists, and recovers the senders of its transactions. */
+export const loadBlockChecks = (): Promise<Pick<Engine, "listRoot" | "recover">> => loadEngine();
 
 const witnessForm = list(WITNESS_ITEMS_MAX, dataForm);
 

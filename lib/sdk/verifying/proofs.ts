@@ -4,16 +4,15 @@ import type { Hex } from "ox/Hex";
 import { toHex as decodeRlp } from "ox/Rlp";
 import { present } from "@/lib/base/assert";
 import { EMPTY_ROOT } from "@/lib/evm/chain/header";
-import type { Account, BlockContext } from "@/lib/evm/engine/types";
+import type { EvmHeader } from "@/lib/evm/chain/types";
+import type { Account } from "@/lib/evm/engine/types";
 import { quantity } from "@/lib/evm/rpc/params";
 import { fields, list } from "@/lib/protocol/lightClient/forms";
 import { notProven, unverifiable } from "@/lib/sdk/refusals";
 import { type Ask, dataForm, quantityForm } from "./gateway";
 
 /** A block that a certificate names, or an ancestor of such a block. */
-export interface ProvenBlock extends BlockContext {
-  readonly stateRoot: Hex;
-}
+export type ProvenBlock = Omit<EvmHeader, "size" | "tableHeight">;
 
 /** @param header in RLP, with the fields in the order of `encodeHeader` */
 export function proveHeader(header: Hex, hash: Hex, chainId: number): ProvenBlock {
@@ -21,20 +20,26 @@ export function proveHeader(header: Hex, hash: Hex, chainId: number): ProvenBloc
   const field = fieldsOf(header);
   return {
     chainId,
+    hash,
     parentHash: field(0),
     coinbase: field(2),
     stateRoot: field(3),
+    transactionsRoot: field(4),
+    receiptsRoot: field(5),
+    logsBloom: field(6),
     number: Number(integerOf(field(8))),
     gasLimit: Number(integerOf(field(9))),
+    gasUsed: Number(integerOf(field(10))),
     timestamp: Number(integerOf(field(11))),
     prevRandao: field(13),
     baseFeePerGas: integerOf(field(15)),
+    withdrawalsRoot: field(16),
     parentBeaconBlockRoot: field(19),
   };
 }
 
 /** EIP-2935: the contract that keeps the hashes of so many earlier blocks. */
-const HISTORY = { address: "0x0000f90827f1c53a10cb7a02335b175320002935", blocks: 8_191 } as const;
+export const HISTORY = { address: "0x0000f90827f1c53a10cb7a02335b175320002935", blocks: 8_191 } as const;
 
 /** @param number at most the block's own */
 export async function proveAncestor(ask: Ask, block: ProvenBlock, number: number): Promise<ProvenBlock> {
@@ -42,12 +47,16 @@ export async function proveAncestor(ask: Ask, block: ProvenBlock, number: number
   if (block.number - number > HISTORY.blocks)
     throw unverifiable(`block ${number} is more than ${HISTORY.blocks} blocks before certified block ${block.number}`);
   const [hash, header] = await Promise.all([
-    proveSlot(ask, block, HISTORY.address, wordOf(number % HISTORY.blocks)),
+    proveRecentHash(ask, block, number),
     ask(dataForm, "debug_getRawHeader", quantity(number)),
   ]);
   if (header === "0x") throw unverifiable(`the gateway lacks block ${number}`);
   return proveHeader(header, hash, block.chainId);
 }
+
+/** Zero if the contract has not recorded the hash. @param number one of the `HISTORY.blocks` before the block */
+export const proveRecentHash = (ask: Ask, block: ProvenBlock, number: number): Promise<Hex> =>
+  proveSlot(ask, block, HISTORY.address, wordOf(number % HISTORY.blocks));
 
 /** A path has 64 nibbles, and each node above the leaf takes at least one. */
 const nodesForm = list(65, dataForm);
@@ -128,7 +137,7 @@ function accountOf(encoded: Hex | null): Account {
 }
 
 /** The proof alone gives the right value, but the caller should learn that its gateway lies. */
-function expectValue<T>(what: string, given: T, proven: T): void {
+export function expectValue<T>(what: string, given: T, proven: T): void {
   if (given !== proven) throw notProven(`the gateway gives ${given} as ${what}, but the proof shows ${proven}`);
 }
 
@@ -137,5 +146,5 @@ function fieldsOf(encoded: Hex): (index: number) => Hex {
   return (index) => present(items[index], "a field of a proven record");
 }
 
-const integerOf = (bytes: Hex): bigint => (bytes === "0x" ? 0n : BigInt(bytes));
+export const integerOf = (bytes: Hex): bigint => (bytes === "0x" ? 0n : BigInt(bytes));
 const wordOf = (value: number | bigint): Hex => `0x${value.toString(16).padStart(64, "0")}`;

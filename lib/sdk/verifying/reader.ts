@@ -8,7 +8,11 @@ import { createCurrentSet } from "@/lib/sdk/currentSet";
 import { RoundtableError } from "@/lib/sdk/error";
 import { noEthereum, unverifiable } from "@/lib/sdk/refusals";
 import { createCertified } from "./certified";
-import { createAsk } from "./gateway";
+import { createFilters } from "./filters";
+import { createAsk, createAskEach } from "./gateway";
+import { createHistory } from "./history";
+import { historyMethods } from "./historyMethods";
+import { logMethods } from "./logs";
 import { type ProvenBlock, proveAccount, proveAncestor, proveCode, proveSlot } from "./proofs";
 
 export type Reader = Awaited<ReturnType<typeof openReader>>;
@@ -41,7 +45,11 @@ export async function openReader(options: ClientOptions, stateAgeMaxMs: number |
   }
 
   const accountAt = async (address: Hex, tag: unknown) => proveAccount(ask, await blockAt(tag), address);
+  const history = createHistory({ ask, askEach: createAskEach(connection), certified, written });
   return {
+    ...historyMethods(history, ask, opened.transport),
+    ...logMethods(history),
+    ...createFilters(history),
     eth_chainId: async () => quantity(chainId),
     eth_blockNumber: async () => quantity((await blockAt("latest")).number),
     eth_getBalance: async ([address, tag]) => quantity((await accountAt(parseAddress(address), tag)).balance),
@@ -53,5 +61,5 @@ export async function openReader(options: ClientOptions, stateAgeMaxMs: number |
       const [{ proveCall }, block] = await Promise.all([import("@/lib/sdk/verifying/localCall"), blockAt(params[1])]);
       return proveCall(ask, block, rules, params);
     },
-  } satisfies Record<string, (params: readonly unknown[]) => Promise<Hex>>;
+  } satisfies Record<string, (params: readonly unknown[]) => Promise<unknown>>;
 }

@@ -1,6 +1,5 @@
 /** The verifying transport against the real JSON-RPC server, on a table whose keys the test has. */
 import {
-  BaseError,
   ContractFunctionRevertedError,
   createPublicClient,
   custom,
@@ -11,84 +10,19 @@ import {
   webSocket,
 } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { present } from "@/lib/base/assert";
-import { toHex } from "@/lib/base/bytes";
-import { certificateCodec, type SignedState, stateDigest } from "@/lib/evm/certificates/format";
-import { createStateSigner } from "@/lib/evm/certificates/signatures";
-import { encodeHeader, FIXED_HEADER } from "@/lib/evm/chain/header";
-import { ACCOUNTS, secondRules } from "@/lib/evm/chain/testing/testChain";
-import { hexOf } from "@/lib/evm/rpc/params";
-import { addressOf, GET, PROXY, STORE, serverWithContracts, setting, word } from "@/lib/evm/rpc/testing/contracts";
+import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
+import { addressOf, GET, PROXY, STORE, setting, word } from "@/lib/evm/rpc/testing/contracts";
 import { STORE_ABI } from "@/lib/evm/rpc/testing/testServer";
-import { defaultEvm, type EvmParams } from "@/lib/protocol/chain/evmParams";
-import { bindingBytes } from "@/lib/protocol/chain/stateBinding";
-import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
+import { causeOf, failureOf, flipped, setUp } from "@/lib/sdk/testing/certifiedChain";
 import { createTestGateway } from "@/lib/sdk/testing/gateway";
 import type { TestResponse } from "@/lib/sdk/testing/responses";
-import { getChain, type VerifyingOptions, verifyingTransport } from "@/lib/sdk/viem";
+import { getChain, verifyingTransport } from "@/lib/sdk/viem";
 
-const RULES = secondRules({ chainId: 4_242 });
 const ALICE = { address: ACCOUNTS[0].address };
 const STORED = { address: STORE, abi: STORE_ABI, functionName: "get" } as const;
 /** A read that waits for a better certificate ends after this time. */
 const IMPATIENT = { timeoutMs: 1_000 };
-
-async function setUp(evm: EvmParams | null = { ...defaultEvm(), ...RULES }) {
-  const table = await growingChain({ dedupWindow: 1_024, ...(evm && { evm }) }, Date.now());
-  await table.add([]);
-  const { networkId } = table.table;
-  const server = await serverWithContracts(RULES);
-  const gateway = {
-    http: createTestGateway(table),
-    certificate: null as unknown,
-    asked: [] as string[],
-    /** By method. Each gets the true result, and returns the response. */
-    lies: {} as Record<string, (result: TestResponse) => unknown>,
-  };
-  vi.stubGlobal("fetch", async (url: string, init: RequestInit) => {
-    if (!url.endsWith("/rpc")) return gateway.http.fetch(url, init);
-    const request = JSON.parse(String(init.body));
-    gateway.asked.push(request.method);
-    const isCertificate = request.method === "roundtable_getCertificate";
-    const response = isCertificate ? { result: gateway.certificate } : await server.post(request);
-    return Response.json((await gateway.lies[request.method]?.(response.result)) ?? response);
-  });
-
-  /** Lets founders sign the newest block. `altered` changes the state after they have signed. */
-  async function certify({
-    seats = [0, 1, 2],
-    signedFor = `${networkId}`,
-    boundFor = `${networkId}`,
-    ageMs = 0,
-    altered = {},
-  } = {}) {
-    const head = server.chain.head();
-    const state: SignedState = {
-      ...{ tableHeight: server.chain.tableHeight(), tableBlockId: word(1), timestampMs: Date.now() - ageMs },
-      ...{ blockNumber: head.number, blockHash: head.hash, stateRoot: head.stateRoot, remainderHash: word(2) },
-    };
-    const votes = seats.map(async (seat) => {
-      const [key, signer] = [present(table.keys[seat], "a key"), createStateSigner()];
-      const binding = await key.sign(bindingBytes(boundFor, signer.address));
-      return { signingKey: toHex(key.publicKey), binding, signature: signer.sign(stateDigest(signedFor, state)) };
-    });
-    const encoded = certificateCodec.encode({ state: { ...state, ...altered }, votes: await Promise.all(votes) });
-    gateway.certificate = { certificate: hexOf(encoded), header: encodeHeader(head, FIXED_HEADER) };
-  }
-  await certify();
-  const options = { url: "http://gateway.test", table: networkId };
-  const clientOf = (more: Partial<VerifyingOptions> = {}) =>
-    createPublicClient({ transport: verifyingTransport({ ...options, ...more }) });
-  return { table, server, gateway, certify, options, clientOf };
-}
-
-const causeOf = (error: unknown) => (error instanceof BaseError ? error.walk() : error);
-const failureOf = (read: Promise<unknown>) =>
-  read.then(
-    (answer) => `answered ${answer}`,
-    (error) => Object(causeOf(error)).message,
-  );
-const flipped = (hex: string): string => `${hex.slice(0, -1)}${hex.endsWith("0") ? 1 : 0}`;
 
 test("accounts, slots and code equal the gateway's, whether they exist or not, and need no witness", async () => {
   const { server, gateway, certify, clientOf } = await setUp();
@@ -232,7 +166,8 @@ test("P34: a former validator's vote does not count, even if the gateway hides t
 
 test("neither a former set's false height nor a false receipt holds a client back for good", async () => {
   const { table, server, certify, clientOf } = await setUp();
-  const unverified = custom({ request: async () => ({ blockNumber: "0xffffffff" }) });
+  const transport = custom({ request: async () => ({ blockNumber: "0xffffffff" }) });
+  const unverified = { transport, methods: ["eth_getTransactionReceipt"] };
   const client = clientOf({ ...IMPATIENT, unverified, headAgeMaxMs: 3_600_000 });
   vi.spyOn(server.chain, "tableHeight").mockReturnValueOnce(2 ** 50);
   await certify();
@@ -293,7 +228,7 @@ test("a read stops waiting for the certificate of an empty block", async () => {
 
 test("a gateway can neither hide a write whose receipt the client has, nor return to an older state", async () => {
   const { server, gateway, certify, clientOf } = await setUp();
-  const client = clientOf({ ...IMPATIENT, unverified: custom(server.provider) });
+  const client = clientOf({ ...IMPATIENT, unverified: { transport: custom(server.provider), methods: ["eth_getTransactionReceipt"] } });
   const older = gateway.certificate;
   gateway.lies.eth_blockNumber = () => ({ result: "0x1" });
   const [hash = "0x"] = await server.include({ to: STORE, data: setting(8) });
@@ -329,7 +264,7 @@ test("a method without a proof needs `unverified`, which never gets a read of th
   const [strict, lenient] = [clientOf(), clientOf({ unverified: custom(server.provider) })];
   const pending = { ...ALICE, blockTag: "pending" } as const;
   const refused = [
-    strict.getLogs(),
+    strict.getGasPrice(),
     strict.getTransactionCount(pending),
     strict.sendRawTransaction({ serializedTransaction: "0x02" }),
     lenient.getBalance(pending),
@@ -337,7 +272,7 @@ test("a method without a proof needs `unverified`, which never gets a read of th
   ];
   for (const failure of await Promise.all(refused.map(failureOf))) expect(failure).toMatch(/^unverifiable/);
   expect(await lenient.getTransactionCount(pending)).toBe(3);
-  for (const option of [{ unverified: true }, { stateAgeMaxMs: "1" }, { table: "?" }])
+  for (const option of [{ unverified: true }, { unverified: { transport: custom(server.provider) } }, { stateAgeMaxMs: "1" }, { table: "?" }])
     expect(() => clientOf(Object(option))).toThrow(/^malformed/);
 });
 
