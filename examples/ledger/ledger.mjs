@@ -16,9 +16,12 @@ const isPayment = /^[0-9a-f]{64}$/.test(to) && /^[1-9]\d{0,14}$/.test(amount);
 if (link === undefined || (to !== undefined && !isPayment)) stop("Usage: node ledger.mjs LINK [ACCOUNT AMOUNT]");
 process.once("uncaughtException", ({ message }) => stop(message));
 
-const client = createClient({ url: link, table: link });
-const { networkId } = await client.getTable();
 const saved = readState();
+// With the checkpoint, the client refuses a chain that does not continue the saved state.
+let point = saved !== null && link.includes(saved.networkId) ? saved.checkpoint : null;
+const checkpoint = { load: () => point, save: (newer) => (point = newer) };
+const client = createClient({ url: link, table: link, networkId: link, checkpoint });
+const { networkId } = await client.getTable();
 const state = saved?.networkId === networkId ? saved : emptyState(networkId);
 
 const key = openKey();
@@ -33,7 +36,7 @@ if (to !== undefined) {
   if (accountOf(state, own).sent === sent)
     console.error("The ledger skipped this transfer: the recipient is your own account, or your balance is too low.");
 }
-writeFileSync(STATE, JSON.stringify(state));
+writeFileSync(STATE, JSON.stringify({ ...state, checkpoint: point }));
 console.log(`height   ${state.height}\nstate    ${stateHash(state)}`);
 console.log(`account  ${own}\nbalance  ${accountOf(state, own).balance}`);
 
