@@ -217,7 +217,9 @@ describe("a checkpoint store", () => {
           stop();
           done();
         }
-        const stop = open({ checkpoint })[name]({ namespace: 7, onBlock, onError } as Parameters<Client["watchNamespace"]>[0]);
+        const stop = open({ checkpoint })[name]({ namespace: 7, onBlock, onError } as Parameters<
+          Client["watchNamespace"]
+        >[0]);
       });
       expect(atDelivery).toEqual([1, 2, 3, 4, 5]);
     },

@@ -15,7 +15,9 @@ afterEach(() => {
 /** Each is loaded anew, as by a program that has not been warned yet. */
 async function entryPoint(name: string): Promise<(options: ClientOptions) => Promise<unknown>> {
   vi.resetModules();
-  vi.stubGlobal("fetch", async () => Response.json({ code: "unknown-table", detail: "", retryable: false }, { status: 404 }));
+  vi.stubGlobal("fetch", async () =>
+    Response.json({ code: "unknown-table", detail: "", retryable: false }, { status: 404 }),
+  );
   const call = Object({ ...(await import("./index")), ...(await import("./viem")) })[name];
   return async (options) => call(options);
 }

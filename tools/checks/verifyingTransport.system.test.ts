@@ -158,7 +158,10 @@ describe.skipIf(!isWebRtcInstalled())("the verifying transport", { timeout: 90_0
   });
 
   test("blocks, receipts and logs equal the gateway's, and a false status or table height is not passed on", async () => {
-    const [client, direct] = [await clientOf(), createWalletClient({ transport: http(devnet.rpc) }).extend(publicActions)];
+    const [client, direct] = [
+      await clientOf(),
+      createWalletClient({ transport: http(devnet.rpc) }).extend(publicActions),
+    ];
     const receipt = await client.writeContractSync({ address, abi, functionName: "set", args: [77n] });
     const [hash, at] = [receipt.transactionHash, { blockNumber: receipt.blockNumber, includeTransactions: true }];
     expect(receipt).toEqual(await direct.getTransactionReceipt({ hash }));

@@ -22,7 +22,14 @@ import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
 import { PEER_OPTIONS, readPeerAddresses, WEBRTC_VARIABLE } from "@/lib/cli/peerOptions";
 import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
-import { NO_NETWORK_ID, passwordIn, readServer, readTable, TABLE_OPTIONS, type TableWanted } from "@/lib/cli/tableOptions";
+import {
+  NO_NETWORK_ID,
+  passwordIn,
+  readServer,
+  readTable,
+  TABLE_OPTIONS,
+  type TableWanted,
+} from "@/lib/cli/tableOptions";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
 import { typed } from "@/lib/cli/tools";
 import { levelOf } from "@/lib/cli/validator/levels";
@@ -173,7 +180,8 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
     if (event.event === "block") (supervisor ?? server)?.progressed();
     const level = TOLD.includes(event.event) ? levelOf(event) : "debug";
     log(level, `${table === null ? `${room}: ` : ""}${lineOf(event)}`, { table: room, ...event });
-    if (table?.networkId === null && event.event === "sealed" && !EARLIER_RUNS) log("warn", NO_NETWORK_ID, { table: room });
+    if (table?.networkId === null && event.event === "sealed" && !EARLIER_RUNS)
+      log("warn", NO_NETWORK_ID, { table: room });
     if (table !== null && event.event === "failed" && REFUSED.includes(event.code)) end(1);
   };
   const directory = server && parentDirectory(server);

@@ -1,6 +1,5 @@
 /** Test support: the real JSON-RPC server behind `fetch`, on a table whose keys the test has. Its responses can be falsified. */
 import { BaseError, createPublicClient } from "viem";
-import { vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { certificateCodec, type SignedState, stateDigest } from "@/lib/evm/certificates/format";
@@ -18,7 +17,7 @@ import type { TestResponse } from "./responses";
 
 const RULES = secondRules({ chainId: 4_242 });
 
-export async function setUp(evm: EvmParams | null = { ...defaultEvm(), ...RULES }) {
+export async function certifiedChain(evm: EvmParams | null = { ...defaultEvm(), ...RULES }) {
   const table = await growingChain({ dedupWindow: 1_024, ...(evm && { evm }) }, Date.now());
   await table.add([]);
   const { networkId } = table.table;
@@ -30,11 +29,11 @@ export async function setUp(evm: EvmParams | null = { ...defaultEvm(), ...RULES 
     /** By method. Each gets the true result, and returns the response. */
     lies: {} as Record<string, (result: TestResponse, params: TestResponse) => unknown>,
   };
-  vi.stubGlobal("fetch", async (url: string, init: RequestInit) => {
+  async function fetch(url: string, init: RequestInit): Promise<Response> {
     if (!url.endsWith("/rpc")) return gateway.http.fetch(url, init);
     const body = JSON.parse(String(init.body));
     return Response.json(await (Array.isArray(body) ? Promise.all(body.map(answer)) : answer(body)));
-  });
+  }
 
   async function answer(request: TestResponse) {
     gateway.asked.push(request.method);
@@ -68,7 +67,7 @@ export async function setUp(evm: EvmParams | null = { ...defaultEvm(), ...RULES 
   const options = { url: "http://gateway.test", table: networkId };
   const clientOf = (more: Partial<VerifyingOptions> = {}) =>
     createPublicClient({ transport: verifyingTransport({ ...options, ...more }) });
-  return { table, server, gateway, certify, options, clientOf };
+  return { table, server, gateway, certify, options, clientOf, fetch };
 }
 
 export const causeOf = (error: unknown) => (error instanceof BaseError ? error.walk() : error);
@@ -78,4 +77,3 @@ export const failureOf = (read: Promise<unknown>) =>
     (error) => Object(causeOf(error)).message,
   );
 export const flipped = (hex: string): string => `${hex.slice(0, -1)}${hex.endsWith("0") ? 1 : 0}`;
-

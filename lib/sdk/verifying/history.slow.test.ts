@@ -7,17 +7,19 @@ import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
 import { hexOf } from "@/lib/evm/rpc/params";
 import { addressOf, PROXY, STORE, setting, word } from "@/lib/evm/rpc/testing/contracts";
 import { SET_TOPIC, STORE_ABI } from "@/lib/evm/rpc/testing/testServer";
-import { failureOf, flipped, setUp } from "@/lib/sdk/testing/certifiedChain";
+import { certifiedChain, failureOf, flipped } from "@/lib/sdk/testing/certifiedChain";
 import type { TestResponse } from "@/lib/sdk/testing/responses";
 import { verifyingTransport } from "@/lib/sdk/viem";
 import { HISTORY } from "./proofs";
 
 const SET = { address: STORE, event: STORE_ABI[2] } as const;
-const valuesOf = (logs: readonly { args: { value?: bigint | undefined } }[]) => logs.map(({ args }) => Number(args.value));
+const valuesOf = (logs: readonly { args: { value?: bigint | undefined } }[]) =>
+  logs.map(({ args }) => Number(args.value));
 
 /** Block 1 sets 7. Block 2 has a failed payment between two transactions with logs. */
 async function withHistory() {
-  const made = await setUp();
+  const made = await certifiedChain();
+  vi.stubGlobal("fetch", made.fetch);
   const [paid = "0x", failed = "0x"] = await made.server.include(
     { to: STORE, data: setting(8) },
     { to: STORE, data: setting(0), value: 1n },
@@ -28,13 +30,19 @@ async function withHistory() {
 }
 
 /** The table of the tests has other block IDs than the chain names, so `tableHeight` has no proof. */
-const withoutTableHeight = (value: unknown) => JSON.parse(JSON.stringify(value, (key, each) => (key === "tableHeight" ? undefined : each)));
+const withoutTableHeight = (value: unknown) =>
+  JSON.parse(JSON.stringify(value, (key, each) => (key === "tableHeight" ? undefined : each)));
 
 test("every verified method answers as an honest gateway does, and uses no other transport", async () => {
   const { server, certify, clientOf, paid, failed } = await withHistory();
   const fees = { chainId: 4_242, gas: 100_000n, gasPrice: 10n ** 10n, to: STORE, data: setting(3) };
-  const older = [{ type: "legacy" }, { type: "eip2930", accessList: [{ address: STORE, storageKeys: [word(0)] }] }] as const;
-  const signed = await Promise.all(older.map((each, nonce) => ACCOUNTS[1].signer.signTransaction({ ...fees, ...each, nonce })));
+  const older = [
+    { type: "legacy" },
+    { type: "eip2930", accessList: [{ address: STORE, storageKeys: [word(0)] }] },
+  ] as const;
+  const signed = await Promise.all(
+    older.map((each, nonce) => ACCOUNTS[1].signer.signTransaction({ ...fees, ...each, nonce })),
+  );
   for (const raw of signed) await server.call("eth_sendRawTransaction", raw);
   await vi.waitUntil(() => server.table.mempool.length === 2);
   server.order();
@@ -49,7 +57,8 @@ test("every verified method answers as an honest gateway does, and uses no other
     requests.push([`eth_getBlockTransactionCountBy${by}`, id], [`eth_getTransactionByBlock${by}AndIndex`, id, "0x1"]);
   }
   for (const each of [paid, failed, pending, word(5), ...transactions, ...signed.map((raw) => keccak256(raw))])
-    for (const name of ["TransactionReceipt", "TransactionByHash", "RawTransactionByHash"]) requests.push([`eth_get${name}`, each]);
+    for (const name of ["TransactionReceipt", "TransactionByHash", "RawTransactionByHash"])
+      requests.push([`eth_get${name}`, each]);
   for (const filter of [
     {},
     { fromBlock: "earliest" },
@@ -65,8 +74,15 @@ test("every verified method answers as an honest gateway does, and uses no other
       withoutTableHeight(await server.call(method, ...params)),
     );
   expect(await request({ method: "eth_getBlockByNumber", params: ["0x1", false] })).not.toHaveProperty("tableHeight");
-  for (const filter of [{ toBlock: "0x99" }, { fromBlock: "0x2", toBlock: "0x1" }, { blockHash: word(5) }, { address: "0x1" }])
-    expect(await failureOf(request({ method: "eth_getLogs", params: [filter] }))).toBe(await failureOf(server.call("eth_getLogs", filter)));
+  for (const filter of [
+    { toBlock: "0x99" },
+    { fromBlock: "0x2", toBlock: "0x1" },
+    { blockHash: word(5) },
+    { address: "0x1" },
+  ])
+    expect(await failureOf(request({ method: "eth_getLogs", params: [filter] }))).toBe(
+      await failureOf(server.call("eth_getLogs", filter)),
+    );
 });
 
 test("a false receipt, block, header or transaction is refused, also with a transport for sending", async () => {
@@ -86,7 +102,11 @@ test("a false receipt, block, header or transaction is refused, also with a tran
     ["eth_getTransactionReceipt", (given) => ({ ...given, from: addressOf(1) }), receipt(paid)],
     ["eth_getTransactionReceipt", (given) => ({ ...given, blockNumber: "0x1" }), receipt(paid)],
     ["eth_getTransactionByHash", () => ({ blockNumber: "0x1" }), () => client().getTransaction({ hash: paid })],
-    ["eth_getRawTransactionByHash", flipped, () => client().transport.request({ method: "eth_getRawTransactionByHash", params: [paid] })],
+    [
+      "eth_getRawTransactionByHash",
+      flipped,
+      () => client().transport.request({ method: "eth_getRawTransactionByHash", params: [paid] }),
+    ],
     ["eth_getBlockByHash", () => ({ number: "0x1" }), () => client().getBlock({ blockHash: other.blockHash })],
     ["debug_getRawReceipts", (list) => list.slice(0, -1), logs],
     ["debug_getRawReceipts", (list) => list.map(flipped), () => client().getBlockReceipts({ blockNumber: 2n })],
@@ -114,7 +134,9 @@ test("blocks whose hashes the state lacks are proven through their descendants, 
   // No hash is recorded at this address, as in the contract of a chain that has just left the first rules.
   vi.spyOn(HISTORY, "address", "get").mockReturnValue(addressOf(77) as typeof HISTORY.address);
   onTestFinished(() => void vi.restoreAllMocks());
-  expect(valuesOf(await clientOf().getLogs({ ...SET, args: { value: [7n, 9n] }, fromBlock: 0n, toBlock: 9n }))).toEqual([7, 9]);
+  expect(valuesOf(await clientOf().getLogs({ ...SET, args: { value: [7n, 9n] }, fromBlock: 0n, toBlock: 9n }))).toEqual(
+    [7, 9],
+  );
   expect(gateway.asked.filter((method) => method === "debug_getRawBlock")).toHaveLength(2);
 });
 
@@ -137,7 +159,10 @@ test("filters and subscriptions deliver each log and block once, although the ga
   await certify();
   await vi.waitUntil(() => seen.errors > 0, 10_000);
   gateway.lies = {};
-  await vi.waitFor(() => expect(seen).toMatchObject({ polled: [10, 11], subscribed: [10, 11], blocks: [3, 4] }), 10_000);
+  await vi.waitFor(
+    () => expect(seen).toMatchObject({ polled: [10, 11], subscribed: [10, 11], blocks: [3, 4] }),
+    10_000,
+  );
   const polls = await Promise.all([1, 2].map(() => client.getFilterChanges({ filter })));
   expect(polls.flat()).toEqual([3, 4].map((number) => server.chain.header(number)?.hash));
   await client.uninstallFilter({ filter });
@@ -154,7 +179,9 @@ async function withSending(change = (_method: string, result: TestResponse): unk
   };
   const request = async (body: { method: string }) => change(body.method, await made.server.provider.request(body));
   const transport = verifyingTransport({ ...made.options, unverified: custom({ request }, { retryCount: 0 }) });
-  const client = createWalletClient({ account: ACCOUNTS[1].signer, transport, pollingInterval: 20 }).extend(publicActions);
+  const client = createWalletClient({ account: ACCOUNTS[1].signer, transport, pollingInterval: 20 }).extend(
+    publicActions,
+  );
   return { ...made, client };
 }
 
@@ -162,8 +189,13 @@ test("viem and ethers send, and get proven receipts", async () => {
   const { client } = await withSending();
   const call = { to: STORE, data: setting(20), chain: null } as const;
   expect(await client.sendTransactionSync(call)).toMatchObject({ status: "success", logs: [{ address: STORE }] });
-  expect(await client.waitForTransactionReceipt({ hash: await client.sendTransaction(call) })).toMatchObject({ blockNumber: 4n });
-  const provider = new BrowserProvider({ request: client.transport.request }, undefined, { pollingInterval: 20, cacheTimeout: -1 });
+  expect(await client.waitForTransactionReceipt({ hash: await client.sendTransaction(call) })).toMatchObject({
+    blockNumber: 4n,
+  });
+  const provider = new BrowserProvider({ request: client.transport.request }, undefined, {
+    pollingInterval: 20,
+    cacheTimeout: -1,
+  });
   onTestFinished(() => provider.destroy());
   const wallet = new Wallet(ACCOUNTS[1].privateKey, provider);
   expect(await (await wallet.sendTransaction({ to: STORE, data: setting(21) })).wait()).toMatchObject({ status: 1 });
@@ -176,7 +208,9 @@ test("the transport for sending can neither falsify a receipt nor name another t
     method === "eth_sendRawTransaction" ? word(1) : { ...result, status: "0x1" },
   );
   const reverting = async (nonce: number) => ({
-    serializedTransaction: hexOf(await sign(ACCOUNTS[1], { chainId: 4_242, nonce, gas: 100_000n, to: STORE, data: setting(0) })),
+    serializedTransaction: hexOf(
+      await sign(ACCOUNTS[1], { chainId: 4_242, nonce, gas: 100_000n, to: STORE, data: setting(0) }),
+    ),
   });
   expect(await failureOf(client.sendRawTransactionSync(await reverting(0)))).toMatch(/^not-proven.*receipt.status/);
   expect(await failureOf(client.sendRawTransaction(await reverting(1)))).toMatch(/^not-proven.*false hash/);
@@ -189,6 +223,8 @@ test("`unverified` with methods gets exactly those, apart from reads of the stat
   const { transport } = clientOf({ unverified: { transport: custom({ request }), methods } });
   for (const method of methods) await transport.request({ method, params: [STORE] });
   expect(request.mock.calls.map(([{ method }]) => method)).toEqual(["eth_gasPrice", "eth_getLogs"]);
-  expect(await failureOf(transport.request({ method: "eth_estimateGas" }))).toMatch(/^unverifiable.*name eth_estimateGas/);
+  expect(await failureOf(transport.request({ method: "eth_estimateGas" }))).toMatch(
+    /^unverifiable.*name eth_estimateGas/,
+  );
   expect(await failureOf(transport.subscribe({ params: ["newPendingTransactions"] }))).toMatch(/^unverifiable/);
 });

@@ -14,7 +14,7 @@ import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import { addressOf, GET, PROXY, STORE, setting, word } from "@/lib/evm/rpc/testing/contracts";
 import { STORE_ABI } from "@/lib/evm/rpc/testing/testServer";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
-import { causeOf, failureOf, flipped, setUp } from "@/lib/sdk/testing/certifiedChain";
+import { causeOf, certifiedChain, failureOf, flipped } from "@/lib/sdk/testing/certifiedChain";
 import { createTestGateway } from "@/lib/sdk/testing/gateway";
 import type { TestResponse } from "@/lib/sdk/testing/responses";
 import { getChain, verifyingTransport } from "@/lib/sdk/viem";
@@ -23,6 +23,12 @@ const ALICE = { address: ACCOUNTS[0].address };
 const STORED = { address: STORE, abi: STORE_ABI, functionName: "get" } as const;
 /** A read that waits for a better certificate ends after this time. */
 const IMPATIENT = { timeoutMs: 1_000 };
+
+async function setUp(...given: Parameters<typeof certifiedChain>) {
+  const made = await certifiedChain(...given);
+  vi.stubGlobal("fetch", made.fetch);
+  return made;
+}
 
 test("accounts, slots and code equal the gateway's, whether they exist or not, and need no witness", async () => {
   const { server, gateway, certify, clientOf } = await setUp();
@@ -228,7 +234,10 @@ test("a read stops waiting for the certificate of an empty block", async () => {
 
 test("a gateway can neither hide a write whose receipt the client has, nor return to an older state", async () => {
   const { server, gateway, certify, clientOf } = await setUp();
-  const client = clientOf({ ...IMPATIENT, unverified: { transport: custom(server.provider), methods: ["eth_getTransactionReceipt"] } });
+  const client = clientOf({
+    ...IMPATIENT,
+    unverified: { transport: custom(server.provider), methods: ["eth_getTransactionReceipt"] },
+  });
   const older = gateway.certificate;
   gateway.lies.eth_blockNumber = () => ({ result: "0x1" });
   const [hash = "0x"] = await server.include({ to: STORE, data: setting(8) });
@@ -272,7 +281,12 @@ test("a method without a proof needs `unverified`, which never gets a read of th
   ];
   for (const failure of await Promise.all(refused.map(failureOf))) expect(failure).toMatch(/^unverifiable/);
   expect(await lenient.getTransactionCount(pending)).toBe(3);
-  for (const option of [{ unverified: true }, { unverified: { transport: custom(server.provider) } }, { stateAgeMaxMs: "1" }, { table: "?" }])
+  for (const option of [
+    { unverified: true },
+    { unverified: { transport: custom(server.provider) } },
+    { stateAgeMaxMs: "1" },
+    { table: "?" },
+  ])
     expect(() => clientOf(Object(option))).toThrow(/^malformed/);
 });
 
