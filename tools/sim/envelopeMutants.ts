@@ -88,6 +88,16 @@ const BUGS: readonly Mutant[] = [
     edits: [edit("validator/machine/sync/prune", "joining.isShort ? height : firstUnresolved(node)", "height")],
   },
   {
+    name: "envelope: a skipped block holds back pruning although it has been backfilled",
+    edits: [
+      edit(
+        "validator/machine/mempool/answering",
+        "unseen.delete(block.header.height)) owe(node, block);",
+        "unseen.delete(block.header.height)) { owe(node, block); recentBlock(node, block.header.height).envelopes ||= 1; }",
+      ),
+    ],
+  },
+  {
     name: "envelope: an anchor discards a block that needs an answer",
     edits: [edit("validator/machine/sync/join", " || mayOweAnswers(node, head.height)", "")],
   },

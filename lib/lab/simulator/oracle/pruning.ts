@@ -13,7 +13,7 @@ import { ANSWER_HEIGHTS, hasEnvelopeTag } from "./envelopes";
 import { idOfHeader } from "./ownCodec";
 import { releasePromise } from "./pool";
 import type { Demand } from "./progress";
-import { latestSet, seatAt, setOf } from "./setBooks";
+import { latestSet, paramsAt, seatAt, setOf } from "./setBooks";
 import { fail } from "./state";
 import { logSizeAt, windowOf } from "./window";
 
@@ -155,9 +155,19 @@ function heldFor(world: World, host: Host): number {
   const tip = host.node?.core.tip.height ?? 0;
   const first = world.oracle.envelopes.blocks
     .slice(Math.max(0, tip - ANSWER_HEIGHTS - RETRY_HEIGHTS, host.disk.kept.height - 1), tip)
-    .filter(({ header, body }) => body.some(hasEnvelopeTag) && seatAt(world, header.height, host) >= 0)
-    .find(({ header }) => !hasSeenAnswers(world, host, header.height, tip - RETRY_HEIGHTS));
+    .filter(({ header }) => seatAt(world, header.height, host) >= 0)
+    .find(
+      ({ header: { height }, body }) =>
+        (body.some(hasEnvelopeTag) && !hasSeenAnswers(world, host, height, tip - RETRY_HEIGHTS)) ||
+        isLostToAll(world, host, height),
+    );
   return first === undefined ? 0 : logSizeAt(world, tip) - logSizeAt(world, first.header.height - 1);
+}
+
+/** Whether the host has skipped a block that may have envelopes, and no running correct host stores that block any more. */
+function isLostToAll(world: World, { disk: { missing } }: Host, height: Height): boolean {
+  if (!paramsAt(world, height).sealedMax || !missing || height < missing.from || height >= missing.until) return false;
+  return world.hosts.every((other) => other.node === null || !isCorrect(other) || !other.disk.blocks[height - 1]);
 }
 
 /** The heights until a host that has kept a block for its envelopes next tries to prune. */

@@ -79,7 +79,8 @@ export function oweFinal({ node }: Context, blocks: readonly Block[]): void {
 }
 
 /** Must run before this validator builds its next block, in which these answers would no longer count. */
-function dropAnswersBelow({ answering: { recent }, pool }: NodeState, from: Height): void {
+function dropAnswersBelow({ answering: { recent, dropped }, pool }: NodeState, from: Height): void {
+  for (const [id, height] of dropped) if (height < from) dropped.delete(id);
   for (const [height, { answers }] of recent) {
     if (height >= from) continue;
     recent.delete(height);
@@ -107,11 +108,12 @@ function owe(node: NodeState, { blockId, header, txIds: all, body }: Block): voi
   if (seat !== null && txIds.length > 0) node.answering.owed.set(header.height, { blockId, seat, txIds, envelopes });
 }
 
-/** Forgets this validator's answers among these final transactions. */
+/** Forgets this validator's answers, and the dropped answers, among these final transactions. */
 export function settleAnswers(node: NodeState, ids: readonly TxId[]): void {
-  const { signed } = node.answering;
-  if (signed.size === 0) return;
+  const { signed, dropped } = node.answering;
+  if (signed.size + dropped.size === 0) return;
   for (const id of ids) {
+    dropped.delete(id);
     const answer = signed.get(id);
     if (answer !== undefined) noteAnswer(node, ownKey(node), id, answer.height);
     signed.delete(id);

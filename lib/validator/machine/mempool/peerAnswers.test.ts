@@ -9,7 +9,7 @@ import { isReserved } from "@/lib/protocol/chain/reserved";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { answerTransaction } from "@/lib/protocol/envelope/answer";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
-import { mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
+import { firstUnresolved, mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import {
@@ -40,6 +40,8 @@ import {
   type TestNode,
 } from "@/lib/validator/machine/testing/testNode";
 import { writeTo } from "@/lib/validator/storage/tables";
+import { settleAnswers } from "./answering";
+import { expirePending } from "./window";
 
 const JUNK: Transaction = { ...txOf("junk"), namespace: ANSWERS_NAMESPACE };
 const pooled = ({ node }: TestNode) =>
@@ -226,6 +228,26 @@ describe("P22, P38: a validator", () => {
     expect(firstKeptMax()).toBe(1);
     note(node.dispatch({ type: "storageFull", full: false, prune: true }));
     expect(firstKeptMax()).toBe(2);
+  });
+
+  test("S19: does not wait for the answers to a block below its anchor", () => {
+    const { node, grow, firstKeptMax } = pruning();
+    sign(node);
+    node.node.kept = { height: 2, logIndex: FIRST.txIds.length };
+    grow(answerOf(SEAT), txOf("e"), txOf("f"));
+    expect(firstKeptMax()).toBe(2);
+  });
+
+  test("S19: counts an answer that an anchor has dropped from the mempool once it is final, and not before", () => {
+    const { node, grow } = pruning();
+    sign(node);
+    grow(answerOf(SEAT), answerOf(0));
+    const txs = { type: "transactions", txs: [answerOf(1)], after: ["none"] } as const;
+    all(node, node.hear(1, { ...txs, pendingAt: node.node.log.range.size }));
+    expirePending({ node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out: [], queue: [] });
+    expect(firstUnresolved(node.node)).toBe(1);
+    settleAnswers(node.node, [idIn(table, answerOf(1))]);
+    expect(firstUnresolved(node.node)).toBe(Number.POSITIVE_INFINITY);
   });
 
   test("prunes an unanswered block after 256 heights, although the log has not grown", () => {

@@ -12,6 +12,7 @@ import { windowStart } from "@/lib/protocol/chain/params";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { got } from "@/lib/protocol/gossip/fetcher";
 import { isOwn, pooledTx, removeFromPool } from "@/lib/protocol/mempool/pool";
+import { noteDroppedAnswers } from "@/lib/validator/machine/state/answerLanes";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { storedLogSize } from "@/lib/validator/machine/state/unstored";
@@ -57,13 +58,12 @@ export function expirePending(context: Context): void {
   const { pool, expired } = node;
   const dropped = [...pool.laneOf.keys()].filter((id) => !pool.unwritten.has(id));
   const ids = dropped.filter((id) => isOwn(pool, id));
+  noteDroppedAnswers(node);
   removeFromPool(pool, dropped);
   // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.
   for (const [id, unwritten] of pool.unwritten) pool.unwritten.set(id, { ...unwritten, before: null });
   node.early.clear();
   for (const request of node.admission.requests.values()) request.isCovered = false;
-  // P38: the dropped answers must not count as final.
-  for (const { answers } of node.answering.recent.values()) answers.clear();
   for (const id of [...node.txWants.wants.keys()]) got(node.txWants, id);
   for (const id of ids) expired.add(id);
   for (const id of expired) if (expired.size > EXPIRED_MAX) expired.delete(id);

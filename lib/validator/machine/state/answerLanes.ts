@@ -68,14 +68,22 @@ export function poolAnswer(node: NodeState, signer: PublicKey, id: TxId, tx: Tra
   return added;
 }
 
+/** An anchor is about to empty the mempool. Its answers must not count as final before a block contains them. */
+export function noteDroppedAnswers({ answering, pool }: NodeState): void {
+  for (const [height, { answers }] of answering.recent)
+    for (const ids of answers.values())
+      for (const id of ids) if (pool.laneOf.has(id)) answering.dropped.set(id, height);
+}
+
 /**
  * The lowest height whose envelopes may still need the answer of a validator that is behind; infinite if there is none.
  * That validator can answer only if its peers still have the block.
  */
 export function firstUnresolved(node: NodeState): Height {
-  const isFinal = (id: TxId): boolean => !node.pool.laneOf.has(id);
+  const isFinal = (id: TxId): boolean => !node.pool.laneOf.has(id) && !node.answering.dropped.has(id);
   let first = Number.POSITIVE_INFINITY;
   for (const [height, { envelopes, answersEach, answers }] of node.answering.recent) {
+    if (height < node.kept.height) continue;
     if (!envelopes || answersEach === 0 || height > first || seatAt(node, node.signingKey, height) === null) continue;
     const whole = [...answers.values()].filter(
       (ids) => answersEach !== null && [...ids].filter(isFinal).length >= answersEach,

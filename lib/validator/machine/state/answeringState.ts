@@ -13,6 +13,8 @@ export interface Answering {
   lostHeight: Height | null;
   /** What this node knows about the blocks whose answers it takes (answerLanes.ts). */
   readonly recent: Map<Height, RecentBlock>;
+  /** The answers in `recent` that an anchor has removed from the mempool and that are not final yet, with their heights. */
+  readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
   isWorking: boolean;
   /** True if this validator's proposal waits for answers (blocks/sealed.ts). */
@@ -26,7 +28,7 @@ export interface RecentBlock {
   envelopes: number | null;
   /** How many answers each honest validator signs for the block; null until this validator has signed its own. */
   answersEach: number | null;
-  /** The IDs of the answers with a valid signature, by signer. Each answer is in the mempool or final. */
+  /** The IDs of the answers with a valid signature, by signer. Each answer is in the mempool, dropped or final. */
   readonly answers: Map<PublicKey, Set<TxId>>;
 }
 
@@ -81,6 +83,7 @@ export const createAnswering = (): Answering => ({
   unseen: new Set(),
   lostHeight: null,
   recent: new Map(),
+  dropped: new Map(),
   isWorking: false,
   isAwaited: false,
   retry: null,
