@@ -79,8 +79,20 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "transaction pooled before its predecessor",
+    edits: [edit("protocol/mempool/early", "if (!mayFollow) return", "if (!mayFollow && id < '') return")],
+  },
+  {
+    name: "shared transaction: any peer's copy counts as the predecessor",
+    edits: [edit("protocol/mempool/early", "pool.lanes.get(lane)?.tails.get(after) === from && ", "")],
+  },
+  {
+    name: "shared transaction: its successor has no predecessor once it is final",
     edits: [
-      edit("protocol/mempool/early", "after !== null && !pool.laneOf.has(after)", "after !== null && after < ''"),
+      edit(
+        "protocol/mempool/pool",
+        "  if (previous !== null) queued(lane, previous).next = next;\n  if (next !== null) queued(lane, next).previous = previous;\n  if (lane.last === id) lane.last = previous;\n",
+        "  if (previous !== null) queued(lane, previous).next = null;\n  if (next !== null) queued(lane, next).previous = null;\n  if (lane.last === id) lane.last = null;\n",
+      ),
     ],
   },
   {

@@ -14,6 +14,11 @@ test.each([2, 3, 4, 5, 6])("seed %i: each host's transactions become final in th
   expect(run(seed, dense(seed)).violation).toBeNull();
 });
 
+test.each([2, 3, 4])("seed %i: transactions with two origins do not reorder the others", (seed) => {
+  const dials = dense(seed);
+  expect(run(seed, { ...dials, load: { ...dials.load, shared: 0.3 } }).violation).toBeNull();
+});
+
 test("S25, L12: the clients of a host take turns in a full mempool, and each keeps its order", () => {
   const marks = new Set<string>();
   for (const seed of [1, 2, 3]) {

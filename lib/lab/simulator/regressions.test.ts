@@ -167,3 +167,45 @@ const ledThroughHeights: Dials = {
 test("P13: a proposer that has just caught up gets the commitment in time", () => {
   expect(run(17_611, ledThroughHeights).violation).toBeNull();
 });
+
+/** A client submitted one transaction to two hosts. Its successor at one host overtook another client's transaction. */
+const twoOrigins: Dials = {
+  ...calmDials(5, {
+    ...params,
+    roundMs: 40_000,
+    clearingMs: 1_000,
+    idleMs: 20_000,
+    maxDriftMs: 60_000,
+    maxBlockTxs: 6,
+  }),
+  variant: 1242,
+  chaosMs: 360_000,
+  network: {
+    ...calm.network,
+    delay: { kind: "pareto", meanMs: 30 },
+    healedDelayMs: 1_000,
+    loss: 0.299313885346055,
+    partitionEveryMs: 160_000,
+    partitionMs: 200_000,
+    clogEveryMs: 120_000,
+    clogMs: 8_000,
+    deathEveryMs: 200_000,
+    near: true,
+  },
+  storage: { ...calm.storage, writeMs: [0, 0], fullEveryMs: 120_000, fullMs: 160_000 },
+  node: {
+    ...calm.node,
+    crashAtEffect: 1,
+    downMs: 8_959,
+    allCrash: 0.5,
+    pauseEveryMs: 240_000,
+    pauseMs: 40_000,
+    cpuMs: 0.2,
+    offsetMs: 1_400,
+  },
+  load: { transactions: 52, sizeMax: 3_000, crowds: 1 },
+};
+
+test("S16: a transaction with two origins does not reorder other clients' transactions", () => {
+  expect(run(1242, twoOrigins).violation).toBeNull();
+});

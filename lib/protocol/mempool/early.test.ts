@@ -3,14 +3,15 @@ import { expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { type Early, heldTx, offer, release, resolve } from "./early";
+import { type Early, heldTx, offer, release, resolve, takeOrphans } from "./early";
 import {
   addToPool,
   confirm,
   createPool,
-  entryOf,
   LANE_LIMITS,
   type LaneId,
+  type Pool,
+  predecessorToSend,
   removeFromPool,
   submitToPool,
   takeFromPool,
@@ -37,8 +38,8 @@ function createProposer() {
     log,
     receive(lane: LaneId, id: string, after: string | null, tx = txOf()) {
       if (log.includes(id)) return "duplicate";
-      const pending = after === null || log.includes(after) ? null : (after as TxId);
-      const outcome = offer(pool, early, lane as PeerId, lane, { id: id as TxId, tx, after: pending });
+      const arrival = { id: id as TxId, tx, after: after as TxId | null, isAfterFinal: log.includes(after ?? "") };
+      const outcome = offer(pool, early, lane as PeerId, lane, arrival);
       releaseAll();
       return outcome;
     },
@@ -52,32 +53,78 @@ function createProposer() {
   };
 }
 
-test("P19: however transactions are routed, repeated, delayed and cut into blocks, each origin's order is kept", () => {
+test("S16: however transactions are shared, routed, lost and cut into blocks, each origin's order is kept", () => {
   const COUNT = 8;
-  const origin = fc.constantFrom("a", "b");
-  const peer = fc.constantFrom(...PEERS);
+  const txAt = (number: number) => txOf(200 * (number % 3));
+  const at = fc.nat(COUNT - 1);
+  const origin = fc.constantFrom(0, 1);
   const step = fc.oneof(
-    { weight: 5, arbitrary: fc.record({ origin, number: fc.nat(COUNT - 1), peer }) },
+    { weight: 8, arbitrary: fc.record({ origin, at, route: fc.nat(1) }) },
     fc.record({ txs: fc.nat(5), bytes: fc.nat(900), rotation: fc.nat(7) }),
+    fc.record({ learner: origin }),
   );
+  const sharing = fc.uniqueArray(fc.tuple(at, at), { maxLength: 3, selector: ([, inB]) => inB });
   fc.assert(
-    fc.property(fc.array(step, { maxLength: 80, size: "max" }), peer, (steps, last) => {
-      const proposer = createProposer();
-      const send = (lane: LaneId, of: string, number: number) =>
-        proposer.receive(lane, `${of}${number}`, number === 0 ? null : `${of}${number - 1}`, txOf(200 * (number % 3)));
+    fc.property(sharing, fc.array(step, { maxLength: 100, size: "max" }), (pairs, steps) => {
+      const { receive, decide, log, early } = createProposer();
+      const orders = [..."ab"].map((name) => Array.from({ length: COUNT }, (_, i) => `${name}${i}` as TxId));
+      const shared = new Set(pairs.map(([inA]) => `a${inA}`));
+      for (const [inA, inB] of pairs) orders[1]?.splice(inB, 1, `a${inA}` as TxId);
+      const pools = orders.map((order) => {
+        const pool = createPool();
+        for (const id of order) addToPool(pool, "own", id, txOf());
+        return pool;
+      });
+      const learn = (of: number) => removeFromPool(pools[of] as Pool, log as TxId[]);
+      const send = (of: number, number: number, route: number) => {
+        const id = orders[of]?.[number] as TxId;
+        const after = predecessorToSend(pools[of] as Pool, id);
+        if (after !== undefined) receive(PEERS[2 * route + of] as LaneId, id, after, txAt(number));
+      };
       for (const next of steps)
-        if ("peer" in next) send(next.peer, next.origin, next.number);
-        else proposer.decide(next.txs, next.bytes, next.rotation);
-      // The origins repeat what is pending, and one block then has room for all of it.
-      for (let number = COUNT - 1; number >= 0; number--) for (const of of "ab") send(last, of, number);
-      proposer.decide();
-      for (const of of "ab")
-        expect(proposer.log.filter((id) => id.startsWith(of))).toEqual(
-          Array.from({ length: COUNT }, (_, number) => `${of}${number}`),
-        );
-      expect(proposer.early.size).toBe(0);
+        if ("route" in next) send(next.origin, next.at, next.route);
+        else if ("learner" in next) learn(next.learner);
+        else decide(next.txs, next.bytes, next.rotation);
+      // The origins learn each block and repeat what is pending. Every block then makes progress.
+      for (let before = -1; log.length > before; decide()) {
+        before = log.length;
+        for (const of of [0, 1]) {
+          learn(of);
+          for (let number = COUNT - 1; number >= 0; number--) send(of, number, 0);
+        }
+      }
+      expect(log.toSorted()).toEqual([...new Set(orders.flat())].sort());
+      for (const order of orders) {
+        const unique: string[] = order.filter((id) => !shared.has(id));
+        expect(log.filter((id) => unique.includes(id))).toEqual(unique);
+      }
+      expect(early.size).toBe(0);
     }),
+    { numRuns: 300 },
   );
+});
+
+test("P23: an orphan is requested again once for each time that it arrives", () => {
+  const { receive, decide, early } = createProposer();
+  receive("seat 1", "d", null);
+  receive("seat 2", "y", "d");
+  const asked = () => [...takeOrphans(early)];
+  expect(asked()).toEqual([]);
+  decide();
+  expect([asked(), asked()]).toEqual([[["seat 2", ["y"]]], []]);
+  receive("seat 2", "y", "d");
+  expect([asked(), asked()]).toEqual([[["seat 2", ["y"]]], []]);
+});
+
+test.each([
+  ["is", false, "d"],
+  ["is not", true, "x"],
+])("S16: a peer's transaction that is submitted here %s a predecessor (relayed: %s)", (_, isRelayed, expected) => {
+  const { pool, receive } = createProposer();
+  receive("guest 0", "d", null);
+  if (isRelayed) predecessorToSend(pool, "d" as TxId);
+  for (const id of "xdy") submitToPool(pool, id as TxId, txOf());
+  expect(predecessorToSend(pool, "y" as TxId)).toBe(expected);
 });
 
 test("a peer that invents a predecessor delays only its own copy", () => {
@@ -113,7 +160,7 @@ test("an own submission follows the last one that was stored", () => {
   confirm(pool, first);
   withdraw(pool, failed);
   confirm(pool, third);
-  expect([entryOf(pool, first)?.after, entryOf(pool, third)?.after]).toEqual([null, first]);
+  expect([predecessorToSend(pool, first), predecessorToSend(pool, third)]).toEqual([null, first]);
 });
 
 test("a peer's transaction that could not be stored here returns to its place before its successor", () => {
@@ -123,6 +170,7 @@ test("a peer's transaction that could not be stored here returns to its place be
   addToPool(pool, "seat 1", second, txOf(), first);
   submitToPool(pool, first, txOf());
   withdraw(pool, first);
+  expect(predecessorToSend(pool, second)).toBe(first);
   decide();
   expect(log).toEqual([first, second]);
 });

@@ -2,12 +2,17 @@
  * P19: a transaction enters the mempool only after its predecessor, the transaction that its origin accepted before it.
  * A transaction that arrives earlier, or at a full lane, is held here. What a peer says about predecessors is unsigned,
  * so each peer has its own buffer: a lie delays only the liar's copy. Plain data that only these functions change.
+ *
+ * Only the same peer's copy of the predecessor counts (S16). Another peer's copy may come from a second origin, and then
+ * says nothing about the earlier transactions of the first. The successor waits until that copy is final, and is then
+ * requested again, because its sender names the nearest transaction that is still pending.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
+import { remember } from "@/lib/base/recent";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
-import { addToPool, LANE_LIMITS, type LaneId, type Pool } from "./pool";
+import { type Added, addToPool, LANE_LIMITS, type LaneId, type Pool } from "./pool";
 
 /** Only peers with held transactions have an entry. */
 export type Early = Map<PeerId, Held>;
@@ -18,18 +23,23 @@ interface Held {
   readonly successors: Map<TxId, Set<TxId>>;
   /** The held transactions that wait only for room in the lane. */
   readonly ready: Set<TxId>;
+  /** The held transactions whose predecessor is final, and that have not been requested again yet. */
+  readonly orphans: Set<TxId>;
   bytes: number;
 }
 
 export interface Arrival {
   readonly id: TxId;
   readonly tx: Transaction;
-  /** The predecessor; null if there is none, or if it is final. */
+  /** The predecessor; null if there is none. */
   readonly after: TxId | null;
+  readonly isAfterFinal: boolean;
 }
 
 /** P23: with its lane, a peer has as much room here as in its own lane. What is dropped is announced again. */
 const HELD_LIMITS = LANE_LIMITS.other;
+/** A peer continues one sequence for each of its lanes, fewer than 100. A forgotten tail only makes its successor wait. */
+const TAILS_MAX = 128;
 
 /**
  * Adds a transaction that is not final to the mempool, or holds it. Call {@link release} afterwards.
@@ -42,19 +52,34 @@ export function offer(
   lane: LaneId,
   arrival: Arrival,
 ): "added" | "duplicate" | "held" | "full" {
-  const { id, tx, after } = arrival;
+  const { id, after, isAfterFinal } = arrival;
   if (pool.laneOf.has(id)) return "duplicate";
-  if (after !== null && !pool.laneOf.has(after)) return hold(early, from, arrival, after) ? "held" : "full";
-  if (addToPool(pool, lane, id, tx, after) !== "added") {
-    hold(early, from, arrival, null);
-    return "full";
+  const mayFollow =
+    after === null || (pool.lanes.get(lane)?.tails.get(after) === from && (isAfterFinal || pool.laneOf.has(after)));
+  if (!mayFollow) return hold(early, from, arrival, after) ? "held" : "full";
+  if (enter(pool, early, from, lane, arrival) === "added") return "added";
+  hold(early, from, arrival, null);
+  return "full";
+}
+
+/** Unless the lane is full, the copies of the transaction are dropped, and its successors from the same peer are ready. */
+function enter(pool: Pool, early: Early, from: PeerId, lane: LaneId, { id, tx, after }: Arrival): Added {
+  const added = addToPool(pool, lane, id, tx, after);
+  if (typeof added === "object") return added;
+  if (added === "added") {
+    const { tails } = present(pool.lanes.get(lane), "the lane of a new transaction");
+    if (after !== null) tails.delete(after);
+    remember(tails, id, from, TAILS_MAX);
+    const held = early.get(from);
+    for (const successor of held?.successors.get(id) ?? []) held?.ready.add(successor);
+    held?.successors.delete(id);
   }
-  resolve(early, id);
-  return "added";
+  dropCopies(early, id);
+  return added;
 }
 
 function hold(early: Early, from: PeerId, arrival: Arrival, awaited: TxId | null): boolean {
-  const held = early.get(from) ?? { arrivals: new Map(), successors: new Map(), ready: new Set(), bytes: 0 };
+  const held = early.get(from) ?? createHeld();
   remove(held, arrival.id);
   const bytes = held.bytes + encodedTxBytes(arrival.tx);
   if (held.arrivals.size >= HELD_LIMITS.txs || bytes > HELD_LIMITS.bytes) return false;
@@ -63,14 +88,36 @@ function hold(early: Early, from: PeerId, arrival: Arrival, awaited: TxId | null
   held.bytes = bytes;
   if (awaited === null) held.ready.add(arrival.id);
   else held.successors.set(awaited, (held.successors.get(awaited) ?? new Set<TxId>()).add(arrival.id));
+  if (awaited !== null && arrival.isAfterFinal) held.orphans.add(arrival.id);
   return true;
 }
 
-/** This transaction is in the mempool or final: its copies are dropped, and its successors are ready. */
+const createHeld = (): Held => ({
+  arrivals: new Map(),
+  successors: new Map(),
+  ready: new Set(),
+  orphans: new Set(),
+  bytes: 0,
+});
+
+/** This transaction is final, or can never be: its copies are dropped, and its held successors are orphans. */
 export function resolve(early: Early, id: TxId): void {
+  for (const held of early.values()) for (const successor of held.successors.get(id) ?? []) held.orphans.add(successor);
+  dropCopies(early, id);
+}
+
+/** The held transactions to request again, by peer. Each is returned once for each time that it has arrived. */
+export function takeOrphans(early: Early): Map<PeerId, TxId[]> {
+  const orphans = new Map<PeerId, TxId[]>();
   for (const [peer, held] of early) {
-    for (const successor of held.successors.get(id) ?? []) held.ready.add(successor);
-    held.successors.delete(id);
+    if (held.orphans.size > 0) orphans.set(peer, [...held.orphans]);
+    held.orphans.clear();
+  }
+  return orphans;
+}
+
+function dropCopies(early: Early, id: TxId): void {
+  for (const [peer, held] of early) {
     remove(held, id);
     if (held.arrivals.size === 0) early.delete(peer);
   }
@@ -81,6 +128,7 @@ function remove(held: Held, id: TxId): void {
   if (arrival === undefined) return;
   held.arrivals.delete(id);
   held.ready.delete(id);
+  held.orphans.delete(id);
   held.bytes -= encodedTxBytes(arrival.tx);
   if (arrival.after === null) return;
   const siblings = held.successors.get(arrival.after);
@@ -91,21 +139,16 @@ function remove(held: Held, id: TxId): void {
 /** Moves ready transactions into the mempool as far as the lanes have room. Returns their IDs, by peer. */
 export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => LaneId): Map<PeerId, TxId[]> {
   const released = new Map<PeerId, TxId[]>();
-  // A transaction of one peer may be the predecessor of another peer's.
-  for (let hasMoved = true; hasMoved; ) {
-    hasMoved = false;
-    for (const [peer, held] of early) {
-      const ids = released.get(peer) ?? [];
-      for (const id of held.ready) {
-        const { tx, after } = present(held.arrivals.get(id), "a transaction that is ready");
-        const added = addToPool(pool, laneOf(peer), id, tx, after);
-        if (typeof added === "object") break;
-        if (added === "added") ids.push(id);
-        resolve(early, id);
-        hasMoved = true;
-      }
-      if (ids.length > 0) released.set(peer, ids);
+  for (const [peer, held] of early) {
+    const ids: TxId[] = [];
+    // The loop also visits the successors that become ready meanwhile.
+    for (const id of held.ready) {
+      const arrival = present(held.arrivals.get(id), "a transaction that is ready");
+      const added = enter(pool, early, peer, laneOf(peer), arrival);
+      if (typeof added === "object") break;
+      if (added === "added") ids.push(id);
     }
+    if (ids.length > 0) released.set(peer, ids);
   }
   return released;
 }

@@ -3,9 +3,11 @@
  * one for each link to an observer. Each validator also has a lane for its answers to envelopes (P38). A full lane refuses new ones; accepted ones are removed only when they are final. The pool is
  * plain data that only these functions change. A transaction is in one lane at most.
  *
- * Order: a transaction's predecessor is final or in the pool (early.ts), and a block takes the predecessor first.
+ * Order: a transaction enters the lane that its predecessor has entered (early.ts), and a block takes a lane from its
+ * front. This node passes the order of its lanes on: as the predecessor, it names the previous transaction of the lane.
  */
 import { present } from "@/lib/base/assert";
+import type { PeerId } from "@/lib/base/peer";
 import type { PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
@@ -48,8 +50,13 @@ export interface Pooled {
   readonly bytes: number;
   /** Counts up in the order in which transactions enter their lanes. */
   readonly arrival: number;
-  /** Its predecessor: the transaction that its origin accepted before it. Null if none was pending. */
-  after: TxId | null;
+  /** The predecessor that the delivering peer named. It leaves the lane if a client submits it here too. */
+  readonly after: TxId | null;
+  /** Its neighbours among the ordered transactions of its lane. Both are null if it is not part of the order. */
+  previous: TxId | null;
+  next: TxId | null;
+  /** True if this node has sent it to a peer in the order of another origin. */
+  isRelayed: boolean;
 }
 
 export interface Pool {
@@ -58,8 +65,6 @@ export interface Pool {
   /** Own submissions that are being stored. They are not proposed or announced yet, because storing may still fail. */
   readonly unwritten: Map<TxId, Unwritten>;
   arrivals: number;
-  /** The predecessor of the next own submission. */
-  lastOwn: TxId | null;
 }
 
 interface Unwritten {
@@ -73,6 +78,10 @@ interface Unwritten {
 interface Lane {
   readonly queue: Map<TxId, Pooled>;
   bytes: number;
+  /** The newest of the ordered transactions in the queue. */
+  last: TxId | null;
+  /** The transactions that a successor may follow into this lane, each with the peer that delivered it (early.ts). */
+  readonly tails: Map<TxId, PeerId>;
 }
 
 const MIB = 1024 * 1024;
@@ -87,7 +96,6 @@ export const createPool = (): Pool => ({
   laneOf: new Map(),
   unwritten: new Map(),
   arrivals: 0,
-  lastOwn: null,
 });
 
 export type Added = "added" | "duplicate" | Rejection;
@@ -112,12 +120,30 @@ export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, a
       "pool-full",
       `got a transaction for a full lane (${lane}), want fewer than ${limit.txs} and ${limit.bytes} bytes waiting`,
     );
+  const isRelayed = held !== undefined && entryOf(pool, id)?.isRelayed === true;
   if (held !== undefined) drop(pool, id);
-  into.queue.set(id, { id, tx, bytes, arrival: pool.arrivals++, after });
+  const entry = { id, tx, bytes, arrival: pool.arrivals++, after, previous: null, next: null, isRelayed };
+  into.queue.set(id, entry);
+  link(into, lane, entry);
   into.bytes += bytes;
   pool.laneOf.set(id, lane);
   return held === undefined ? "added" : "duplicate";
 }
+
+/**
+ * Appends an entry to the order of its lane. Answers have no order (P38), and a change of the validator set goes first in
+ * its block (P29). An own transaction that this node has relayed is no predecessor either: a peer that has only the
+ * relayed copy would let the successor overtake the earlier own transactions.
+ */
+function link(into: Lane, lane: LaneId, entry: Pooled): void {
+  if (isOfAnswers(lane) || entry.tx.namespace === CHANGES_NAMESPACE || (lane === "own" && entry.isRelayed)) return;
+  entry.previous = into.last;
+  entry.next = null;
+  if (into.last !== null) queued(into, into.last).next = entry.id;
+  into.last = entry.id;
+}
+
+const queued = ({ queue }: Lane, id: TxId): Pooled => present(queue.get(id), "a transaction of the lane");
 
 /** Adds a submission that is being stored. It is not proposed before {@link confirm}; {@link withdraw} removes it. */
 export function submitToPool(pool: Pool, id: TxId, tx: Transaction): Added {
@@ -132,15 +158,7 @@ export function submitToPool(pool: Pool, id: TxId, tx: Transaction): Added {
 }
 
 /** The submission is stored. True the first time, unless it has become final meanwhile. */
-export function confirm(pool: Pool, id: TxId): boolean {
-  const entry = entryOf(pool, id);
-  if (entry === undefined || !pool.unwritten.delete(id)) return false;
-  // A change of the validator set goes first in its block (P29), so it is not part of the order.
-  if (entry.tx.namespace === CHANGES_NAMESPACE) return true;
-  entry.after = pool.lastOwn;
-  pool.lastOwn = id;
-  return true;
-}
+export const confirm = (pool: Pool, id: TxId): boolean => pool.unwritten.delete(id);
 
 /** The submission could not be stored: puts the transaction back into the lane it was in before, if any. */
 export function withdraw(pool: Pool, id: TxId): void {
@@ -151,10 +169,14 @@ export function withdraw(pool: Pool, id: TxId): void {
   const { lane, entry } = unwritten.before;
   if (addToPool(pool, lane, id, entry.tx) !== "added") return;
   // Back to its former place: behind its own successors it would block the lane.
-  const { queue } = laneIn(pool, lane);
-  const entries = [...queue.set(id, entry).values()].sort((a, b) => a.arrival - b.arrival);
-  queue.clear();
-  for (const each of entries) queue.set(each.id, each);
+  const into = laneIn(pool, lane);
+  const entries = [...into.queue.set(id, entry).values()].sort((a, b) => a.arrival - b.arrival);
+  into.queue.clear();
+  into.last = null;
+  for (const each of entries) {
+    into.queue.set(each.id, each);
+    link(into, lane, each);
+  }
 }
 
 /** Removes final transactions; unknown ids are ignored. */
@@ -165,6 +187,13 @@ export function removeFromPool(pool: Pool, ids: Iterable<TxId>): void {
 export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
   const lane = pool.laneOf.get(id);
   return lane === undefined ? undefined : pool.lanes.get(lane)?.queue.get(id);
+}
+
+/** The predecessor with which this node sends a transaction: null if none is pending, undefined if it is not in the pool. */
+export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
+  const entry = entryOf(pool, id);
+  if (entry !== undefined && !isOwn(pool, id)) entry.isRelayed = true;
+  return entry?.previous;
 }
 
 export const pooledTx = (pool: Pool, id: TxId): Transaction | undefined => entryOf(pool, id)?.tx;
@@ -247,7 +276,7 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
  * after a failed write, or if the predecessor was final and is submitted again after the window (P20). Waiting would then
  * block the lane. So a transaction waits only for an earlier arrival, or for the own lane, which waits for no other lane.
  */
-export function waitsFor(pool: Pool, next: Pooled, predecessor: TxId): boolean {
+function waitsFor(pool: Pool, next: Pooled, predecessor: TxId): boolean {
   const entry = entryOf(pool, predecessor);
   return entry !== undefined && (entry.arrival < next.arrival || (isOwn(pool, predecessor) && !isOwn(pool, next.id)));
 }
@@ -291,7 +320,7 @@ function takeTurn(
 }
 
 function laneIn(pool: Pool, id: LaneId): Lane {
-  const lane = pool.lanes.get(id) ?? { queue: new Map(), bytes: 0 };
+  const lane = pool.lanes.get(id) ?? { queue: new Map(), bytes: 0, last: null, tails: new Map() };
   pool.lanes.set(id, lane);
   return lane;
 }
@@ -300,7 +329,12 @@ function drop(pool: Pool, id: TxId): void {
   const laneId = pool.laneOf.get(id);
   if (laneId === undefined) return;
   const lane = laneIn(pool, laneId);
-  lane.bytes -= lane.queue.get(id)?.bytes ?? 0;
+  const { bytes, previous, next } = queued(lane, id);
+  // A transaction that two origins share can leave from the middle. Its successor then follows its predecessor.
+  if (previous !== null) queued(lane, previous).next = next;
+  if (next !== null) queued(lane, next).previous = previous;
+  if (lane.last === id) lane.last = previous;
+  lane.bytes -= bytes;
   lane.queue.delete(id);
   pool.laneOf.delete(id);
   pool.unwritten.delete(id);

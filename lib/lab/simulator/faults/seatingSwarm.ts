@@ -41,8 +41,16 @@ const QUICK = { roundMs: 1_000, clearingMs: 0, idleMs: 400 };
 export function swarmOf(seed: number, seats?: number): Dials {
   if (seed % HISTORY_EVERY === HISTORY_EVERY - 1 && (seats ?? 0) <= SEATS_MAX) return historyOf(seed, seats);
   if (seed % ENVELOPES_EVERY === ENVELOPES_EVERY - 3 && seats === undefined) return envelopesOf(seed);
-  return sometimesVersion3(seed, ordinaryOf(seed, seats));
+  return sometimesShared(seed, sometimesVersion3(seed, ordinaryOf(seed, seats)));
 }
+
+const SHARED = { every: 4, share: 0.3 };
+
+/** S16 applies only without faulty validators. In some of those runs, many transactions have two origins. */
+const sometimesShared = (seed: number, dials: Dials): Dials =>
+  seed % SHARED.every === 1 && dials.weak.length === 0
+    ? { ...dials, load: { ...dials.load, shared: SHARED.share } }
+    : dials;
 
 function ordinaryOf(seed: number, seats?: number): Dials {
   if (seed % LATE_ROUNDS_EVERY === LATE_ROUNDS_EVERY - 2 && seats === undefined) return lateRoundsOf(seed);

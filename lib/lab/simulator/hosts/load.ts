@@ -24,7 +24,10 @@ export function submit(world: World, number: number): void {
   const payload = new Uint8Array(repeats ? 12 : size);
   new DataView(payload.buffer).setUint32(0, repeats ? number - (number % 4) : number);
   const tx = { version: 1, namespace: repeats ? 1 : 0, salt: new Uint8Array(0), payload };
-  submitTo(world, host, tx, !repeats);
+  const { shared } = world.dials.load;
+  const second = shared !== undefined && chance(random, shared) ? pick(random, able) : host;
+  for (const each of new Set([host, second]))
+    if (each.node !== null) submitTo(world, each, tx, !repeats && second === host);
 }
 
 const CROWD = { clients: 3, requests: 6, txsMax: 12, blocksOver: 3, namespace: 2 };
@@ -58,9 +61,11 @@ export function crowd(world: World, number: number): void {
   }
 }
 
-/** @param isUnique whether no other submission has the same bytes, so that the order of submission must hold (S16) */
+/** @param isUnique whether no other submission has the same bytes, so that the transaction has a place in the order (S16) */
 export function submitTo(world: World, host: Host, tx: Transaction, isUnique: boolean): void {
-  noteOrder(world, host, null, [isUnique ? txIdOf(world.table.networkId, tx) : null]);
+  const id = txIdOf(world.table.networkId, tx);
+  const mayBeRenewed = world.dials.window !== undefined && world.oracle.final.has(id);
+  if (isUnique || mayBeRenewed) noteOrder(world, host, null, [isUnique ? id : null]);
   dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
 }
 

@@ -135,7 +135,7 @@ export function judgePromises(world: World): void {
   if (world.oracle.faulty === 0) judgeOrder(world);
 }
 
-/** A transaction that was also submitted to another host may follow that host's order, so it ends a sequence. */
+/** A lagging host may take the old entry of a resubmitted transaction for the new one, so a resubmission ends a sequence. */
 function judgeOrder({ oracle }: World): void {
   const log = oracle.log.ids;
   // Only the first entry of an ID counts.

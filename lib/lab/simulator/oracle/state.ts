@@ -46,7 +46,7 @@ export interface Oracle {
   readonly envelopes: EnvelopeBook;
   /** Transactions accepted by a correct host, with the host's index. */
   readonly accepted: Map<TxId, number>;
-  /** Each client's submissions in order, by "host/client". Null if other hosts may get the same transaction (S16). */
+  /** Each client's submissions in order, by "host/client". Null stands for a resubmission of a final transaction (S16). */
   readonly submitted: Map<string, (TxId | null)[]>;
   /** The number of accepted transactions that are not final. */
   waiting: number;

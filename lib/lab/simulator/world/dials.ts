@@ -221,6 +221,8 @@ export interface ProbeDials {
 }
 
 export interface LoadDials {
+  /** The share of the transactions that a client submits to a second host too (S16). */
+  readonly shared?: number;
   /** How often several clients submit to one host at once. Absent: never. */
   readonly crowds?: number;
   readonly transactions: number;

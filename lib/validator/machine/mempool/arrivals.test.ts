@@ -8,7 +8,7 @@ import { ownIds, takeFromPool } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
-import { chainOf, idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import { chainOf, idIn, rangeBlock, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, sentTo, type TestNode, type TestNodeOptions } from "@/lib/validator/machine/testing/testNode";
 
 const { table } = createTestNode();
@@ -52,17 +52,55 @@ test("predecessors go only to a peer that has greeted, and a restart keeps them"
   expect(answerTo(OLD)).toStrictEqual([{ type: "transactions", txs: [C, A, B] }]);
 });
 
-test("a transaction waits for its predecessor, which any peer may deliver", () => {
+test("a transaction waits until the same peer has delivered its predecessor", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [B, C], after: [ID_A, "previous"] });
   expect([nextBlock(node), node.node.core.poolWaiting]).toEqual([[], 0]);
-  hear(node, OLD, { type: "transactions", txs: [A] });
+  hear(node, NEW, { type: "transactions", txs: [A], after: ["none"] });
   expect(nextBlock(node)).toEqual([ID_A, ID_B, ID_C]);
 });
 
-test("a transaction does not wait for a predecessor that is in the log", () => {
+/** The node catches up with a chain that holds these transactions. */
+function finalize(node: TestNode, names: string[]): NodeEffect[] {
+  const blocks = chainOf(table, [[], names]);
+  hear(node, OLD, { type: "certificate", certificate: (blocks[1] as TestBlock).certificate });
+  return hear(node, OLD, { type: "range", from: 1, blocks: blocks.map(rangeBlock), prunedBelow: 0 });
+}
+
+const wantsIn = (effects: NodeEffect[]) => sentTo(effects, NEW).filter(({ type }) => type === "want");
+
+test("a transaction follows a final predecessor at once if the same peer has delivered both", () => {
+  const node = linked();
+  hear(node, NEW, { type: "transactions", txs: [A], after: ["none"] });
+  finalize(node, ["a"]);
+  const effects = hear(node, NEW, { type: "transactions", txs: [B], after: [ID_A] });
+  expect([nextBlock(node), wantsIn(effects)]).toEqual([[ID_B], []]);
+});
+
+test("S16: a second origin's copy of B does not let C overtake A", () => {
+  const node = linked();
+  hear(node, OLD, { type: "transactions", txs: [B] });
+  hear(node, NEW, { type: "transactions", txs: [C], after: [ID_B] });
+  expect(nextBlock(node)).toEqual([ID_B]);
+  expect([wantsIn(finalize(node, ["b"])), nextBlock(node)]).toEqual([[{ type: "want", ids: [ID_C] }], []]);
+  hear(node, NEW, { type: "transactions", txs: [C], after: [ID_A] });
+  hear(node, NEW, { type: "transactions", txs: [A], after: ["none"] });
+  expect(nextBlock(node)).toEqual([ID_A, ID_C]);
+});
+
+test("S16: an origin names the nearest pending transaction after a later one has become final", () => {
+  const node = linked();
+  all(node, submit(node, [A, B, C]).flat());
+  finalize(node, ["b"]);
+  const answer = sentTo(node.hear(NEW, { type: "want", ids: [ID_C] }), NEW);
+  expect(answer).toEqual([{ type: "transactions", txs: [C], after: [ID_A] }]);
+});
+
+test("a transaction whose final predecessor this peer has not delivered is requested again, but not in a loop", () => {
   const node = linked({ chain: chainOf(table, [["a"]]) });
-  hear(node, NEW, { type: "transactions", txs: [B], after: [ID_A] });
+  const asked = () => wantsIn(hear(node, NEW, { type: "transactions", txs: [B], after: [ID_A] }));
+  expect([asked(), asked(), nextBlock(node)]).toEqual([[{ type: "want", ids: [ID_B] }], [], []]);
+  hear(node, NEW, { type: "transactions", txs: [B], after: ["none"] });
   expect(nextBlock(node)).toEqual([ID_B]);
 });
 

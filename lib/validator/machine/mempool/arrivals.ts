@@ -1,7 +1,7 @@
 /**
  * P19: adds transactions from peers to the mempool. To preserve submission order, a transaction may name a predecessor:
  * the previous transaction that was submitted to the same node. A transaction enters the mempool only after its
- * predecessor is in the mempool or is final (lib/protocol/mempool/early.ts). To find out whether a transaction or its
+ * predecessor has entered it from the same peer (lib/protocol/mempool/early.ts). To find out whether a transaction or its
  * predecessor is already final, this node first looks up the two IDs in the log.
  */
 
@@ -11,12 +11,12 @@ import { reject } from "@/lib/protocol/chain/rejection";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { forgetAnnounced, got, want } from "@/lib/protocol/gossip/fetcher";
-import { awaitedBy, heldAfter, isHeld, offer, release } from "@/lib/protocol/mempool/early";
+import { awaitedBy, heldAfter, isHeld, offer, release, takeOrphans } from "@/lib/protocol/mempool/early";
 import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
-import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import { IDS_PER_MESSAGE_MAX, WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
-import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
+import { type Context, feed, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { Delivery } from "@/lib/validator/machine/state/effect";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/state/state";
@@ -158,6 +158,7 @@ export function onDelivered(
   const lane = laneOf(node.peers.get(from));
   const final = new Set(ids.filter((_, i) => places[i] !== null));
   const added: TxId[] = [];
+  const orphans: TxId[] = [];
   let isFull = false;
   // The window may have moved during the lookup.
   const isTooOld = isStale(node, pendingAt) || !hasWindow(node);
@@ -174,8 +175,11 @@ export function onDelivered(
     // P40: an amendment may have turned sealing on during the lookup.
     if (isReserved(node.table.params, tx)) continue;
     const predecessor = after[i] ?? null;
-    const isPending = predecessor !== null && !final.has(predecessor);
-    const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: isPending ? predecessor : null });
+    const isAfterFinal = predecessor !== null && final.has(predecessor);
+    // A peer that names the same final predecessor again is behind, and is asked only after the next block.
+    const isNewOrphan = isAfterFinal && awaitedBy(node.early, from, id) !== predecessor;
+    const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: predecessor, isAfterFinal });
+    if (outcome === "held" && isNewOrphan) orphans.push(id);
     isFull ||= outcome === "full";
     if (outcome === "added") added.push(id);
   }
@@ -188,7 +192,8 @@ export function onDelivered(
     after.filter((id): id is TxId => id !== null && !!node.peers.get(from)?.discarded.has(id)),
   );
   // If the peer has disconnected meanwhile, drop those of its transactions that could not enter the mempool yet.
-  if (!node.peers.has(from)) node.early.delete(from);
+  if (node.peers.has(from)) requestAgain(context, from, orphans);
+  else node.early.delete(from);
   onPooled(context, from, added, toAll);
   releaseEarly(context);
   poolChanged(context);
@@ -201,6 +206,16 @@ export function onDelivered(
 export function releaseEarly(context: Context): void {
   const { pool, early, peers } = context.node;
   for (const [from, ids] of release(pool, early, (peer) => laneOf(peers.get(peer)))) onPooled(context, from, ids);
+}
+
+/** Runs after a block is final: requests the held transactions whose predecessors are final, to learn their current ones. */
+export function requestOrphans(context: Context): void {
+  for (const [from, ids] of takeOrphans(context.node.early)) requestAgain(context, from, ids);
+}
+
+/** An honest peer has one orphan for each of its lanes, so one message is enough. */
+function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): void {
+  if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });
 }
 
 /** @param toAll the sender says that it has sent the transactions to every validator */
@@ -218,10 +233,10 @@ export function onAnnounce({ node, out }: Context, from: PeerId, ids: readonly T
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const discarded = node.peers.get(from)?.discarded;
   const announced = new Set(ids.filter((id) => !discarded?.has(id)));
-  // The predecessor of a held transaction may have expired at the peer, and will then never arrive. If the peer no
+  // The predecessor of a held transaction may be final or expired at the peer, and will then never arrive. If the peer no
   // longer announces the predecessor, request the transaction again to learn its current predecessor.
   const isOrphan = (id: TxId): boolean => {
-    const awaited = node.table.params.dedupWindow === undefined ? null : awaitedBy(node.early, from, id);
+    const awaited = awaitedBy(node.early, from, id);
     return awaited !== null && !announced.has(awaited) && !isHeld(node.early, from, awaited);
   };
   const unknown = [...announced].filter(

@@ -9,14 +9,13 @@ import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
 import {
-  entryOf,
   guestIds,
   ownIds,
   ownSize,
   type Pool,
   pooledTx,
   poolSize,
-  waitsFor,
+  predecessorToSend,
 } from "@/lib/protocol/mempool/pool";
 import {
   BODIES_PER_MESSAGE_BYTES,
@@ -169,10 +168,9 @@ export function sendBodies(
 }
 
 function predecessorOf(pool: Pool, id: TxId, previous: TxId | undefined): Predecessor {
-  const pooled = entryOf(pool, id);
-  if (pooled === undefined) return "unknown";
-  if (pooled.after === null || !waitsFor(pool, pooled, pooled.after)) return "none";
-  return pooled.after === previous ? "previous" : pooled.after;
+  const predecessor = predecessorToSend(pool, id);
+  if (predecessor === undefined) return "unknown";
+  return predecessor === previous ? "previous" : (predecessor ?? "none");
 }
 
 type Body = readonly [TxId, Transaction];

@@ -202,11 +202,15 @@ describe("gossip", () => {
     expect(pooled(node)).toEqual([]);
   });
 
-  test("that waits for a predecessor is dropped when it becomes final, and its successor is released", () => {
+  test("that waits for a predecessor is dropped when it becomes final, and its successor is requested again", () => {
     const node = linked();
     all(node, node.hear(0, gossip([A, B], SIZE, idIn(table, txOf("lost")))));
-    node.settle(decide(node, largeBlock(A)));
-    expect(pooled(node)).toEqual([idIn(table, B)]);
+    const block = largeBlock(A);
+    const proposed = propose(node, block);
+    const decided = node.hear(0, { type: "certificate", certificate: block.certificate });
+    const effects = all(node, [...effectsOf(proposed, "write"), ...decided]);
+    expect(sentTo(effects, 0)).toContainEqual({ type: "want", ids: [idIn(table, B)] });
+    expect(pooled(node)).toEqual([]);
   });
 
   test("is requested again if its sender no longer announces the predecessor", () => {

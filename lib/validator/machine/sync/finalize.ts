@@ -27,7 +27,7 @@ import { noteVoter } from "@/lib/validator/machine/membership/absence";
 import { renewSeating } from "@/lib/validator/machine/membership/seating";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/admission";
 import { oweBelowAnchor, oweFinal, settleAnswers } from "@/lib/validator/machine/mempool/answering";
-import { releaseEarly } from "@/lib/validator/machine/mempool/arrivals";
+import { releaseEarly, requestOrphans } from "@/lib/validator/machine/mempool/arrivals";
 import { expiredAtAnchor, expirePending, expireReserved, forgetExpired } from "@/lib/validator/machine/mempool/window";
 import { adaptSize } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
@@ -180,6 +180,7 @@ function settleFinal(
     node.sets.push(...steps.slice(0, -1).map(setOfStep));
   }
   releaseEarly(context);
+  requestOrphans(context);
   if (!synced) {
     adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs);
     node.settledHeight = tip.height;
