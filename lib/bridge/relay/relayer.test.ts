@@ -11,27 +11,30 @@ test.each([
   [3_600, WEEK_SECONDS, 0n, "stalled"],
   [400, 600, 0n, "stalled"],
   [0, 600, 3n, "l2"],
-])("after %i s of %i s, a deposit and output %i give the fault %s", async (waitedSeconds, deadlineSeconds, output, reason) => {
-  const freezeAt = BigInt(Math.floor(Date.now() / 1_000) - waitedSeconds + deadlineSeconds);
-  const portal = [output, 0n, 0n, 1n, freezeAt, false, fromNumber(0, { size: 32 })] as const;
-  const results: Readonly<Record<string, string>> = {
-    eth_chainId: "0x5",
-    eth_getBalance: "0x1",
-    eth_call: encodeResult(fromAbi(PORTAL_ABI, "status"), portal, { as: "Array" }),
-  };
-  const status = await new Promise<RelayerStatus>((resolve) => {
-    const relayer = startRelayer({
-      l1: async (method) => results[method],
-      l2: async () => ({
-        l1ChainId: 5,
-        deadlineSeconds,
-        portal: fromNumber(1, { size: 20 }),
-        executed: 0,
-        certified: [],
-      }),
-      privateKey: fromNumber(7, { size: 32 }),
-      onStatus: (first) => void relayer.close().then(() => resolve(first)),
+])(
+  "after %i s of %i s, a deposit and output %i give the fault %s",
+  async (waitedSeconds, deadlineSeconds, output, reason) => {
+    const freezeAt = BigInt(Math.floor(Date.now() / 1_000) - waitedSeconds + deadlineSeconds);
+    const portal = [output, 0n, 0n, 1n, freezeAt, false, fromNumber(0, { size: 32 })] as const;
+    const results: Readonly<Record<string, string>> = {
+      eth_chainId: "0x5",
+      eth_getBalance: "0x1",
+      eth_call: encodeResult(fromAbi(PORTAL_ABI, "status"), portal, { as: "Array" }),
+    };
+    const status = await new Promise<RelayerStatus>((resolve) => {
+      const relayer = startRelayer({
+        l1: async (method) => results[method],
+        l2: async () => ({
+          l1ChainId: 5,
+          deadlineSeconds,
+          portal: fromNumber(1, { size: 20 }),
+          executed: 0,
+          certified: [],
+        }),
+        privateKey: fromNumber(7, { size: 32 }),
+        onStatus: (first) => void relayer.close().then(() => resolve(first)),
+      });
     });
-  });
-  expect(status.fault?.reason).toBe(reason);
-});
+    expect(status.fault?.reason).toBe(reason);
+  },
+);

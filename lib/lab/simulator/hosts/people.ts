@@ -79,7 +79,7 @@ function click(world: World, seating: SeatingDials): void {
   const { decisions } = world.oracle;
   if (!world.healed && decisions.length > 0 && chance(random, REPEATS)) {
     const tx = { ...pick(random, decisions), salt: Uint8Array.of(1, decisions.length & 0xff) };
-    return dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
+    return void dispatch(world, host, { type: "submit", request: host.nextRequest++, txs: [tx] });
   }
   if (host.leaving) {
     if (host.seat !== null) dispatch(world, host, { type: "leave", successor: successorOf(world, host, node) });

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { type Amendment, sortedAmendment } from "@/lib/protocol/chain/amendment";
 import { toHex } from "@/lib/base/bytes";
+import { type Amendment, sortedAmendment } from "@/lib/protocol/chain/amendment";
 import { withSet } from "@/lib/protocol/chain/genesis";
-import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { DEDUP_WINDOW, type Params } from "@/lib/protocol/chain/params";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { requestsOf } from "@/lib/validator/machine/state/requestState";
 import { enterSet } from "@/lib/validator/machine/state/sets";
 import { createTestNode, type TestNode } from "@/lib/validator/machine/testing/testNode";
