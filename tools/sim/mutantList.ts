@@ -272,7 +272,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     name: "acknowledging two drafts and starting the older",
     edits: [
       edit("validator/worker/lobby", "keys !== null && attempt < promised", "keys !== null && attempt < -1"),
-      edit("validator/storage/apply", "if (signedGenesis.attempt < promised)", "if (signedGenesis.attempt < -1)"),
+      edit("validator/storage/apply", "signedGenesis.attempt < promised", "signedGenesis.attempt < -1"),
     ],
     hunt: "founding",
   },

@@ -184,7 +184,7 @@ export function removeFromPool(pool: Pool, ids: Iterable<TxId>): void {
   for (const id of ids) drop(pool, id);
 }
 
-export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
+function entryOf(pool: Pool, id: TxId): Pooled | undefined {
   const lane = pool.laneOf.get(id);
   return lane === undefined ? undefined : pool.lanes.get(lane)?.queue.get(id);
 }
