@@ -15,13 +15,16 @@ export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {
   const { table, tip, agenda } = view;
   const [leftOut, leaveOut] = useState<readonly string[]>([]);
   const { refusal, ask } = useAsking();
-  const isOver = agenda.stuck === null;
+  const lack = agenda.stuck ?? agenda.weakened;
+  const isOver = lack === undefined;
   useEffect(() => (isOver ? onClose() : undefined), [isOver, onClose]);
   if (table === null || isOver) return null;
-  const absent = table.validators.flatMap(({ signingKey }, seat) =>
-    agenda.stuck?.absent.includes(seat) && table.n > table.q ? [{ signingKey, name: seatName(view, seat) }] : [],
-  );
-  const without = absent.flatMap(({ signingKey }) => (leftOut.includes(signingKey) ? [signingKey] : [])).toSorted();
+  // A connected validator can be left out too, because it may withhold its votes or its promise.
+  const others = table.validators.flatMap(({ signingKey }, seat) => {
+    const name = `${seatName(view, seat)}${lack.absent.includes(seat) ? " (not connected)" : ""}`;
+    return seat !== agenda.seat && table.n > table.q ? [{ signingKey, name }] : [];
+  });
+  const without = others.flatMap(({ signingKey }) => (leftOut.includes(signingKey) ? [signingKey] : [])).toSorted();
   const { effect, warning } = revivalOutlook(table, view, without);
   const practice = practiceBesides(tab, []);
   async function revive(): Promise<void> {
@@ -36,10 +39,10 @@ export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {
       description="The table keeps its network ID and its log. Every operator must ask for the same revival."
     >
       <div className="flex flex-col gap-4">
-        {absent.length > 0 && (
+        {others.length > 0 && (
           <fieldset className="min-w-0">
-            <legend className="mb-1 font-medium text-sm">{`Leave out at most ${countOf(table.n - table.q, "absent validator")}`}</legend>
-            {absent.map(({ signingKey, name }) => (
+            <legend className="mb-1 font-medium text-sm">{`Leave out at most ${countOf(table.n - table.q, "absent or faulty validator")}`}</legend>
+            {others.map(({ signingKey, name }) => (
               <Choice
                 key={signingKey}
                 type="checkbox"

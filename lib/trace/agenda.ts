@@ -3,7 +3,7 @@ import type { Amendment, KeyList } from "@/lib/protocol/chain/amendment";
 import type { BlockId, Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { Motion } from "@/lib/protocol/chain/standing";
-import { among, flag, list, moment, oneOf, orNull, record, text, whole } from "./shape";
+import { among, flag, list, maybe, moment, oneOf, orNull, record, text, whole } from "./shape";
 import { blockId, hash, seat, vouchScope } from "./traceParts";
 
 export interface AgendaView {
@@ -21,6 +21,8 @@ export interface AgendaView {
   readonly motions: readonly MotionView[];
   /** Null unless lost stores keep the linked validators from a quorum. It can appear briefly while links open. */
   readonly stuck: StuckView | null;
+  /** Present instead of `stuck` while the other linked validators claim to be a quorum. One of them may be lying. */
+  readonly weakened?: StuckView;
   /** The validators that have asked for a revival after this node's tip, each with the validators that it leaves out. */
   readonly revivers: readonly { readonly seat: Seat; readonly without: readonly PublicKey[] }[];
   /** Present once every participant of this operator's revival has asked for it. */
@@ -70,6 +72,7 @@ const request = oneOf<RequestView>({
   motion: { motion },
   revive: { tipId: blockId, without: list(hash) },
 });
+const stuck = record<StuckView>({ lost: list(seat), apart: list(seat), absent: list(seat), isCertain: flag });
 
 export const agenda = record<AgendaView>({
   seat: orNull(seat),
@@ -78,7 +81,8 @@ export const agenda = record<AgendaView>({
   requests: list(record<AgendaView["requests"][number]>({ id: text, request, expiresAtMs: moment })),
   vouched: list(hash),
   motions: list(record<MotionView>({ id: text, motion, seats: list(seat), obstacle: orNull(text) })),
-  stuck: orNull(record<StuckView>({ lost: list(seat), apart: list(seat), absent: list(seat), isCertain: flag })),
+  stuck: orNull(stuck),
+  weakened: maybe(stuck),
   revivers: list(record<AgendaView["revivers"][number]>({ seat, without: list(hash) })),
   plan: orNull(record<NonNullable<AgendaView["plan"]>>({ height: whole, carriedId: orNull(text), survivors: whole })),
 });

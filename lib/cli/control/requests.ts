@@ -1,5 +1,5 @@
 /** The validator's side of `amend`, `seats remove`, `seats withdraw` and `revive`: what each request would do (P41, P43). */
-import { conflictIn, stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
+import { conflictIn, isStuckWithout, stuckIn, type Vitals } from "@/lib/cli/validator/readiness";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";
@@ -80,7 +80,7 @@ export function planRevival(vitals: Vitals, absent: readonly string[], acceptsLo
   const { view } = vitals;
   const table = tableOf(view);
   const without = [...new Set(absent.map((validator) => validatorKey(table, validator)))].sort();
-  if (stuckIn(vitals) === null) throw new NodeError("not-stuck", NOT_STUCK);
+  if (stuckIn(vitals) === null && !isStuckWithout(vitals, table, without)) throw new NodeError("not-stuck", NOT_STUCK);
   const { effect, warning } = revivalOutlook(table, view, without);
   const danger = dangerOf(vitals, warning !== null);
   if (danger !== null && !acceptsLoss)
@@ -113,7 +113,7 @@ function dangerOf({ view, execution }: Vitals, mayLoseBlocks: boolean) {
 }
 
 const NOT_STUCK =
-  "lost stores do not keep this table from a quorum, as far as this validator can see. First start every validator, with its key file and an empty folder if it has lost its store";
+  "lost stores do not keep this table from a quorum, as far as this validator can see. First start every validator, with its key file and an empty folder if it has lost its store. If a connected validator does not vote, name it with --without";
 
 const ID_CHARS_MIN = 4;
 

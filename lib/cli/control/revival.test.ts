@@ -36,3 +36,15 @@ test.each<[string, Vitals]>([
 ])("a revival %s needs no flag", (_, vitals) => {
   expect(planRevival(vitals, []).request).toMatchObject({ type: "revive" });
 });
+
+test("a validator that only claims to vote can be left out, once no block has come for some seconds", () => {
+  const weakened = { lost: [1], apart: [], absent: [], isCertain: false };
+  const hidden = { ...STUCK, heightMs: 5_000, view: { ...view, agenda: { ...view.agenda, stuck: null, weakened } } };
+  const { request, effect } = planRevival(hidden, ["3"]);
+  expect(request).toMatchObject({ without: [view.table?.validators[3]?.signingKey] });
+  expect(effect).not.toMatch(/Lost stores: none|Warning/);
+  const notStuck = expect.objectContaining({ code: "not-stuck" });
+  expect(() => planRevival(hidden, [])).toThrow(notStuck);
+  expect(() => planRevival(hidden, ["1"])).toThrow(notStuck);
+  expect(() => planRevival({ ...hidden, heightMs: 900 }, ["3"])).toThrow(notStuck);
+});

@@ -5,6 +5,7 @@
 import { countOf } from "@/lib/base/words";
 import { portalConflict, stallSeconds } from "@/lib/bridge/format/view";
 import type { Duties } from "@/lib/port/port";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { Mode, ObserverReason, StuckView, TableView } from "@/lib/trace/trace";
@@ -104,6 +105,15 @@ const STUCK_MS = 5_000;
 /** P43: null unless the table has been stuck for some seconds. */
 export const stuckIn = ({ view, stuckMs }: Vitals): StuckView | null =>
   stuckMs < STUCK_MS ? null : stuckAtPresent(view);
+
+/** P43: a faulty validator can claim that it votes, so the operator's word counts once no block has come for some seconds. */
+export function isStuckWithout({ view, heightMs }: Vitals, table: TableView, without: readonly PublicKey[]): boolean {
+  const lack = stuckAtPresent(view) ?? view.agenda.weakened;
+  if (lack === undefined || without.length === 0 || heightMs < STUCK_MS) return false;
+  const unable = [...lack.lost, ...lack.apart, ...lack.absent];
+  const voters = table.validators.filter((it, seat) => !unable.includes(seat) && !without.includes(it.signingKey));
+  return voters.length < table.q;
+}
 
 /** A node that has too few links for a revival cannot tell, and reports `no-quorum`. */
 export function stuckAtPresent({ agenda: { stuck }, table }: View): StuckView | null {

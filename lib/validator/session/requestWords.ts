@@ -117,7 +117,7 @@ export function revivalOutlook(
   { tip, agenda }: Pick<View, "tip" | "agenda">,
   without: readonly PublicKey[],
 ): RevivalOutlook {
-  const { lost = [], absent = [] } = agenda.stuck ?? {};
+  const { lost = [], absent = [] } = agenda.stuck ?? agenda.weakened ?? {};
   const participants = table.validators.flatMap(({ signingKey }, seat) => (without.includes(signingKey) ? [] : [seat]));
   const survivors = participants.filter((seat) => !lost.includes(seat) && !absent.includes(seat));
   const survivorsNeeded = table.n - table.q + 1;

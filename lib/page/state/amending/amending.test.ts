@@ -4,6 +4,7 @@ import { amendedBy } from "@/lib/page/selectors/amendmentWords";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import { seatNews } from "@/lib/page/selectors/seatNews";
 import { noticesOf } from "@/lib/page/state/notices/notices";
+import { stuckNotice } from "@/lib/page/state/notices/tableNotices";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { PublicKey, Seed, SetHash } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
@@ -117,3 +118,16 @@ test.each([
   const notices = noticesOf({ ...initialState("7QK4MZ2X", "Ada", null), online: true, view });
   expect(notices.find(({ kind }) => kind === "stuck")?.action).toBe(action);
 });
+
+test.each([
+  [6_000, undefined],
+  [6_001, "revive"],
+])(
+  "P43: with a lost store and a claimed quorum, the page offers a revival once the round is overdue",
+  (heardAt, action) => {
+    const known = viewWith({ seat: 0, weakened: { lost: [1], apart: [], absent: [], isCertain: false } });
+    const peers = [1, 2, 3].map((seat) => ({ seat, heardAt }) as View["peers"][number]);
+    const view = { ...known, peers, rounds: [{ enteredAt: 0, deadlineMs: 1_000 } as View["rounds"][number]] };
+    expect(stuckNotice({ ...initialState("7QK4MZ2X", "Ada", null), view })?.action).toBe(action);
+  },
+);

@@ -1,6 +1,8 @@
 /** Notices for a tab that the table's readers do not include (P42), and for a table that is stuck (P43). */
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import { isLinking } from "@/lib/page/selectors/seatSummary";
+import type { StuckView } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
 import { revivalOutlook, stuckWords, withoutWords } from "@/lib/validator/session/requestWords";
 import type { TabState } from "@/lib/validator/session/state";
 import type { Notice } from "./notice";
@@ -19,14 +21,27 @@ export function unlistedNotice({ unlisted, left, view }: TabState): Notice | nul
   return { ...about, text, action: "copyKey" };
 }
 
+/** How long a round must have been overdue before the page doubts the validators that claim to be a quorum. */
+const DOUBT_MS = 5_000;
+
+/** P43: a faulty validator can hide that the table is stuck. The peers' messages serve as the clock. */
+function hiddenStuck({ agenda, rounds, peers }: View): StuckView | undefined {
+  const round = rounds.at(-1);
+  const isOverdue = round && peers.some(({ heardAt }) => heardAt > round.enteredAt + round.deadlineMs + DOUBT_MS);
+  return isOverdue || agenda.revivers.length > 0 ? agenda.weakened : undefined;
+}
+
 export function stuckNotice({ view, left }: TabState): Notice | null {
   const { table, agenda, tip } = view;
+  const stuck = agenda.stuck ?? hiddenStuck(view);
   // Absent validators may only lack their links so far, and an observer links with few of them.
   const isKnown = agenda.stuck?.isCertain || (agenda.seat !== null && !isLinking(view));
-  if (table === null || agenda.stuck === null || left || !isKnown) return null;
+  if (table === null || stuck === undefined || left || !isKnown) return null;
   const names = { validators: table.validators.map((it, seat) => ({ ...it, name: seatName(view, seat) })) };
-  const cause = `${stuckWords(names, agenda.stuck)}.`;
-  const about = { kind: "stuck", tone: "fail", title: `The table is stuck after block ${tip.height}` } as const;
+  const doubt = agenda.stuck === null ? " If no block follows, another validator withholds its votes." : "";
+  const cause = `${stuckWords(names, stuck)}.${doubt}`;
+  const title = `The table ${agenda.stuck === null ? "may be" : "is"} stuck after block ${tip.height}`;
+  const about = { kind: "stuck", tone: "fail", title } as const;
   const own = agenda.revivers.find(({ seat }) => seat === agenda.seat);
   if (own === undefined) {
     const [first] = agenda.revivers;

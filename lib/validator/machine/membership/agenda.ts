@@ -6,7 +6,7 @@ import { requestIdOf, requestsOf } from "@/lib/validator/machine/state/requestSt
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Request } from "@/lib/validator/records/requests";
 import { moversOf, obstacleOf } from "./motions";
-import { heldSeat, participantsOf, planOf, type Stuck, stuckOf } from "./reviving";
+import { heldSeat, participantsOf, planOf, type Stuck, stuckOf, weakenedOf } from "./reviving";
 
 export interface Agenda {
   /** By seat. Null without a link, and `older` for a release before 1.2.0, which does not name itself. */
@@ -25,6 +25,8 @@ export interface Agenda {
     readonly obstacle: string | null;
   }[];
   readonly stuck: Stuck | null;
+  /** Present instead of `stuck` while the other linked validators claim to be a quorum. */
+  readonly weakened?: Stuck;
   /** The validators that have asked for a revival after this node's tip. */
   readonly revivers: readonly { readonly seat: Seat; readonly without: readonly PublicKey[] }[];
   /** Present once every participant of this operator's revival has asked for it. */
@@ -47,6 +49,8 @@ export function agendaOf(node: NodeState): Agenda {
   ];
   const revivals = new Map(seated.map(({ seat, standing }) => [seat, standing?.revival]));
   if (own !== null) revivals.set(own, requests.revival);
+  const stuck = stuckOf(node);
+  const weakened = stuck === null ? weakenedOf(node) : null;
   return {
     releases: table.validators.map((_, seat) => (seat === own ? requests.release : releaseOf(seat))),
     olderObservers: linked.filter(({ seat, level }) => seat === null && level < WIRE_LEVEL.amendments).length,
@@ -61,7 +65,8 @@ export function agendaOf(node: NodeState): Agenda {
       seats: moversOf(node, id),
       obstacle: own === null ? null : (obstacleOf(node, motion) ?? null),
     })),
-    stuck: stuckOf(node),
+    stuck,
+    ...(weakened && { weakened }),
     revivers: [...revivals].flatMap(([seat, it]) =>
       it?.report.tipId === core.tip.id ? [{ seat, without: it.report.without }] : [],
     ),

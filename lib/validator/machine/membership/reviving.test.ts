@@ -8,6 +8,7 @@ import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attested, nullifyVote, status } from "@/lib/protocol/consensus/testing/testMessages";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { createTestNode, effectsOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { agendaOf } from "./agenda";
 import { revivalFault, stuckOf } from "./reviving";
 
 const OTHERS = [0, 2, 3];
@@ -110,6 +111,7 @@ test("a liar that claims to have opened a plan cannot prevent a revival without 
   const bound = { height: 1, round: 2, finalRound: null, isOpen: true, wasLost: false };
   for (const seat of OTHERS) survivor.hear(seat, { ...BLANK, bound });
   const liar = present(table.validators[0], "seat 0").signingKey;
+  expect(agendaOf(node)).toMatchObject({ stuck: null, weakened: { lost: [], apart: [1] } });
   expect(revivalFault(node, node.core.tip.id, [])).toMatch(/not stuck/);
   expect(revivalFault(node, node.core.tip.id, [liar])).toBeUndefined();
 });

@@ -53,7 +53,14 @@ export interface Stuck {
  * Null unless lost memory or an earlier revival keeps the linked validators from being a quorum.
  * @param without count as absent even if they are linked, because a liar can claim that it votes, and so hide that the table is stuck
  */
-export function stuckOf(node: NodeState, without: readonly PublicKey[] = []): Stuck | null {
+export const stuckOf = (node: NodeState, without: readonly PublicKey[] = []): Stuck | null =>
+  lackOf(node, without, node.table.n - node.table.q);
+
+/** Null unless some validator has lost memory or is apart. Operators may then find the table stuck without another one. */
+export const weakenedOf = (node: NodeState): Stuck | null => lackOf(node, [], 0);
+
+/** Null if at most `tolerated` validators cannot vote, or if all of those are only absent. */
+function lackOf(node: NodeState, without: readonly PublicKey[], tolerated: number): Stuck | null {
   const { table, core, sync, peers } = node;
   if (sync.goal > core.tip.height || isBelowCheckpoint(node) || !hasWindow(node)) return null;
   const own = heldSeat(node);
@@ -75,7 +82,7 @@ export function stuckOf(node: NodeState, without: readonly PublicKey[] = []): St
   const [common] = starts.filter((start) => start !== null).sort((a, b) => sizeOf(b) - sizeOf(a) || b - a);
   const apart = others.filter((_, at) => starts[at] !== common);
   const [unable, spare] = [lost.length + apart.length, table.n - table.q];
-  if (unable === 0 || unable + absent.length <= spare) return null;
+  if (unable === 0 || unable + absent.length <= tolerated) return null;
   // A revived validator may vote again, but it is no survivor of the next revival at this height.
   const isLost = (seat: Seat): boolean => lost.includes(seat) || revivalOf(seat)?.wasLost === true;
   return {
