@@ -132,6 +132,7 @@ export const FAULT_NAMES = [
   "crash before answering",
   "withdrawn request",
   "false standing",
+  "repeated messages",
   "replayed approvals",
   "false stamp",
   "hidden amendment",

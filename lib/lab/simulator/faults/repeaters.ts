@@ -51,7 +51,7 @@ export function repeatMessages(world: World, number: number): void {
     ? pick(random, [...from.overheard.values()])
     : pick(random, changesOfMind(world, random, from, target.node));
   const messages = pair.flatMap((message) => throughWire(world, from, message) ?? []);
-  if (messages.length === 0 || !injectFault(world, "duplication", `${number}`)) return;
+  if (messages.length === 0 || !injectFault(world, "repeated messages", `${number}`)) return;
   const count = messages.some(({ type }) => REQUESTS.includes(type)) ? BURST_OF_REQUESTS : BURST;
   const atMs = Math.max(world.nowMs + 1, link.controlMs ?? 0);
   for (let at = 0; at < count; at++) {
