@@ -100,6 +100,13 @@ const createHeld = (): Held => ({
   bytes: 0,
 });
 
+/** The peer has lost its mempool, and may accept its transactions again in another order. So nothing continues its old order. */
+export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId): void {
+  early.delete(from);
+  const tails = pool.lanes.get(lane)?.tails;
+  for (const [id, peer] of tails ?? []) if (peer === from) tails?.delete(id);
+}
+
 /** This transaction is final, or can never be: its copies are dropped, and its held successors are orphans. */
 export function resolve(early: Early, id: TxId): void {
   for (const held of early.values()) for (const successor of held.successors.get(id) ?? []) held.orphans.add(successor);

@@ -8,8 +8,10 @@ import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { admit } from "./admit";
+import { FORWARD_RATE } from "./mempool/spreading";
 import type { NodeEffect } from "./state/effect";
 import { RELAY_RATE } from "./state/seatingState";
+import { txOf } from "./testing/testChain";
 import { createTestNode, sentTo, type TestNode } from "./testing/testNode";
 
 const BYSTANDER = 2;
@@ -83,4 +85,22 @@ test("P23: a peer that has changed to another network is not welcomed again on t
     admit(node, GUEST, { type: "hello", sealed }, 0),
   );
   expect(admissions).toMatchObject(["deliver", { code: "wrong-network" }, { code: "wrong-network" }]);
+});
+
+test("P23: an observer's stream of transactions is forwarded at once at first, and then in 50 batches a second", () => {
+  const validator = linkedValidator();
+  connect(validator);
+  const delays = Array.from({ length: 2 * FORWARD_RATE.burst }, (_, at) => {
+    const message = { type: "transactions", txs: [txOf(`${at}`)], after: ["none"], pendingAt: 0 } as const;
+    const [delayMs = 0] = validator
+      .settle(validator.hear(GUEST, message))
+      .flatMap((effect) => (effect.type === "schedule" && effect.timer.type === "flush" ? [effect.delayMs] : []));
+    validator.wait(delayMs);
+    expect(typesTo(validator.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 }), BYSTANDER)).toEqual([
+      "transactions",
+    ]);
+    return delayMs;
+  });
+  expect(new Set(delays.slice(0, FORWARD_RATE.burst))).toEqual(new Set([5]));
+  expect(delays.slice(-50).reduce((sum, delayMs) => sum + delayMs)).toBeGreaterThanOrEqual(980);
 });

@@ -10,6 +10,7 @@ import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { chainOf, idIn, rangeBlock, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, sentTo, type TestNode, type TestNodeOptions } from "@/lib/validator/machine/testing/testNode";
+import { expirePending } from "./window";
 
 const { table } = createTestNode();
 const [A, B, C] = [txOf("a"), txOf("b"), txOf("c")];
@@ -94,6 +95,21 @@ test("S16: an origin names the nearest pending transaction after a later one has
   finalize(node, ["b"]);
   const answer = sentTo(node.hear(NEW, { type: "want", ids: [ID_C] }), NEW);
   expect(answer).toEqual([{ type: "transactions", txs: [C], after: [ID_A] }]);
+});
+
+test("S16: what a peer has relayed before it lost its mempool is no predecessor afterwards", () => {
+  const node = linked();
+  hear(node, NEW, { type: "transactions", txs: [B], after: ["none"] });
+  hear(node, NEW, GREETING);
+  // The peer has accepted A, B and C from clients since, and A is still on its way.
+  hear(node, NEW, { type: "transactions", txs: [B, C], after: [ID_A, "previous"] });
+  expect(nextBlock(node)).toEqual([ID_B]);
+});
+
+test("S16: a node greets its peers again when an anchor empties its mempool", () => {
+  const out: NodeEffect[] = [];
+  expirePending({ node: linked().node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] });
+  expect(sentTo(out, NEW)).toEqual([GREETING]);
 });
 
 test("a transaction whose final predecessor this peer has not delivered is requested again, but not in a loop", () => {

@@ -23,7 +23,7 @@ import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/s
 import { mayDeliver } from "@/lib/validator/machine/state/submitters";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { type Candidate, candidateOf, discard, inherited, onForgedAnswer, takeAnswer } from "./peerAnswers";
-import { FORWARD_DELAY_MS, scheduleFlush } from "./spreading";
+import { scheduleForward } from "./spreading";
 import { isChangePooled, isNewChange } from "./submitters";
 import { poolChanged } from "./transactions";
 import { isStale } from "./window";
@@ -225,7 +225,7 @@ function onPooled(context: Context, from: PeerId, ids: readonly TxId[], toAll = 
   // Forward the transactions to the validators only if they came from an observer. A validator broadcasts the
   // transactions that clients submit to it, so the other validators already have those.
   if (!toAll && (node.peers.get(from)?.seat ?? null) === null) for (const id of ids) node.outbox.push(id);
-  if (node.outbox.length > 0) scheduleFlush(context, FORWARD_DELAY_MS);
+  scheduleForward(context);
   if (ids.length > 0) trace(context, { type: "pooled", ids, own: false });
 }
 

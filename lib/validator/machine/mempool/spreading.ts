@@ -4,12 +4,15 @@
  */
 
 import type { PeerId } from "@/lib/base/peer";
+import { spend } from "@/lib/base/tokenBucket";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
+import { forgetOrder } from "@/lib/protocol/mempool/early";
 import {
   guestIds,
+  laneOf,
   ownIds,
   ownSize,
   type Pool,
@@ -36,6 +39,11 @@ import { storeExpired } from "./window";
  * node's own clients skip this delay, because the node already batched them when it wrote them to disk.
  */
 export const FORWARD_DELAY_MS = 5;
+/**
+ * P23: a batch costs up to three messages on each link: the small transactions, the IDs of the large ones, and the response to the
+ * request for those. At one batch every 5 ms, observers could use up this node's allowance at the other validators.
+ */
+export const FORWARD_RATE = { burst: 200, perSecond: 50 } as const;
 const REMIND_MS = 5_000;
 
 /** Schedules a flush, which sends the transactions in the outbox. Does nothing if a flush is already scheduled. */
@@ -43,6 +51,14 @@ export function scheduleFlush({ node, out }: Context, delayMs: number): void {
   if (node.flushScheduled) return;
   node.flushScheduled = true;
   out.push({ type: "schedule", timer: { type: "flush" }, delayMs });
+}
+
+/** Schedules a flush for what observers have delivered. Only a lasting stream of batches lengthens the delay. */
+export function scheduleForward(context: Context): void {
+  const { node, now } = context;
+  if (node.flushScheduled || node.outbox.length === 0) return;
+  const isBusy = spend(node.forwards, FORWARD_RATE, 1, now.monotonicMs) < 0;
+  scheduleFlush(context, isBusy ? 1_000 / FORWARD_RATE.perSecond : FORWARD_DELAY_MS);
 }
 
 export function onFlush(context: Context): void {
@@ -194,13 +210,14 @@ function* batchesOf(bodies: Iterable<Body>): Generator<readonly Body[]> {
 /**
  * P19: tells a peer that this node supports transaction predecessors (which transaction must precede which). The signal
  * is a `hello` with `sealed: null`, which Roundtable 1.0.0 ignores. It is the first message on every connection, so the
- * peer receives it before forwarding any transaction to this node.
+ * peer receives it before forwarding any transaction to this node. A node greets again when it has lost its mempool (S16).
  */
 export const greet = (context: Context, to: PeerId): void => sendTo(context, [to], { type: "hello", sealed: null });
 
 export function onGreeting(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);
-  if (peer === undefined || peer.keepsOrder) return;
+  if (peer === undefined) return;
+  if (peer.keepsOrder) return forgetOrder(context.node.pool, context.node.early, from, laneOf(peer));
   peer.keepsOrder = true;
   // Until now, this node did not know that the peer supports predecessor IDs, so it sent transactions without them. The
   // peer has kept those transactions out of its mempool, so announce them again.

@@ -13,7 +13,7 @@ import { isReserved } from "@/lib/protocol/chain/reserved";
 import { got } from "@/lib/protocol/gossip/fetcher";
 import { isOwn, pooledTx, removeFromPool } from "@/lib/protocol/mempool/pool";
 import { noteDroppedAnswers } from "@/lib/validator/machine/state/answerLanes";
-import { type Context, trace } from "@/lib/validator/machine/state/context";
+import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { storedLogSize } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
@@ -63,6 +63,8 @@ export function expirePending(context: Context): void {
   // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.
   for (const [id, unwritten] of pool.unwritten) pool.unwritten.set(id, { ...unwritten, before: null });
   node.early.clear();
+  // S16: the peers must not continue the order of the dropped transactions (spreading.ts).
+  sendTo(context, neighbours(context), { type: "hello", sealed: null });
   for (const request of node.admission.requests.values()) request.isCovered = false;
   for (const id of [...node.txWants.wants.keys()]) got(node.txWants, id);
   for (const id of ids) expired.add(id);

@@ -1,7 +1,7 @@
 /** The state of a running validator. The state is plain data, so that the simulator can copy and rewind it. */
 
 import type { PeerId } from "@/lib/base/peer";
-import type { TokenBucket } from "@/lib/base/tokenBucket";
+import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
@@ -111,6 +111,8 @@ export interface NodeState {
   /** How many rounds have begun while each transaction was in the outbox. */
   roundsHeld: ReadonlyMap<TxId, number>;
   flushScheduled: boolean;
+  /** The rate limiter for the batches that this node forwards for observers. */
+  readonly forwards: TokenBucket;
   /** The transactions to announce again when the `remind` timer fires; null if that timer is not running. */
   toRemind: readonly TxId[] | null;
   retryScheduled: boolean;
@@ -314,6 +316,7 @@ export function createNodeState(
     hasForwarded: false,
     roundsHeld: new Map(),
     flushScheduled: false,
+    forwards: fullBucket(),
     toRemind: null,
     retryScheduled: false,
     wantsChanged: false,
