@@ -50,7 +50,9 @@ export function RoundDetails({ height, round: number }: RoundDetailsProps) {
       {round.refused !== null && (
         <Section title="Rejected here">
           <p className="text-sm">
-            {round.proposal !== null && `The proposal of ${seatName(view, round.proposal.proposer)}: `}
+            {round.proposal !== null &&
+              round.refused.code !== "wrong-proposer" &&
+              `The proposal of ${seatName(view, round.proposal.proposer)}: `}
             {round.refused.detail}
           </p>
         </Section>

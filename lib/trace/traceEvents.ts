@@ -111,8 +111,8 @@ const ROUND_EVENTS = {
     reason: orNull(reason),
   },
   certified: { certificate },
-  /** This validator refused a proposal. Releases before 1.3.0 did not record its proposer. */
-  refused: { ...slot, proposer: maybe(seat), blockId, code: text, detail: text },
+  /** This validator refused a proposal. */
+  refused: { ...slot, blockId, code: text, detail: text },
 };
 
 /** One message on one link. A tab sees only its own links. */
@@ -262,11 +262,10 @@ const EVENTS = {
 };
 export const EVENT_TYPES: readonly string[] = Object.keys(EVENTS);
 
-export type RoundFact = Extract<TraceFact, { type: keyof typeof ROUND_EVENTS }>;
+export type RoundFact = UnionOf<typeof ROUND_EVENTS>;
 /** An event without its number, time and cause. */
 export type TraceFact =
-  | Exclude<Declared, Seated | Sets | Refused>
-  | (Omit<Refused, "proposer"> & { readonly proposer?: Refused["proposer"] })
+  | Exclude<Declared, Seated | Sets>
   | (Omit<Seated, Optional> & Readonly<Partial<Record<Optional, Params>>>)
   | (Omit<Sets, "sealedFrom"> & { readonly sealedFrom?: number | undefined });
 /** `UnionOf` cannot express an optional field. */
@@ -274,7 +273,6 @@ type Declared = UnionOf<typeof EVENTS>;
 type Optional = "params" | "paramsBefore";
 type Seated = Extract<Declared, { type: "seated" }>;
 type Sets = Extract<Declared, { type: "sets" }>;
-type Refused = Extract<Declared, { type: "refused" }>;
 export type TraceEvent = TraceBase & TraceFact;
 
 const FACT = oneOf<TraceFact>(EVENTS);

@@ -88,7 +88,8 @@ export function lineOf(event: HeadlessEvent): string {
 
 function rejectedWords({ rejected }: Extract<HeadlessEvent, { event: "round-failed" }>): string {
   if (rejected === undefined) return "";
-  const proposal = `the proposal of ${seatWords(rejected.seat, rejected.name)}`;
+  const proposal =
+    rejected.seat === undefined ? "a proposal" : `the proposal of ${seatWords(rejected.seat, rejected.name)}`;
   return rejected.detail === undefined
     ? `; other validators rejected ${proposal}, and their logs say why`
     : `; ${proposal} was rejected: ${rejected.detail}`;

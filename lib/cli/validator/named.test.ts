@@ -1,8 +1,8 @@
 /** The log names the validators that an event concerns. */
 import { expect, test } from "vitest";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
-import { block, drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
+import { drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { report } from "@/lib/validator/headless/events";
 import type { Session } from "@/lib/validator/session/session";
@@ -54,12 +54,25 @@ test.each([
 test("a failed round names the proposer of a rejected block, and the cause if this node knows it", () => {
   const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [3] } as const;
   const failed = { type: "certified", certificate } as const;
-  const cause = { code: "clock-off", detail: "a clock is wrong", blockId: block(1).id };
-  const refused = { type: "refused", height: 1, round: 0, proposer: 2, ...cause } as const;
+  const cause = { code: "clock-off", detail: "a clock is wrong", blockId: hexId(0x9f) as BlockId };
+  const refused = { type: "refused", height: 1, round: 0, ...cause } as const;
   expect([linesOf(entered(), proposed(2), refused, failed), linesOf(entered(), proposed(2), failed)].flat()).toEqual([
     "round 0 of height 1 failed: invalid-proposal (seats 1); the proposal of Cleo (seat 2) was rejected: a clock is wrong",
     "round 0 of height 1 failed: invalid-proposal (seats 1); other validators rejected the proposal of Cleo (seat 2), and their logs say why",
   ]);
+});
+
+test("a proposal out of turn does not count against the round's proposer, even if it has the same block", () => {
+  const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [6] } as const;
+  const failed = { type: "certified", certificate } as const;
+  const cause = { code: "wrong-proposer", detail: "got a proposal by seat 3", blockId: hexId(0x9f) as BlockId };
+  const stray = { type: "refused", height: 1, round: 0, ...cause } as const;
+  for (const facts of [
+    [stray, proposed(2)],
+    [proposed(2), stray],
+  ])
+    expect(linesOf(entered(), ...facts, failed)).toEqual([expect.not.stringContaining("rejected")]);
+  expect(linesOf(entered(), stray, failed)[0]).toContain("; a proposal was rejected: got a proposal by seat 3");
 });
 
 test("a recovering validator logs each count of reported heights once", () => {

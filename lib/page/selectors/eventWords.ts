@@ -84,10 +84,8 @@ export function eventLine(event: TraceEvent, table: View["table"]): EventLine {
       return countedLine(event, name(event.seat));
     case "certified":
       return certifiedLine(event);
-    case "refused": {
-      const whose = event.proposer === undefined ? "" : ` of ${name(event.proposer)}`;
-      return line("failed", `Refused ${shortHash(event.blockId)}${whose}: ${event.detail}`, event, null);
-    }
+    case "refused":
+      return line("failed", `Refused ${shortHash(event.blockId)}: ${event.detail}`, event, null);
     case "message":
       return messageLine(event, name);
     case "final":

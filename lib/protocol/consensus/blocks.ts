@@ -34,7 +34,6 @@ export function onBlockChecked(
       type: "refused",
       height: header.height,
       round: header.round,
-      proposer: header.proposer,
       blockId,
       code: fault.code,
       detail: fault.detail,

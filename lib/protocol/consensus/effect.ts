@@ -135,7 +135,6 @@ export type Note =
       readonly type: "refused";
       readonly height: Height;
       readonly round: Round;
-      readonly proposer: Seat;
       readonly blockId: BlockId;
       readonly code: string;
       readonly detail: string;

@@ -254,7 +254,6 @@ test("P20: what a liar proposes is refused, and named on the screen by its code"
       type: "refused",
       height: 1,
       round: 0,
-      proposer: A.header.proposer,
       blockId: A.blockId,
       code: "duplicate-transaction",
       detail: "got it again",

@@ -43,15 +43,7 @@ export function takeProposal(
   countProposal(context, proposal);
   const fault = proposalFault(context, bundle);
   if (fault !== undefined)
-    return note(context, {
-      type: "refused",
-      height,
-      round,
-      proposer: seat,
-      blockId,
-      code: "wrong-proposer",
-      detail: fault,
-    });
+    return note(context, { type: "refused", height, round, blockId, code: "wrong-proposer", detail: fault });
   if (roundOf(context, round).proposal !== null) return;
   draftRound(context, round).proposal = { proposal, from, asked: false };
   const { carriedFrom } = proposal;
@@ -70,20 +62,25 @@ function countProposal(context: StepContext, proposal: Proposal): void {
 
 /**
  * Why no correct seat may attest this proposal, whatever certificates it knows; undefined if there is no such reason.
+ * The reason names the seat, because such a proposal does not become the round's.
  */
 function proposalFault(
   context: StepContext,
   { proposal, header, commitment }: ProposalBundle<CheckedCommitment>,
 ): string | undefined {
   const drawn = proposerOf(context.table, commitment.beta); // P6
-  if (proposal.seat !== drawn) return `got a proposal by seat ${proposal.seat}, the draw says ${drawn}`;
+  const got = `got a proposal by seat ${proposal.seat}`;
+  if (proposal.seat !== drawn) return `${got}, the draw says ${drawn}`;
   if (proposal.carriedFrom !== null) {
     if (proposal.carriedFrom >= proposal.round)
-      return `got a block carried from round ${proposal.carriedFrom}, want an earlier one`;
-    return header.round > proposal.carriedFrom ? "got a carried block that is newer than its certificate" : undefined;
+      return `${got} of a block carried from round ${proposal.carriedFrom}, want an earlier one`;
+    return header.round > proposal.carriedFrom
+      ? `${got} of a carried block that is newer than its certificate`
+      : undefined;
   }
-  if (header.round !== proposal.round) return `got a fresh block of round ${header.round}, want ${proposal.round}`;
-  if (header.proposer !== proposal.seat) return `got a fresh block by seat ${header.proposer}, want ${proposal.seat}`;
+  if (header.round !== proposal.round)
+    return `${got} of a fresh block of round ${header.round}, want ${proposal.round}`;
+  if (header.proposer !== proposal.seat) return `${got} of a fresh block by seat ${header.proposer}`;
   // The proof in the header may differ from the commitment: β is unique, its proofs are not (RFC 9381 §3.4). P20 checks
   // it.
   return undefined;

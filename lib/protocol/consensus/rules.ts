@@ -207,11 +207,11 @@ function nullify(context: StepContext, seat: Seat, at: RoundState): boolean {
 /** Says why this seat has not attested a valid block. The verdict on an invalid block has its own note. */
 function noteObjection(context: StepContext, { proposal: received, mine, attested }: RoundState): void {
   if (received === null || mine.attested || attested !== null || !isValid(context, received.proposal.blockId)) return;
-  const { height, round, seat: proposer, blockId, carriedFrom } = received.proposal;
+  const { height, round, blockId, carriedFrom } = received.proposal;
   const objection = isJustified(context, carriedFrom, blockId)
     ? carriedFrom === null && objectionTo(context, blockId)
     : UNJUSTIFIED;
-  if (objection) note(context, { type: "refused", height, round, proposer, blockId, ...objection });
+  if (objection) note(context, { type: "refused", height, round, blockId, ...objection });
 }
 
 /** Whether a correct seat has nullified the round. */

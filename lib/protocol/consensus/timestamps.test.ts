@@ -51,14 +51,14 @@ describe("P15: a fresh block's time", () => {
     expect(seat.pending("hold")).toBeUndefined();
   });
 
-  test("that is still too early at the deadline is noted, with its proposer and the clocks as the cause", () => {
+  test("that is still too early at the deadline is noted, with the clocks as the cause", () => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(90_000));
     seat.check(ahead(90_000));
     const detail = expect.stringMatching(/is 87000 ms ahead .* clock is wrong/);
     expect(seat.fire("deadline")).toContainEqual({
       type: "note",
-      note: expect.objectContaining({ type: "refused", proposer: PROPOSER, code: "clock-off", detail }),
+      note: expect.objectContaining({ type: "refused", blockId: ahead(90_000).blockId, code: "clock-off", detail }),
     });
   });
 

@@ -75,8 +75,11 @@ export type HeadlessEvent =
       readonly reasons: Readonly<Record<string, Seat[]>>;
       /** The validator whose commitment or proposal did not arrive. */
       readonly waitedFor?: Member;
-      /** The proposer whose block was rejected, with the cause if this node has rejected the block too. */
-      readonly rejected?: Member & { readonly code?: string; readonly detail?: string };
+      /**
+       * The proposer whose block was rejected, with the cause if this node has rejected the block too. With the code
+       * `wrong-proposer`, only the detail names the seat.
+       */
+      readonly rejected?: Partial<Member> & { readonly code?: string; readonly detail?: string };
     }
   /** `validator` is the name of the validator in `seat`. */
   | {
@@ -166,9 +169,15 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
     });
 }
 
+const isProposed = (
+  { proposed }: Known,
+  { height, round }: { readonly height: Height; readonly round: Round },
+): boolean => proposed?.height === height && proposed.round === round;
+
 function learn(known: Known, event: TraceEvent): void {
-  if (event.type === "proposed") known.proposed = event;
-  if (event.type === "refused") known.refused = event;
+  if (event.type === "proposed") [known.proposed, known.refused] = [event, null];
+  // Any seat can send a proposal out of turn, which must not count against the round's proposer.
+  if (event.type === "refused" && !(event.code === "wrong-proposer" && isProposed(known, event))) known.refused = event;
   if (event.type === "began") [known.validators, known.from] = [event.table.validators, 1];
   else if (event.type === "sets") known.from = event.from;
   else if (event.type === "seated") [known.validators, known.from] = [event.validators, event.from];
@@ -370,15 +379,11 @@ function failedRound(
   };
 }
 
-function rejectedIn(
-  known: Known,
-  { height, round }: { readonly height: Height; readonly round: Round },
-  isInvalid: boolean,
-) {
-  const ofRound = <T extends Known["proposed" | "refused"]>(event: T) =>
-    event?.height === height && event.round === round ? event : null;
-  const refused = ofRound(known.refused);
-  const proposer = refused?.proposer ?? (isInvalid ? ofRound(known.proposed)?.proposer : undefined);
-  const member = membersOf(known.validators).find(({ seat }) => seat === proposer);
-  return member && { ...member, ...(refused && { code: refused.code, detail: refused.detail }) };
+function rejectedIn(known: Known, slot: { readonly height: Height; readonly round: Round }, isInvalid: boolean) {
+  const { validators, proposed, refused } = known;
+  const cause = refused && { code: refused.code, detail: refused.detail };
+  if (proposed === null || !isProposed(known, slot))
+    return refused?.height === slot.height && refused.round === slot.round && cause;
+  const member = membersOf(validators).find(({ seat }) => seat === proposed.proposer);
+  return refused?.blockId === proposed.blockId ? { ...member, ...cause } : isInvalid && member;
 }
