@@ -54,7 +54,7 @@ const FORMATS = [
   [
     "`devnet.json` in the folder of a devnet",
     "cli/devnet/keptTable.ts DEVNET_VERSION",
-    "The devnet exits with code 1 and leaves the file unchanged.",
+    "A devnet whose log cannot set balances keeps version 1. At a later version, the devnet exits with code 1 and leaves the file unchanged.",
   ],
   [
     "Storage of an Ethereum chain",

@@ -16,6 +16,7 @@ import { readEnvironment, readWanted } from "./options";
 const taken = <T>(result: Result<T, string>): T => (result.ok ? result.value : expect.fail(result.error));
 const KEPT = readFileSync(join(import.meta.dirname, "testing", "devnet.json"), "utf8");
 const WITH_L1 = readFileSync(join(import.meta.dirname, "testing", "devnetWithL1.json"), "utf8");
+const VERSION_2 = readFileSync(join(import.meta.dirname, "testing", "devnetVersion2.json"), "utf8");
 const L1_URL = ["--evm", "--l1-url=http://127.0.0.1:8545"];
 const table = taken(readKept(KEPT));
 
@@ -42,13 +43,24 @@ describe("a devnet's folder", () => {
     await folder.close();
   });
 
+  test.each([
+    ["stays at version 1 without an Ethereum chain", KEPT, [], KEPT],
+    ["stays at version 1 with another program's L1", WITH_L1, L1_URL, WITH_L1],
+    ["gets version 2 if its log can set balances", VERSION_2.replace('"version": 2', '"version": 1'), [], VERSION_2],
+    ["resumes at version 2", VERSION_2, [], VERSION_2],
+  ])("%s", async (_what, text, args, want) => {
+    const path = folderWith(text);
+    await taken(await openDevnetFolder(taken(readWanted(["--data", path, ...args])))).close();
+    expect(readFileSync(join(path, "devnet.json"), "utf8")).toBe(want);
+  });
+
   test.each<[string, string, number, string[], RegExp]>([
     ["another preset", KEPT, 4, ["--preset=fast"], /--preset fast, but .* made with --preset live/],
     ["no --l1-url", WITH_L1, 4, ["--evm", "--l1"], /settles on chain 31337, so it needs --evm and --l1-url/],
     ["another deadline", WITH_L1, 4, [...L1_URL, "--l1-deadline=20"], /was made with --l1-deadline 600/],
     ["another L1", WITH_L1.replace("false", "true"), 4, L1_URL, /settles on the practice L1/],
     ["a truncated file", KEPT.slice(0, 50), 4, [], /devnet\.json cannot be read: .*not a JSON object/],
-    ["a later version", KEPT.replace('"version": 1', '"version": 2'), 4, [], /got version 2, want 1/],
+    ["a later version", KEPT.replace('"version": 1', '"version": 3'), 4, [], /got version 3, want 1 or 2/],
     ["a damaged network ID", KEPT.replace(table.networkId, "12"), 4, [], /networkId/],
     ["a missing validator", KEPT, 3, [], /validators.3 is missing/],
   ])("refuses %s and changes nothing", async (_what, text, validators, args, message) => {

@@ -10,7 +10,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { acquireLock } from "@/lib/validator/headless/fileLock";
 import { FILE_MODE, makeFolder } from "@/lib/validator/headless/privateFiles";
 import { StorageError } from "@/lib/validator/storage/store";
-import { type KeptTable, keptText, readKept } from "./keptTable";
+import { type KeptTable, keptText, needsLaterVersion, readKept } from "./keptTable";
 import { l1Conflict } from "./layer1";
 import type { Wanted } from "./options";
 
@@ -52,14 +52,16 @@ async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
     await lock.release();
     return kept;
   }
+  function keep(table: KeptTable): void {
+    writeFileSync(`${file}.new`, keptText(table), { mode: FILE_MODE, flush: true });
+    renameSync(`${file}.new`, file);
+  }
+  if (kept.value !== null && needsLaterVersion(readFileSync(file, "utf8"), kept.value)) keep(kept.value);
   return ok({
     path,
     isTemporary,
     kept: kept.value,
-    keep(table) {
-      writeFileSync(`${file}.new`, keptText(table), { mode: FILE_MODE, flush: true });
-      renameSync(`${file}.new`, file);
-    },
+    keep,
     async close() {
       await lock.release();
       if (isTemporary) removeFolder(path);

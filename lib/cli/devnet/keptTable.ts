@@ -5,7 +5,8 @@ import { networkField, parse, roomField, starterField } from "@/lib/network/sign
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { SEATS_MAX } from "./options";
 
-const DEVNET_VERSION = 1;
+/** The highest version that this release reads. */
+const DEVNET_VERSION = 2;
 
 const keptSchema = z.object({
   code: roomField,
@@ -24,14 +25,25 @@ const keptSchema = z.object({
 });
 export type KeptTable = z.output<typeof keptSchema>;
 
+/**
+ * Version 2 says that a log of the devnet may set balances (E14). Release 1.2.0 would skip those controls and derive another
+ * chain. Any client can submit one, so the version is written before the table runs.
+ */
+const versionOf = ({ chainId, l1 }: KeptTable): number => (chainId !== undefined && (l1?.isPractice ?? true) ? 2 : 1);
+
 export const keptText = (table: KeptTable): string =>
-  `${JSON.stringify({ version: DEVNET_VERSION, ...table }, null, 2)}\n`;
+  `${JSON.stringify({ version: versionOf(table), ...table }, null, 2)}\n`;
+
+/** @param text the file from which the table was read */
+export const needsLaterVersion = (text: string, table: KeptTable): boolean =>
+  Object(jsonIn(text)).version < versionOf(table);
 
 export function readKept(text: string): Result<KeptTable, string> {
   const json = jsonIn(text);
   if (typeof json !== "object" || json === null) return err("got text that is not a JSON object");
   const version = "version" in json ? json.version : undefined;
-  if (version !== DEVNET_VERSION) return err(`got version ${JSON.stringify(version)}, want ${DEVNET_VERSION}`);
+  if (version !== 1 && version !== DEVNET_VERSION)
+    return err(`got version ${JSON.stringify(version)}, want 1 or ${DEVNET_VERSION}`);
   const kept = parse(keptSchema, json);
   return kept.ok ? ok(kept.value) : err(kept.error.detail.replace(/^body\./, ""));
 }
