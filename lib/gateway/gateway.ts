@@ -39,6 +39,8 @@ export interface GatewayOptions extends Pick<CatalogDeps, "validators"> {
   readonly addresses?: PeerAddresses;
   /** The key with which the observers submit to tables that have `submitters` (P19). */
   readonly identity?: KeyPair | undefined;
+  /** Lets an observer wait for disk space instead of failing. It must resolve to false before the gateway is closed. */
+  readonly awaitSpace?: (() => Promise<boolean>) | undefined;
   /** What happens at a table. */
   readonly tell: (room: string, event: HeadlessEvent) => void;
   /** A fault of the server itself while it answered. */
@@ -66,6 +68,7 @@ const FULL = refuse("server-full", `the gateway already serves its maximum of ${
 /** @throws where the folder or the port can't be used */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const { origin, directory, settings, tell, report, fetch = createServerFetch({ origin }) } = options;
+  const { addresses, identity, awaitSpace } = options;
   const folder = resolve(options.folder);
   makeFolder(folder);
   // SQLite would only say that it cannot open its file.
@@ -88,11 +91,11 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     isShared: settings.databaseUrl !== undefined,
     evmCapacity: createCapacity({ ...settings, l1: settings.devnet && seatsL1 }, directory === null),
     validators: options.validators,
-    submitter: options.identity?.signingKey,
+    submitter: identity?.signingKey,
     isStandalone: directory === null,
     directory: directory ?? directoryAt(origin, fetch),
     openSession: (session, handlers) =>
-      openObserverSession({ ...session, addresses: options.addresses, fetch, identity: options.identity }, handlers),
+      openObserverSession({ ...session, addresses, fetch, identity, awaitSpace }, handlers),
     onTable: (table) => metrics.watch(table),
   });
   const limits = createLimits(settings, () => performance.now());

@@ -42,7 +42,16 @@ export interface SessionHandlers {
 
 export type SessionOptions = Pick<
   HeadlessOptions,
-  "roomCode" | "networkId" | "checkpoint" | "origin" | "folder" | "fetch" | "addresses" | "identity" | "wrapStore"
+  | "roomCode"
+  | "networkId"
+  | "checkpoint"
+  | "origin"
+  | "folder"
+  | "fetch"
+  | "addresses"
+  | "identity"
+  | "wrapStore"
+  | "awaitSpace"
 >;
 
 /** Resolves to a sentence where the session can't be opened. */

@@ -10,6 +10,7 @@ import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
+import { awaitingSpace } from "@/lib/cli/awaitSpace";
 import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
 import { receiveLinks, SHARED_VARIABLE } from "@/lib/cli/devnet/sharedExecutor";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
@@ -196,6 +197,8 @@ async function serve({ table, authorization, keyFile, ...options }: Wanted, log:
     identity: keys.value,
     fetch,
     directory,
+    // Without --room, a table that fails does not end the gateway, which retries it.
+    awaitSpace: table === null ? undefined : awaitingSpace(ended, (detail) => log("warn", detail)),
     validators: server === null ? undefined : devnetValidators(server),
     tell,
     report: (fault) => console.error(fault),

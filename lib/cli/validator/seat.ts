@@ -3,6 +3,7 @@
 import { fileFault } from "@/lib/base/fileFault";
 import { ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
+import { awaitingSpace } from "@/lib/cli/awaitSpace";
 import { respondTo } from "@/lib/cli/control/seats";
 import { serveControl } from "@/lib/cli/control/socket";
 import { EARLIER_RUNS } from "@/lib/cli/supervise";
@@ -49,7 +50,8 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
   let headless: Headless | null = null;
   let monitor: Monitor | null = null;
   let watch: VitalsWatch | null = null;
-  const vitals = (): Vitals => watch?.read() ?? NO_VITALS;
+  let starting = NO_VITALS;
+  const vitals = (): Vitals => watch?.read() ?? starting;
   let end = (_code: number): void => undefined;
   const ending = new Promise<number>((resolve) => {
     end = resolve;
@@ -79,16 +81,15 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
   }
 
   async function run(): Promise<number> {
-    // A proxy's refusal is not fatal after a restart: the URL is known to be correct, and a table runs without its
-    // server. At the default address, another program may be the one that refuses.
-    const onRefused = (detail: string) =>
-      restart === null && !wanted.isServerOptional
-        ? take({ event: "failed", code: "proxy-refused", detail })
-        : undefined;
-    const fetch = createServerFetch({ origin: wanted.origin, authorization: wanted.authorization, onRefused });
+    const fetch = serverFetchOf(wanted, restart, take);
     const warn = (code: string, detail: string) => take({ event: "warning", code, detail });
     const { refusal, watch: markFounding } = checkFounding(wanted, take);
-    const opened = await openHeadless({ ...wanted, warn, fetch, isFounded: refusal !== null });
+    const awaitSpace = awaitingSpace(ending, (detail) => {
+      starting = { ...NO_VITALS, view: { ...NO_VITALS.view, storageFull: true } };
+      warn("disk-full", detail);
+    });
+    const opened = await openHeadless({ ...wanted, warn, fetch, awaitSpace, isFounded: refusal !== null });
+    starting = NO_VITALS;
     if (!opened.ok) {
       console.error(opened.error);
       return 1;
@@ -133,6 +134,14 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
     },
     stop: () => end(0),
   };
+}
+
+function serverFetchOf(wanted: Wanted, restart: Restart | null, tell: Tell) {
+  // A proxy's refusal is not fatal after a restart: the URL is known to be correct, and a table runs without its
+  // server. At the default address, another program may be the one that refuses.
+  const onRefused = (detail: string) =>
+    restart === null && !wanted.isServerOptional ? tell({ event: "failed", code: "proxy-refused", detail }) : undefined;
+  return createServerFetch({ origin: wanted.origin, authorization: wanted.authorization, onRefused });
 }
 
 /** E21. Resolves to null if the validator can start, or else to the exit code. */

@@ -44,7 +44,11 @@ async function takeOver(path: string, mine: string, word: string): Promise<void>
   const alive = owner === process.pid ? held.has(path) : await isAlive(path, owner, birth);
   if (alive) throw new StorageError("blocked", `the folder is open in process ${owner}`);
   const claim = `${path}.${word}`;
-  await fs.writeFile(claim, mine, { flag: "wx", mode: FILE_MODE });
+  await fs.writeFile(claim, mine, { flag: "wx", mode: FILE_MODE }).catch(async (fault) => {
+    // A full disk leaves an empty file.
+    await fs.rm(claim, { force: true });
+    throw fault;
+  });
   await fs.rename(claim, path);
   if ((await readLock(path)) !== mine) throw new StorageError("blocked", "another process locked the folder first");
 }

@@ -16,6 +16,7 @@ import { openFolder, type SeatFolder } from "./folder";
 import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
+import { codeOf } from "./processes";
 import { loadWebRtc, warningOfSockets } from "./webrtc";
 import { listenForWires, type WireOptions } from "./wires";
 
@@ -31,6 +32,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly fetch?: typeof globalThis.fetch | undefined;
   /** The data folder; made if it is missing. */
   readonly folder: string;
+  /** Called if the disk is too full for the folder's lock. Resolves to whether to try again. */
+  readonly awaitSpace?: (() => Promise<boolean>) | undefined;
   /** Lets another process copy the store of an observer that never takes a seat. */
   readonly allowsBackup?: boolean;
   /** Replaces each store of the folder when it is opened. */
@@ -181,6 +184,10 @@ async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS)
       const why = fault.message.replace(/^blocked: /, "");
       return err(`${path} is in use by another validator: ${why}. Choose another folder with --data.`);
     }
-    return err(`The folder ${path} cannot be used: ${fileFault(fault)}. Choose another with --data.`);
+    const isFull = codeOf(fault) === "ENOSPC" || codeOf(fault) === "EDQUOT";
+    if (isFull && (await options.awaitSpace?.())) return enter(options);
+    // Another folder would lack the validator's votes.
+    const way = isFull ? "Free some space" : "Choose another with --data";
+    return err(`The folder ${path} cannot be used: ${fileFault(fault)}. ${way}.`);
   }
 }
