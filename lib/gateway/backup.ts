@@ -58,11 +58,22 @@ function isOfGateway(table: string): boolean {
   return has("sealed") || !(has("memory.json") || has("binding.json"));
 }
 
+/** What a copy of the folder lacks, as sentences. */
+export const omissionsOf = (folder: string): readonly string[] => [
+  ...(existsSync(join(folder, "archive.db"))
+    ? []
+    : [`The copy has no archive, because ${folder} has no archive.db. With DATABASE_URL, back up Postgres too.`]),
+  ...innerGateways(folder).map((path) => `The copy lacks the gateway in ${path}. Back it up with --data ${path}.`),
+];
+
 /** A web server's gateway uses a folder inside the default one, and its name depends on the release that made it. */
-function notOfGateway(folder: string): string {
-  const inner = readdirSync(folder)
+const innerGateways = (folder: string): readonly string[] =>
+  readdirSync(folder)
     .map((name) => join(folder, name))
     .filter((path) => existsSync(join(path, "archive.db")));
+
+function notOfGateway(folder: string): string {
+  const inner = innerGateways(folder);
   const hint =
     inner.length > 0
       ? `Add ${inner.map((path) => `--data ${path}`).join(" or ")}`

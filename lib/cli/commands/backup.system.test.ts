@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 import { programArgs } from "@/lib/cli/tools";
-import { backUp } from "@/lib/gateway/backup";
+import { backUp, omissionsOf } from "@/lib/gateway/backup";
 import { startSite } from "@/lib/gateway/testing/testSite";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { openSqliteEngine } from "@/lib/validator/headless/seats/sqliteEngine";
@@ -82,6 +82,10 @@ test("a clean stop leaves whole files, and a backup takes neither a validator's 
   expect(await backUp(site.home, copy)).toMatchObject({ error: expect.stringContaining("must never be backed up") });
   expect(await backUp(dirname(data), copy)).toMatchObject({ error: expect.stringContaining(`--data ${data}`) });
   expect(await backUp(data, site.home)).toMatchObject({ error: expect.stringContaining("already exists") });
+  expect([omissionsOf(data), omissionsOf(dirname(data))]).toEqual([
+    [],
+    [expect.stringContaining("has no archive"), expect.stringContaining(`--data ${data}`)],
+  ]);
   // Release 1.0.0 wrote no such note.
   rmSync(join(data, roomCode, "sealed"));
   const older = join(site.home, "older");

@@ -5,7 +5,7 @@ import { countOf } from "@/lib/base/words";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
-import { backUp } from "@/lib/gateway/backup";
+import { backUp, omissionsOf } from "@/lib/gateway/backup";
 
 const DATA = ".data/gateway";
 
@@ -38,5 +38,6 @@ async function run({ target, data }: Wanted): Promise<number> {
     return 1;
   }
   console.log(`${target} holds ${countOf(tables.value.length, "table")}: ${tables.value.join(", ")}`);
+  for (const omission of omissionsOf(data)) console.error(`Warning: ${omission}`);
   return 0;
 }
