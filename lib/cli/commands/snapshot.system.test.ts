@@ -15,7 +15,12 @@ const SAMPLE = join(import.meta.dirname, "../snapshot/testing/version1.snapshot"
 
 async function snapshot(...args: readonly string[]) {
   const command = [...programArgs("lib/cli/commands/snapshot.ts"), ...args, "--json"];
-  return JSON.parse((await promisify(execFile)(process.execPath, command)).stdout);
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, command);
+  const isUnchecked = args[0] !== "write" && !args.includes("--network");
+  expect(stderr.includes("Pass the table's link as --network"), "the warning of an unchecked network").toBe(
+    isUnchecked,
+  );
+  return JSON.parse(stdout);
 }
 
 test("E18: a snapshot file restores the only node that had the chain", { timeout: 240_000 }, async () => {

@@ -52,6 +52,8 @@ const ACTIONS = {
 interface Wanted {
   readonly action: keyof typeof ACTIONS;
   readonly json: boolean;
+  /** Set if nothing says which network the file must belong to. */
+  readonly isUnchecked?: boolean;
   work(): Promise<Snapshot & Partial<Written & Restored>>;
 }
 
@@ -91,7 +93,7 @@ function read(args: readonly string[]): Result<Wanted, string> {
     action === "verify"
       ? verifySnapshot(path, network.value)
       : restoreSnapshot(path, network.value, data, successor.value?.genesis);
-  return ok({ action, json, work });
+  return ok({ action, json, work, isUnchecked: network.value === null && successor.value === undefined });
 }
 
 /** Prints each new reason for a retry. */
@@ -103,7 +105,7 @@ function createWaitLog(): (error: Error) => void {
   };
 }
 
-async function run({ action, json, work }: Wanted): Promise<number> {
+async function run({ action, json, isUnchecked, work }: Wanted): Promise<number> {
   // An exit, unlike a signal, removes the partial file.
   if (action === "write") void interrupted().then((code) => process.exit(code));
   const { table, certificate, progress, later, restored } = await work();
@@ -121,5 +123,9 @@ async function run({ action, json, work }: Wanted): Promise<number> {
   const more = { later: later ?? undefined, file: restored?.file };
   console.log(json ? JSON.stringify({ networkId, ...state, signers, pieces, bytes, ...more }) : lines.join("\n"));
   if (later) console.error(laterWarning(later));
+  if (isUnchecked)
+    console.error(
+      "Warning: an attacker can create a network with valid snapshots. Pass the table's link as --network.",
+    );
   return 0;
 }
