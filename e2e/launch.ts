@@ -3,6 +3,8 @@ import { type BrowserLaunch, findBrowser } from "@/tools/browser/browser";
 
 /** Two pages of the browser's own in each window, for the list that drops down from the address bar. */
 const ADDRESS_BAR = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup"];
+/** A process that waits for the next tab. Each test has its own context, and so would start one in vain. */
+const SPARE_RENDERER = "SpareRendererForSitePerProcess";
 /** What Playwright switches off. Chromium goes by the last list that it is given, which is ours. */
 const PLAYWRIGHT = [
   "AvoidUnnecessaryBeforeUnloadCheckSync",
@@ -23,5 +25,5 @@ const PLAYWRIGHT = [
 
 export async function launchOptions(): Promise<BrowserLaunch> {
   const { executablePath, args } = await findBrowser();
-  return { executablePath, args: [...args, `--disable-features=${[...PLAYWRIGHT, ...ADDRESS_BAR]}`] };
+  return { executablePath, args: [...args, `--disable-features=${[...PLAYWRIGHT, ...ADDRESS_BAR, SPARE_RENDERER]}`] };
 }
