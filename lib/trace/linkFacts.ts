@@ -8,7 +8,7 @@ export type LinkDownCode =
   | "unreachable"
   /** Connected, but the other side did not prove to be the session that was dialled. */
   | "handshake"
-  /** Nothing was heard for SILENT_MS. */
+  /** Nothing was heard for SILENT_MS, or for SUSPECT_MS before the connection ended. */
   | "silent"
   /** The peer accepted nothing for STALLED_MS while messages were waiting. Slowness is no protocol fault. */
   | "slow"

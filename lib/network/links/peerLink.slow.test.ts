@@ -142,6 +142,23 @@ test("a message whose receipt finds the channel closed does not come after the e
   expect([ben.ended, ben.got]).toEqual([{ code: "closed", detail: "it was gone" }, []]);
 });
 
+test("a connection that the browser gives up while the peer is silent ends as silent", async () => {
+  const stage = stageOf(8);
+  let isStopped = false;
+  let giveUp = (): void => undefined;
+  const watched: LinkFactory = (initiator, events) => {
+    giveUp = () => events.closed("Connection failed.");
+    const link = stage.host("ada")(initiator, { ...events, data: (frame) => isStopped || events.data(frame) });
+    return { ...link, isReached: false };
+  };
+  const { ada, ben } = await meet({ ...stage, host: (name) => (name === "ada" ? watched : stage.host(name)) });
+  await stage.until(() => ada.peerLink.isLive && ben.peerLink.isLive);
+  isStopped = true;
+  await stage.until(() => ada.peerLink.health === "suspect");
+  giveUp();
+  expect(ada.ended?.code).toBe("silent");
+});
+
 const deaf: LinkFactory = () => ({
   data: null,
   isReached: false,

@@ -78,7 +78,7 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
       open: () => onOpen(core),
       data: (frame) => onData(core, frame),
       drained: () => core.stage.type === "live" && core.stage.mux.pump(),
-      closed: (detail) => end(core, core.stage.type === "live" ? "closed" : "unreachable", detail),
+      closed: (detail) => onClosed(core, detail),
     }),
     data: null,
     stage: { type: "connecting", held: [] },
@@ -255,11 +255,21 @@ function tick(core: Core, direct?: Traffic): void {
   // Until a neighbour is known to be near, each ping may show that it is.
   if (traffic?.hasSent && core.negotiation.hearsTraffic() && isNear(core, stage.heart)) spoke(stage.heart, nowMs);
   const ping = beat(stage.heart, nowMs, core.deps.slowness());
-  if (healthOf(core, stage) === "silent")
-    return end(core, "silent", `received nothing for ${Math.round(nowMs - stage.heart.heardAtMs)} ms`);
+  if (healthOf(core, stage) === "silent") return endSilent(core, stage.heart);
   if (ping !== undefined) sendFrame(core, encodeFrame({ type: "ping", id: ping }));
   stage.mux.tick();
 }
+
+/** Chromium gives a silent connection up after about 17 s, which is before the heartbeat does if the page has been busy. */
+function onClosed(core: Core, detail: string): void {
+  const { stage } = core;
+  if (stage.type !== "live") end(core, "unreachable", detail);
+  else if (healthOf(core, stage) === "well") end(core, "closed", detail);
+  else endSilent(core, stage.heart);
+}
+
+const endSilent = (core: Core, { heardAtMs }: Heartbeat): void =>
+  end(core, "silent", `received nothing for ${Math.round(core.deps.world.nowMs() - heardAtMs)} ms`);
 
 const isNear = ({ link }: Core, { leastRttMs }: Heartbeat): boolean =>
   [link.roundTripMs, leastRttMs].some((ms) => ms !== null && ms <= NEAR_MS);
