@@ -233,23 +233,29 @@ export async function expectOnline(actors: readonly Actor[], online: boolean): P
 }
 
 /** Resolves to the height of its block. */
-export async function expectFinal(actor: Actor, id: string, timeoutMs = JOIN_MS): Promise<number> {
-  const look = () =>
-    actor.page.evaluate((txId) => (window.roundtable as RoundtableApi).transaction(txId), id).catch(() => null);
-  await expect
-    .poll(async () => (await look())?.type, {
-      message: `${actor.name} has ${id.slice(0, 8)} final`,
-      timeout: timeoutMs,
-    })
-    .toBe("final");
-  const status = await look();
-  return status?.type === "final" ? status.height : 0;
+export const expectFinal = (actor: Actor, id: string, timeoutMs = JOIN_MS): Promise<number> =>
+  expectAllFinal(actor, [id], timeoutMs);
+
+/** Resolves to the highest of their heights. Asks the tab for all at once, because each request waits for a busy page. */
+export async function expectAllFinal(actor: Actor, ids: readonly string[], timeoutMs = JOIN_MS): Promise<number> {
+  let height = 0;
+  let open = ids;
+  async function look(): Promise<readonly string[]> {
+    const found = await actor.page
+      .evaluate((txIds) => Promise.all(txIds.map((id) => (window.roundtable as RoundtableApi).transaction(id))), open)
+      .catch(() => []);
+    for (const status of found) if (status?.type === "final") height = Math.max(height, status.height);
+    open = open.filter((_, at) => found[at]?.type !== "final");
+    return open;
+  }
+  await expect.poll(look, { message: `${actor.name} has these final`, timeout: timeoutMs }).toEqual([]);
+  return height;
 }
 
 /** All of these and nothing else, everywhere, each once, in one order; in the blocks after a height, or in all. */
 export async function expectSameOrder(actors: readonly Actor[], ids: readonly string[], after = 0): Promise<void> {
   let height = 0;
-  for (const actor of actors) for (const id of ids) height = Math.max(height, await expectFinal(actor, id));
+  for (const actor of actors) height = Math.max(height, await expectAllFinal(actor, ids));
   const orders = await Promise.all(actors.map((actor) => actor.order(height, after)));
   expect(new Set(orders.map(String)).size, "one order").toBe(1);
   expect(orders[0]?.toSorted()).toEqual(ids.toSorted());

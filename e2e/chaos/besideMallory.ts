@@ -1,6 +1,14 @@
 /** A table of four with one seat that means ill: how three honest tabs get there, and what must hold of them whatever it does. */
 import { expect } from "@playwright/test";
-import { type Actor, expectBlocks, expectFinal, expectRole, expectSameTip, JOIN_MS, type Network } from "@/e2e/actors";
+import {
+  type Actor,
+  expectAllFinal,
+  expectBlocks,
+  expectRole,
+  expectSameTip,
+  JOIN_MS,
+  type Network,
+} from "@/e2e/actors";
 import { expectOneVotePerSlot } from "@/e2e/votes";
 import type { View } from "@/lib/trace/view";
 import type { RoundtableApi } from "@/lib/validator/session/api";
@@ -53,8 +61,7 @@ export async function submitted(actors: readonly Actor[], text: string): Promise
 export async function expectAllWell({ honest, liar }: Beside, accepted: readonly string[]): Promise<void> {
   for (const actor of honest) await expectBlocks(actor, 3, FINAL_MS);
   for (const actor of honest) {
-    let height = 0;
-    for (const id of accepted) height = Math.max(height, await expectFinal(actor, id, FINAL_MS));
+    const height = await expectAllFinal(actor, accepted, FINAL_MS);
     expect(await timesFinal(actor, accepted, height)).toEqual(accepted.map(() => 1));
     expect((await actor.status()).role).toBe("validating");
   }
