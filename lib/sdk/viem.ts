@@ -91,7 +91,8 @@ export function verifyingTransport(options: VerifyingOptions): Transport {
   // This only checks the options, so that a mistake shows before the first read.
   createClient(options);
   const { transport, methods } = unverifiedOf(options);
-  const requestWith = createRequests(options, ageMs === undefined ? null : durationOf(ageMs, "stateAgeMaxMs"), methods);
+  const stateAgeMaxMs = ageMs === undefined ? null : durationOf(ageMs, "stateAgeMaxMs");
+  const requestWith = createRequests(options, stateAgeMaxMs, methods);
   return (parameters) => {
     const inner = transport?.(parameters);
     const verifying = requestWith(inner);
@@ -106,10 +107,11 @@ export function verifyingTransport(options: VerifyingOptions): Transport {
 }
 
 function unverifiedOf({ unverified }: VerifyingOptions): {
-  transport?: Transport | undefined;
+  transport?: Transport;
   methods: string[] | null;
 } {
-  if (unverified === undefined || typeof unverified === "function") return { transport: unverified, methods: null };
+  if (unverified === undefined) return { methods: [] };
+  if (typeof unverified === "function") return { transport: unverified, methods: null };
   const { transport, methods } = Object(unverified);
   if (typeof transport === "function" && Array.isArray(methods) && methods.every((name) => typeof name === "string"))
     return { transport, methods: [...methods] };

@@ -5,6 +5,7 @@ import {
   type Hex,
   InvalidInputRpcError,
   keccak256,
+  LimitExceededRpcError,
   MethodNotSupportedRpcError,
   RpcRequestError,
   TransactionRejectedRpcError,
@@ -14,6 +15,7 @@ import type { ClientOptions } from "./api";
 import { notProven, unverifiable } from "./refusals";
 import { once } from "./retry";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./verifying/filterIds";
+import type { Gap } from "./verifying/history";
 import type { Reader } from "./verifying/reader";
 import { endpointOf } from "./viemEndpoint";
 import { type Subscribing, subscribeVerified } from "./viemSubscriptions";
@@ -50,6 +52,14 @@ const VERIFIED: Readonly<Record<Exclude<keyof Reader, "proveSent">, "state" | "h
   eth_getFilterLogs: "filter",
   eth_uninstallFilter: "filter",
 };
+const kindOf = (method: string) => (Object.hasOwn(VERIFIED, method) ? VERIFIED[method as keyof typeof VERIFIED] : null);
+const RETURNS_RECEIPT = ["eth_getTransactionReceipt", "eth_sendRawTransactionSync"];
+/** A plain `unverified` transport accepts these shortfalls, with one warning for each. */
+const WARNINGS: Readonly<Record<Gap | "unsigned", string>> = {
+  pruned: "the gateway says that it lacks the first blocks, so reads from `earliest` may be incomplete",
+  old: "the gateway's newest certificate is old, so the newest blocks, receipts and logs may be missing",
+  unsigned: "this table has no `evm.rules`, so blocks, receipts and logs are not verified",
+};
 /** An unverified receipt must not hold reads back for ever. By then, a certificate that lacks its block is too old. */
 const RECEIPT_MS = 10 * 60_000;
 
@@ -63,16 +73,23 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
   let receipt = { blockNumber: 0, atMs: 0 };
   const written = (): number =>
     Date.now() - receipt.atMs < Math.max(RECEIPT_MS, stateAgeMaxMs ?? 0) ? receipt.blockNumber : 0;
+  const warned = new Set<keyof typeof WARNINGS>();
+  function warn(kind: keyof typeof WARNINGS): void {
+    if (warned.has(kind)) return;
+    warned.add(kind);
+    // biome-ignore lint/suspicious/noConsole: the console is the one channel that Node and browsers share.
+    console.warn(`roundtable-sdk: ${WARNINGS[kind]}. To refuse such reads, name the methods of \`unverified\`.`);
+  }
   const open = once(async () => {
     const { openReader } = await import("@/lib/sdk/verifying/reader");
-    return openReader(options, stateAgeMaxMs, written);
+    return openReader(options, { stateAgeMaxMs, written, onGap: named === null ? warn : null });
   });
   const isNamed = (method: string): boolean => named?.includes(method) ?? false;
   const refusal = (what: string, request: Request): Error =>
     errorOf(unverifiable(`${what} has no proof; to allow it, name ${request.method} in \`unverified\``), request, url);
 
   function isVerified(method: string, [first, second]: readonly unknown[]): boolean {
-    const kind = Object.hasOwn(VERIFIED, method) ? VERIFIED[method as keyof typeof VERIFIED] : null;
+    const kind = kindOf(method);
     if (kind === "filter") return String(first).startsWith(OWN_FILTER);
     if (kind === "history") return !isNamed(method);
     return kind === "state" && !(method === "eth_getTransactionCount" && second === "pending");
@@ -80,28 +97,40 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
 
   return (unverified: ReturnType<Transport> | undefined) => {
     async function request(body: Request, requestOptions?: RequestOptions): Promise<unknown> {
+      const result = await respond(body, requestOptions);
+      const blockNumber = RETURNS_RECEIPT.includes(body.method) ? Number(Object(result).blockNumber) : 0;
+      if (blockNumber > written()) receipt = { blockNumber, atMs: Date.now() };
+      return result;
+    }
+
+    async function respond(body: Request, requestOptions?: RequestOptions): Promise<unknown> {
       const { method } = body;
       const params = Array.isArray(body.params) ? body.params : [];
-      const prove = (name: keyof Reader, args: readonly unknown[]) =>
+      /** @param unproven gives the response on a chain that has no proofs */
+      const prove = (name: keyof Reader, args: readonly unknown[], unproven: () => unknown) =>
         untilAborted(
           requestOptions?.signal,
           open()
             .then<unknown>((reader) => reader[name](args))
-            .catch((fault: Error) => Promise.reject(errorOf(fault, body, url))),
+            .catch((fault: Error) => {
+              if (named !== null || kindOf(method) === "state" || !Object(fault).hasFirstRules)
+                throw errorOf(fault, body, url);
+              warn("unsigned");
+              return unproven();
+            }),
         );
-      if (isVerified(method, params)) return prove(method as keyof Reader, params);
+      if (isVerified(method, params))
+        return prove(method as keyof Reader, params, () => unverified?.request(body, requestOptions));
       // No gateway has this method. With a false answer, viem would take another transaction for a replacement.
       if (method === "eth_getTransactionBySenderAndNonce" && !isNamed(method))
         throw new MethodNotSupportedRpcError(refusal(method, body), { method });
       if (unverified === undefined || (named !== null && !isNamed(method)))
         throw refusal(method === "eth_getTransactionCount" ? "the pending nonce" : method, body);
       const result = await unverified.request(body, requestOptions);
-      if (method === "eth_sendRawTransactionSync") return prove("proveSent", [params[0], result]);
+      if (method === "eth_sendRawTransactionSync") return prove("proveSent", [params[0], result], () => result);
       // With another transaction's hash, the caller would get a proven receipt of that transaction.
       if (method === "eth_sendRawTransaction" && result !== keccak256(params[0] as Hex))
         throw errorOf(notProven(`the gateway gives a false hash for transaction ${keccak256(params[0])}`), body, url);
-      const blockNumber = method === "eth_getTransactionReceipt" ? Number(Object(result).blockNumber) : 0;
-      if (blockNumber > written()) receipt = { blockNumber, atMs: Date.now() };
       return result;
     }
 
@@ -134,6 +163,9 @@ const REVERTED = 3;
 function errorOf(cause: Error, body: Request, url: string): Error {
   const { code, message, data } = Object(cause);
   if (code === REVERTED) return new RpcRequestError({ body, error: { code, message, data }, url });
+  // After this error, a program searches a smaller range. The logs that exceeded the limit were proven.
+  if (code === LimitExceededRpcError.code && kindOf(body.method) !== "state")
+    return new LimitExceededRpcError(new RpcRequestError({ body, error: { code, message }, url }));
   // After this error, viem makes a new filter.
   if (message === FILTER_NOT_FOUND) return new InvalidInputRpcError(cause);
   return Object.assign(new BaseError(message, { cause, name: "VerifiedReadError" }), {

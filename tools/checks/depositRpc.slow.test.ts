@@ -10,14 +10,17 @@ import {
   walletActionsL2,
 } from "viem/op-stack";
 import { expect, test } from "vitest";
-import { createBoundBridge, depositAt, SEATS } from "@/lib/bridge/chain/testing/testBridge";
+import { createBoundBridge, createTestBridge, depositAt, SEATS } from "@/lib/bridge/chain/testing/testBridge";
 import { depositHash, encodeDeposit } from "@/lib/bridge/format/deposit";
 import { hashOfWords } from "@/lib/bridge/format/parts";
 import { PASSER } from "@/lib/bridge/portal/passer";
+import { controlPayload } from "@/lib/evm/chain/controls";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
 import { entriesOf } from "@/lib/evm/development/log";
+import { formatBlock, formatReceipts } from "@/lib/evm/rpc/format";
 import { hexOf } from "@/lib/evm/rpc/params";
 import { serveChain } from "@/lib/evm/rpc/testing/testServer";
+import { proveBlock } from "@/lib/sdk/verifying/bodies";
 
 const [ALICE, BOB] = ACCOUNTS;
 const PAID = depositAt(0, { data: "0x1234" });
@@ -115,4 +118,21 @@ test("viem withdraws, and the passer's proof belongs to the output's root", asyn
   const proof = await client.getProof({ address: PASSER.address, storageKeys, blockNumber: block.number });
   expect(proof.storageProof).toMatchObject([{ value: 1n }]);
   expect(bridge.view().open?.output.outputRoot).toBe(hashOfWords(0, block.stateRoot, proof.storageHash, block.hash));
+});
+
+test("the verifying transport rebuilds a block with deposits as the gateway has it", async () => {
+  const { call, chain } = await setUp();
+  const block = await proveBlock((_form, ...request) => call(...request), chain.head());
+  expect(formatReceipts(block)).toEqual(await call("eth_getBlockReceipts", "latest"));
+  expect(formatBlock(block, true)).toEqual({
+    ...(await call("eth_getBlockByNumber", "latest", true)),
+    tableHeight: "0x0",
+  });
+});
+
+test("E14: the control that sets a balance mints nothing, even on a development chain", async () => {
+  const bridge = await createTestBridge({ development: true });
+  const control = controlPayload({ type: "setBalance", address: BOB.address, balance: 5n, tag: "00".repeat(8) });
+  expect(bridge.order([control]).controls).toMatchObject([{ refusal: expect.stringContaining("does not allow") }]);
+  expect(bridge.balance(BOB.address)).toBe(0n);
 });

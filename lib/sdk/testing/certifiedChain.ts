@@ -17,8 +17,9 @@ import type { TestResponse } from "./responses";
 
 const RULES = secondRules({ chainId: 4_242 });
 
-export async function certifiedChain(evm: EvmParams | null = { ...defaultEvm(), ...RULES }) {
-  const table = await growingChain({ dedupWindow: 1_024, ...(evm && { evm }) }, Date.now());
+/** @param startMs the time of the table's genesis */
+export async function certifiedChain(evm: EvmParams | null = { ...defaultEvm(), ...RULES }, startMs = Date.now()) {
+  const table = await growingChain({ dedupWindow: 1_024, ...(evm && { evm }) }, startMs);
   await table.add([]);
   const { networkId } = table.table;
   const server = await serverWithContracts(RULES);

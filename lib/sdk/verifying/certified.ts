@@ -41,7 +41,8 @@ const USUAL_WAIT_MS = 2 * STATE_PERIOD_MS;
 /** Between two requests for the certificate: during the usual wait, and after it. */
 const LOOK_MS = { first: 200, later: 1_000 };
 
-export function createCertified(deps: CertifiedDeps): Certified {
+/** @param onOld is called for a certificate that is too old, which is then accepted */
+export function createCertified(deps: CertifiedDeps, onOld?: () => void): Certified {
   const { ask, table, timeoutMs, onRetry } = deps;
   const follower = followCertificates(deps);
   const params = () => (follower.known()?.set ?? table).params;
@@ -53,13 +54,16 @@ export function createCertified(deps: CertifiedDeps): Certified {
     if (known === null) return stale("the gateway has no state certificate yet; check that a quorum is executing");
     const ageMaxMs = deps.stateAgeMaxMs ?? defaultAgeMs(params());
     const ageMs = Date.now() - known.state.timestampMs;
-    if (ageMs > ageMaxMs || -ageMs > ageMaxMs + params().maxDriftMs)
+    const isOld = ageMs > ageMaxMs || -ageMs > ageMaxMs + params().maxDriftMs;
+    if (isOld && onOld === undefined)
       return stale(
         `the newest state certificate is ${Math.round(ageMs / 1_000)} s old, want at most ${ageMaxMs / 1_000} s; ` +
           "check that a quorum is executing and that this computer's clock is right",
       );
-    if (known.block.number >= number) return known.block;
-    return stale(`the newest state certificate is of block ${known.block.number}, want block ${number} or later`);
+    if (known.block.number < number)
+      return stale(`the newest state certificate is of block ${known.block.number}, want block ${number} or later`);
+    if (isOld) onOld?.();
+    return known.block;
   }
 
   async function wait(least: number, wanted = least): Promise<ProvenBlock> {

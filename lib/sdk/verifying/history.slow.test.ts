@@ -2,23 +2,27 @@
 import { BrowserProvider, Contract, Wallet } from "ethers";
 import { toHex as decodeRlp, fromHex as encodeRlp } from "ox/Rlp";
 import { createWalletClient, custom, type Hex, keccak256, numberToHex, publicActions } from "viem";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { faucetRequest } from "@/lib/evm/chain/faucet";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
 import { hexOf } from "@/lib/evm/rpc/params";
 import { addressOf, PROXY, STORE, setting, word } from "@/lib/evm/rpc/testing/contracts";
 import { SET_TOPIC, STORE_ABI } from "@/lib/evm/rpc/testing/testServer";
+import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { certifiedChain, failureOf, flipped } from "@/lib/sdk/testing/certifiedChain";
 import type { TestResponse } from "@/lib/sdk/testing/responses";
 import { verifyingTransport } from "@/lib/sdk/viem";
 import { HISTORY } from "./proofs";
+
+afterEach(() => vi.restoreAllMocks());
 
 const SET = { address: STORE, event: STORE_ABI[2] } as const;
 const valuesOf = (logs: readonly { args: { value?: bigint | undefined } }[]) =>
   logs.map(({ args }) => Number(args.value));
 
 /** Block 1 sets 7. Block 2 has a failed payment between two transactions with logs. */
-async function withHistory() {
-  const made = await certifiedChain();
+async function withHistory(...given: Parameters<typeof certifiedChain>) {
+  const made = await certifiedChain(...given);
   vi.stubGlobal("fetch", made.fetch);
   const [paid = "0x", failed = "0x"] = await made.server.include(
     { to: STORE, data: setting(8) },
@@ -46,12 +50,27 @@ test("every verified method answers as an honest gateway does, and uses no other
   for (const raw of signed) await server.call("eth_sendRawTransaction", raw);
   await vi.waitUntil(() => server.table.mempool.length === 2);
   server.order();
+  server.order([faucetRequest(addressOf(5))]);
+  expect(server.chain.block(4)?.withdrawals).toHaveLength(1);
   for (let value = 10; value < 22; value++) await server.include({ to: STORE, data: setting(value) });
   await certify();
   const pending = await server.send(await sign(ACCOUNTS[1], { chainId: 4_242, nonce: 2, to: STORE }));
   const { hash, transactions } = await server.call("eth_getBlockByNumber", "0x1", false);
   const requests: [string, ...unknown[]][] = [];
-  for (const id of ["0x1", "0x2", "0x3", "0xe", "0x99", "earliest", "latest", "finalized", "pending", hash, word(5)]) {
+  for (const id of [
+    "0x1",
+    "0x2",
+    "0x3",
+    "0x4",
+    "0xe",
+    "0x99",
+    "earliest",
+    "latest",
+    "finalized",
+    "pending",
+    hash,
+    word(5),
+  ]) {
     const by = id.length === 66 ? "Hash" : "Number";
     requests.push([`eth_getBlockBy${by}`, id, true], [`eth_getBlockBy${by}`, id, false], ["eth_getBlockReceipts", id]);
     requests.push([`eth_getBlockTransactionCountBy${by}`, id], [`eth_getTransactionByBlock${by}AndIndex`, id, "0x1"]);
@@ -133,7 +152,6 @@ test("blocks whose hashes the state lacks are proven through their descendants, 
   await certify();
   // No hash is recorded at this address, as in the contract of a chain that has just left the first rules.
   vi.spyOn(HISTORY, "address", "get").mockReturnValue(addressOf(77) as typeof HISTORY.address);
-  onTestFinished(() => void vi.restoreAllMocks());
   expect(valuesOf(await clientOf().getLogs({ ...SET, args: { value: [7n, 9n] }, fromBlock: 0n, toBlock: 9n }))).toEqual(
     [7, 9],
   );
@@ -227,4 +245,90 @@ test("`unverified` with methods gets exactly those, apart from reads of the stat
     /^unverifiable.*name eth_estimateGas/,
   );
   expect(await failureOf(transport.subscribe({ params: ["newPendingTransactions"] }))).toMatch(/^unverifiable/);
+});
+
+test("a walk takes several pages, and reaches blocks that are older than the hashes in the state", async () => {
+  const { server, gateway, certify, clientOf, paid } = await withHistory();
+  for (let count = 0; count < 300; count++) server.order([faucetRequest(addressOf(1_000 + count))]);
+  await server.include({ to: STORE, data: setting(10) });
+  await certify();
+  const top = server.chain.head().number;
+  expect(top).toBeGreaterThan(256);
+  expect(valuesOf(await clientOf().getLogs({ ...SET, fromBlock: "earliest" }))).toEqual([7, 8, 9, 10]);
+  // The client takes the contract's reach to end at block 100, whose slot is the same in both rings.
+  vi.spyOn(HISTORY, "blocks", "get").mockReturnValue((top - 100) as typeof HISTORY.blocks);
+  gateway.asked.length = 0;
+  expect(await clientOf().getTransactionReceipt({ hash: paid })).toMatchObject({ blockNumber: 2n });
+  expect(gateway.asked.filter((method) => method === "debug_getRawHeader")).toHaveLength(99);
+});
+
+test("too many logs give the error after which programs search a smaller range", async () => {
+  const { server, certify, clientOf } = await withHistory();
+  // The constructor makes 3,400 empty logs.
+  for (let count = 0; count < 3; count++)
+    await server.include({ data: `0x${"5f5fa0".repeat(3_400)}`, gas: 2_000_000n });
+  await certify();
+  await expect(clientOf().getLogs({ fromBlock: 0n })).rejects.toMatchObject({ name: "LimitExceededRpcError" });
+});
+
+/** One client has a plain `unverified` transport, and the other names its methods. */
+async function withBothClients(...given: Parameters<typeof certifiedChain>) {
+  const made = await withHistory(...given);
+  const transport = custom(made.server.provider);
+  return {
+    ...made,
+    warn: vi.spyOn(console, "warn").mockReturnValue(),
+    plain: made.clientOf({ unverified: transport }),
+    naming: made.clientOf({ timeoutMs: 1_000, unverified: { transport, methods: [] } }),
+  };
+}
+const ALL = { ...SET, fromBlock: "earliest" } as const;
+
+test("with a plain `unverified`, `earliest` is the first block of a pruned gateway, with a warning", async () => {
+  const { gateway, plain, naming, warn } = await withBothClients();
+  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
+  expect(warn).not.toHaveBeenCalled();
+  gateway.lies.eth_getBlockByNumber = (result, [id]) => ({ result: id === "earliest" ? { number: "0x2" } : result });
+  gateway.lies.debug_getRawHeader = (result, [id]) => (id === "0x1" ? { error: { code: 4444 } } : { result });
+  expect(valuesOf(await plain.getLogs(ALL))).toEqual([8, 9]);
+  expect(await plain.getBlock({ blockTag: "earliest" })).toMatchObject({ number: 2n });
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("lacks the first blocks")]]);
+  expect(await failureOf(naming.getLogs(ALL))).toMatch(/^unverifiable/);
+});
+
+test("with a plain `unverified`, the history of a halted table is still proven, with a warning", async () => {
+  const { gateway, certify, clientOf, server, plain, naming, warn, failed } = await withBothClients(
+    undefined,
+    Date.now() - 3_600_000,
+  );
+  await certify({ ageMs: 3_600_000 });
+  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
+  expect(await plain.getBlock()).toMatchObject({ number: 2n });
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("certificate is old")]]);
+  gateway.lies.eth_getTransactionReceipt = (given) => ({ result: { ...given, status: "0x1" } });
+  expect(await failureOf(plain.getTransactionReceipt({ hash: failed }))).toMatch(/^not-proven/);
+  const impatient = clientOf({ timeoutMs: 1_000, unverified: custom(server.provider) });
+  for (const failure of await Promise.all([naming.getLogs(ALL), impatient.getBalance(ACCOUNTS[0])].map(failureOf)))
+    expect(failure).toMatch(/^stale/);
+});
+
+test("a plain `unverified` gets the history of a chain with the first rules, with a warning", async () => {
+  const { rules: _, ...firstRules } = defaultEvm();
+  const { plain, naming, warn, paid } = await withBothClients(firstRules);
+  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
+  expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ status: "success" });
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("are not verified")]]);
+  for (const failure of await Promise.all([naming.getLogs(ALL), plain.getBalance(ACCOUNTS[0])].map(failureOf)))
+    expect(failure).toMatch(/^no-certificates/);
+});
+
+test("a gateway cannot make a plain `unverified` get the history, by an error or by an old head", async () => {
+  const { rules: _, ...firstRules } = defaultEvm();
+  const hiding = await withHistory(firstRules, Date.now() - 3_600_000);
+  const unverified = custom(hiding.server.provider);
+  expect(await failureOf(hiding.clientOf({ timeoutMs: 1_000, unverified }).getLogs(ALL))).toMatch(/^stale/);
+  const { gateway, plain } = await withBothClients();
+  gateway.http.change = () =>
+    Response.json({ code: "no-certificates", detail: "", retryable: false, hasFirstRules: true }, { status: 400 });
+  await expect(plain.getLogs(ALL)).rejects.toMatchObject({ name: "VerifiedReadError" });
 });

@@ -11,12 +11,17 @@ import type { Certified } from "./certified";
 import { type Ask, type AskEach, dataForm, quantityForm } from "./gateway";
 import { expectValue, HISTORY, type ProvenBlock, proveHeader, proveRecentHash } from "./proofs";
 
+/** Why proven history may be incomplete: the gateway lacks the first blocks, or its newest certificate is old. */
+export type Gap = "pruned" | "old";
+
 interface HistoryDeps {
   readonly ask: Ask;
   readonly askEach: AskEach;
   readonly certified: Certified;
-  /** The newest block in which the caller has seen an unverified receipt. */
+  /** The newest block in which the caller has seen a receipt. */
   readonly written: () => number;
+  /** Null if `earliest` is block 0, whatever the gateway has. */
+  readonly onGap: ((gap: Gap) => void) | null;
 }
 
 export type History = ReturnType<typeof createHistory>;
@@ -33,10 +38,18 @@ const BLOCKS_MAX = 4;
 const numberedForm = orNull(fields({ number: quantityForm }));
 
 export function createHistory(deps: HistoryDeps) {
-  const { ask, certified, written } = deps;
+  const { ask, certified, written, onGap } = deps;
   const descend = createDescent(deps);
   const blocks = new Map<Hex, EvmBlock>();
   const latest = () => certified.latest(written());
+
+  /** @param id a number or `earliest` */
+  async function resolve(id: unknown): Promise<number> {
+    if (id !== "earliest" || onGap === null) return numberOf(id);
+    const first = Number((await ask(numberedForm, "eth_getBlockByNumber", id, false))?.number ?? 0);
+    if (first > 0) onGap("pruned");
+    return first;
+  }
 
   /** Waits until a certificate covers the block. */
   async function headerAt(number: number): Promise<ProvenBlock> {
@@ -55,7 +68,7 @@ export function createHistory(deps: HistoryDeps) {
       if (header !== null) expectValue(`the hash of block ${header.number}`, parseHash(id), header.hash);
       return header;
     }
-    const number = numberOf(id);
+    const number = await resolve(id);
     const top = await certified.newest(0);
     if (number <= top.number) return (await descend(top, number, number).next()).value ?? null;
     return number > (await ask(quantityForm, "eth_blockNumber")) ? null : headerAt(number);
@@ -67,7 +80,7 @@ export function createHistory(deps: HistoryDeps) {
     return block;
   }
 
-  return { latest, headerAt, find, descend, blockOf };
+  return { latest, resolve, headerAt, find, descend, blockOf };
 }
 
 /** `earliest` is block 0, because a gateway that could name its own first block could hide all earlier logs. */

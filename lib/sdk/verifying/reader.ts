@@ -10,31 +10,43 @@ import { noEthereum, unverifiable } from "@/lib/sdk/refusals";
 import { createCertified } from "./certified";
 import { createFilters } from "./filters";
 import { createAsk, createAskEach } from "./gateway";
-import { createHistory } from "./history";
+import { createHistory, type Gap } from "./history";
 import { historyMethods } from "./historyMethods";
 import { logMethods } from "./logs";
 import { type ProvenBlock, proveAccount, proveAncestor, proveCode, proveSlot } from "./proofs";
 
+const ANY_AGE = Number.POSITIVE_INFINITY;
+
 export type Reader = Awaited<ReturnType<typeof openReader>>;
 
-/**
- * @param written returns the newest block in which the caller has seen a receipt
- * @throws RoundtableError `no-ethereum`, `no-certificates`, and otherwise as `getTable`
- */
-export async function openReader(options: ClientOptions, stateAgeMaxMs: number | null, written: () => number) {
+interface ReaderDeps {
+  readonly stateAgeMaxMs: number | null;
+  /** Returns the newest block in which the caller has seen a receipt. */
+  readonly written: () => number;
+  /** Null if history that may be incomplete is refused. Otherwise it is told why the history may be incomplete. */
+  readonly onGap: ((gap: Gap) => void) | null;
+}
+
+/** @throws RoundtableError `no-ethereum`, `no-certificates`, and otherwise as `getTable` */
+export async function openReader(options: ClientOptions, { stateAgeMaxMs, written, onGap }: ReaderDeps) {
   const connection = connect(options);
   const opened = await connection.verifyTable();
   const { evm } = opened.table.params;
   if (evm === undefined) throw noEthereum();
-  // E20: an amendment may have given the chain the second rules.
-  const rules =
-    evm.rules ??
-    (await createCurrentSet({ ...connection, ...opened, headAgeMaxMs: Number.POSITIVE_INFINITY })()).params.evm?.rules;
-  if (rules === undefined)
-    throw new RoundtableError("no-certificates", "this table has no `evm.rules`, so its validators sign no state");
+  const amendedRules = async (headAgeMaxMs: number | null) =>
+    (await createCurrentSet({ ...connection, ...opened, headAgeMaxMs })()).params.evm?.rules;
+  // E20: an amendment may have given the chain the second rules. Only a recent head shows that no amendment has.
+  let rules = evm.rules ?? (await amendedRules(ANY_AGE));
+  if (onGap !== null) rules ??= await amendedRules(connection.headAgeMaxMs ?? stateAgeMaxMs);
+  if (rules === undefined) {
+    const detail = "this table has no `evm.rules`, so its validators sign no state";
+    // A gateway can send any code, but not this field.
+    throw Object.assign(new RoundtableError("no-certificates", detail), { hasFirstRules: true });
+  }
   const chainId = chainIdOf(opened.table.networkId, evm);
   const ask = createAsk(connection);
-  const certified = createCertified({ ...connection, ...opened, ask, chainId, stateAgeMaxMs });
+  const deps = { ...connection, ...opened, ask, chainId, stateAgeMaxMs };
+  const certified = createCertified(deps);
 
   async function blockAt(tag: unknown): Promise<ProvenBlock> {
     if (isAbsent(tag) || tag === "latest") return certified.latest(written());
@@ -45,7 +57,11 @@ export async function openReader(options: ClientOptions, stateAgeMaxMs: number |
   }
 
   const accountAt = async (address: Hex, tag: unknown) => proveAccount(ask, await blockAt(tag), address);
-  const history = createHistory({ ask, askEach: createAskEach(connection), certified, written });
+  const history = createHistory({
+    ...{ ask, askEach: createAskEach(connection), written, onGap },
+    // Reads of the state must not rely on a certificate that was accepted at any age, so history follows its own.
+    certified: onGap === null ? certified : createCertified({ ...deps, headAgeMaxMs: ANY_AGE }, () => onGap("old")),
+  });
   return {
     ...historyMethods(history, ask, opened.transport),
     ...logMethods(history),
