@@ -15,7 +15,8 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { expect, test } from "vitest";
-import { secondRules } from "@/lib/evm/chain/testing/testChain";
+import { controlPayload } from "@/lib/evm/chain/controls";
+import { createTestChain, secondRules, tableBlock } from "@/lib/evm/chain/testing/testChain";
 import { createTestServer, STORE_ABI, STORE_CODE, ZERO_ERROR } from "@/lib/evm/rpc/testing/testServer";
 import { developmentNode } from "./development";
 import { DEVELOPMENT_ACCOUNTS } from "./keys";
@@ -102,6 +103,32 @@ test.each(["anvil_setBalance", "hardhat_setBalance"])("%s sets any balance, and 
   await expect(node.sendTransaction({ account, chain, to, value: 1n, gas: 21_000n })).rejects.toThrow();
   await node.sendTransaction({ account, chain, to: DEVELOPMENT_ACCOUNTS[9].address, value: 2n ** 255n });
   expect(await node.getBalance(DEVELOPMENT_ACCOUNTS[9])).toBe(parseEther("100") + 2n ** 255n);
+});
+
+const SETTING = controlPayload({ type: "setBalance", address: MULTICALL3, balance: 5n, tag: "00".repeat(8) });
+
+test("a node that restarts or starts late derives the same blocks from the controls that set balances", async () => {
+  const params = secondRules({ development: true });
+  const other = controlPayload({ type: "setBalance", address: MULTICALL3, balance: 0n, tag: "01".repeat(8) });
+  const log = [[SETTING, other], [], [SETTING]].map((payloads, at) => tableBlock(at + 1, payloads));
+  const [restarting, late] = [await createTestChain(params), await createTestChain(params)];
+  for (const { height } of log) {
+    const chain = restarting.reopen();
+    chain.append(log.slice(chain.tableHeight(), height));
+  }
+  late.chain.append(log);
+  expect(late.chain.head().number).toBe(3);
+  expect(restarting.reopen().head()).toEqual(late.chain.head());
+});
+
+test.each([
+  ["the first rules", {}],
+  ["no development", secondRules()],
+  ["one block a second", { ...secondRules({ development: true }), blockSeconds: 1 }],
+] as const)("the control that sets a balance changes nothing on a chain with %s", async (_, params) => {
+  const server = await createTestServer(params);
+  server.order([SETTING]);
+  expect(await server.call("eth_getBalance", MULTICALL3, "latest")).toBe("0x0");
 });
 
 test("setting a balance keeps the timestamp that is set for the next block", async () => {
