@@ -1,4 +1,4 @@
-/** Plants leaks in a real process, which the soak test's probe measures. Each request for a sample stands for six minutes. */
+/** Plants leaks in a real process, which the soak test's probe measures. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { buildSync } from "esbuild";
@@ -8,13 +8,14 @@ import type { Usage } from "./probe";
 import { sampleOf } from "./residents";
 import type { Sample } from "./soak";
 
-/** Keeps 12 MB off the heap, where V8 alone varies by a few, 2 MB on the heap and an open file, if the message is true. */
+/** Keeps 12 MB off the heap, where V8 alone varies by a few, 2 MB on the heap and ten open files, if the message is true. */
 const PROGRAM = `
 import { openSync } from "node:fs";
 import { openUsage } from "./probe";
 const [usage, kept] = [openUsage(), []];
 process.on("message", (keeps) => {
-  if (keeps) kept.push(new Uint8Array(12e6).fill(1), new Array(250_000).fill(0.5), openSync(process.execPath));
+  if (keeps) kept.push(new Uint8Array(12e6).fill(1), new Array(250_000).fill(0.5));
+  for (let file = 0; keeps && file < 10; file++) openSync(process.execPath);
   process.send(usage());
 });`;
 
@@ -37,7 +38,9 @@ test("finds a steady and a stepwise leak, and passes a process whose rise ends",
   const extensions: string[] = [];
   const { leaks } = await findLeaks({
     planned: 20,
-    everyMs: 6 * 60_000,
+    doublingsMax: 2,
+    // The last half then stands for 20 hours, so the 20 % that it may grow is far above V8's noise, and far below the leaks.
+    everyMs: 30 * 60_000,
     take: async (count) => new Map(await Promise.all(processes.map((sample) => sample(count)))),
     onExtended: (rising) => extensions.push(...rising),
   });

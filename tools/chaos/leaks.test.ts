@@ -13,7 +13,12 @@ const stairs = (everyMinutes: number, mb: number) => (minute: number) => mb * Ma
 /** The ID index merges every 44 minutes at 100 tx/s. */
 const merges: Rise = (minute) => Math.min(stairs(44, 8)(minute), 25);
 
-async function soak(seed: number, offHeap: Rise, heap: Rise, lastMinute = Number.POSITIVE_INFINITY) {
+async function soak(
+  seed: number,
+  offHeap: Rise,
+  heap: Rise,
+  { lastMinute = Number.POSITIVE_INFINITY, doublingsMax = 2 } = {},
+) {
   const noise = randomStream(seed, "leaks");
   let minutes = 0;
   const sampleAt = (minute: number): Sample => ({
@@ -26,7 +31,7 @@ async function soak(seed: number, offHeap: Rise, heap: Rise, lastMinute = Number
     minutes = minute;
     return new Map([["seat", sampleAt(minute)]]);
   }
-  const { leaks } = await findLeaks({ planned: 120, everyMs: 60_000, take, onExtended() {} });
+  const { leaks } = await findLeaks({ planned: 120, doublingsMax, everyMs: 60_000, take, onExtended() {} });
   return { leaks, minutes };
 }
 
@@ -48,5 +53,9 @@ test.each<[string, Rise, Rise, number, string[]]>([
 });
 
 test("a rise that an interrupted run has not seen end counts as a leak", async () => {
-  expect(await soak(1, merges, level, 150)).toEqual({ minutes: 150, leaks: [OFF_HEAP] });
+  expect(await soak(1, merges, level, { lastMinute: 150 })).toEqual({ minutes: 150, leaks: [OFF_HEAP] });
+});
+
+test("a run that may not double ends as planned, and counts every rise as a leak", async () => {
+  expect(await soak(1, merges, level, { doublingsMax: 0 })).toEqual({ minutes: 120, leaks: [OFF_HEAP] });
 });

@@ -4,12 +4,11 @@
  */
 import { judgeSamples, type Sample } from "./soak";
 
-/** A rise may last twice as long as the planned run. */
-const DOUBLINGS_MAX = 2;
-
 export interface Watch {
   /** The number of samples if nothing rises. */
   readonly planned: number;
+  /** How often the run may double. After two doublings, a rise may have lasted twice as long as the planned run. */
+  readonly doublingsMax: number;
   readonly everyMs: number;
   /** Resolves to the next sample of each process, or to null to end the run early. @param count from 1 */
   take(count: number): Promise<ReadonlyMap<string, Sample> | null>;
@@ -17,7 +16,7 @@ export interface Watch {
 }
 
 /** Resolves to the last trends, and to the values whose rise has not ended. */
-export async function findLeaks({ planned, everyMs, take, onExtended }: Watch) {
+export async function findLeaks({ planned, doublingsMax, everyMs, take, onExtended }: Watch) {
   const series = new Map<string, Sample[]>();
   let count = 0;
   /** Resolves to false if the run has ended early. */
@@ -30,14 +29,14 @@ export async function findLeaks({ planned, everyMs, take, onExtended }: Watch) {
     return true;
   }
 
-  let earlier: readonly string[] = [];
+  let earlier: readonly string[] | undefined;
   for (let doublings = 0; ; doublings++) {
     const isWhole = await sampleUpTo(planned * 2 ** doublings);
     const verdicts = Array.from(series, ([name, samples]) => judgeSamples(name, samples, everyMs));
     const [lines, rising] = [verdicts.flatMap((each) => each.lines), verdicts.flatMap((each) => each.rising)];
     if (!isWhole || rising.length === 0) return { lines, leaks: rising };
     // A value that was level for as long as the planned run has not kept rising. Each process has such single steps.
-    if (doublings === DOUBLINGS_MAX) return { lines, leaks: rising.filter((each) => earlier.includes(each)) };
+    if (doublings === doublingsMax) return { lines, leaks: rising.filter((each) => earlier?.includes(each) ?? true) };
     onExtended(rising);
     earlier = rising;
   }

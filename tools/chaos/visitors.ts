@@ -33,7 +33,7 @@ export async function comeAndGo(seat: ValidatorWanted, signal: AbortSignal): Pro
 
 /** Follows the newest blocks, as a newly started client would. Gives up if the gateway does not respond in time. */
 async function follow({ origin, room }: ValidatorWanted): Promise<() => void> {
-  const client = createClient({ url: origin, table: room });
+  const client = createClient({ url: origin, table: room, allowUnknownNetwork: true });
   const head = await client.getHead().catch(() => null);
   if (head === null) return () => undefined;
   return client.watchBlocks({ from: head.header.height, onBlock: () => undefined, onError: () => undefined });

@@ -30,10 +30,17 @@ import { runWith } from "@/tools/help";
 const OPTIONS = {
   minutes: {
     type: "integer",
-    what: "duration in minutes; it doubles, at most twice, while a value rises",
+    what: "duration in minutes, if no value rises",
     min: 1,
     max: 7 * 24 * 60,
     default: 120,
+  },
+  doublings: {
+    type: "integer",
+    what: "how often the duration may double while a value rises; with 0, every rise counts as a leak",
+    min: 0,
+    max: 4,
+    default: 2,
   },
   seats: {
     type: "integer",
@@ -94,7 +101,7 @@ interface Soak extends Options<typeof OPTIONS>, Place {
   readonly env: Readonly<Record<string, string>>;
 }
 
-async function live({ minutes, seats, rate, preset, workspace, env, ...place }: Soak): Promise<number> {
+async function live({ seats, rate, preset, workspace, env, ...place }: Soak): Promise<number> {
   const { origin } = place;
   const room = await createTable(origin, { seats, preset, api: true, params: { sealedMax: SEALED_MAX_DEFAULT } });
   const validators = Array.from({ length: seats }, (_, seat) => ({
@@ -107,15 +114,16 @@ async function live({ minutes, seats, rate, preset, workspace, env, ...place }: 
   const residents = openResidents(place, validators.slice(1));
   const over = new AbortController();
   const visits = comeAndGo(validators[0] as ValidatorWanted, over.signal);
-  const client = createClient({ url: origin, table: room, timeoutMs: BEGIN_MS });
+  const client = createClient({ url: origin, table: room, allowUnknownNetwork: true, timeoutMs: BEGIN_MS });
   await client.getTable();
   const traffic = startTraffic(client, rate);
-  const record = await watch(minutes, 1_000 * place["sample-seconds"], residents, traffic);
+  const record = await watch(place, residents, traffic);
   await traffic.settle(SETTLE_MS);
   over.abort();
   await Promise.all([visits, residents.close()]);
 
   console.log(["", stateOf(traffic), ...record.lines].join("\n"));
+  if (record.lines.length === 0) console.log("The run has too few samples to find a leak.");
   if (record.leaks.length > 0) console.log(`These rises have not ended: ${record.leaks.join(", ")}.`);
   if (traffic.strange > 0)
     console.log(`${countOf(traffic.strange, "transaction")} finalized twice or without being accepted`);
@@ -125,7 +133,12 @@ async function live({ minutes, seats, rate, preset, workspace, env, ...place }: 
 }
 
 /** Samples and prints each process's resource use. An interrupt ends the run early, and the samples so far are judged. */
-async function watch(minutes: number, everyMs: number, { all }: Residents, traffic: Traffic) {
+async function watch(
+  { minutes, doublings, "sample-seconds": seconds }: Pick<Soak, "minutes" | "doublings" | "sample-seconds">,
+  { all }: Residents,
+  traffic: Traffic,
+) {
+  const everyMs = 1_000 * seconds;
   const interrupted = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => interrupted.abort());
   const ended = new Set<string>();
@@ -150,7 +163,7 @@ async function watch(minutes: number, everyMs: number, { all }: Residents, traff
   }
   const onExtended = (rising: readonly string[]) =>
     console.log(`The run takes twice as long, to see whether these rises end: ${rising.join(", ")}.`);
-  return { ...(await findLeaks({ planned, everyMs, take, onExtended })), ended };
+  return { ...(await findLeaks({ planned, doublingsMax: doublings, everyMs, take, onExtended })), ended };
 }
 
 function stateOf({ accepted, waiting }: Traffic): string {

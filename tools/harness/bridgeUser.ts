@@ -16,7 +16,7 @@ const POLLING = { pollingInterval: 50, cacheTime: 0 };
 
 export async function bridgeUser(devnet: Required<Announcement>, privateKey: Hex) {
   const account = privateKeyToAccount(privateKey);
-  const targetChain = await getSettledChain({ url: devnet.url, table: devnet.code });
+  const targetChain = await getSettledChain({ url: devnet.url, table: devnet.code, allowUnknownNetwork: true });
   const { nativeCurrency, sourceId: id } = targetChain;
   const chain = defineChain({ id, name: "L1", nativeCurrency, rpcUrls: { default: { http: [devnet.l1.rpc] } } });
   // anvil and geth have no Multicall3.

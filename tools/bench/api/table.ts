@@ -84,7 +84,12 @@ export async function withTable<T>(
       serverPid: web.pid,
       validatorPid: present(validators[0], "a validator").pid,
       client: async () =>
-        (await importSdk(packageFolder, workspace.folder)).createClient({ url: gateway, table: code, key }),
+        (await importSdk(packageFolder, workspace.folder)).createClient({
+          url: gateway,
+          table: code,
+          key,
+          allowUnknownNetwork: true,
+        }),
     });
   } finally {
     await workspace.close();
