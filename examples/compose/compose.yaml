@@ -80,6 +80,8 @@ services:
       ]
     volumes: ["dan:/data", "table:/table:ro"]
 
+  # The network ID exists only after the founding, so this gateway trusts the server for it, and logs a warning.
+  # Give a gateway outside this network the table's whole link.
   gateway:
     <<: *peer
     command:

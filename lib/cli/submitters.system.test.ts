@@ -87,6 +87,10 @@ describe.skipIf(!isWebRtcInstalled())("a table with submitters", { timeout: 4 * 
       await stranger.line(/"event":"refused","code":"not-submitter"/);
       const strangeGateway = run("gateway", code, ["--key", unlisted.path]);
       expect(await post(strangeGateway, "unlisted key")).toMatchObject({ status: 403, code: "not-submitter" });
+      // Their link has no network ID. The founder's has none either, but the founder has signed the genesis.
+      await strangeGateway.line(/--room has no network ID/);
+      expect(stranger.err.join()).toContain("--room has no network ID");
+      expect(validator.err.join()).not.toContain("network ID");
 
       const env = { GATEWAY_KEY_FILE: listed.path, API_WRITE: "keys", API_KEYS: `ops=${API_KEY}` };
       const gateway = run("gateway", code, [], env);

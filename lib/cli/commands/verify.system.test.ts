@@ -71,6 +71,7 @@ test.each<readonly [string, readonly string[], number, string]>([
     1,
     "transactions/ab/receipt",
   ],
+  ["a proof that holds, of any network", [good], 0, "Warning: an attacker can create a network"],
   ["a proof with a changed signature", [bad], 1, "Verification failed"],
   ["a file of something else", [other], 1, "Not a proof: got JSON without a format field"],
   ["the proof of a transaction that was not final", [early], 1, "was not final when this file was saved"],

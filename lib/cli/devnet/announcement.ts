@@ -56,6 +56,10 @@ export const announcementText = (
     "",
     `  curl -s "${api}/transactions?wait=final" -d '{"text":"hello"}'`,
     "",
+    "In a .env file, the link needs quotes, because # starts a comment:",
+    "",
+    `  TABLE_URL="${link}"`,
+    "",
     `Ctrl+C stops the devnet. ${folder === null ? "The table is then deleted; --data keeps it." : `The table is kept in ${folder}.`}`,
   ].join("\n");
 

@@ -105,6 +105,7 @@ describe("roundtable relay", { tags: "long", timeout: 180_000, retry: 0 }, () =>
     const file = join(table.workspace.folder, "relayer.key");
     writeFileSync(file, `${FIRST.privateKey}\r\n`);
     const relayer = await relay("0x", table.l1Url, "--key-file", file);
+    await relayer.line(/--room has no network ID/);
     await relayer.line(/The portal 0x\w+ has/);
     await transact(table.l1, ALICE.privateKey, deposit(table.portal, { to: ALICE.address, value: ETHER }));
     await expect.poll(() => readStatus(table.l1, table.portal), PATIENCE).toMatchObject({ executed: 1 });
