@@ -10,12 +10,12 @@ const [stateRoot, storageHash, hash] = [hashOfWords(1), hashOfWords(2), hashOfWo
 const ROOT = hashOfWords(0, stateRoot, storageHash, hash);
 const ZERO = `0x${"00".repeat(32)}` as const;
 
-/** The portal's newest output is number 7, of block 5. */
+/** The portal's newest output is of block 5. */
 const l1With =
-  (outputRoot: `0x${string}`): Call =>
+  (outputRoot: `0x${string}`, number = 7n): Call =>
   async (_, params) =>
     JSON.stringify(params).includes(encodeData(STATUS))
-      ? encodeResult(STATUS, [7n, 5n, 0n, 0n, 0n, false, ZERO], { as: "Array" })
+      ? encodeResult(STATUS, [number, 5n, 0n, 0n, 0n, false, ZERO], { as: "Array" })
       : encodeResult(GET_OUTPUT, { outputRoot, timestamp: 1n, l2BlockNumber: 5n });
 
 const l2With =
@@ -38,6 +38,12 @@ test.each([
 
 test("B4: neither pruning nor a lagging node ends a conflict", async () => {
   const last = { number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock: false };
-  for (const l1 of [l1With(ROOT), l1With(ZERO)])
+  for (const l1 of [l1With(ROOT), l1With(ZERO), l1With(hash, 6n), l1With(ZERO, 0n), async () => "0x"])
     expect(await readNewestOutput({ l1, l2: l2With({ eth_getProof: null }) }, "0x01", last)).toEqual(last);
+});
+
+test("B4: a seat that has caught up finds the block, also while its endpoint lags", async () => {
+  const last = { number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock: false };
+  const newest = await readNewestOutput({ l1: l1With(hash, 6n), l2: l2With({}) }, "0x01", last);
+  expect(newest).toEqual({ ...last, hasBlock: true });
 });

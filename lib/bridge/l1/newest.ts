@@ -19,17 +19,22 @@ export async function readNewestOutput(
   portal: Hex,
   last: NewestOutput | null,
 ): Promise<NewestOutput | null> {
-  const status = await readStatus(l1, portal);
-  if (status === null || status.outputNumber === 0) return NO_OUTPUT;
-  const { outputNumber: number, l2BlockNumber } = status;
-  if (last?.hasBlock && last.number === number && last.l2BlockNumber === l2BlockNumber) return last;
+  const newest = (await readLater(l1, portal, last)) ?? last;
+  if (newest === null || newest.hasBlock) return newest;
+  const hasBlock = await hasBlockOf(l2, newest.l2BlockNumber, newest.outputRoot);
+  return { ...newest, hasBlock: hasBlock ?? (last?.outputRoot === newest.outputRoot ? last.hasBlock : null) };
+}
+
+/** Null if the endpoint knows no more than `last`. An answer with an older output must not end a conflict. */
+async function readLater(l1: Call, portal: Hex, last: NewestOutput | null): Promise<NewestOutput | null> {
+  const { outputNumber: number = 0, l2BlockNumber = 0 } = (await readStatus(l1, portal)) ?? {};
+  if (last !== null && number < last.number) return null;
+  if (number === 0) return NO_OUTPUT;
+  if (last?.hasBlock && last.number === number && last.l2BlockNumber === l2BlockNumber) return null;
   const stored = await callView(l1, portal, encodeData(GET_OUTPUT, [BigInt(number)]), "latest");
   const outputRoot = stored === "0x" ? NO_OUTPUT.outputRoot : decodeResult(GET_OUTPUT, stored).outputRoot;
   // Behind a load balancer, a node that lacks the output may have answered the second call.
-  if (BigInt(outputRoot) === 0n) return last;
-  const hasBlock = await hasBlockOf(l2, l2BlockNumber, outputRoot);
-  const known = last?.outputRoot === outputRoot ? last.hasBlock : null;
-  return { number, l2BlockNumber, outputRoot, hasBlock: hasBlock ?? known };
+  return BigInt(outputRoot) === 0n ? null : { number, l2BlockNumber, outputRoot, hasBlock: null };
 }
 
 async function hasBlockOf(l2: Call, blockNumber: number, outputRoot: Hex): Promise<boolean | null> {

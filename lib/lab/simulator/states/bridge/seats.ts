@@ -5,7 +5,6 @@ import { getPublicKey, sign } from "ox/Secp256k1";
 import { toBytes } from "ox/Signature";
 import type { Bytes } from "@/lib/base/bytes";
 import { decodeMessage, encodeMessage } from "@/lib/bridge/format/messages";
-import type { Output } from "@/lib/bridge/format/output";
 import { hashOfWords } from "@/lib/bridge/format/parts";
 import { type BridgeView, type NewestOutput, NO_OUTPUT, type PortalReading } from "@/lib/bridge/format/view";
 import { PASSER } from "@/lib/bridge/portal/passer";
@@ -53,7 +52,8 @@ export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
   const isReading = view.portal !== null && (isBound || isHandingOver) && chance(random, 0.25);
   const answer = isReading ? readEndpoint(run, host, view) : null;
   if (answer !== null && worker.chain) {
-    agent.newest = compared(worker.chain, answer.newest);
+    const isOlder = agent.newest !== null && (answer.newest?.number ?? 0) < agent.newest.number;
+    agent.newest = compared(worker.chain, isOlder ? agent.newest : answer.newest);
     if (isBound) agent.reading = answer.reading;
   }
   for (const payload of agent.seat.next(view, agent.reading, agent.newest, instantOf(world, host).monotonicMs)) {
@@ -67,7 +67,7 @@ export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
 }
 
 /** As lib/bridge/l1/newest.ts does through JSON-RPC. */
-function compared(chain: EvmChain, output: Output | null): NewestOutput {
+function compared(chain: EvmChain, output: Omit<NewestOutput, "hasBlock"> | null): NewestOutput {
   if (output === null) return NO_OUTPUT;
   if (output.l2BlockNumber > chain.head().number) return { ...output, hasBlock: false };
   const [header, state] = [chain.header(output.l2BlockNumber), chain.stateAt(output.l2BlockNumber)];
