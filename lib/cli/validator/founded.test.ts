@@ -1,5 +1,5 @@
 /** P36: which files keep a founder from signing its genesis again. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -39,7 +39,7 @@ function createSite() {
     watch(store);
     store.setState({ online: true });
     const record = { genesis: pinned.genesis, attempt: 1, acknowledgements: [] };
-    return { refusal, found: () => store.setState({ record }) };
+    return { refusal, draft: () => store.setState({ acknowledged: [] }), found: () => store.setState({ record }) };
   };
   return { home, folder, pinned, told, reset, start };
 }
@@ -59,9 +59,11 @@ test.each(PLACES)("P36: the marker in the folder %s alone prevents a second foun
   expect(start({ foundAgain: true }).refusal).toBeNull();
 });
 
-test("P36: the Ethereum state of a folder without a marker prevents it too", () => {
+test.each(["its own", "a restored"])("P36: %s Ethereum state without a marker prevents it too", (kind) => {
   const { start, folder, pinned } = createSite();
-  writeFileSync(chainFileIn(folder, networkIdOf(pinned.genesis)), "");
+  const place = kind === "its own" ? folder : join(folder, pinned.genesis.roomCode);
+  mkdirSync(place, { recursive: true });
+  writeFileSync(chainFileIn(place, networkIdOf(pinned.genesis)), "");
   expect(start().refusal).toContain("evm-");
 });
 
@@ -78,4 +80,27 @@ test("P36: a founder that can mark only its data folder asks for a copy, and acc
   cpSync(folder, join(home, "etc"), { recursive: true });
   reset(["data"]);
   expect(start().refusal).not.toBeNull();
+});
+
+test("P36: a marker beside a link to the genesis file counts", () => {
+  const { start, home, reset } = createSite();
+  const genesisPath = join(home, "table.json");
+  symlinkSync(join(home, "etc/table.json"), genesisPath);
+  start({ genesisPath }).found();
+  reset(PLACES);
+  expect(start({ genesisPath }).refusal).not.toBeNull();
+});
+
+test("P36: a founder signs an old genesis with one warning, and joins its table without any", () => {
+  const { start, pinned, told, reset } = createSite();
+  const genesis = { ...pinned, genesis: { ...pinned.genesis, genesisTimeMs: Date.now() - 40.5 * 86_400_000 } };
+  start().draft();
+  start({ genesis }).found();
+  expect(told).toEqual([]);
+  reset(PLACES);
+  const { refusal, draft } = start({ genesis });
+  draft();
+  draft();
+  expect(refusal).toBeNull();
+  expect(told).toMatchObject([{ code: "old-genesis", detail: expect.stringContaining("40 days") }]);
 });

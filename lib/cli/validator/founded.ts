@@ -5,6 +5,7 @@
  */
 import { existsSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { countOf } from "@/lib/base/words";
 import { chainFileIn } from "@/lib/gateway/evm/plan";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
@@ -15,7 +16,7 @@ import type { Wanted } from "./options";
 export interface Founding {
   /** Why this validator does not sign the genesis, and how to recover; null if it may sign. */
   readonly refusal: string | null;
-  /** Writes the marker files as soon as the session has the signed genesis. */
+  /** Writes the marker files as soon as the session has the signed genesis, and warns if it founds an old one. */
   watch(store: Pick<TabStore, "subscribe">): void;
 }
 
@@ -30,48 +31,71 @@ export function checkFounding(founder: Founder, tell: (event: HeadlessEvent) => 
   const networkId = networkIdOf(genesis);
   const name = `${networkId}.founded`;
   const inFolder = join(folder, name);
-  const beside = [keyPath, genesisPath].flatMap(folderOf).map((place) => join(place, name));
-  // A chain that continues another one has its file before the founding (E21).
-  const chainFiles = genesis.params.evm?.carriedFrom === undefined ? [chainFileIn(folder, networkId)] : [];
-  const sign = [...beside, inFolder, ...chainFiles].find((path) => existsSync(path));
+  const files = [keyPath, genesisPath].flatMap(pathsOf);
+  const markerOf = (file: string) => join(dirname(file), name);
+  // `snapshot restore` uses the second folder. A chain that continues another one has its file before the founding (E21).
+  const chainFolders = genesis.params.evm?.carriedFrom === undefined ? [folder, join(folder, genesis.roomCode)] : [];
+  const chainFiles = chainFolders.map((place) => chainFileIn(place, networkId));
+  const sign = [...files.map(markerOf), inFolder, ...chainFiles].find((path) => existsSync(path));
   if (foundAgain)
     warn("found-again", "with --found-again, a loss of all stores starts a second chain: remove it after the founding");
   const text = `The table ${genesis.roomCode} has been founded. Keep this file with its key files and its genesis file.\n`;
   return {
     refusal: sign === undefined || foundAgain ? null : refusalOf(sign, genesis.params.evm?.l1 !== undefined),
     watch(store) {
-      const stop = store.subscribe(({ record }) => {
-        if (record === null) return;
+      let isAgeDue = sign === undefined;
+      const stop = store.subscribe(({ record, acknowledged }) => {
+        if (record === null) {
+          const days = Math.floor((Date.now() - genesis.genesisTimeMs) / DAY_MS);
+          // The server sends a draft only if its room has no table.
+          if (!isAgeDue || acknowledged === null || days < 1) return;
+          isAgeDue = false;
+          return warn("old-genesis", ageWarning(days));
+        }
         stop();
-        mark(inFolder, text);
-        if (genesisPath === undefined || beside.filter((path) => mark(path, text)).length > 0) return;
+        for (const path of [inFolder, ...files.map(markerOf)]) mark(path, text);
+        if (genesisPath === undefined || files.some((file) => lastsWith(markerOf(file), file))) return;
         warn(
           "founding-unmarked",
-          `the folders of the key file and the genesis file are not writable: copy ${inFolder} into one of them, so that a loss of all stores cannot start a second chain`,
+          `the folders of the key file and the genesis file are read-only or temporary: copy ${inFolder} into one of them, so that a loss of all stores cannot start a second chain`,
         );
       });
     },
   };
 }
 
-/** Empty for a pipe, which has no folder. */
-function folderOf(path: string | undefined): readonly string[] {
+/** The path and the target of its links. Empty for a pipe, which has no folder. */
+function pathsOf(path: string | undefined): readonly string[] {
   try {
-    return path !== undefined && statSync(path).isFile() ? [dirname(realpathSync(path))] : [];
+    return path !== undefined && statSync(path).isFile() ? [path, realpathSync(path)] : [];
   } catch {
     return [];
   }
 }
 
-/** Whether the file exists afterwards. Only its name counts, so an empty file on a full disk will do. */
-function mark(path: string, text: string): boolean {
+/** A marker beside a file that a container mounts singly is on another device, and ends with the container. */
+function lastsWith(marker: string, file: string): boolean {
   try {
-    writeFileSync(path, text, { flag: "wx", mode: FILE_MODE, flush: true });
-    return true;
+    return statSync(marker).dev === statSync(file).dev;
   } catch {
-    return existsSync(path);
+    return false;
   }
 }
+
+/** Only the file's name counts, so an empty file on a full disk will do. */
+function mark(path: string, text: string): void {
+  try {
+    writeFileSync(path, text, { flag: "wx", mode: FILE_MODE, flush: true });
+  } catch {
+    // The file exists, or the folder is read-only.
+  }
+}
+
+const DAY_MS = 86_400_000;
+
+/** A backup of the key from before the founding has no marker. But a first founding may be late too, so age refuses nothing. */
+const ageWarning = (days: number): string =>
+  `this validator signs a genesis that was written ${countOf(days, "day")} ago. If the table has run before, this starts a second chain: stop all validators, and follow "Recover from the loss of a site" in the manual`;
 
 const refusalOf = (sign: string, hasL1: boolean): string =>
   [
