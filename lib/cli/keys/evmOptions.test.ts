@@ -11,6 +11,7 @@ import { createGenesisFile, readGenesisFile } from "@/lib/validator/headless/key
 import { evmRows } from "./evmOptions";
 import { readWanted } from "./genesisOptions";
 import { genesisSummary } from "./genesisSummary";
+import { genesisWarnings } from "./genesisWarnings";
 
 const { validators } = (await lateChain(0, 0)).table.genesis;
 const FOUNDERS = validators.flatMap((each) => ["--validator", `${each.name}=${identityLine(each)}`]);
@@ -94,6 +95,7 @@ test.each([
   [`--evm --fund ${LOW}=0`, "want a positive amount"],
   [`--evm --fund ${LOW}=1 --fund ${LOW}=2`, "repeated"],
   ["--evm --param evm.gasLimit=5", "got evm.gasLimit 5"],
+  ["--evm --param maxDriftMs=3600000", "want at most 60000"],
   ["--evm --param evm.gas=5", "evm.gasLimit"],
 ])("refuses %s", (options, words) => {
   expect(read(options)).toEqual({ ok: false, error: expect.stringContaining(words) });
@@ -122,4 +124,17 @@ test.each([
   [`--evm --l1-chain-id 5 --fund ${LOW}=1`, "from deposits"],
 ])("with a Layer 1, %s is refused", (options, error) => {
   expect(read(options)).toEqual({ ok: false, error: expect.stringContaining(error) });
+});
+
+test.each([
+  ["11155111", []],
+  ["31337 --l1-deadline 600", []],
+  ["11155111 --l1-deadline 600", ["waits for finality"]],
+  ["31337 --l1-deadline 10", ["got roundMs 2000"]],
+  ["31337 --param maxBlockTxs=5", ["got maxBlockTxs 5"]],
+  ["31337 --param evm.workPerSecond=16000000", ["got evm.workPerSecond"]],
+])("P40: --l1-chain-id %s warns of %j", (options, warnings) => {
+  expect(genesisWarnings(pinnedOf(`--evm --l1-chain-id ${options}`), {})).toEqual(
+    warnings.map((words) => expect.stringContaining(words)),
+  );
 });

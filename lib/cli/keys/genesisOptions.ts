@@ -8,6 +8,7 @@ import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
 import { supplyOf } from "@/lib/protocol/chain/evmAlloc";
 import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, type EvmParams, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
+import { driftFault } from "@/lib/protocol/chain/harm";
 import { parseIdentity, readSigningKey } from "@/lib/protocol/chain/identityLine";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import { EVM_DEDUP_WINDOW, type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
@@ -127,7 +128,7 @@ function pinnedOf(
     genesisTimeMs: Date.now(),
     validators,
   };
-  const fault = genesisFault(genesis);
+  const fault = genesisFault(genesis) ?? driftFault(genesis.params);
   if (fault !== undefined)
     return err(inherited ? `${fault}; with --from, the old table's parameters are the defaults` : fault);
   return ok({ genesis, api: values.api ?? false, alloc: allocated?.alloc });

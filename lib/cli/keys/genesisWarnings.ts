@@ -1,11 +1,13 @@
 /** What the founders must know about a genesis file, and would overlook in its summary. */
 import { checksum } from "ox/Address";
 import { countOf } from "@/lib/base/words";
+import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import type { Snapshot } from "@/lib/cli/snapshot/verify";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { EVM_RULES_RANGES, type EvmParams } from "@/lib/protocol/chain/evmParams";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import { harmIn } from "@/lib/protocol/chain/harm";
 import type { GenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 import type { Allocated } from "./allocFile";
 
@@ -48,6 +50,8 @@ export function genesisWarnings(
   const known = PUBLIC_ACCOUNTS.filter((address) => present.has(address.toLowerCase()));
   const keyed = (allocated?.keyed ?? []).map((key) => checksum(`0x${key.replace(/^0x/i, "").toLowerCase()}`));
   return [
+    harmIn(genesis.params) ?? false,
+    deadlineWarning(evm),
     known.length > 0 &&
       `the chain has ${countOf(known.length, "development account")} whose private keys are public, so any client can take their ether and use their rights in contracts: ${known.join(", ")}`,
     keyed.length > 0 && `the file of --alloc holds private keys, so its readers control ${keyed.join(", ")}`,
@@ -56,6 +60,17 @@ export function genesisWarnings(
       `the new table continues after Ethereum block ${snapshot.certificate.state.blockNumber} of ${new Date(snapshot.certificate.state.timestampMs).toJSON()}, and lacks every later transaction of the old table, even a final one`,
   ].flatMap((text) => (text === false ? [] : [`Warning: ${text}.`]));
 }
+
+/** The practice L1, `geth --dev` and anvil, whose blocks are final within seconds. */
+const LOCAL_L1S: readonly number[] = [PRACTICE_L1.chainId, 1_337, 31_337];
+/** A public L1 takes up to 20 minutes to finalize a deposit, and longer when it has trouble. */
+const PUBLIC_DEADLINE_SECONDS_MIN = 3_600;
+
+const deadlineWarning = ({ l1 }: EvmParams): string | false =>
+  l1 !== undefined &&
+  !LOCAL_L1S.includes(l1.chainId) &&
+  l1.deadlineSeconds < PUBLIC_DEADLINE_SECONDS_MIN &&
+  `a deadline of ${l1.deadlineSeconds} s is too short for a public Layer 1: a deposit can miss it while it waits for finality, and any account can then freeze the portal permanently`;
 
 /** The file's ID is not the default, because a transaction that was signed for the file's chain would then be valid here too. */
 function chainIdWarning(ofFile: string, networkId: string, evm: EvmParams): string | false {

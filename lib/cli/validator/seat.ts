@@ -19,6 +19,7 @@ import { fillingGap } from "./continuity";
 import { ignoringAbsentServer } from "./defaultServer";
 import { keepExecutor } from "./execution";
 import { checkFounding } from "./founded";
+import { harmWarning } from "./harm";
 import { keepWarning } from "./keep";
 import { checkEndpoint } from "./l1";
 import type { Monitor } from "./monitor";
@@ -65,8 +66,9 @@ export function runSeat(wanted: Wanted, restart: Restart | null, tell: Tell, lin
     void gap(event);
     if (event.event === "failed" && event.code === "halted") watch?.noteFork(event.detail);
     if (event.event === "failed") end(1);
-    const warning = keepWarning(event, wanted.keep, headless ? paramsIn(headless.session.store.getState()) : undefined);
-    if (warning) take(warning);
+    const params = headless ? paramsIn(headless.session.store.getState()) : undefined;
+    for (const warning of [keepWarning(event, wanted.keep, params), harmWarning(event, params)])
+      if (warning) take(warning);
   }
 
   /** Listens first, so that a port that is in use ends the command before it takes a seat. */

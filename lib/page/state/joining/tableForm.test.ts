@@ -85,6 +85,11 @@ describe("starting a table", () => {
   ])("P2 for %i seats: %s", (seats, words) => expect(quorumSentence(seats)).toBe(words));
 });
 
+test("P40: only a table with an Ethereum chain refuses an hour of clock drift", () => {
+  const faultOf = (ethereum: boolean) => faultsOf(form({ ethereum, overrides: { maxDriftMs: "3600000" } })).together;
+  expect([faultOf(false), faultOf(true)]).toEqual([undefined, expect.stringContaining("at most 60000")]);
+});
+
 test("a table that settles has no faucet, and a deadline that outlasts its rounds", () => {
   const evmOf = (preset: "live" | "whitepaper") =>
     paramsOf({ ...emptyForm, preset, ethereum: true, settles: true }).evm;

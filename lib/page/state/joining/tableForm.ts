@@ -4,6 +4,7 @@ import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
+import { driftFault } from "@/lib/protocol/chain/harm";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import {
   DEDUP_WINDOW_RANGE,
@@ -156,7 +157,8 @@ export function faultsOf(form: TableForm): FormFaults {
     return isFine ? [] : [[name, `A whole number from ${min} to ${max} ${unit}.`] as const];
   });
   const seatsFine = Number.isInteger(form.seats) && form.seats >= 1 && form.seats <= SEAT_CHOICES_MAX;
-  const together = outOfRange.length === 0 && seatsFine ? paramsFault(params, form.seats) : undefined;
+  const together =
+    outOfRange.length === 0 && seatsFine ? (paramsFault(params, form.seats) ?? driftFault(params)) : undefined;
   const called = tidyName(form.name);
   const name = called === "" ? undefined : nameFault(called);
   return {
