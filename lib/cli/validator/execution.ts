@@ -133,8 +133,11 @@ function read(state: State): Execution {
   const { tip, seat } = session.store.getState().view;
   const bridge = thread?.status()?.bridge;
   // A script that restarts validators in turn must not go on before the endpoint has answered.
-  const awaitsPortal = seat !== null && bridge?.portal && !bridge.isFrozen && newestOutput === undefined;
-  const unread = bridge && (l1Fault === undefined || awaitsPortal) ? "the endpoint has not answered yet" : null;
+  const awaitsPortal = seat !== null && !bridge?.isFrozen && newestOutput === undefined;
+  const awaited = bridge?.portal
+    ? "the endpoint has not answered yet"
+    : "the first committee has not named the portal yet";
+  const unread = bridge && (l1Fault === undefined || awaitsPortal) ? awaited : null;
   const own = seat === null ? undefined : bridge?.seats[seat];
   const certified = bridge?.certified.at(-1)?.output.number ?? 0;
   return {

@@ -8,6 +8,7 @@ import { clockAheadMs, isDiskFull, missingIn, NO_VITALS, type Vitals, whyNotRead
 import { DUTIES, executing, IN_CONFLICT, STUCK, vitalsAfter } from "./testing";
 
 const WELL = vitalsAfter([]);
+const lateWithOutput = (lateMs: number) => executing({}, { ...IN_CONFLICT.execution, lateMs });
 const { params } = tableOf();
 const inMode = (mode: Mode): Vitals => vitalsAfter([], { mode });
 const observer = (why: Extract<Mode, { type: "observing" }>["why"]): Vitals =>
@@ -81,6 +82,7 @@ test.each<[string, Vitals, string]>([
   ["has not seen an output on its Layer 1 for an hour", settling(3_600_000), "l1-behind"],
   ["has not seen an output for half of a short deadline", settling(31_000, { deadlineSeconds: 60 }), "l1-behind"],
   ["lacks the portal's newest output", IN_CONFLICT, "portal-conflict"],
+  ["has yet to execute the portal's newest output", lateWithOutput(4_000), "executor-behind"],
   ["has a frozen portal", settling(3_600_000, { isFrozen: true }), "portal-frozen"],
   ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
 ])("a process that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));

@@ -130,6 +130,8 @@ const ANSWERS_LATE_BLOCKS = 32;
 
 /** Far more than the heaviest Ethereum block takes. */
 const EXECUTION_LATE_MS = 30_000;
+/** B4: an executor that is this late can lack an output that its own chain has made since. */
+const OUTPUT_LATE_MS = 1_000;
 
 /** Each check returns a sentence, or false if it finds nothing wrong. */
 const CHECKS = {
@@ -175,9 +177,10 @@ const CHECKS = {
   "executor-behind": ({ execution }) =>
     execution !== null &&
     isLoaded(execution) &&
-    execution.lateMs > EXECUTION_LATE_MS &&
+    execution.lateMs > (conflictIn(execution) === null ? EXECUTION_LATE_MS : OUTPUT_LATE_MS) &&
     `the Ethereum chain's executor is ${Math.round(execution.lateMs / 1_000)} s behind the table`,
-  "portal-conflict"({ execution }) {
+  "portal-conflict"({ execution, view }) {
+    if (view.behindBy > 0 || (execution?.lateMs ?? 0) > OUTPUT_LATE_MS) return false;
     const conflict = conflictIn(execution);
     return conflict !== null && `${conflict}, so this validator signs no output and reports no deposit`;
   },

@@ -112,6 +112,8 @@ export interface RevivalOutlook {
   readonly warning: string | null;
 }
 
+const BRIDGE_ENDS = " If the portal has an output of a lost block, the bridge ends permanently.";
+
 export function revivalOutlook(
   table: TableView,
   { tip, agenda }: Pick<View, "tip" | "agenda">,
@@ -130,6 +132,6 @@ export function revivalOutlook(
     warning:
       survivors.length >= survivorsNeeded
         ? null
-        : `Warning: only ${survivors.length} of the ${survivorsNeeded} stores that guarantee every final block ${survivors.length === 1 ? "takes" : "take"} part. Final blocks after block ${tip.height} may be lost. First connect every gateway and observer that has newer blocks.`,
+        : `Warning: only ${survivors.length} of the ${survivorsNeeded} stores that guarantee every final block ${survivors.length === 1 ? "takes" : "take"} part. Final blocks after block ${tip.height} may be lost. First connect every gateway and observer that has newer blocks.${table.params.evm?.l1 ? BRIDGE_ENDS : ""}`,
   };
 }
