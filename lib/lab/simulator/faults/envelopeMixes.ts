@@ -3,7 +3,7 @@
  * leaves, and the limit of 256 heights. They take three to ten times as long as other runs with envelopes, so they get few of the seeds.
  */
 import { SUBMITTER_KEY } from "@/lib/lab/simulator/hosts/submitters";
-import type { Dials, EnvelopeDials, Weakness } from "@/lib/lab/simulator/world/dials";
+import { calmDials, type Dials, type EnvelopeDials, type Weakness } from "@/lib/lab/simulator/world/dials";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
 import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
@@ -15,6 +15,7 @@ import { version3, windowDials } from "./windowSwarm";
 /** Null unless the seed is that of a mixed run. */
 export function mixedDials(seed: number, seats = 4): Dials | null {
   const random = randomStream(seed, "envelope mix");
+  if (seed % 40 === 38) return withSkippedBlocks(random, windowDials(seed, seats));
   if (seed % 10 === 8) return withPruning(random, windowDials(seed, seats));
   if (seed % 20 === 12) return withLeavingLiar(random, seed, seats);
   if (seed % 20 === 16) return withOutlines(random, historyDials(seed, seats));
@@ -43,6 +44,20 @@ function withEnvelopes(random: Random, dials: Dials, more: Partial<EnvelopeDials
 
 const withPruning = (random: Random, dials: Dials): Dials =>
   withEnvelopes(random, { ...dials, chaosMs: 1_000 * integer(random, 8, 16) }, {});
+
+/**
+ * S19: a validator skips blocks that may have envelopes, but have none, so they must not hold back its pruning after the backfill.
+ * The run has no other fault, because a restart or an anchor would end the wait.
+ */
+function withSkippedBlocks(random: Random, { seats, variant, params, window }: Dials): Dials {
+  const chaosMs = 10_000;
+  const skipping = window && {
+    window: { ...window, keep: [32], keepForMs: 0, farBehind: 2, burstMax: 8, faultEveryMs: 1e9, crashAtWrite: 0 },
+  };
+  const calm = { ...calmDials(seats, { ...params, dedupWindow: 32 }), ...skipping, variant, observers: 2, chaosMs };
+  const absence = { seat: integer(random, 0, 3), atMs: 500, forMs: integer(random, 1_500, 3_500) };
+  return withEnvelopes(random, calm, { count: 0, absence });
+}
 
 /** One validator is away for long enough to skip blocks with envelopes. */
 function withOutlines(random: Random, { history, ...dials }: Dials): Dials {

@@ -18,9 +18,16 @@ const RESTLESS_MS = 200;
 const isLying = ({ dials, operators }: World, { index }: Host): boolean =>
   operators.hasFailed && dials.amendments?.loss?.liar?.seat === index;
 
-/** Withholds the liar's true standings once the stores are lost. Null for any other act. */
-export const withFalseReport = (world: World, host: Host, act: ImmediateAct): readonly ImmediateAct[] | null =>
-  act.type === "send" && act.message.type === "standing" && isLying(world, host) ? [] : null;
+/**
+ * Withholds the liar's true standings once the stores are lost. Null for any other act. After a partial promise the liar only
+ * claims to vote. Withholding its votes would not do, because it would still pass them on in certificates.
+ */
+export function withFalseReport(world: World, host: Host, act: ImmediateAct): readonly ImmediateAct[] | null {
+  if (act.type !== "send" || !isLying(world, host)) return null;
+  const { type } = act.message;
+  const isSilent = world.dials.amendments?.loss?.liar?.lie === "partial promise" && host.node?.core.revival?.isOpen;
+  return type === "standing" || (isSilent && type !== "hello" && type !== "level") ? [] : null;
+}
 
 /** Called at each click of an operator. */
 export function lieInRevival(world: World): void {
