@@ -127,11 +127,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   {
     name: "old-round header accepted as fresh",
     edits: [
-      edit(
-        "protocol/consensus/proposal",
-        "if (header.round !== proposal.round) return",
-        "if (header.round > proposal.round) return",
-      ),
+      edit("protocol/consensus/proposal", "if (header.round !== proposal.round)", "if (header.round > proposal.round)"),
       edit(
         "protocol/consensus/proposal",
         "if (header.proposer !== proposal.seat) return",
