@@ -27,7 +27,9 @@ test("finds a steady and a stepwise leak, and passes a process whose rise ends",
     stepwise: (count: number) => count % 7 === 0,
     ending: (count: number) => count % 7 === 0 && count < 30,
   }).map(([name, keeps]) => {
-    const child = spawn(process.execPath, ["-e", outputFiles[0]?.text ?? ""], { stdio: [0, 1, 2, "ipc"] });
+    // V8 shrinks the young generation at times of its own. Its untouched pages would then show as a step of off-heap memory.
+    const args = ["--max-semi-space-size=1", "-e", outputFiles[0]?.text ?? ""];
+    const child = spawn(process.execPath, args, { stdio: [0, 1, 2, "ipc"] });
     onTestFinished(() => void child.kill());
     return async (count: number) => {
       child.send(keeps(count));
