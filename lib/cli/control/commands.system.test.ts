@@ -96,7 +96,10 @@ test.each([
     expect(said).toContain("roundtable revive");
   expect(await ask("/metrics")).toMatch(/^roundtable_validator_stuck 1$/m);
 
-  const revive = ["revive", ...absent.map((name) => `--without ${identities.get(name)}`)].join(" ");
+  // With no block left, a revival is a second founding.
+  if (!isSafe) expect((await run(`revive --yes --data ${first}`)).said).toMatch(/^no-chain.*--accept-loss/);
+  const flags = [...absent.map((name) => `--without ${identities.get(name)}`), ...(isSafe ? [] : ["--accept-loss"])];
+  const revive = ["revive", ...flags].join(" ");
   const { height } = await list(first);
   const declined = await run(`${revive} --data ${first}`);
   expect(declined).toMatchObject({
