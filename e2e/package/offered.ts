@@ -33,7 +33,8 @@ export async function expectPastedCommands(shell: Shell, origin: string, context
 
   await must(shell, `npm init --yes && ${install}`);
   writeFileSync(join(shell.folder, "program.mjs"), PROGRAM);
-  expect(await must(shell, `node program.mjs ${origin} ${code}`)).toMatch(/^[0-9a-f]{64}\n$/);
+  const said = await must(shell, `node program.mjs ${origin} ${code}`);
+  expect(said).toMatch(/^[0-9a-f]{64}\nroundtable-sdk: got no network ID .*\n$/);
   await expect.poll(async () => (await ada.status()).final).toBe(2);
   await validator.end("SIGTERM");
   await ada.page.close();
