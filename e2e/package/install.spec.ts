@@ -1,4 +1,5 @@
 /** The package as a file, outside of the sources. Run by `npm test -- package`; from git it is tried by `npm run chaos`. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { test } from "@/e2e/actors";
@@ -42,6 +43,11 @@ test("npm i -g from a checkout's server, on the newest Node; then the commands o
 /** The commands' own tests, on the newest Node too. */
 test("the commands do the same on the newest Node", { tag: "@long" }, async () => {
   const shell = openShell(ROOT, [newestNode()]);
-  const commands = ["address", "arguments", "command", "lines", "start", "submitLines", "validator", "verify"];
-  await must(shell, `node node_modules/vitest/vitest.mjs run ${commands.map((name) => `lib/cli/${name}`).join(" ")}`);
+  // Whole names, because Vitest takes the beginning of a name for every file below a folder of that name too.
+  const tests =
+    `address arguments command.system lines commands/start.system commands/verify.system commands/gateway.system
+    validator/lines validator/options validator/submitLines validator/alloc.system`.split(/\s+/);
+  const files = tests.map((name) => `lib/cli/${name}.test.ts`);
+  expect(files.filter((file) => !existsSync(join(ROOT, file)))).toEqual([]);
+  await must(shell, `node node_modules/vitest/vitest.mjs run ${files.join(" ")}`);
 });
