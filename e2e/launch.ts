@@ -23,7 +23,9 @@ const PLAYWRIGHT = [
   "PreconnectToSearch",
 ];
 
+/** `ROUNDTABLE_E2E_BROWSER` can name another Chromium, such as its headless shell, which opens a tab with less CPU time. */
 export async function launchOptions(): Promise<BrowserLaunch> {
-  const { executablePath, args } = await findBrowser();
+  const { executablePath: found, args } = await findBrowser();
+  const executablePath = process.env.ROUNDTABLE_E2E_BROWSER || found;
   return { executablePath, args: [...args, `--disable-features=${[...PLAYWRIGHT, ...ADDRESS_BAR, SPARE_RENDERER]}`] };
 }

@@ -71,16 +71,16 @@ const OPTIONAL: readonly Step[] = [
   { name: "affected", run: () => vitest(["fast"], ...affectedTests()) },
   { name: "sim", run: () => runScript("tools/commands/sim.ts") },
   {
+    name: "kills",
+    run: () => playwright("--config=playwright.chaos.config.ts", ...PARALLEL, ...KILLS, ...OLDER_PROGRAMS),
+  },
+  {
     name: "system",
     run: () =>
       both(
-        () => vitest(["slow", "system"]),
         () => playwright("--project=package", "--project=tabs"),
+        () => vitest(["slow", "system"]),
       ),
-  },
-  {
-    name: "kills",
-    run: () => playwright("--config=playwright.chaos.config.ts", ...PARALLEL, ...KILLS, ...OLDER_PROGRAMS),
   },
   { name: "e2e", run: () => playwright("--grep-invert", "@long") },
   { name: "package", run: () => playwright("--project=package") },
