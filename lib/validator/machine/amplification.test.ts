@@ -10,6 +10,7 @@ import type { WireMessage } from "@/lib/protocol/wire/message";
 import { admit } from "./admit";
 import { FORWARD_RATE } from "./mempool/spreading";
 import type { NodeEffect } from "./state/effect";
+import { VOUCH_NEWS_RATE } from "./state/requestState";
 import { RELAY_RATE } from "./state/seatingState";
 import { txOf } from "./testing/testChain";
 import { createTestNode, sentTo, type TestNode } from "./testing/testNode";
@@ -57,6 +58,17 @@ test("P23: a validator's vouch greets only the peer that could not read before",
   const seated = validator.table.validators.map(({ signingKey }) => signingKey);
   const effects = [[GUEST_KEY], seated, []].flatMap((vouched) => validator.hear(0, { ...standing, vouched }));
   expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
+});
+
+test("P23: an operator who vouches in a loop causes a few standings, and the peers still learn the last vouch", () => {
+  const validator = linkedValidator();
+  const keys = Array.from({ length: 40 }, (_, at) => at.toString(16).padStart(64, "0") as PublicKey);
+  const standingsIn = (effects: readonly NodeEffect[]) =>
+    sentTo(effects, BYSTANDER).filter(({ type }) => type === "standing");
+  const effects = keys.flatMap((key) => validator.dispatch({ type: "vouch", key, seat: 3 }));
+  expect(standingsIn(effects)).toHaveLength(1 + VOUCH_NEWS_RATE.burst);
+  validator.wait(1_000);
+  expect(standingsIn(validator.hear(0, LEVEL))).toMatchObject([{ vouched: keys.slice(-1) }]);
 });
 
 test("P23: a peer that connects again for each seat request gets no more of them passed on", () => {

@@ -1,6 +1,7 @@
 /** P41: takes, stores and expires the operator's requests, and exchanges standings with the peers. */
 
 import type { PeerId } from "@/lib/base/peer";
+import { spend, tokensAt } from "@/lib/base/tokenBucket";
 import { MOTIONS_MAX, type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
 import { replaces } from "@/lib/protocol/chain/subjects";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
@@ -13,6 +14,7 @@ import {
   requestIdOf,
   requestsOf,
   scopeAfter,
+  VOUCH_NEWS_RATE,
   vouchedKeys,
 } from "@/lib/validator/machine/state/requestState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -67,15 +69,32 @@ export function pumpRequests(context: Context, hasMoved: boolean): void {
   const { lostUntil = 0, bound = null } = requests.told ?? {};
   const isFloorNews = lostUntilOf(node) !== lostUntil || boundOf(node) !== bound;
   if (hasMoved || requests.isStirred) pumpMotions(context);
-  if (!requests.isStirred && !isFloorNews) return;
+  if (!requests.isStirred && !isFloorNews) return requests.isVouchHeld ? announceStanding(context) : undefined;
   requests.isStirred = false;
   if (requests.isChanged) store(context, promise);
-  const standing = standingOf(node);
-  const isNews = JSON.stringify(standing) !== JSON.stringify(requests.told);
-  if (isNews && (requests.told !== null || !isBlank(standing))) tellStanding(context, neighbours(context));
-  if (requests.told !== null || !isBlank(standing)) requests.told = standing;
+  announceStanding(context);
   tellStandIns(context);
 }
+
+/** Sends a changed standing. If only its vouches have changed, and too often, a later input sends it. */
+function announceStanding(context: Context): void {
+  const { node, now } = context;
+  const { requests } = node.seating;
+  const { told, vouchNews } = requests;
+  const standing = standingOf(node);
+  // A peer that has linked meanwhile knows the held vouches, so even a return to the earlier ones is news.
+  if (!requests.isVouchHeld && (told === null ? isBlank(standing) : isSame(standing, told))) return;
+  requests.isVouchHeld = false;
+  if (told !== null && isSame({ ...standing, vouched: told.vouched }, told)) {
+    requests.isVouchHeld = tokensAt(vouchNews, VOUCH_NEWS_RATE, now.monotonicMs) < 1;
+    if (requests.isVouchHeld) return;
+    spend(vouchNews, VOUCH_NEWS_RATE, 1, now.monotonicMs);
+  }
+  tellStanding(context, neighbours(context));
+  requests.told = standing;
+}
+
+const isSame = (a: Standing, b: Standing | undefined): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 /** @param promise shares the write, so that no restart finds a revival beside the report of another one */
 function store({ node, now, out }: Context, promise: WriteBatch | undefined): void {
@@ -166,7 +185,7 @@ export function repeatStanding(context: Context): void {
 export function onStanding(context: Context, from: PeerId, standing: Standing): void {
   const { node } = context;
   const peer = node.peers.get(from);
-  if (peer === undefined || JSON.stringify(standing) === JSON.stringify(peer.standing)) return;
+  if (peer === undefined || isSame(standing, peer.standing)) return;
   const hasVouched = standing.vouched.some((key) => !peer.standing?.vouched.includes(key));
   const shutOut = hasVouched ? neighbours(context).filter((id) => !mayRead(node, node.peers.get(id))) : [];
   peer.standing = standing;

@@ -1,4 +1,5 @@
 /** P41, P43: the operator's motions and revival, and what all requests share: their expiry and their record in the store. */
+import { fullBucket, type TokenBucket, type TokenRate } from "@/lib/base/tokenBucket";
 import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { ChangeId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Approval, TableChange, VouchScope } from "@/lib/protocol/chain/seatChange";
@@ -22,6 +23,10 @@ export interface Requests {
   writes: number;
   /** What the peers were told last. */
   told: Standing | null;
+  /** Limits the standings that differ only in their vouches to {@link VOUCH_NEWS_RATE}. */
+  readonly vouchNews: TokenBucket;
+  /** True while such a standing waits for that limit. */
+  isVouchHeld: boolean;
   /** True if a request, a peer or a peer's standing has changed during this input. */
   isStirred: boolean;
 }
@@ -52,6 +57,9 @@ export interface Ballot {
   lookedAt: Height | null;
 }
 
+/** P23: a changed standing costs 51 messages at each peer, so a script that vouches in a loop would delay this validator's votes. */
+export const VOUCH_NEWS_RATE: TokenRate = { burst: 8, perSecond: 1 };
+
 export const createRequests = (release: string): Requests => ({
   release,
   motions: new Map(),
@@ -62,6 +70,8 @@ export const createRequests = (release: string): Requests => ({
   isChanged: false,
   writes: 0,
   told: null,
+  vouchNews: fullBucket(),
+  isVouchHeld: false,
   isStirred: false,
 });
 
