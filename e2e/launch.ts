@@ -24,8 +24,8 @@ const PLAYWRIGHT = [
 ];
 
 /** `ROUNDTABLE_E2E_BROWSER` can name another Chromium, such as its headless shell, which opens a tab with less CPU time. */
-export async function launchOptions(): Promise<BrowserLaunch> {
+export async function launchOptions(other = process.env.ROUNDTABLE_E2E_BROWSER): Promise<BrowserLaunch> {
   const { executablePath: found, args } = await findBrowser();
-  const executablePath = process.env.ROUNDTABLE_E2E_BROWSER || found;
+  const executablePath = other || found;
   return { executablePath, args: [...args, `--disable-features=${[...PLAYWRIGHT, ...ADDRESS_BAR, SPARE_RENDERER]}`] };
 }

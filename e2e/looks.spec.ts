@@ -7,6 +7,7 @@ import { resolve } from "node:path";
 import { test as base, chromium, expect, type Page } from "@playwright/test";
 import { findBrowser } from "@/tools/browser/browser";
 import { openView } from "./actors";
+import { launchOptions } from "./launch";
 import { differenceTo, takeLook } from "./thumbnail";
 
 /** Parts of a picture: below are a browser's own ways with letters, above is a panel that is not there. */
@@ -33,6 +34,9 @@ const test = base.extend({
     await context.close();
   },
 });
+
+// The known pictures are of the full browser, and the headless shell draws letters differently.
+test.use({ launchOptions: await launchOptions("") });
 
 async function expectLook(page: Page, [name, size, colorScheme]: Look): Promise<void> {
   await page.setViewportSize(size);
