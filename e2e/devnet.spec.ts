@@ -29,8 +29,13 @@ const test = base.extend<{ start: (args: readonly string[], env?: object) => Dev
         ready: () => devnet.line(/\/control=/).then(() => devnet.out.join("\n")),
         /** Also waits for both children of the devnet. */
         async end(signal) {
-          const children = childrenOf(devnet.pid);
-          expect(children).toHaveLength(2);
+          // Native WebRTC can crash when a tab closes its links, and the devnet then restarts that child.
+          let children: number[] = [];
+          function look(): number[] {
+            children = childrenOf(devnet.pid);
+            return children;
+          }
+          await expect.poll(look, devnet.err.join("\n")).toHaveLength(2);
           const ended = devnet.end(signal);
           await expect.poll(() => children.filter(PROCESSES.isRunning)).toEqual([]);
           return ended;

@@ -9,7 +9,7 @@ import { type Headless, type HeadlessOptions, openHeadless } from "@/lib/validat
 import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import type { Seats } from "@/lib/validator/session/seatsApi";
-import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
+import { startPeer } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
 import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { serveSignaling } from "./testing/signalingServer";
@@ -36,9 +36,10 @@ async function start(name: string, options: Partial<HeadlessOptions> = {}): Prom
   return opened.value;
 }
 
+/** Supervised, because the validators close these links, and native WebRTC can crash if that happens during a send. */
 function run(command: "validator" | "gateway", name: string, ...args: string[]) {
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;
-  return startPeer(workspace, command, name, ["--room", link, ...args], { env: UNSUPERVISED, stderr: "keep" });
+  return startPeer(workspace, command, name, ["--room", link, ...args], { stderr: "keep" });
 }
 
 async function keyFile(name: string) {
