@@ -19,23 +19,40 @@ process.on("message", (keeps) => {
   process.send(usage());
 });`;
 
-test("finds a steady and a stepwise leak, and passes a process whose rise ends", { timeout: 120_000 }, async () => {
+/** A process of its own, because the garbage that other tests leave would hide the leak. */
+function startProbed(): (keeps: boolean) => Promise<Usage> {
   const stdin = { contents: PROGRAM, resolveDir: import.meta.dirname };
   const { outputFiles } = buildSync({ stdin, bundle: true, write: false, platform: "node" });
+  // V8 shrinks the young generation at times of its own. Its untouched pages would then show as a step of off-heap memory.
+  const args = ["--max-semi-space-size=1", "-e", outputFiles[0]?.text ?? ""];
+  const child = spawn(process.execPath, args, { stdio: [0, 1, 2, "ipc"] });
+  onTestFinished(() => void child.kill());
+  return async (keeps) => {
+    child.send(keeps);
+    return (await once(child, "message"))[0];
+  };
+}
+
+test("a planted leak of native memory counts as off-heap memory, and not as mapped files", async () => {
+  const offHeap = ({ rssBytes, mappedBytes, heldBytes }: Usage): number => rssBytes - mappedBytes - heldBytes;
+  const usage = startProbed();
+  const before = await usage(false);
+  for (let count = 1; count < 5; count++) await usage(true);
+  const after = await usage(true);
+  const halfOfLeakBytes = (5 * 12e6) / 2;
+  expect(offHeap(after) - offHeap(before)).toBeGreaterThan(halfOfLeakBytes);
+  expect(after.mappedBytes - before.mappedBytes).toBeLessThan(halfOfLeakBytes);
+  if (process.platform === "linux") expect(after.mappedBytes).toBeGreaterThan(0);
+});
+
+test("finds a steady and a stepwise leak, and passes a process whose rise ends", { timeout: 120_000 }, async () => {
   const processes = Object.entries({
     steady: (count: number) => count % 4 === 0,
     stepwise: (count: number) => count % 7 === 0,
     ending: (count: number) => count % 7 === 0 && count < 30,
   }).map(([name, keeps]) => {
-    // V8 shrinks the young generation at times of its own. Its untouched pages would then show as a step of off-heap memory.
-    const args = ["--max-semi-space-size=1", "-e", outputFiles[0]?.text ?? ""];
-    const child = spawn(process.execPath, args, { stdio: [0, 1, 2, "ipc"] });
-    onTestFinished(() => void child.kill());
-    return async (count: number) => {
-      child.send(keeps(count));
-      const [usage] = await once(child, "message");
-      return [name, sampleOf(usage as Usage) as Sample] as const;
-    };
+    const usage = startProbed();
+    return async (count: number) => [name, sampleOf(await usage(keeps(count))) as Sample] as const;
   });
   const extensions: string[] = [];
   const { leaks } = await findLeaks({
