@@ -115,7 +115,7 @@ function readPlan(args: readonly string[]): Result<Plan, string> {
 }
 
 async function test({ steps, maySkip }: Plan): Promise<number> {
-  const isListed = ({ type, file }: Remark): boolean => type === "retried" || !(maySkip || NEEDS_VECTORS.test(file));
+  const isListed = ({ type, file }: Remark): boolean => type !== "skipped" || !(maySkip || NEEDS_VECTORS.test(file));
   const rows: string[] = [];
   const remarks: Remark[] = [];
   let code = 0;

@@ -1,4 +1,4 @@
-/** A Playwright reporter for the files' times, and the skipped and retried tests. */
+/** A Playwright reporter for the files' times, and the failed, skipped and retried tests. */
 import { relative } from "node:path";
 import type { FullConfig, Reporter, Suite, TestCase, TestResult } from "playwright/types/testReporter";
 import { ROOT } from "@/lib/cli/tools";
@@ -22,6 +22,8 @@ export default class implements Reporter {
     printTimes(this.times);
     for (const test of this.suite?.allTests() ?? []) {
       const where = { file: relative(ROOT, test.location.file), test: test.title };
+      const error = test.results.at(-1)?.error?.message;
+      if (test.outcome() === "unexpected") addRemarks([{ type: "failed", ...where, error }]);
       if (test.outcome() === "skipped") addRemarks([{ type: "skipped", ...where }]);
       if (test.outcome() === "flaky") addRemarks([{ type: "retried", ...where }]);
     }

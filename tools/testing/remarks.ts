@@ -1,19 +1,22 @@
-/** The tests that were skipped or retried. The test runners append them to a file, and `npm test` lists them at its end. */
+/** The tests that failed, or were skipped or retried. The test runners append them to a file, and `npm test` lists them at its end. */
 import { appendFileSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
 
 export interface Remark {
-  readonly type: "skipped" | "retried";
+  readonly type: "failed" | "skipped" | "retried";
   readonly file: string;
   readonly test: string;
+  /** A failure's message. */
+  readonly error?: string | undefined;
 }
 
 const FILE = resolve(ROOT, ".cache/test-remarks.ndjson");
 /** `.ci/run` calls several commands, so it collects the retried tests in this file and lists them itself. */
 const RETRIED = process.env.RETRIED_TESTS;
 
-export const lineOf = ({ type, file, test }: Remark): string => `${type}: ${file}: ${test}`;
+export const lineOf = ({ type, file, test, error }: Remark): string =>
+  `${type}: ${file}: ${test}${error ? `\n    ${error.split("\n")[0]}` : ""}`;
 
 export function addRemarks(remarks: readonly Remark[]): void {
   mkdirSync(dirname(FILE), { recursive: true });
