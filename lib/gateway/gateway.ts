@@ -19,6 +19,7 @@ import { createMetrics } from "./metrics";
 import { openObserverSession } from "./observerSession";
 import { createLimits } from "./server/limits";
 import { type GatewayServer, listen } from "./server/server";
+import { createStandby } from "./server/standby";
 import type { Settings } from "./settings";
 import { tablesIn } from "./tableFolder";
 
@@ -73,7 +74,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   makeFolder(folder);
   // SQLite would only say that it cannot open its file.
   accessSync(folder, constants.W_OK);
-  const archive = await openArchive(folder, settings.databaseUrl);
+  const standby = createStandby(settings);
+  const archive = await openArchive(folder, settings.databaseUrl, { onWait: standby.start }).finally(standby.stop);
   const hasMoved = settings.databaseUrl !== undefined && existsSync(join(folder, ARCHIVE_FILE));
   // If that file is damaged, the observers download the bodies that they lack.
   const formerArchive = hasMoved ? await openArchive(folder, undefined).catch(() => undefined) : undefined;

@@ -41,10 +41,10 @@ export async function openArchive(
   folder: string,
   url: string | undefined,
   // biome-ignore lint/suspicious/noConsole: the command directs the console to its log (lib/cli/log.ts).
-  { log = (line) => console.warn(line), timing = TIMING }: Partial<StorageOptions> = {},
+  { log = (line) => console.warn(line), timing = TIMING, onWait }: Partial<StorageOptions> = {},
 ): Promise<Archive> {
   const storage = await (url === undefined
-    ? openSqlite(resolve(folder, ARCHIVE_FILE), { log, timing })
+    ? openSqlite(resolve(folder, ARCHIVE_FILE), { log, timing, onWait })
     : openShared(url, { log, timing }));
   const { database } = storage;
   return {

@@ -9,7 +9,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { Result } from "@/lib/base/result";
 import { closeWhole } from "@/lib/gateway/closeWhole";
 import { codeIn, messageIn } from "@/lib/network/postgres/faults";
-import { DatabaseFault, type DatabaseHealth, type Trouble } from "@/lib/network/postgres/health";
+import { DatabaseFault, type DatabaseHealth, type DatabaseStatus, type Trouble } from "@/lib/network/postgres/health";
 import { createHealth, openPostgres, type Schema, type Timing, untilAvailable } from "@/lib/network/postgres/postgres";
 import { refuseNewer } from "@/lib/validator/storage/format";
 
@@ -82,6 +82,8 @@ export interface StorageOptions {
   /** Takes a line about each change of the database's state. */
   readonly log: (line: string) => void;
   readonly timing: Timing;
+  /** Called before each retry while a SQLite file cannot be opened yet. */
+  readonly onWait?: ((status: DatabaseStatus) => void) | undefined;
 }
 
 /** The highest `user_version` that this release reads. Releases up to 1.2.0 ignore it. */
@@ -95,16 +97,19 @@ const SQLITE_BUSY_MS = 500;
  * @param path of a file, made if it is missing
  * @throws if the file cannot be used
  */
-export async function openSqlite(path: string, { log, timing }: StorageOptions): Promise<Storage> {
+export async function openSqlite(path: string, { log, timing, onWait }: StorageOptions): Promise<Storage> {
   const file = new Sqlite(path);
   const health = createHealth(log, timing);
   let isOpen = false;
   const watched = withFaults(file, (fault) => (isOpen ? health.note(fault) : undefined));
   const database = new Kysely<ArchiveTables>({ dialect: new SqliteDialect({ database: watched }) });
   async function prepare(): Promise<void> {
+    if (health.state !== "ok") onWait?.(health);
     // Another process may have locked the file.
     await sql.raw(`pragma busy_timeout = ${SQLITE_BUSY_MS}`).execute(database);
-    const { rows } = await sql<{ user_version: number }>`pragma user_version`.execute(database);
+    const { rows } = await database
+      .transaction()
+      .execute((locked) => sql<{ user_version: number }>`pragma user_version`.execute(locked));
     refuseNewer(rows[0]?.user_version ?? 0, ARCHIVE_FORMAT);
     // A power cut may take the last blocks, which the follower then copies again. The file itself stays whole.
     await sql`pragma journal_mode = WAL`.execute(database);
@@ -144,6 +149,8 @@ const SQLITE_TROUBLES: readonly (readonly [RegExp, Trouble])[] = [
 ];
 
 const WRITES = /^(insert|update|delete) /;
+/** Statements that may find the file locked, and therefore run through `exec` (see `locked`). */
+const UNPREPARED = /^(begin$|create |pragma \w+ = )/;
 /** Statements that stay prepared. The archive has far fewer texts than this limit. */
 const PREPARED = { pattern: /^(select|insert) /, max: 256 };
 
@@ -185,10 +192,10 @@ function withFaults(file: Sqlite.Database, onFault: (fault: DatabaseFault) => vo
     const isWrite = WRITES.test(text);
     const step = <T>(work: () => T): T => watch(() => (isWrite ? locked(work) : work()));
     return {
-      reader: statement.reader,
+      reader: statement.reader && !UNPREPARED.test(text),
       all: (parameters) => step(() => statement.all(parameters)),
       run(parameters) {
-        if (text !== "begin" && !text.startsWith("create ")) return step(() => statement.run(parameters));
+        if (!UNPREPARED.test(text)) return step(() => statement.run(parameters));
         watch(() => file.exec(text === "begin" ? "begin immediate" : text));
         return { changes: 0, lastInsertRowid: 0 };
       },

@@ -1,0 +1,38 @@
+/** Answers on the gateway's port while the archive cannot be opened, so that a full disk does not fail the liveness check. */
+import { createServer, type Server } from "node:http";
+import { VERSION } from "@/lib/base/version";
+import { databaseRefusal } from "@/lib/gateway/responses";
+import type { Settings } from "@/lib/gateway/settings";
+import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
+import { type DatabaseStatus, databaseMetrics, healthOf } from "@/lib/network/postgres/health";
+import { BASE_PATH, jsonReply, problemReply, type Reply, UNCACHED } from "./endpoint";
+
+export interface Standby {
+  /** Does nothing if it has started already. */
+  start(status: DatabaseStatus): void;
+  /** Resolves when the port is free. */
+  stop(): Promise<void>;
+}
+
+export function createStandby({ port, host }: Pick<Settings, "port" | "host">): Standby {
+  let server: Server | undefined;
+  return {
+    start(status) {
+      server ??= createServer(FRONT_OPTIONS, ({ url = "" }, response) => {
+        const reply = replyTo(url.split("?")[0], status);
+        response.writeHead(reply.status, { ...reply.headers, connection: "close" }).end(reply.text);
+      })
+        // The real server reports a port that cannot be used.
+        .on("error", () => undefined)
+        .listen(port, host);
+    },
+    stop: () => new Promise((done) => (server ? server.close(() => done()).closeAllConnections() : done())),
+  };
+}
+
+function replyTo(path: string | undefined, status: DatabaseStatus): Reply {
+  if (path === `${BASE_PATH}/health`) return jsonReply({ ...healthOf(status), version: VERSION, tables: 0 });
+  if (path === "/metrics")
+    return { status: 200, headers: { "content-type": "text/plain", ...UNCACHED }, text: databaseMetrics(status) };
+  return problemReply(databaseRefusal(status.state === "ok" ? "busy" : status.state));
+}
