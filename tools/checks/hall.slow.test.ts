@@ -40,7 +40,13 @@ const SWEEP_MS = 1_000;
 
 /** Accepts everything. The cast stands for the checked type of each message. */
 const believed = async (value: unknown) => ({ ok: true, value }) as never;
-const checks = { presence: believed, dialMessage: believed, acknowledgement: believed, record: believed };
+const checks = {
+  presence: believed,
+  dialMessage: believed,
+  acknowledgement: believed,
+  record: believed,
+  offer: believed,
+};
 
 type Posted = "rooms" | "join" | "signal";
 

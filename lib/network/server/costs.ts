@@ -14,6 +14,7 @@ export type Endpoint =
   | "room"
   | "join"
   | "signal"
+  | "offers"
   | "alive"
   | "events"
   | "health"
@@ -31,6 +32,7 @@ export const ENDPOINT_COST: Readonly<Record<Endpoint, number>> = {
   room: 2,
   join: 4,
   signal: 1,
+  offers: 1,
   alive: 1,
   events: 4,
   health: 1,
@@ -39,6 +41,9 @@ export const ENDPOINT_COST: Readonly<Record<Endpoint, number>> = {
   remote: 1,
   nowhere: 1,
 };
+
+/** The further cost of making an offer: its three signatures may all be invalid. */
+export const OFFER_COST = 30;
 
 /**
  * Dial messages that one token pays for. Each costs one signature check, and is also charged to its session's own bucket.
@@ -94,5 +99,5 @@ function endpointOf(path: string): Endpoint {
   if (first === "moments") return second === undefined || second === "" ? "moments" : "moment";
   if (first !== "rooms") return "nowhere";
   if (second === undefined || second === "") return "rooms";
-  return third === "join" || third === "signal" ? third : "room";
+  return third === "join" || third === "signal" || third === "offers" ? third : "room";
 }

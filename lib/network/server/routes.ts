@@ -2,6 +2,7 @@
  * The signaling API as functions from Request to Response; app/api maps them to paths. Each handler checks in the same
  * order: the rate limit of the address, the origin of the request, the body; then it calls the hub.
  */
+
 import { codeIn, momentIdIn, remoteIdIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import {
@@ -24,7 +25,7 @@ import { hearAlive } from "@/lib/network/server/rooms/alive";
 import { createRoom, lookAt } from "@/lib/network/server/rooms/create";
 import { type Caller, join } from "@/lib/network/server/rooms/join";
 import { olderClientFault } from "@/lib/network/server/rooms/olderClients";
-import { unreached } from "@/lib/network/server/rooms/rooms";
+import { unknownRoom, unreached } from "@/lib/network/server/rooms/rooms";
 import { signal } from "@/lib/network/server/rooms/signal";
 import { countField, parse, type RoomCode, streamField } from "@/lib/network/signaling/fields";
 import { REPORTS_LINKS_HEADER } from "@/lib/network/signaling/links";
@@ -37,10 +38,11 @@ import {
   toJson,
 } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
+import { offerSchema } from "@/lib/network/signaling/offer";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
-import { ENDPOINT_COST, type Endpoint, messagesCost } from "./costs";
+import { ENDPOINT_COST, type Endpoint, messagesCost, OFFER_COST } from "./costs";
 import { bill, charge, type Hub, listen } from "./hub";
 
 export type Handler = (request: ApiRequest, context: RouteContext) => Promise<Response>;
@@ -74,6 +76,7 @@ export function createRoutes(hubOf: () => Hub): Readonly<Record<Endpoint, Method
     room: methods({ GET: serve(lookHandler) }),
     join: methods({ POST: serve(joinHandler) }),
     signal: methods({ POST: serve(signalHandler) }),
+    offers: methods({ GET: serve(offersHandler), POST: serve(offerHandler) }),
     alive: methods({ POST: serve(aliveHandler) }),
     events: methods({ GET: serve(eventsHandler) }),
     health: methods({ GET: serve(healthHandler) }),
@@ -135,6 +138,23 @@ async function signalHandler(hub: Hub, request: ApiRequest, code: RoomCode): Rep
   bill(hub, address, messagesCost(asked.value.messages));
   const response = await signal(hub, code, asked.value, address);
   return response.ok ? ok(jsonResponse(response.value)) : response;
+}
+
+/** `GET /api/rooms/:code/offers`: the offers of a new table. Refuses with `unknown-room`. */
+async function offersHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
+  const fault = admit(hub, request, ENDPOINT_COST.offers);
+  if (fault !== undefined) return err(fault);
+  const entry = await hub.rooms.find(code);
+  return entry === undefined ? err(unknownRoom(code)) : ok(jsonResponse({ offers: entry.room.offers ?? [] }));
+}
+
+/** `POST /api/rooms/:code/offers`. Refusals: see verifyOffer and keepOffer. */
+async function offerHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
+  const body = await bodyOf(hub, request, ENDPOINT_COST.offers + OFFER_COST);
+  const asked = body.ok ? parse(offerSchema, body.value) : body;
+  const offer = asked.ok ? await hub.checks.offer(asked.value) : asked;
+  const entry = offer.ok ? await hub.rooms.apply(code, { type: "offer", offer: offer.value }) : offer;
+  return entry.ok ? ok(jsonResponse({ offers: entry.value.room.offers ?? [] })) : entry;
 }
 
 /** `POST /api/alive`, for when there is no front to serve it (alive.ts). */

@@ -2,6 +2,7 @@
  * Verifies all signatures of signaling. The server verifies before it changes a room; each client verifies again,
  * because it does not trust the server. Results are branded `Verified`: room.ts takes nothing else.
  */
+
 import { fromHex } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
@@ -11,6 +12,7 @@ import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { type DialMessage, verifyDialMessage } from "./dialMessage";
 import { bytesOf } from "./fields";
 import type { SignedAcknowledgement } from "./messages";
+import { type Offer, verifyOffer } from "./offer";
 import { type Presence, verifyPresence } from "./presence";
 import { type Refusal, refuse } from "./problem";
 
@@ -27,6 +29,7 @@ export interface SignalChecks {
   dialMessage(dialMessage: DialMessage): Checked<DialMessage>;
   acknowledgement(acknowledgement: SignedAcknowledgement): Checked<SignedAcknowledgement>;
   record(record: SignedGenesis): Checked<ProvenRecord>;
+  offer(offer: Offer): Promise<Result<Offer, Refusal>>;
 }
 
 /** @param subtle absent on plain http, where browsers have no WebCrypto: slower then, with the same results */
@@ -37,6 +40,7 @@ export function createSignalChecks(subtle?: SubtleCrypto): SignalChecks {
     dialMessage: (dialMessage) => verifyDialMessage(dialMessage, verifier),
     acknowledgement: (acknowledgement) => verifyAcknowledgement(acknowledgement, verifier),
     record: (record) => verifyRecord(record, verifier),
+    offer: (offer) => verifyOffer(offer, verifier),
   };
 }
 

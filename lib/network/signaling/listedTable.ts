@@ -1,5 +1,7 @@
 /** What a gateway is told about the tables of a room. */
+
 import type { NetworkId } from "@/lib/protocol/chain/ids";
+import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { Presence } from "./presence";
 
 /** A lobby, or one of the networks that a started room lists. */
@@ -24,3 +26,11 @@ export const hasSeatOf = (members: readonly Presence[], networkId: NetworkId | n
   members.some(
     (member) => member.role !== "observer" && (networkId === null || (member.networkId ?? networkId) === networkId),
   );
+
+/**
+ * The first draft number of a table that is open to programs (lib/network/server/rooms/listing.ts). Other tables cannot reach
+ * it: at 100 failed drafts a second, that would take four months.
+ */
+export const OPEN_ATTEMPT_FIRST = 2 ** 30;
+
+export const isMarkedOpen = ({ attempt }: Pick<SignedGenesis, "attempt">): boolean => attempt >= OPEN_ATTEMPT_FIRST;

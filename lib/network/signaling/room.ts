@@ -3,6 +3,7 @@
  * for all members. Handlers apply the input (members.ts, founding.ts); then `settle` drafts or starts if the new state
  * allows it, whatever the input was. Streams, addresses, signatures and secrets are handled in lib/network/server.
  */
+
 import { unreachable } from "@/lib/base/assert";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
@@ -11,8 +12,10 @@ import { admit } from "./admission";
 import type { ProvenRecord } from "./checks";
 import type { SessionId } from "./fields";
 import { acknowledge, listRecord, settle, start } from "./founding";
+import { keepOffer } from "./keptOffers";
 import { depart, enter, expire, link, ROOM_IDLE_MS, see, silentIn } from "./members";
 import type { SignedAcknowledgement } from "./messages";
+import type { Offer } from "./offer";
 import { claim } from "./pinning";
 import type { Presence } from "./presence";
 import type { Room, RoomStep } from "./state";
@@ -31,6 +34,8 @@ export type RoomInput =
   | { readonly type: "record"; readonly proven: Verified<ProvenRecord> }
   /** The caller has checked that the genesis owns the room code, and that the sender is one of its founders. */
   | { readonly type: "claim"; readonly pinned: PinnedGenesis }
+  /** The caller has verified the signatures. */
+  | { readonly type: "offer"; readonly offer: Offer }
   /** Time passes. Whoever was not heard for PRESENCE_MS is removed. */
   | { readonly type: "tick" }
   /** The same, where the caller knows who was heard: several servers hear the members of one room (server/shared). */
@@ -72,6 +77,8 @@ function handle(step: RoomStep, input: RoomInput, nowMs: number): RoomStep {
       return listRecord(step, input.proven);
     case "claim":
       return claim(step, input.pinned, nowMs);
+    case "offer":
+      return keepOffer(step, input.offer);
     case "tick":
       return expire(step, silentIn(step.room, nowMs), nowMs);
     case "expire":

@@ -12,6 +12,7 @@ import type { RoomEvent } from "./events";
 import type { RoomCode, SessionId, SignatureHex } from "./fields";
 import { type Linkage, type SeatLinks, unlinkedPairs } from "./links";
 import type { Draft, RoomSnapshot } from "./messages";
+import type { Offer } from "./offer";
 import type { Presence } from "./presence";
 import { type ProblemCode, type Refusal, refuse } from "./problem";
 
@@ -43,6 +44,8 @@ export interface Room {
   readonly pinned?: PinnedGenesis | undefined;
   /** P36: the room code is derived from the pinned genesis, so the room gives way to no other table. */
   readonly isOwned?: boolean | undefined;
+  /** Offers of a new table, oldest first (offer.ts). */
+  readonly offers?: readonly Offer[] | undefined;
   readonly phase: Phase;
 }
 

@@ -6,6 +6,7 @@
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { createSignalChecks, type SignalChecks } from "@/lib/network/signaling/checks";
 import type { SessionId } from "@/lib/network/signaling/fields";
+import { type Offer, signOffer } from "@/lib/network/signaling/offer";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { createSignalingClient, type SignalingClient } from "@/lib/network/signaling/signaling";
 import type { FromNode, Keep, Wish } from "@/lib/port/port";
@@ -64,6 +65,7 @@ export interface ActiveSession {
   presence(): Promise<Presence>;
   /** Sends a new presence to the room and to the peers. */
   refresh(): Promise<void>;
+  signOffer(next: string): Promise<Offer>;
   /** The network this tab follows; null before the table starts. */
   networkId: NetworkId | null;
   /** It refused a draft of the genesis, and would refuse the next one too (P25). */
@@ -152,6 +154,7 @@ export async function openActiveSession(
       const { members } = store.getState();
       store.setState({ members: members.map((member) => (member.session === session ? presence : member)) });
     },
+    signOffer: async (next) => signOffer(await active.presence(), next, sessionKey),
     close() {
       for (const stop of stopFollowing) stop();
       node.onReport = null;

@@ -36,7 +36,7 @@ export async function answerApi(routes: Routes, request: IncomingMessage, respon
 const PATHS: readonly (readonly [RegExp, Endpoint])[] = [
   [/^\/api\/(rooms|moments|events|health|alive)$/, "nowhere"],
   [/^\/api\/rooms\/[^/]+$/, "room"],
-  [/^\/api\/rooms\/[^/]+\/(join|signal)$/, "nowhere"],
+  [/^\/api\/rooms\/[^/]+\/(join|signal|offers)$/, "nowhere"],
   [/^\/api\/moments\/[^/]+$/, "moment"],
   [/^\/api\/remotes\/[^/]+$/, "remote"],
 ];

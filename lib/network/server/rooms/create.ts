@@ -1,6 +1,7 @@
 /** `POST /api/rooms` creates a room, and `GET /api/rooms/:code` returns its snapshot. */
 import { err, ok, type Result } from "@/lib/base/result";
 import type { Hub } from "@/lib/network/server/hub";
+import { OPEN_ATTEMPT_FIRST } from "@/lib/network/signaling/listedTable";
 import type { Created, CreateRoom, RoomSnapshot } from "@/lib/network/signaling/messages";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { newRoom, snapshotOf } from "@/lib/network/signaling/state";
@@ -13,7 +14,6 @@ import {
   unboundedParams,
 } from "@/lib/protocol/chain/params";
 import { newEntry } from "./entry";
-import { OPEN_ATTEMPT_FIRST } from "./listing";
 import { codeFrom, defaultName } from "./ownCode";
 import { unknownRoom } from "./rooms";
 

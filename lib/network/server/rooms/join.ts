@@ -11,13 +11,14 @@ import { stunUrls } from "@/lib/network/server/stun/stunUrls";
 import type { ProvenRecord } from "@/lib/network/signaling/checks";
 import { STREAM_SESSIONS_MAX } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
+import { isMarkedOpen } from "@/lib/network/signaling/listedTable";
 import type { Join, Joined } from "@/lib/network/signaling/messages";
 import type { Presence } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { roomOfRecord, seatOfPresence, snapshotOf } from "@/lib/network/signaling/state";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { keyOf, newEntry } from "./entry";
-import { isMarkedOpen, listTables } from "./listing";
+import { listTables } from "./listing";
 import { pinRoom } from "./pin";
 import { unknownRoom } from "./rooms";
 

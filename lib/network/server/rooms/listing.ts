@@ -3,20 +3,14 @@
  *
  * A server that has lost a room gets only the signed genesis back from the members, so the record itself must show that
  * the table was created open. The attempt number shows it (P25): an open table numbers its drafts from
- * {@link OPEN_ATTEMPT_FIRST} instead of 0. Every validator signs that number, so a third party can neither add nor
+ * OPEN_ATTEMPT_FIRST instead of 0. Every validator signs that number, so a third party can neither add nor
  * remove the mark, and clients of every release preserve it.
  */
 
 import { recordField } from "@/lib/network/signaling/fields";
-import { hasSeatOf, type ListedTable } from "@/lib/network/signaling/listedTable";
+import { hasSeatOf, isMarkedOpen, type ListedTable } from "@/lib/network/signaling/listedTable";
 import { toJson } from "@/lib/network/signaling/messages";
-import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { RoomEntry } from "./entry";
-
-/** Other tables cannot reach this number: at 100 failed drafts a second, it would take four months. */
-export const OPEN_ATTEMPT_FIRST = 2 ** 30;
-
-export const isMarkedOpen = ({ attempt }: Pick<SignedGenesis, "attempt">): boolean => attempt >= OPEN_ATTEMPT_FIRST;
 
 /** The tables under a room's code, in the room's order. Empty for a room that is unknown or closed. */
 export function listTables(entry: RoomEntry | undefined): readonly ListedTable[] {

@@ -3,6 +3,7 @@
  * fields are ignored. To change what an input does, add a new input type: a server that does not know the type loads
  * the state that the writer stored with the input (shared/sharedRooms.ts).
  */
+
 import * as z from "zod/mini";
 import type { ProvenRecord } from "@/lib/network/signaling/checks";
 import { dialMessageSchema } from "@/lib/network/signaling/dialMessage";
@@ -26,6 +27,7 @@ import {
   snapshotSchema,
   toJson,
 } from "@/lib/network/signaling/messages";
+import { offerSchema } from "@/lib/network/signaling/offer";
 import { presenceSchema } from "@/lib/network/signaling/presence";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import type { EntryInput, RoomEntry, StreamKey } from "./entry";
@@ -67,6 +69,7 @@ const stored = z.object({
   drafted: z.array(networkField),
   pinned: z.optional(pinnedSchema),
   isOwned: z.optional(z.boolean()),
+  offers: z.optional(z.readonly(z.array(offerSchema))),
   phase,
 });
 type Stored = z.output<typeof stored>;
@@ -121,6 +124,7 @@ const inputSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("acknowledge"), acknowledgement: acknowledgementSchema }),
   z.object({ type: z.literal("record"), proven: record }),
   z.object({ type: z.literal("claim"), pinned: pinnedSchema }),
+  z.object({ type: z.literal("offer"), offer: offerSchema }),
   z.object({ type: z.literal("tick") }),
   z.object({ type: z.literal("expire"), sessions: z.array(sessionField) }),
   z.object({ type: z.literal("envelopes"), envelopes: z.array(dialMessageSchema) }),

@@ -2,10 +2,12 @@
  * People for tests: real keys, real signatures, so that nothing which takes a presence or a dial message needs to be told
  * that it is only a test.
  */
+
 import { toHex } from "@/lib/base/bytes";
 import { type DialMessage, signDialMessage, type UnsignedDialMessage } from "@/lib/network/signaling/dialMessage";
 import { bytesOf, type RoomCode, type SessionId, type SignatureHex } from "@/lib/network/signaling/fields";
 import type { Draft, SignedAcknowledgement } from "@/lib/network/signaling/messages";
+import { type Offer, signOffer } from "@/lib/network/signaling/offer";
 import { type Presence, SIGNAL_VERSION, signPresence, type UnsignedPresence } from "@/lib/network/signaling/presence";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
@@ -20,6 +22,7 @@ export interface Person {
   presence(room: RoomCode, about?: Partial<UnsignedPresence>): Promise<Presence>;
   dialMessage(to: SessionId, room: RoomCode, about?: Partial<UnsignedDialMessage>): Promise<DialMessage>;
   acknowledge(draft: Pick<Draft, "attempt" | "genesis">): Promise<SignedAcknowledgement>;
+  offer(next: RoomCode, presence: Presence): Promise<Offer>;
   /** The same seat in another tab: a fresh session key. */
   reloaded(): Promise<Person>;
 }
@@ -103,6 +106,7 @@ async function personWith(name: string, seat: Key, vrfKey: PublicKey, makeKey: M
       const signature = toHex(await seat.sign(acknowledgementBytes(networkId, attempt))) as SignatureHex;
       return { attempt, networkId, seatKey, signature };
     },
+    offer: (next, presence) => signOffer(presence, next, session),
     reloaded: () => personWith(name, seat, vrfKey, makeKey),
   };
 }

@@ -1,0 +1,69 @@
+/** A room keeps its validators' offers of a new table for later visitors. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { START_MS, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
+import { OFFERS_MAX, type Offer } from "@/lib/network/signaling/offer";
+import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { createRoomFiles } from "./roomFiles";
+import { inputFromJson, inputToJson } from "./storedRoom";
+
+const [code, NEXT] = ["7QK4MZ2X", "N3XT0000"];
+
+async function startedTable() {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) });
+  const server = restarted();
+  const ada = await createPerson("Ada");
+  const { record, networkId } = await foundTable(code, { params: PRESETS.live, genesisTimeMs: START_MS }, [ada]);
+  async function enter(person: Person, role: "seat" | "standin" | "observer") {
+    const presence = await person.presence(code, { networkId, role });
+    expect((await server.join(code, streamId(1), presence, record)).status).toBe(200);
+    return person.offer(NEXT, presence);
+  }
+  const send = async (offer: Offer) => (await server.ask("offers", offer, { code })).json();
+  const listed = async (at = server) => (await at.tell<{ offers: Offer[] }>("offers", undefined, { code })).offers;
+  return { server, restarted, ada, networkId, offer: await enter(ada, "seat"), enter, send, listed };
+}
+
+test("an offer outlasts its validator's visit and a restart, and stays out of the snapshot", async () => {
+  const { server, restarted, ada, offer, send, listed } = await startedTable();
+  expect(await send(offer)).toEqual({ offers: [offer] });
+  await server.signal(code, streamId(1), { type: "leave", session: ada.session });
+  expect(await listed(restarted())).toEqual([offer]);
+  expect(await server.tell("room", undefined, { code })).not.toHaveProperty("offers");
+  expect(inputFromJson(inputToJson({ type: "offer", offer }))).toEqual({ type: "offer", offer });
+});
+
+test("a changed offer, an observer's and a stranger's are refused", async () => {
+  const { offer, enter, send, listed } = await startedTable();
+  const stranger = await createPerson("Sam");
+  expect(await send({ ...offer, next: "0THER000" })).toMatchObject({ code: "bad-signature" });
+  expect(await send(await enter(await createPerson("Oda"), "observer"))).toMatchObject({ code: "malformed" });
+  expect(await send(await stranger.offer(NEXT, await stranger.presence(code)))).toMatchObject({
+    code: "unknown-session",
+  });
+  expect(await listed()).toEqual([]);
+});
+
+test("a later offer replaces the earlier one, which cannot be sent again", async () => {
+  const { ada, networkId, offer, send, listed } = await startedTable();
+  const later = await ada.offer("0THER000", await ada.presence(code, { networkId, seq: 1, issuedAtMs: START_MS + 1 }));
+  for (const each of [offer, later, offer]) await send(each);
+  expect(await listed()).toEqual([later]);
+});
+
+test("visitors with new keys cannot push a founder's offer out", async () => {
+  const { server, offer, enter, send, listed } = await startedTable();
+  await send(offer);
+  for (let at = 0; at <= OFFERS_MAX; at++) {
+    const mallory = await createPerson("Mallory");
+    await send(await enter(mallory, "standin"));
+    await server.signal(code, streamId(1), { type: "leave", session: mallory.session });
+  }
+  expect(await listed()).toHaveLength(OFFERS_MAX);
+  expect(await listed()).toContainEqual(offer);
+});
