@@ -86,7 +86,7 @@ export const LAYERS = {
   "lib/lab/scenarios": {
     what: "scripted edge cases with narration and expectations",
     program: "worker",
-    folders: ["base", "market", "trace", "port"],
+    folders: ["base", "protocol/chain", "market", "trace", "port"],
     packages: [],
   },
   "lib/lab/simulator": {
@@ -323,6 +323,7 @@ export const LAYERS = {
       "next",
       "playwright",
       "esbuild",
+      "sharp",
       "tar",
       "tsx",
       "typescript",

@@ -38,12 +38,14 @@ test.each([
   ["committer-silent", "commitment"],
   ["proposer-silent", "proposal"],
 ] as const)("%s: who is silent by himself, first, is not taken for the seat that was told to be", (id, what) => {
-  const mishaps = [1, 2, 3].map(
-    (seat) => ({ type: "inject", seat, fault: { type: "withhold", what, rounds: 1 } }) as const,
-  );
+  const chosen = playScenario(scenarioOf(id) as Scenario, 3).play.told.find(({ type }) => type === "inject");
+  const told = chosen?.type === "inject" ? chosen.seat : null;
+  const mishaps = [0, 1, 2, 3]
+    .filter((seat) => seat !== told)
+    .map((seat) => ({ type: "inject", seat, fault: { type: "withhold", what, rounds: 1 } }) as const);
   const { play } = playScenario(scenarioOf(id) as Scenario, 3, mishaps);
   expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
-  expect(play.said[1]).toContain(`no ${what} from seat 0`);
+  expect(play.said[1]).toContain(`no ${what} from seat ${told}`);
 });
 
 test("there are seventeen, each with a name of its own", () => {

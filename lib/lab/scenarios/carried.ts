@@ -1,27 +1,22 @@
 /** A block that was attested but not finalized must be proposed again in the next round (P7). */
-import type { Scenario } from "./scenario";
-import { agree, ahead, allFinal, always, carriedBlock, fresh, isSafe, some } from "./sight";
+import { askWords, blocking, namesOf, toBlock, withholdQuorum } from "./people";
+import type { Scenario, Scene } from "./scenario";
+import { agree, ahead, allFinal, always, carriedBlock, failedRounds, isSafe, some } from "./sight";
 
 export const carried: Scenario = {
   id: "carried",
   title: "Finality votes split, the block is carried",
   sees: "All validators attest a block, but too few vote for finality. The next proposer must propose the same block again.",
-  needs: { seats: [4, 4], cast: 2 },
+  needs: { seats: [4, 64], cast: 1 },
   steps: [
     {
       when: always,
-      say: (scene) => `At height ${ahead(scene)}, two seats will attest but withhold their finality votes.`,
-      act: (scene) => [
-        ...some(scene, 1).map((seat) => ({ type: "submit", seat, text: fresh(scene, "carried") }) as const),
-        ...some(scene, 2).map(
-          (seat) =>
-            ({
-              type: "inject",
-              seat,
-              fault: { type: "withhold", what: "finality", rounds: 1, from: ahead(scene) },
-            }) as const,
-        ),
-      ],
+      asks: toBlock,
+      say: (scene) =>
+        `At height ${ahead(scene)}, ${namesOf(scene, some(scene, blocking(scene)))} will attest, but not vote for finality.${askWords(scene, toBlock(scene), "Pause")}`,
+      act: (scene) => withholdQuorum(scene, "finality", "carried"),
+      // A fault that has waited for other people would keep every later round from finalizing too.
+      meanwhile: (scene) => (toBlock(scene).length > 0 && isHeldUp(scene) ? [{ type: "heal" }] : []),
       expect: {
         text: "A block of one round becomes final in a later one",
         holds: (scene) => carriedBlock(scene) !== undefined,
@@ -32,7 +27,7 @@ export const carried: Scenario = {
       when: always,
       say: (scene) => {
         const block = carriedBlock(scene);
-        return `Block ${block?.height} was proposed in round ${block?.proposedRound} and became final, unchanged, in round ${block?.finalRound}.`;
+        return `Block ${block?.height} was proposed in round ${block?.proposedRound} and became final, unchanged, in round ${block?.finalRound}.${askWords(scene, toBlock(scene), "Resume")}`;
       },
       expect: {
         text: "All validators agree, and no transaction is lost",
@@ -42,3 +37,7 @@ export const carried: Scenario = {
     },
   ],
 };
+
+const isHeldUp = (scene: Scene): boolean =>
+  !scene.told.some(({ type }) => type === "heal") &&
+  failedRounds(scene).some(({ certificates }) => certificates.attest);

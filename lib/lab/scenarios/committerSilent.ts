@@ -1,6 +1,7 @@
 /** The whitepaper's first edge case: the validator whose turn it is does not commit. */
+import { committerOf } from "@/lib/protocol/chain/delegation";
 import { withoutOne } from "./oneMessage";
-import type { Scenario } from "./scenario";
+import type { Scenario, Scene } from "./scenario";
 
 const NO_COMMITMENT = 1;
 
@@ -8,11 +9,23 @@ export const committerSilent: Scenario = {
   id: "committer-silent",
   title: "Committer silent",
   sees: "The committer sends nothing. After the timeout the others vote to skip the round, and the next seat commits.",
-  needs: { seats: [4, 64], cast: 1 },
+  needs: { seats: [4, 64], cast: 0 },
   steps: withoutOne({
     what: "commitment",
     reason: NO_COMMITMENT,
     culprit: ({ committer }) => committer,
+    next: nextCommitter,
     within: 80,
   }),
 };
+
+/** P5: the commitment for the next height may have been sent already, and the view may be a height old. */
+const AHEAD = 2;
+
+function nextCommitter({ view: { table, height }, cast }: Scene) {
+  const turns = Array.from({ length: table?.n ?? 0 }, (_, at) => {
+    const from = height + AHEAD + at;
+    return { seat: table === null ? 0 : committerOf(table, from, 0), from };
+  });
+  return turns.find(({ seat }) => cast.includes(seat)) ?? { seat: turns[0]?.seat ?? 0, from: height };
+}

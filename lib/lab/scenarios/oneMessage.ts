@@ -1,8 +1,9 @@
 /** One missing message in one round: the common part of the whitepaper's first two edge cases. */
 import type { Withheld } from "@/lib/trace/fault";
 import type { FailedRoundView } from "@/lib/trace/view";
-import type { Scenario, Scene, Step } from "./scenario";
-import { agree, allFinal, always, failedFor, failedRounds, finalSince, fresh, isSafe, name, some } from "./sight";
+import { askWords } from "./people";
+import type { Act, Scenario, Scene, Step } from "./scenario";
+import { agree, allFinal, always, failedFor, failedRounds, finalSince, fresh, isSafe, name } from "./sight";
 
 export interface Omission {
   readonly what: Extract<Withheld, "commitment" | "proposal">;
@@ -10,47 +11,56 @@ export interface Omission {
   readonly reason: number;
   /** Whose turn it was in that round. */
   readonly culprit: (round: FailedRoundView) => number | null | undefined;
-  /**
-   * Rounds within which the seat must have had its turn: one in n for the commitment, a random one for the proposal.
-   */
+  /** The seat that has a turn soon, if possible one of the cast, and the height from which it withholds the message. */
+  readonly next: (scene: Scene) => { readonly seat: number; readonly from: number };
+  /** False while a better moment to choose the seat is near. */
+  readonly when?: Step["when"];
+  /** Rounds within which the seat must have had its turn, also if it has missed the expected one. */
   readonly within: number;
 }
 
-/**
- * The next height after the observer's. In the present one a seat that lags could still withhold its message in a round
- * that the others have already left, where it has no effect.
- */
-const unseen = ({ view }: Scene): number => view.height + 1;
-
-export const withoutOne = ({ what, reason, culprit, within }: Omission): Scenario["steps"] => {
+export const withoutOne = ({ what, reason, culprit, next, when = always, within }: Omission): Scenario["steps"] => {
   const told = (scene: Scene) => scene.told.find((act) => act.type === "inject")?.seat;
+  const asks = (scene: Scene): readonly number[] => {
+    const { seat } = next({ ...scene, view: scene.first });
+    return scene.cast.includes(seat) ? [] : [seat];
+  };
   // On a busy machine other seats may be late too: only the round of the chosen seat counts.
-  const omitted = (scene: Scene) => failedFor(scene, reason, (round) => culprit(round) === told(scene));
+  const omitted = (scene: Scene) =>
+    failedFor(scene, reason, (round) => told(scene) === undefined || culprit(round) === told(scene));
+  const silent = (scene: Scene) => {
+    const failed = omitted(scene);
+    return (failed && culprit(failed)) ?? null;
+  };
   return [
     {
-      when: always,
-      say: (scene) => `${name(scene, scene.cast[0])} will withhold its next ${what}: one message, in one round.`,
-      focus: (scene) => scene.cast[0] ?? null,
-      act: (scene) => [
-        ...some(scene, 1).map((seat) => ({ type: "submit", seat, text: fresh(scene, `no ${what}`) }) as const),
-        ...some(scene, 1).map(
-          (seat) =>
-            ({ type: "inject", seat, fault: { type: "withhold", what, rounds: 1, from: unseen(scene) } }) as const,
-        ),
-      ],
+      when,
+      asks,
+      say: (scene) =>
+        asks(scene).length > 0
+          ? `No validator of this browser can withhold a ${what}.${askWords(scene, asks(scene), "Pause")}`
+          : `${name(scene, next(scene).seat)} will withhold its next ${what}: one message, in one round.`,
+      focus: (scene) => asks(scene)[0] ?? next(scene).seat,
+      act(scene) {
+        const { seat, from } = next(scene);
+        if (asks(scene).length > 0) return [];
+        // The fault goes first, because a transaction makes a waiting proposer propose.
+        return [
+          { type: "inject", seat, fault: { type: "withhold", what, rounds: 1, from } },
+          { type: "submit", seat, text: fresh(scene, `no ${what}`) },
+        ];
+      },
       expect: {
         text: `A round is skipped, and the signed reason is "no ${what}"`,
         holds: (scene) => omitted(scene) !== undefined,
       },
       within,
     },
-    afterwards(
-      (scene) => {
-        const failed = omitted(scene);
-        return `Round ${failed?.round} of block ${failed?.height} failed: no ${what} from ${name(scene, told(scene))}.`;
-      },
-      (scene) => told(scene) ?? null,
-    ),
+    afterwards((scene) => {
+      const failed = omitted(scene);
+      const from = name(scene, silent(scene));
+      return `Round ${failed?.round} of block ${failed?.height} failed: no ${what} from ${from}.${askWords(scene, asks(scene), "Resume")}`;
+    }, silent),
   ];
 };
 
@@ -59,14 +69,19 @@ export const afterwards = (say: (scene: Scene) => string, focus: Step["focus"] =
   when: always,
   say: (scene) => `${say(scene)} The next round has another committer and a new draw.`,
   focus,
+  // Faults that last until other people act end here.
+  act: ({ told }) => (told.some(isLasting) ? [{ type: "heal" }] : []),
   expect: {
     text: "The table continues, all validators agree, and no transaction is lost",
     holds: (scene) =>
       scene.view.tip.height >= (failedRounds(scene)[0]?.height ?? 0) &&
       finalSince(scene) >= 1 &&
-      allFinal(scene) &&
+      (allFinal(scene) || scene.told.length === 0) &&
       agree(scene) &&
       isSafe(scene),
   },
   within: 20,
 });
+
+const isLasting = (act: Act): boolean =>
+  act.type === "inject" && act.fault.type === "withhold" && act.fault.rounds === null;

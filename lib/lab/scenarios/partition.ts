@@ -1,10 +1,14 @@
 /** The table is cut in two: neither side can finalize, and after healing there is one chain. */
+
 import { currentRound } from "@/lib/trace/phase";
+import { blocking, blockingOf } from "./people";
 import type { Scenario, Scene } from "./scenario";
 import { agree, allFinal, always, finalSince, fresh, isSafe, some } from "./sight";
 
+const LIST = new Intl.ListFormat("en-GB");
+
 const sides = (scene: Scene): readonly [readonly number[], readonly number[]] => {
-  const one = some(scene, 2);
+  const one = some(scene, blocking(scene));
   const n = scene.view.table?.n ?? 0;
   return [one, Array.from({ length: n }, (_, seat) => seat).filter((seat) => !one.includes(seat))];
 };
@@ -12,12 +16,12 @@ const sides = (scene: Scene): readonly [readonly number[], readonly number[]] =>
 export const partition: Scenario = {
   id: "partition",
   title: "Partition and heal",
-  sees: "Two seats are cut off from the other two. Neither side has a quorum, so nothing becomes final until the partition heals.",
-  needs: { seats: [4, 4], cast: 2 },
+  sees: "The table is cut in two. Neither side has a quorum, so nothing becomes final until the partition heals.",
+  needs: { seats: [4, 64], cast: blockingOf },
   steps: [
     {
       when: always,
-      say: (scene) => `Seats ${sides(scene)[0].join(" and ")} are cut off from ${sides(scene)[1].join(" and ")}.`,
+      say: (scene) => `Seats ${LIST.format(sides(scene)[0].map(String))} are cut off from the others.`,
       act: (scene) => [
         ...some(scene, 1).map((seat) => ({ type: "submit", seat, text: fresh(scene, "cut") }) as const),
         ...sides(scene)[0].map(
@@ -29,15 +33,16 @@ export const partition: Scenario = {
         // Votes on their way may still finish a height or two, depending on the machine; then one stays undecided.
         holds: ({ view, nowMs }) => {
           const round = currentRound(view);
-          return round !== undefined && nowMs > round.enteredAt + 2 * round.deadlineMs && round.nullified.length === 2;
+          if (round === undefined || nowMs <= round.enteredAt + 2 * round.deadlineMs) return false;
+          return round.nullified.length > 0 && !round.certificates.nullify;
         },
       },
       within: 20,
     },
     {
       when: always,
-      say: () =>
-        "Two of four have voted to skip the round, but three are needed: neither side can decide alone. Now the partition heals.",
+      say: ({ view }) =>
+        `${currentRound(view)?.nullified.length} of ${view.table?.n} have voted to skip the round, but ${view.table?.q} are needed: neither side can decide alone. Now the partition heals.`,
       act: () => [{ type: "heal" }],
       expect: {
         text: "One chain: all validators agree, and no transaction is lost",

@@ -63,6 +63,9 @@ export function beginPlay(scenario: Scenario, { view, nowMs, bridge }: Sight): P
   };
 }
 
+/** How long a step waits for other people. Its faults last a minute longer. */
+const PEOPLE_MS = 240_000;
+
 /** Takes one look. At most one step begins or ends, so that its acts are carried out before the next look. */
 export function advance(given: Play, sight: Sight): Advanced {
   if (given.state !== "running") return { play: given, acts: [] };
@@ -71,7 +74,8 @@ export function advance(given: Play, sight: Sight): Advanced {
   const scene: Scene = { ...sight, before, first, told, sent, read, places, bridgeBefore, bridgeFirst };
   const step = play.scenario.steps[play.at];
   if (step === undefined) return { play: { ...play, state: "passed" }, acts: [] };
-  const isLate = sight.nowMs - play.sinceMs > step.within * roundMs(sight.view) + (step.plusMs ?? 0);
+  const plusMs = (step.plusMs ?? 0) + (step.asks?.(scene).length ? PEOPLE_MS : 0);
+  const isLate = sight.nowMs - play.sinceMs > step.within * roundMs(sight.view) + plusMs;
   if (!play.begun) {
     if (step.when(scene)) {
       // A sandbox calls its validators "seat 1", also where a sentence begins.

@@ -1,6 +1,8 @@
 /** The whitepaper's second edge case: a seat is drawn and does not propose. */
+import { drawModulus } from "@/lib/protocol/chain/delegation";
+import { currentRound } from "@/lib/trace/phase";
 import { withoutOne } from "./oneMessage";
-import type { Scenario } from "./scenario";
+import type { Scenario, Scene } from "./scenario";
 
 const NO_PROPOSAL = 2;
 
@@ -8,12 +10,30 @@ export const proposerSilent: Scenario = {
   id: "proposer-silent",
   title: "Proposer silent",
   sees: "The drawn proposer sends no block. The round is skipped, and the next round draws again.",
-  needs: { seats: [4, 64], cast: 1 },
+  needs: { seats: [4, 64], cast: 0 },
   steps: withoutOne({
     what: "proposal",
     reason: NO_PROPOSAL,
     culprit: ({ drawn }) => drawn?.proposer,
+    next: nextProposer,
+    when: (scene) =>
+      waiting(scene) !== undefined || scene.cast.length === 0 || scene.view.height > scene.first.height + 2,
     // Chance draws it: with four seats it is spared a hundred times in a row once in 10¹².
     within: 100,
   }),
 };
+
+/** The drawn seat, if it is in the cast and still waits for transactions (P7). */
+function waiting({ view, cast, nowMs }: Scene): number | undefined {
+  const round = currentRound(view);
+  if (round === undefined || round.proposal !== null || nowMs > round.enteredAt + round.idleMs * 0.6) return undefined;
+  return cast.find((seat) => seat === round.drawn?.proposer);
+}
+
+function nextProposer(scene: Scene) {
+  const { table, height } = scene.view;
+  const drawn = waiting(scene);
+  if (drawn !== undefined) return { seat: drawn, from: height };
+  // At the present height, a seat that lags could use up its fault in a round that the others have left.
+  return { seat: scene.cast.find((seat) => table !== null && seat < drawModulus(table)) ?? 0, from: height + 1 };
+}

@@ -3,11 +3,13 @@
  * an outcome within a number of rounds. The lab plays scenarios on live tabs and in the sandbox; tests play the same
  * files on four real tabs and in the sandbox. Only a scenario that needs a pool is limited to the sandbox.
  */
+
 import { countOf } from "@/lib/base/words";
 import type { Swap } from "@/lib/market/market";
 import type { PoolLog } from "@/lib/port/pool";
 import type { BuyCommand } from "@/lib/port/sandbox";
 import type { Fault } from "@/lib/trace/fault";
+import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { BridgeOrder, BridgeSight } from "./bridgeSight";
 import type { Reading } from "./swaps";
@@ -26,8 +28,8 @@ export interface Scenario {
 export interface Needs {
   /** Seats at the table, at least and at most. */
   readonly seats: readonly [number, number];
-  /** How many seats must accept faults: the page's own and its practice seats, in the sandbox all. */
-  readonly cast: number;
+  /** How many seats must accept faults: those that this browser runs, in the sandbox all. */
+  readonly cast: number | ((table: TableView) => number);
   /** How many of those must have keys that may sign twice. */
   readonly liars?: number;
   readonly delegation?: "fair" | "whitepaper";
@@ -46,6 +48,8 @@ export interface Step {
   /** The seat to look at. */
   readonly focus?: (scene: Scene) => number | null;
   readonly act?: (scene: Scene) => readonly Act[];
+  /** The seats of other people, who must press a button in their own tabs. The step then waits for minutes. */
+  readonly asks?: (scene: Scene) => readonly number[];
   /** A result that stays on the page until the play is closed. */
   readonly show?: (scene: Scene) => Exhibit | null;
   /** The acts of each look at which the expectation does not hold yet. */
@@ -164,10 +168,11 @@ export function unmet(
   if (needs.sealing === true && !table.params.sealedMax)
     return "It needs a table that allows sealed transactions: create one of 4 to 16 seats on the start page.";
   if (needs.newcomer === true && standIns.length === 0)
-    return "It needs a candidate waiting for a seat: open this table's link in another browser and choose “Stand in”.";
+    return "It needs a candidate waiting for a seat: open this table's link in another tab and choose “Stand in”.";
   if (liars.length < (needs.liars ?? 0))
     return "It needs a practice validator in this page: only practice validators can be made to lie.";
-  if (cast.length < needs.cast)
-    return `It needs ${countOf(needs.cast, "validator")} in this page; this page has ${cast.length}.`;
+  const wanted = typeof needs.cast === "number" ? needs.cast : needs.cast(table);
+  if (cast.length < wanted)
+    return `It needs ${countOf(wanted, "running validator")} in this browser; this browser has ${cast.length}.`;
   return null;
 }

@@ -1,4 +1,5 @@
 /** A seat changes hands while the chain goes on: its owner leaves for good, and somebody who waited gets it (P28 – P32). */
+import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import type { Scenario, Scene } from "./scenario";
 import { agree, allFinal, always, finalSince, fresh, isSafe, name, some } from "./sight";
 
@@ -23,7 +24,7 @@ export const succession: Scenario = {
   id: "succession",
   title: "A seat changes hands",
   sees: "A validator leaves permanently. A quorum gives its seat to a waiting candidate, and no block is missed.",
-  needs: { seats: [4, 7], cast: 3, newcomer: true },
+  needs: { seats: [4, 64], cast: (table) => Math.max(3, vouchersNeeded(table)), newcomer: true },
   steps: [
     {
       when: always,

@@ -48,15 +48,18 @@ export function playScenario(
   seed: number,
   mishaps: readonly Command[] = [],
   dapp?: Dapp,
+  { seats, cast, onSaid }: Staging = {},
 ): { readonly play: Play; readonly sandbox: Sandbox } {
-  const sandbox = createSandbox(settingsFor(scenario, seed), dapp);
+  const sandbox = createSandbox({ ...settingsFor(scenario, seed), ...(seats && { seats }) }, dapp);
+  const sight = () => (cast === undefined ? sightOf(sandbox) : narrowed(sightOf(sandbox), cast));
   advance(sandbox, WARM_MS);
-  let play = beginPlay(scenario, sightOf(sandbox));
-  const problem = unmet(scenario, sightOf(sandbox).view, castOf(sandbox), castOf(sandbox), sightOf(sandbox).pool);
+  let play = beginPlay(scenario, sight());
+  const problem = unmet(scenario, sight().view, sight().cast, sight().cast, sight().pool);
   if (problem !== null) return { play: abort(play, problem), sandbox };
   for (const mishap of mishaps) perform(sandbox, mishap);
   for (let looks = 0; looks < LOOKS_MAX && play.state === "running"; looks++) {
-    const { play: next, acts } = advancePlay(play, sightOf(sandbox));
+    const { play: next, acts } = advancePlay(play, sight());
+    if (next.said.length > play.said.length) onSaid?.(next.said.at(-1) ?? "", sandbox);
     play = next;
     for (const act of acts) play = carryOut(sandbox, play, act);
     // A read that has to wait is repeated at the next look.
@@ -65,6 +68,20 @@ export function playScenario(
   }
   return { play, sandbox };
 }
+
+interface Staging {
+  readonly seats?: number;
+  /** The seats of the watching browser. Default: all. */
+  readonly cast?: readonly number[];
+  /** Called with each sentence of the narration. */
+  readonly onSaid?: (text: string, sandbox: Sandbox) => void;
+}
+
+const narrowed = (sight: Sight, cast: readonly number[]): Sight => ({
+  ...sight,
+  cast,
+  views: new Map([...sight.views].filter(([seat]) => cast.includes(seat))),
+});
 
 /** All seats follow commands. */
 const castOf = ({ settings }: Sandbox): readonly number[] => Array.from({ length: settings.seats }, (_, seat) => seat);

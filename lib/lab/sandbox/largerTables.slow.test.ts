@@ -1,0 +1,39 @@
+/** The scenarios without a liar at other sizes than four, and where the other seats belong to other people. */
+import { expect, test } from "vitest";
+import { LIVE_SCENARIOS, scenarioOf } from "@/lib/lab/scenarios/all";
+import type { Scenario } from "@/lib/lab/scenarios/scenario";
+import { perform, type Sandbox } from "./table";
+import { playScenario } from "./testing/playScenario";
+
+const HONEST = LIVE_SCENARIOS.filter(({ needs }) => needs.liars === undefined).map(({ id }) => id);
+const EDGE_CASES = ["committer-silent", "proposer-silent", "short-of-quorum"];
+
+test.each([
+  ...HONEST.map((id) => [id, 7] as const),
+  ...EDGE_CASES.flatMap((id) => [[id, 5] as const, [id, 12] as const]),
+])("%s passes with %i seats", (id, seats) => {
+  const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats });
+  expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
+});
+
+/** The other people do what the narration asks of them. */
+function obey(text: string, sandbox: Sandbox): void {
+  if (text.includes("can press Resume")) perform(sandbox, { type: "heal", seat: null, fault: null });
+  for (const [, seat] of /Ask (.*) to press Pause/.exec(text)?.[1]?.matchAll(/seat (\d+)/g) ?? [])
+    perform(sandbox, { type: "inject", seat: Number(seat), fault: { type: "pause" } });
+}
+
+test.each([
+  ["short-of-quorum", 4, [3], "Ask seat 0 to press Pause."],
+  ["short-of-quorum", 7, [6], "Ask seat 0 and seat 1 to press Pause."],
+  ["carried", 4, [3], "Ask seat 0 to press Pause."],
+  ["late-joiner", 4, [3], "to press Pause."],
+  ["proposer-silent", 4, [], "Ask seat 0 to press Pause."],
+] as const)(
+  "%s with %i seats and the cast %j says who must press Pause, and waits for that",
+  (id, seats, cast, asked) => {
+    const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats, cast, onSaid: obey });
+    expect(play.said[0]).toContain(asked);
+    expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
+  },
+);
