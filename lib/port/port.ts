@@ -72,8 +72,10 @@ export type ToNode =
   | { readonly type: "watch"; readonly types: readonly TraceEvent["type"][] }
   /** Restarts a stopped validator from its store, if the reason of the stop allows it. */
   | { readonly type: "restart" }
-  /** A fault that was injected into a practice validator of this page, for this validator's trace. */
+  /** A fault that was injected into another validator of this browser, for this validator's trace. */
   | { readonly type: "witness"; readonly fact: FaultFact }
+  /** Deletes the browser's practice seats, except these and those in use. A worker without a seat then ends. */
+  | { readonly type: "sweep"; readonly kept: readonly string[] }
   /** `send`, `submit` and `report` of a `TableLink`. */
   | { readonly type: "toExecutors"; readonly peers: readonly string[]; readonly bytes: Bytes }
   | ({ readonly type: "bridgeMessage" } & Omit<Submission, "namespace">)

@@ -1,5 +1,5 @@
 /** What the current round is waiting for. `rest`: the table is in idle mode. */
-import type { RoundView, View } from "./view";
+import type { RoundView, View, VoteView } from "./view";
 
 export type Phase =
   | "lobby"
@@ -39,12 +39,26 @@ export function phaseOf(view: View, nowMs: number): Phase {
   const round = currentRound(view);
   if (view.table === null || round === undefined) return "lobby";
   if (round.certificates.attest) return "finalize";
-  if (nowMs >= round.enteredAt + round.deadlineMs) return "overdue";
+  if (hasTimedOut(view, round)) return "overdue";
   if (isGivenUp(view, round)) return "givenUp";
   if (nowMs < round.enteredAt + round.clearingMs) return "clearing";
   if (round.proposal !== null) return "attest";
   if (round.drawn === null) return "commit";
   return isIdle(view, round) && nowMs < round.enteredAt + round.idleMs ? "rest" : "propose";
+}
+
+/** P10: a validator's vote to nullify that is older than this at the deadline had another cause. */
+const BEFORE_DEADLINE_MS = 100;
+/** A validator that records an event this long after the deadline has timed out, even if it could not vote. */
+const PAST_DEADLINE_MS = 1_000;
+
+/** Judged by the validator's own events. The page's clock cannot tell, because a busy page has an old view. */
+export function hasTimedOut({ seat, at, mode }: View, { nullified, enteredAt, deadlineMs }: RoundView): boolean {
+  const dueMs = enteredAt + deadlineMs;
+  const isAtDeadline = (vote: VoteView): boolean => vote.at >= dueMs - BEFORE_DEADLINE_MS;
+  // An observer casts no vote, and goes by those that it hears.
+  if (nullified.some((vote) => (seat === null || vote.seat === seat) && isAtDeadline(vote))) return true;
+  return mode.type !== "paused" && at >= dueMs + PAST_DEADLINE_MS;
 }
 
 /** P14: in idle mode a round waits longer for transactions than the table's parameters say. */

@@ -37,30 +37,18 @@ describe("the sentence", () => {
   test("takes no height for the present that the table has left", () => {
     const behind = (by: number) => said([entered(), { type: "behind", by }], 1_100);
     expect(behind(3)).toBe("Catching up: 0 of 3 blocks downloaded.");
-    expect(behind(2)).toMatch(/^It is the turn of Ada/);
+    expect(behind(2)).toMatch(/^Ada is the committer/);
   });
 
   test.each<[string, Parameters<typeof viewOf>[0], number]>([
     ["The table has not started yet.", [], 0],
     ["Only votes are accepted for 0.9 s, so that late votes are counted first.", [entered()], 100],
-    ["It is the turn of Ada to publish the random value. Without it the round is skipped in 6 s.", [entered()], 1_100],
+    ["Ada is the committer. Without its commitment the round is skipped in 6 s.", [entered()], 1_100],
+    ["Cai has no transactions to propose. An empty block follows in 2.9 s.", [peerUp(2), entered(), drawn(2)], 1_100],
+    ["Cai is silent. Without a block the round is skipped in 6 s.", [entered(), drawn(2)], 1_100],
+    ["Ada must propose a block. Without one the round is skipped in 3.9 s.", [entered(), drawn(0)], 4_100],
     [
-      "Cai was drawn by the random value of Ada and has no transactions to propose. An empty block follows in 2.9 s.",
-      [peerUp(2), entered(), drawn(2)],
-      1_100,
-    ],
-    [
-      "Cai was drawn by the random value of Ada and is silent. Without a block the round is skipped in 6 s.",
-      [entered(), drawn(2)],
-      1_100,
-    ],
-    [
-      "Ada was drawn by its own random value and must propose a block. Without one the round is skipped in 3.9 s.",
-      [entered(), drawn(0)],
-      4_100,
-    ],
-    [
-      "Cai was drawn by the random value of Ada and must propose a block. Without one the round is skipped in 6 s.",
+      "Cai must propose a block. Without one the round is skipped in 6 s.",
       [peerUp(2), { type: "pool", waiting: 2, own: 1 }, entered(), drawn(2)],
       1_100,
     ],
@@ -74,13 +62,9 @@ describe("the sentence", () => {
       [IDLE, drawn(2)],
       30_000,
     ],
+    ["Cai must propose a block. Without one the round is skipped in 3.0 s.", [peerUp(2), IDLE, drawn(2)], 61_002],
     [
-      "Cai was drawn by the random value of Ada and must propose a block. Without one the round is skipped in 3.0 s.",
-      [peerUp(2), IDLE, drawn(2)],
-      61_002,
-    ],
-    [
-      "Cai was drawn by the random value of Ada and has no transactions to propose. An empty block follows in 2.9 s.",
+      "Cai has no transactions to propose. An empty block follows in 2.9 s.",
       [peerUp(2), IDLE, drawn(2), EXITED_IDLE],
       1_102,
     ],
@@ -126,7 +110,11 @@ describe("the sentence", () => {
       [entered(), drawn(2), counted("nullify", 0, { reason: 2 }), counted("nullify", 1, { reason: 2 })],
       8_100,
     ],
-    ["The round timed out. 0 of 4 seats have voted to skip round 0, 3 are needed.", [entered()], 8_100],
+    [
+      "The round timed out. 0 of 4 seats have voted to skip round 0, 3 are needed.",
+      [entered(), { type: "pass", ms: 9_000 }],
+      9_100,
+    ],
     [
       "2 of 4 seats have voted to skip round 0 before it timed out here: no proposal from Cai.",
       [entered(), drawn(2), counted("nullify", 0, { reason: 2 }), counted("nullify", 1, { reason: 6 })],
@@ -138,7 +126,7 @@ describe("the sentence", () => {
       100,
     ],
     [
-      "Cai was drawn by the random value of Ada and must propose a block. Without one the round is skipped in 1.0 s.",
+      "Cai must propose a block. Without one the round is skipped in 1.0 s.",
       [peerUp(2), entered(), drawn(2), counted("nullify", 0, { reason: 2 })],
       7_000,
     ],

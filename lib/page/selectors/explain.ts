@@ -2,11 +2,12 @@
  * The sentence that explains the current state of the round. It consists of parts, so that seats' names can be
  * highlighted and a countdown can run without the sentence being announced again. It says only what this tab knows.
  */
+
 import { countOf } from "@/lib/base/words";
 import { currentRound, phaseOf, presentUnknown } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
-import { atStart } from "./names";
+import { atStart, isSeatNumber } from "./names";
 import { failureOf, seatName, tallyOf } from "./rounds";
 import { isSilent } from "./seatSummary";
 
@@ -35,9 +36,8 @@ export function explain(view: View, nowMs: number): readonly Part[] {
       return clearing(round);
     case "commit":
       return [
-        "It is the turn of ",
-        named(view, round.committer),
-        " to publish the random value. Without it the round is skipped in ",
+        begun(view, round.committer),
+        " is the committer. Without its commitment the round is skipped in ",
         deadlineOf(round),
         ".",
       ];
@@ -54,6 +54,19 @@ export function explain(view: View, nowMs: number): readonly Part[] {
     case "overdue":
       return overdue(view, round);
   }
+}
+
+/** Why the proposer proposes, in one sentence whose wording stays the same from round to round. Empty if no round runs here. */
+export function explainDraw(view: View): readonly Part[] {
+  const round = currentRound(view);
+  if (round === undefined || presentUnknown(view) !== null || NOT_RECEIVING[view.mode.type] !== undefined) return [];
+  const { committer, drawn } = round;
+  const head = ["The random VRF commitment of ", named(view, committer)];
+  if (drawn === null) return [...head, " will draw the proposer."];
+  const proposer = isSeatNumber(seatName(view, drawn.proposer), drawn.proposer)
+    ? "that seat"
+    : named(view, drawn.proposer);
+  return [...head, ` drew seat ${drawn.proposer}, so `, proposer, " proposes."];
 }
 
 /** Modes in which the validator receives nothing, so a countdown or a tally would be out of date. */
@@ -85,10 +98,9 @@ function idling(view: View, { drawn }: RoundView): readonly Part[] {
 }
 
 function proposing(view: View, round: RoundView, nowMs: number): readonly Part[] {
-  const { drawn, committer, enteredAt, idleMs } = round;
+  const { drawn, enteredAt, idleMs } = round;
   if (drawn === null) return [];
-  const by = drawn.proposer === committer ? ["its own random value"] : ["the random value of ", named(view, committer)];
-  const head: Part[] = [begun(view, drawn.proposer), " was drawn by ", ...by, " and "];
+  const head: Part[] = [begun(view, drawn.proposer), " "];
   if (isSilent(view, drawn.proposer))
     return [...head, "is silent. Without a block the round is skipped in ", deadlineOf(round), "."];
   // P7: with an empty pool the proposer waits. This tab's pool stands for the proposer's.

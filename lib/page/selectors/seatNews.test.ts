@@ -19,7 +19,7 @@ function told(facts: readonly TraceFact[], { seat = 0, awayMs = 10 * MINUTE_MS, 
   if (table === null) throw new Error("there is a table");
   const changing = { ...view, table: { ...table, params: { ...table.params, awayMs } } };
   return seatNews(changing, { members: [], online: true }, STARTED_MS + afterMs).map(
-    ({ title, text, newcomer }) => [`${title}. ${text}`, newcomer?.seat] as const,
+    ({ title, text, choices }) => [`${title}. ${text}`, choices[0]?.scope] as const,
   );
 }
 const standIns = (approvals: readonly { seat: number; vouched: boolean }[], isAway: boolean): TraceFact => ({
@@ -33,7 +33,34 @@ describe("P31: of seats that change hands a page tells", () => {
 
   test("validators who would stand in", () => {
     const [news] = told([standIns([], false)]);
-    expect(news).toEqual([expect.stringMatching(/^Eve is waiting for a seat\. If you know Eve, vouch/), null]);
+    expect(news).toEqual(["Eve is waiting for a seat. A new seat needs the approval of 3 of 4 validators.", 4]);
+  });
+
+  test("the one thing to press when another validator has begun a change", () => {
+    const asking = (seat: number): TraceFact => ({
+      type: "standIns",
+      standIns: [{ ...EVE, seat, approvals: [word(1)] }],
+      away: [],
+    });
+    expect(told([asking(4)])).toEqual([
+      ["Eve is waiting for a seat. Ben approved a new seat, which needs 3 approvals.", 4],
+    ]);
+    expect(told([asking(1)])).toEqual([["Eve is taking over the seat of Ben. Vouch if you know Eve.", "handover"]]);
+  });
+
+  test("no choice that cannot succeed", () => {
+    const down = (seat: number): TraceFact => ({
+      type: "peerDown",
+      peer: `peer ${seat}`,
+      seat,
+      code: "closed",
+      detail: "",
+    });
+    expect(told([down(3), standIns([], false)])[0]).toEqual([
+      "Eve is waiting for a seat. A new seat needs 4 validators online.",
+      undefined,
+    ]);
+    expect(told([down(2), down(3), standIns([], false)])).toEqual([]);
   });
 
   test.each([

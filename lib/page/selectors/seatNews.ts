@@ -1,22 +1,35 @@
 /** What a page says of amendments and of seats that change hands, the most urgent first (P31, P41). */
+
 import { countOf } from "@/lib/base/words";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import { paramsFault } from "@/lib/protocol/chain/params";
+import { quorum } from "@/lib/protocol/chain/quorum";
 import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
+import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { View } from "@/lib/trace/view";
 import { nameParts } from "./names";
+import { linksOf, quorumOf } from "./quorum";
 import { accessSeekers, isListedReader } from "./readers";
 import { listWords, seatName } from "./rounds";
-import { isHere, linkOf, type ServerPresence } from "./seatSummary";
+import { isHere, linkOf, onlineOf, type ServerPresence } from "./seatSummary";
 
 export interface SeatNews {
   /** Tells one piece of news from the next, so that it can be dismissed. */
   readonly id: string;
   readonly title: string;
   readonly text: string;
-  /** Somebody for whom this person could vouch, and the seat that they could get by it. */
-  readonly newcomer: { readonly signingKey: PublicKey; readonly name: string; readonly seat: Seat | null } | null;
+  /** The vouches that this validator's user can give. */
+  readonly choices: readonly SeatChoice[];
+  /** True if other validators wait for this user, so that the news has no button to dismiss it. */
+  readonly isAwaited?: boolean;
   /** The tab of the Validators view that has the details. */
   readonly tab?: "roster" | "amendments";
+}
+
+export interface SeatChoice {
+  readonly label: string;
+  readonly signingKey: PublicKey;
+  readonly scope: Seat | "handover";
 }
 
 type StandIn = View["standIns"][number];
@@ -24,16 +37,25 @@ type StandIn = View["standIns"][number];
 /** For how many blocks a change of the validators is told. */
 const TOLD_BLOCKS = 60;
 
-export function seatNews(view: View, presence: ServerPresence, nowMs: number): readonly SeatNews[] {
+/** @param practice the seats of this browser's practice validators */
+export function seatNews(
+  view: View,
+  presence: ServerPresence,
+  nowMs: number,
+  practice: readonly Seat[] = [],
+): readonly SeatNews[] {
   if (view.table?.params.awayMs === undefined) return [];
-  return [
-    ...motionNews(view),
-    ...awayNews(view, nowMs),
-    ...newcomerNews(view),
-    ...accessNews(view, presence),
-    ...changeNews(view),
-    ...spareNews(view, presence),
-  ];
+  // No seat and no parameter can change without a quorum.
+  const changes =
+    quorumOf({ ...presence, view }) === "missing"
+      ? []
+      : [
+          ...motionNews(view),
+          ...awayNews(view, nowMs),
+          ...newcomerNews(view, presence, practice),
+          ...accessNews(view, presence),
+        ];
+  return [...changes, ...changeNews(view), ...spareNews(view, presence)];
 }
 
 const shortName = ({ name }: { readonly name: string }): string => nameParts(name).short;
@@ -47,7 +69,7 @@ function motionNews(view: View): readonly SeatNews[] {
     const what = motion.type === "amend" ? "an amendment" : `to remove ${leaver ? shortName(leaver) : "a validator"}`;
     const title = `${listWords(seats.map((seat) => seatName(view, seat)))} ${seats.length === 1 ? "proposes" : "propose"} ${what}`;
     const text = `It has ${seats.length} of the ${table?.q} approvals that it needs.`;
-    return { id: `motion ${id}`, title, text, newcomer: null, tab: "amendments" };
+    return { id: `motion ${id}`, title, text, choices: [], tab: "amendments" };
   });
 }
 
@@ -56,7 +78,7 @@ function awayNews(view: View, nowMs: number): readonly SeatNews[] {
     const standIn = view.standIns.find((each) => each.seat === seat) ?? view.standIns[0];
     const title = `${seatName(view, seat)} is offline`;
     if (standIn === undefined)
-      return { id: `away ${seat}`, title, text: "Anyone with the table's link can stand in.", newcomer: null };
+      return { id: `away ${seat}`, title, text: "Anyone with the table's link can stand in.", choices: [] };
     const { signingKey, isVouched } = standIn;
     const name = shortName(standIn);
     const canHelp = view.seat !== null && !(isVouched && standIn.seat === seat && hasApproved(view, standIn));
@@ -64,7 +86,7 @@ function awayNews(view: View, nowMs: number): readonly SeatNews[] {
       id: `away ${seat} ${signingKey}`,
       title,
       text: takeoverWords(view, standIn, nowMs - sinceMs),
-      newcomer: canHelp ? { signingKey, name, seat } : null,
+      choices: canHelp ? [{ label: `Give ${name} the seat`, signingKey, scope: seat }] : [],
     };
   });
 }
@@ -86,30 +108,73 @@ function takeoverWords({ table }: View, standIn: StandIn, silentMs: number): str
 
 const vouches = ({ vouched }: { readonly vouched: boolean }): boolean => vouched;
 
-/** To validators only: nobody else can vouch. */
-const newcomerNews = ({ standIns, seat, away, table }: View): readonly SeatNews[] =>
-  seat === null || away.length > 0
-    ? []
-    : standIns
-        .filter(({ isVouched, signingKey }) => !isVouched && !isListedReader({ table }, signingKey))
-        .map((standIn) => {
-          const { signingKey } = standIn;
-          const name = shortName(standIn);
-          const text = `If you know ${name}, vouch for them, so that a validator can hand its seat to them. The Validators view has more choices.`;
-          return {
-            id: `newcomer ${signingKey}`,
-            title: `${name} is waiting for a seat`,
-            text,
-            newcomer: { signingKey, name, seat: null },
-          };
-        });
+/** Only validators can vouch. A change that another validator has begun comes first. */
+function newcomerNews(view: View, presence: ServerPresence, practice: readonly Seat[]): readonly SeatNews[] {
+  const { standIns, seat, away, table } = view;
+  if (seat === null || table === null || away.length > 0) return [];
+  const open = standIns.filter(({ isVouched, signingKey }) => !isVouched && !isListedReader({ table }, signingKey));
+  const waiting = (standIn: StandIn): SeatNews => ({
+    id: `newcomer ${standIn.signingKey}`,
+    title: `${shortName(standIn)} is waiting for a seat`,
+    text:
+      addObstacle(view, presence) ??
+      (table.n === 1 ? "" : `A new seat needs the approval of ${table.q} of ${table.n} validators.`),
+    choices: seatChoices(view, presence, standIn, practice),
+  });
+  return [
+    ...open.filter(({ approvals }) => approvals.length > 0).map((standIn) => begunNews(view, standIn)),
+    ...open.filter(({ approvals }) => approvals.length === 0).map(waiting),
+  ];
+}
+
+function begunNews(view: View, standIn: StandIn): SeatNews {
+  const { signingKey, seat, approvals } = standIn;
+  const [name, isAdded] = [shortName(standIn), seat === view.table?.n];
+  const names = listWords(approvals.map((approval) => seatName(view, approval.seat)));
+  return {
+    id: `begun ${signingKey} ${seat}`,
+    title: isAdded ? `${name} is waiting for a seat` : `${name} is taking over the seat of ${seatName(view, seat)}`,
+    text: isAdded
+      ? `${names} approved a new seat, which needs ${view.table?.q} approvals.`
+      : `Vouch if you know ${name}.`,
+    choices: [isAdded ? { label: ADD, signingKey, scope: seat } : { label: "Vouch", signingKey, scope: "handover" }],
+    isAwaited: true,
+  };
+}
+
+const ADD = "Add a seat";
+
+/** The ways to seat a newcomer while all validators stay: a new seat, and the seat of a practice validator. */
+export function seatChoices(
+  view: View,
+  presence: ServerPresence,
+  { signingKey }: StandIn,
+  practice: readonly Seat[],
+): readonly SeatChoice[] {
+  const replaced = practice.at(-1);
+  return [
+    ...(view.table === null || addObstacle(view, presence) ? [] : [{ label: ADD, signingKey, scope: view.table.n }]),
+    ...(replaced === undefined ? [] : [{ label: `Replace ${seatName(view, replaced)}`, signingKey, scope: replaced }]),
+  ];
+}
+
+/** P29, P31: why the validators would not approve another seat, as a sentence. */
+function addObstacle(view: View, presence: ServerPresence): string | null {
+  if (view.table === null) return null;
+  const { n, params } = view.table;
+  if (n >= SEATS_MAX || paramsFault(params, n + 1) !== undefined)
+    return "The table's parameters allow no further seat.";
+  const needed = n < 3 ? n : quorum(n + 1);
+  const online = onlineOf(linksOf({ ...presence, view }), view);
+  return online >= needed ? null : `A new seat needs ${needed} validators online.`;
+}
 
 /** P42: anyone can ask, so all requests share one piece of news. */
 function accessNews(view: View, presence: ServerPresence): readonly SeatNews[] {
   const [first, ...more] = view.seat === null ? [] : accessSeekers({ ...presence, view });
   if (first === undefined) return [];
   const title = more.length === 0 ? `${first.name} asks for access` : `${more.length + 1} peers ask for access`;
-  return [{ id: "access", title, text: "", newcomer: null, tab: "roster" }];
+  return [{ id: "access", title, text: "", choices: [], tab: "roster" }];
 }
 
 /** "Eve has seat 1 from #101; it was Ben's". */
@@ -120,7 +185,7 @@ function changeNews({ table, past, seatedFrom, tip }: View): readonly SeatNews[]
   const seat = validators.findIndex(({ signingKey }, i) => signingKey !== before[i]?.signingKey);
   const [owner, former] = [validators[seat], before[seat]];
   const from = `from #${seatedFrom}`;
-  const about = { id: `change ${seatedFrom}`, text: "", newcomer: null };
+  const about = { id: `change ${seatedFrom}`, text: "", choices: [] };
   const leaver = before.find((it) => validators.every(({ signingKey }) => signingKey !== it.signingKey));
   if (leaver !== undefined && validators.length < before.length)
     return [
@@ -146,7 +211,7 @@ function spareNews(view: View, presence: ServerPresence): readonly SeatNews[] {
       id: `spare ${view.seatedFrom}`,
       title,
       text: "If one more validator goes offline, the table stops.",
-      newcomer: null,
+      choices: [],
     },
   ];
 }

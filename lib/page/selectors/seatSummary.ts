@@ -102,7 +102,7 @@ export function linkOf(view: View, seat: number, { members, online }: ServerPres
   const member = members.find(({ seatKey }) => seatKey !== null && seatKey === key);
   if (member === undefined) return "away";
   if (view.seat === null) return "present";
-  return hasJustJoined(view, member) ? "linking" : "reported";
+  return hasJustJoined(view, member) || isSettling(view) ? "linking" : "reported";
 }
 
 /** Whether this tab has a seat and receives nothing from that one. */
@@ -118,6 +118,11 @@ const LINKING_MS = 5_000;
 /** Whether a seat without a link is not to be called absent yet. An observer links with a few seats only. */
 export const isLinking = ({ seat, beganAt, at }: View): boolean =>
   seat !== null && beganAt !== null && at - beganAt < LINKING_MS;
+
+/** A slow device at a large table needs this long for its links to the validators that the server lists. */
+const SETTLING_MS = 15_000;
+
+const isSettling = ({ beganAt, at }: View): boolean => beganAt !== null && at - beganAt < SETTLING_MS;
 
 /**
  * Whether a seat has just told the server that it is here, as a tab does that was reloaded. The time is by its own clock;

@@ -10,8 +10,7 @@ import type { PoolMeter } from "@/lib/page/selectors/poolMeter";
 import { databases, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import { pageVisibility } from "@/lib/page/state/browser/visibility";
-import { faultsWithDevnet, stageWithDevnet } from "@/lib/page/state/devnet/controls";
-import { type Devnet, openDevnet } from "@/lib/page/state/devnet/devnet";
+import { openDevnet } from "@/lib/page/state/devnet/devnet";
 import { takeSecret } from "@/lib/page/state/devnet/secret";
 import { watchAlone } from "@/lib/page/state/display/aloneWatch";
 import { createDisplayedView, type DisplayClock, type DisplayedView } from "@/lib/page/state/display/displayedView";
@@ -22,15 +21,19 @@ import type { Player } from "@/lib/page/state/history/player";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
 import { admitOwn } from "@/lib/page/state/joining/admitOwn";
 import { askedBy, askedFor } from "@/lib/page/state/joining/invite";
+import { watchOffers } from "@/lib/page/state/joining/offers";
 import { openSession } from "@/lib/page/state/joining/open";
 import { rememberTable } from "@/lib/page/state/joining/recentTables";
-import { createLab, type Lab } from "@/lib/page/state/lab/lab";
-import { createLiveStage } from "@/lib/page/state/lab/liveStage";
+import { openControls } from "@/lib/page/state/lab/controls";
+import type { Lab } from "@/lib/page/state/lab/lab";
 import { createLoad, type Load, loadClock } from "@/lib/page/state/lab/load";
 import { createPractice, type Practice } from "@/lib/page/state/lab/practice";
+import { createPracticeMemory, practiceKeys } from "@/lib/page/state/lab/practiceMemory";
+import type { BrowserSeats } from "@/lib/page/state/neighbours/neighbours";
 import { watchClock } from "@/lib/page/state/notices/clockWatch";
 import { watchDiscards } from "@/lib/page/state/notices/discards";
 import { keepStorage } from "@/lib/page/state/notices/keepStorage";
+import { watchLosses } from "@/lib/page/state/notices/lossWatch";
 import { freshSalt, sendDraft } from "@/lib/page/state/transactions/draft";
 import { followOwn } from "@/lib/page/state/transactions/followOwn";
 import { type Accepted, createSubmissions, type Submissions } from "@/lib/page/state/transactions/submissions";
@@ -40,8 +43,7 @@ import type { Proof } from "@/lib/trace/proof";
 import type { TraceFile } from "@/lib/trace/traceFile";
 import type { TraceLog } from "@/lib/trace/traceLog";
 import { createApi } from "@/lib/validator/session/api";
-import { createFaults, type Faults } from "@/lib/validator/session/faults";
-import { createOwnSeats } from "@/lib/validator/session/ownSeats";
+import type { Faults } from "@/lib/validator/session/faults";
 import { rememberedSeat, starterOf } from "@/lib/validator/session/seatMemory";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState, UserError } from "@/lib/validator/session/state";
@@ -66,6 +68,8 @@ export interface Tab {
   readonly player: Player;
   readonly submissions: Submissions;
   readonly practice: Practice;
+  /** The validators that this browser runs at the table. Absent in a sandbox and in a replay. */
+  readonly browser?: BrowserSeats;
   readonly faults: Faults;
   readonly load: Load;
   readonly meter: PoolMeter;
@@ -93,17 +97,22 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   const displayed = createDisplayedView(session.store, clock, visibility, pace.untilDrawnMs);
   const timeTravel = createTimeTravel(session, displayed, clock, databases(), visibility);
   const submissions = createSubmissions();
-  const practice = createPractice(session, (called) =>
-    openSession(page, roomCode, { name: called, watch: false, another: false, practice: true }),
+  const practice = createPractice(
+    session,
+    (called, key) => openSession(page, roomCode, { name: called, watch: false, another: false, practice: true }, key),
+    createPracticeMemory(localMemory(), page.navigator.locks, roomCode),
   );
   const load = loadOf(page, session);
   const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
   const starter = starterOf(sessionMemory(), roomCode);
   const ethereum = watchForEthereum(page, session, practice.sessions);
-  const { faults, lab } = controlsOf(session, practice, devnet, ethereum.store);
-  page.roundtable = createApi(session, faults, ethereum.provider);
+  const { browser, faults, pageFaults, lab } = openControls(session, practice, devnet, ethereum.store);
+  page.roundtable = createApi(session, pageFaults, ethereum.provider);
   const stops = [
     ethereum.close,
+    browser.close,
+    after(SWEEP_MS, () => sweep(session)),
+    watchOffers(page, session.store, after),
     onRestored(page, () => {
       session.leave();
       void session.rejoin();
@@ -128,6 +137,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     player: timeTravel.player,
     submissions,
     practice,
+    browser,
     faults,
     lab,
     isSandbox: false,
@@ -153,18 +163,13 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   };
 }
 
-/** The fault controls and the lab, which act on this page's validators and on those of a devnet. */
-function controlsOf(
-  session: Session,
-  practice: Practice,
-  devnet: Devnet | null,
-  ethereum: StoreApi<EthereumNode | null>,
-): Pick<Tab, "faults" | "lab"> {
-  const own = createOwnSeats(session, practice.sessions);
-  const ownFaults = createFaults(session, own);
-  const faults = devnet === null ? ownFaults : faultsWithDevnet(ownFaults, devnet);
-  const stage = createLiveStage(session, own, faults, Date.now, () => ethereum.getState()?.bridge);
-  return { faults, lab: createLab(devnet === null ? stage : stageWithDevnet(stage, devnet), pageTimers.after) };
+/** Leaves the first seconds to joining. */
+const SWEEP_MS = 10_000;
+
+/** Deletes the stored practice validators of forgotten tables, if the start page could not. */
+function sweep({ store, node }: Session): void {
+  const { self, left } = store.getState();
+  if (self !== null && !left) node().post({ type: "sweep", kept: practiceKeys(localMemory()) });
 }
 
 /** Watches for browser and device conditions that affect the tab. Returns a stop function for each watcher. */
@@ -176,6 +181,7 @@ const watchBrowser = (
 ): readonly (() => void)[] => [
   watchClock(page, roomCode, (clockOffMs) => store.setState({ clockOffMs })),
   watchAlone(store, clock),
+  watchLosses(store, clock.after),
   watchDiscards(page.document, store, localMemory()),
   keepStorage(page.navigator.storage, store),
 ];

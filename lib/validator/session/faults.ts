@@ -75,10 +75,10 @@ export function createFaults(host: Session, own: OwnSeats): Faults {
       await own.sessionOf(seat).node().ask({ type: "heal", fault: id });
     },
     async healAll() {
-      let healed = 0;
-      for (const { session } of own.seated())
-        healed += (await session.node().ask({ type: "heal", fault: null })).healed;
-      return healed;
+      const healed = await Promise.all(
+        own.seated().map(({ session }) => session.node().ask({ type: "heal", fault: null })),
+      );
+      return healed.reduce((sum, response) => sum + response.healed, 0);
     },
   };
 }

@@ -1,20 +1,30 @@
-/** The validators of this page: its own and its practice seats. Scripts can inject faults into these only. */
+/** The validators that a page controls: its own, its practice validators, and for the page's buttons those of other tabs. */
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { NodeError } from "./node";
-import type { Session } from "./session";
+import { type NodeClient, NodeError } from "./node";
+import type { SeatCommands } from "./seatCommands";
+import type { Self, TabState } from "./state";
+
+/** The part of a session that faults, scenarios and approvals need. */
+export interface Controlled {
+  readonly store: {
+    getState(): Pick<TabState, "view" | "left"> & { readonly self: Pick<Self, "purpose"> | null };
+  };
+  node(): Pick<NodeClient, "ask" | "post">;
+  readonly seats: Pick<SeatCommands, "vouch" | "handOver">;
+}
 
 export interface OwnSeats {
   /** Those that have a seat: the page's own first. */
-  seated(): readonly { readonly seat: Seat; readonly session: Session }[];
+  seated(): readonly { readonly seat: Seat; readonly session: Controlled }[];
   /** Seats whose keys may sign twice. */
   practice(): readonly Seat[];
   /** @throws NodeError `not-yours` */
-  sessionOf(seat: Seat): Session;
+  sessionOf(seat: Seat): Controlled;
 }
 
-export function createOwnSeats(host: Session, practice: () => readonly Session[]): OwnSeats {
+export function createOwnSeats(host: Controlled, others: () => readonly Controlled[]): OwnSeats {
   const seated = () =>
-    [host, ...practice()].flatMap((session) => {
+    [host, ...others()].flatMap((session) => {
       const { view, left } = session.store.getState();
       return view.seat === null || left ? [] : [{ seat: view.seat, session }];
     });

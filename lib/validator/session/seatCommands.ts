@@ -24,9 +24,11 @@ export interface SeatCommands {
   withdraw(id: string): Promise<AgendaView>;
 }
 
-/** @param standIn joins the table anew as somebody who waits */
-export function createSeatCommands(node: () => NodeClient | undefined, standIn: () => Promise<void>): SeatCommands {
-  function running(): NodeClient {
+type Asked = Pick<NodeClient, "ask">;
+
+/** @param standIn joins the table again as a newcomer */
+export function createSeatCommands(node: () => Asked | undefined, standIn: () => Promise<void>): SeatCommands {
+  function running(): Asked {
     const client = node();
     if (client === undefined) throw new NodeError("no-seat", "got a tab without a running validator");
     return client;

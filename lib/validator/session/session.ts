@@ -2,11 +2,13 @@
  * One tab at one table: opens the seat and its links (activeSession.ts), joins the room, and passes reports to the
  * store. Blocks and votes are handled in the worker alone.
  */
+
 import { createListeners } from "@/lib/base/listeners";
 import type { Result } from "@/lib/base/result";
 import type { PageMessages } from "@/lib/network/links/pageMessages";
 import type { Sights } from "@/lib/network/links/sights";
 import { sayMistake } from "@/lib/network/signaling/isolate";
+import type { Offer } from "@/lib/network/signaling/offer";
 import type { Problem } from "@/lib/network/signaling/problem";
 import type { EnvelopeReader } from "@/lib/port/envelopes";
 import type { TableLink } from "@/lib/port/execution";
@@ -59,6 +61,8 @@ export interface Session {
   begin(starter: string | null): Promise<void>;
   /** Admits a joiner to a table by invitation. Resolves to undefined before the tab has joined. Absent without a server. */
   readonly admit?: (starter: string, seatKey: PublicKey) => Promise<Result<void, Problem> | undefined>;
+  /** Signs the offer of the table with that room code. As `admit`. */
+  readonly signOffer?: (next: string) => Promise<Offer | undefined>;
   readonly seats: SeatCommands;
   /** Changes the name; a signed genesis keeps the old one. @param name a valid one */
   rename(name: string): Promise<void>;
@@ -123,6 +127,7 @@ export function createSession(options: SessionOptions): Session {
     ...commandsTo(() => active?.node),
     begin: (starter) => begin(active, starter),
     admit: async (starter, seatKey) => active?.signaling.admit(starter, seatKey),
+    signOffer: async (next) => active?.signOffer(next),
     seats: createSeatCommands(
       () => active?.node,
       () => reopen({ type: "standIn" }),
@@ -138,8 +143,8 @@ export function createSession(options: SessionOptions): Session {
     },
     async rejoin() {
       if (active !== null) return;
-      const { networkId: known, name: called } = store.getState();
-      store.setState({ ...initialState(roomCode, called, known), left: false });
+      const { networkId: known, name: called, practice, returning } = store.getState();
+      store.setState({ ...initialState(roomCode, called, known), practice, returning });
       await open(wishOf(options));
     },
   };

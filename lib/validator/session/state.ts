@@ -49,6 +49,12 @@ export interface TabState {
   readonly left: boolean;
   /** Practice validators that run in this page. */
   readonly practice: number;
+  /** Those of them that have returned with the page, and have not joined the room yet. */
+  readonly returning: number;
+  /** True while the server may still list a validator whose tab has closed without a goodbye. */
+  readonly hasFreshLoss: boolean;
+  /** A validator's offer of a new table, with the validator's name and the table's room code. */
+  readonly offer: { readonly by: string; readonly code: string; readonly issuedAtMs: number } | null;
 }
 
 export interface Freed {
@@ -114,6 +120,9 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   view: emptyView(null, null, { height: 0, id: "" as BlockId }),
   left: false,
   practice: 0,
+  returning: 0,
+  hasFreshLoss: false,
+  offer: null,
 });
 
 /** The table's present parameters (P40), as far as the tab knows them. */

@@ -88,7 +88,13 @@ describe("a practice seat", () => {
     );
     opened[0]?.store.close();
     const hold = async (name: string) => (name === inUse ? null : () => undefined);
-    await removeLeftovers({ ...platform.seats, hold });
+    const all = await listSeats();
+    await removeLeftovers(
+      { ...platform.seats, hold },
+      all.map(({ signingKey }) => signingKey),
+    );
+    expect(await listSeats(), "those that return with their page").toEqual(all);
+    await removeLeftovers({ ...platform.seats, hold }, []);
     expect((await listSeats()).map(({ name }) => name).toSorted()).toEqual([inUse, seat].toSorted());
     for (const { store } of opened) store.close();
   });

@@ -169,6 +169,8 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
     case "ask":
       await Promise.all(message.asked.map((asked) => answer(host, asked)));
       return;
+    case "sweep":
+      return; // Only a browser's worker has practice seats (worker.ts).
     case "forget":
       host.isForgotten = true;
       return;

@@ -2,7 +2,7 @@
 import type { FromNode, ToNode } from "@/lib/port/port";
 import { browserSeats } from "./browserSeats";
 import { createDefer } from "./gather";
-import { LEFTOVERS_AFTER_MS, removeLeftovers } from "./leftovers";
+import { removeLeftovers } from "./leftovers";
 import { serveHost } from "./serve";
 
 declare const self: DedicatedWorkerGlobalScope;
@@ -18,10 +18,14 @@ const served = serveHost({
   post: (message: FromNode) => self.postMessage(message),
 });
 
+let hasSeat = false;
+
 self.onmessage = ({ data }: MessageEvent<ToNode>) => {
-  served.receive(data);
-  // Once per page, and not in the workers of its practice validators.
-  if (data.type === "open" && data.wish.type !== "new")
-    setTimeout(() => void removeLeftovers(seats), LEFTOVERS_AFTER_MS);
+  hasSeat ||= data.type === "open";
+  if (data.type !== "sweep") return served.receive(data);
+  // The next page deletes what this sweep could not.
+  void removeLeftovers(seats, data.kept)
+    .catch(() => undefined)
+    .then(() => hasSeat || self.close());
 };
 self.addEventListener("unhandledrejection", ({ reason }) => served.fail(reason));

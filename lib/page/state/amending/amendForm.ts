@@ -1,8 +1,10 @@
 /** P40: the form for an amendment, and what it would change. The validator checks the amendment again. */
+
 import { err, ok, type Result } from "@/lib/base/result";
 import { PARAM_TEXTS } from "@/lib/page/state/joining/tableForm";
 import { AMENDABLE, type Amendable, type Amendment, type KeyList } from "@/lib/protocol/chain/amendment";
 import type { Params } from "@/lib/protocol/chain/params";
+import { PRESETS, type Preset } from "@/lib/protocol/chain/params";
 import { amendableValues, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
 import { changesOf, readAmendment } from "@/lib/validator/session/amendments";
@@ -77,3 +79,14 @@ export function draftOf(table: TableView, { values, added, revoked }: AmendForm)
   if (!changes.ok) return err(changes.error);
   return changes.value.length === 0 ? null : ok({ amendment: amendment.value, changes: changes.value });
 }
+
+const PACE = ["roundMs", "clearingMs", "idleMs"] as const;
+
+export const withPace = (form: AmendForm, preset: Preset): AmendForm => ({
+  ...form,
+  values: { ...form.values, ...Object.fromEntries(PACE.map((name) => [name, String(PRESETS[preset][name])])) },
+});
+
+/** Whether the table would have the timing of this preset after the amendment. */
+export const hasPace = (params: Params, { values }: AmendForm, preset: Preset): boolean =>
+  PACE.every((name) => (values[name]?.trim() ?? String(params[name])) === String(PRESETS[preset][name]));

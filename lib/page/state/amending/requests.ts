@@ -1,5 +1,7 @@
 /** P41, P43: makes and withdraws requests for the validators of this page, and keeps the cause of a refusal. */
+
 import { useState } from "react";
+import { quorumOf } from "@/lib/page/selectors/quorum";
 import type { Tab } from "@/lib/page/state/tab";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import type { RequestView } from "@/lib/trace/trace";
@@ -10,6 +12,9 @@ export function useIsOperator(): boolean {
   const { isSandbox, replay } = useTab();
   return useTabState(({ view, left }) => view.agenda.seat !== null && !left) && !isSandbox && replay === undefined;
 }
+
+/** False while the table has no quorum, without which no seat and no parameter can change. */
+export const useMayChange = (): boolean => useTabState((state) => quorumOf(state) !== "missing");
 
 export interface Asking {
   /** Why the last attempt failed, of the form "got X, want Y". */

@@ -2,11 +2,13 @@
  * This tab's remote control of a devnet's validators (lib/cli/devnet/control.ts). It polls their active faults, and
  * records each change in the tab's own trace, from which the page draws them like the faults of its own validators.
  */
+
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { CONTROL_PATH, type Order, type Outcome, outcomeSchema } from "@/lib/network/signaling/devnet";
 import { parse } from "@/lib/network/signaling/fields";
 import { problemSchema } from "@/lib/network/signaling/problem";
-import type { ActiveFault, FaultFact, HealedWhy } from "@/lib/trace/fault";
+import { faultChanges } from "@/lib/page/state/lab/faultChanges";
+import type { ActiveFault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
@@ -64,7 +66,8 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
     // A tab that joins again starts a new trace.
     const isFollowing = view.table !== null && !left;
     if (isFollowing)
-      for (const fact of changesOf(recorded, faults, asked, dateMs())) host.node().post({ type: "witness", fact });
+      for (const fact of faultChanges(recorded, faults, asked.type.startsWith("heal"), dateMs()))
+        host.node().post({ type: "witness", fact });
     recorded = isFollowing ? faults : [];
   }
 
@@ -113,27 +116,4 @@ async function send(fetch: DevnetPlatform["fetch"], secret: string, order: Order
   const problem = parse(problemSchema, reply);
   if (problem.ok) throw new NodeError(problem.value.code, problem.value.detail);
   throw new NodeError("unreachable", "the devnet does not respond");
-}
-
-/** A restarted devnet numbers its faults from 1 again, so the time is part of a fault's identity. */
-const isAmong = (faults: readonly ActiveFault[], { seat, id, sinceMs }: ActiveFault): boolean =>
-  faults.some((other) => other.seat === seat && other.id === id && other.sinceMs === sinceMs);
-
-function changesOf(
-  before: readonly ActiveFault[],
-  now: readonly ActiveFault[],
-  asked: Order,
-  dateMs: number,
-): FaultFact[] {
-  const whyOf = ({ untilMs, fault }: ActiveFault): HealedWhy => {
-    if (asked.type === "heal" || asked.type === "healAll") return "asked";
-    if (untilMs <= dateMs) return "expired";
-    return fault.type === "withhold" && fault.rounds !== null ? "done" : "asked";
-  };
-  return [
-    ...before
-      .filter((it) => !isAmong(now, it))
-      .map((it) => ({ type: "healed", id: it.id, seat: it.seat, why: whyOf(it) }) as const),
-    ...now.filter((it) => !isAmong(before, it)).map((it) => ({ type: "fault", ...it }) as const),
-  ];
 }

@@ -8,7 +8,7 @@ import type { DisplayClock } from "./displayedView";
 
 const LOOK_MS = 5_000;
 /** After this time no seat counts as connecting. */
-const SETTLED_MS = 15_000;
+const SETTLED_MS = 20_000;
 
 /** Returns a function that stops watching. */
 export function watchAlone(store: TabStore, { dateMs, after }: DisplayClock): () => void {
@@ -21,5 +21,5 @@ export function watchAlone(store: TabStore, { dateMs, after }: DisplayClock): ()
   return () => cancel();
 }
 
-const isWaiting = ({ seat, peers, beganAt, at }: View): boolean =>
-  seat !== null && peers.length === 0 && beganAt !== null && at - beganAt < SETTLED_MS;
+const isWaiting = ({ table, seat, peers, beganAt, at }: View): boolean =>
+  (table?.n ?? 0) > 1 && seat !== null && peers.length === 0 && beganAt !== null && at - beganAt < SETTLED_MS;

@@ -25,19 +25,21 @@ export async function createTable(
   fetch: typeof globalThis.fetch,
   form: TableForm,
 ): Promise<Result<Created, UserError>> {
-  const post = (path: string, body: unknown) =>
-    fetch(path, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify(body),
-      signal: AbortSignal.timeout(REQUEST_MS),
-    });
   try {
     if (form.ethereum && form.settles) {
-      const { result, error, detail } = Object(await (await post(PRACTICE_L1.path, L1_PROBE)).json());
+      const { result, error, detail } = Object(await (await post(fetch, PRACTICE_L1.path, L1_PROBE)).json());
       if (result === undefined) return err({ ...NO_L1, detail: String(error?.message ?? detail) });
     }
-    const response = await post("/api/rooms", requestOf(form));
+  } catch (cause) {
+    return err(unreachable(cause));
+  }
+  return createRoom(fetch, requestOf(form));
+}
+
+/** @param request the body of `POST /api/rooms` */
+export async function createRoom(fetch: typeof globalThis.fetch, request: object): Promise<Result<Created, UserError>> {
+  try {
+    const response = await post(fetch, "/api/rooms", request);
     const reply: unknown = await response.json();
     if (!response.ok) {
       const problem = parse(problemSchema, reply);
@@ -46,9 +48,17 @@ export async function createTable(
     const created = parse(createdSchema, reply);
     return created.ok ? ok(created.value) : err(unreachable(created.error.detail));
   } catch (cause) {
-    return err(unreachable(cause instanceof Error ? cause.message : String(cause)));
+    return err(unreachable(cause));
   }
 }
+
+const post = (fetch: typeof globalThis.fetch, path: string, body: unknown): Promise<Response> =>
+  fetch(path, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify(body),
+    signal: AbortSignal.timeout(REQUEST_MS),
+  });
 
 /** Sends only what differs from the preset; the server fills in the rest. */
 export function requestOf(form: TableForm): Readonly<Record<string, unknown>> {
@@ -72,4 +82,5 @@ export function requestOf(form: TableForm): Readonly<Record<string, unknown>> {
   };
 }
 
-const unreachable = (detail: string): UserError => userErrorOf("unreachable", detail);
+const unreachable = (cause: unknown): UserError =>
+  userErrorOf("unreachable", cause instanceof Error ? cause.message : String(cause));

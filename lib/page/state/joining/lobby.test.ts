@@ -61,10 +61,10 @@ describe("the lobby", () => {
   });
 
   test.each<[number, number, string]>([
-    [3, 1, "Starts the table with Ada, you, Cai and 1 practice validator: no one else can take a seat. It runs"],
-    [1, 3, "Starts the table with Ada and 3 practice validators: no one else can take a seat. They run"],
-    [0, 4, "Starts the table with 4 practice validators: no one else can take a seat. They run"],
-    [1, 1, "It runs in this page and stops when the page closes."],
+    [3, 1, "Starts the table with Ada, you, Cai and 1 practice validator. It runs"],
+    [1, 3, "Starts the table with Ada and 3 practice validators. They run"],
+    [0, 4, "Starts the table with 4 practice validators. They run"],
+    [1, 1, "It runs in this page, and returns with it."],
   ])("with %i seats taken says what %i practice validators do", (taken, more, words) => {
     const lobby = lobbyOf(stateOf({ self: selfOf(1), lobbySeats: keys.slice(0, taken) }));
     expect(practiceWords(lobby, more).startsWith(words)).toBe(true);
@@ -110,7 +110,7 @@ describe("the lobby", () => {
     [null, { linkage: linkageOf([0, 1]), lobbySeats: keys.slice(1) }],
   ])("says who cannot reach whom: %s", (words, changes) => {
     const { unreached } = lobbyOf(stateOf(changes));
-    expect(unreached?.split(" The usual cause")[0] ?? null).toBe(words);
+    expect(unreached?.split(" A tab that was closed")[0] ?? null).toBe(words);
   });
 
   test("is empty before the server has spoken", () => {

@@ -93,12 +93,10 @@ export const presentWords = (lobby: Lobby): string => listWords(presentOf(lobby)
 /** Describes the effect of seating `more` practice validators. If no seat stays free, that starts the table. */
 export function practiceWords(lobby: Lobby, more: number): string {
   const theirs =
-    more === 1
-      ? "It runs in this page and stops when the page closes."
-      : "They run in this page and stop when the page closes.";
+    more === 1 ? "It runs in this page, and returns with it." : "They run in this page, and return with it.";
   if (lobby.takenCount + more < lobby.seats.length) return theirs;
   const all = listWords([...presentOf(lobby), countOf(more, "practice validator")]);
-  return `Starts the table with ${all}: no one else can take a seat. ${theirs}`;
+  return `Starts the table with ${all}. ${theirs}`;
 }
 
 function presentOf({ seats, takenCount }: Lobby): readonly string[] {
@@ -168,4 +166,4 @@ function unreachedWords({ seats, unlinked }: Linkage, taken: readonly Taken[]): 
 /** Maximum number of sentences. Further missing connections are listed once these are established. */
 const SAID_MAX = 3;
 const REMEDY =
-  "The usual cause is a firewall, or UDP not reaching the server. Try another network, or ask the operator to open UDP port 3478 or set a TURN relay in ICE_SERVERS.";
+  "A tab that was closed frees its seat within a minute. Otherwise the usual cause is a firewall, or UDP not reaching the server. Try another network, or ask the operator to open UDP port 3478 or set a TURN relay in ICE_SERVERS.";

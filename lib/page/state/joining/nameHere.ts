@@ -30,7 +30,7 @@ export function createNamesHere(
   memory: Memory | null,
   random: () => number,
 ): NamesHere {
-  const key = `roundtable/name/${roomCode}`;
+  const key = keyOf(roomCode);
   let free = (): void => undefined;
 
   /** Takes the lock for the name. Resolves to false if another tab holds it. */
@@ -49,13 +49,7 @@ export function createNamesHere(
     });
   }
 
-  function remember(name: string): void {
-    try {
-      memory?.setItem(key, name);
-    } catch {
-      // Without storage the name is lost at the next reload.
-    }
-  }
+  const remember = (name: string): void => rememberName(memory, roomCode, name);
 
   return {
     async take(wanted) {
@@ -70,4 +64,15 @@ export function createNamesHere(
     },
     free: () => free(),
   };
+}
+
+const keyOf = (roomCode: string): string => `roundtable/name/${roomCode}`;
+
+/** Sets the name that this tab has when it opens that table. */
+export function rememberName(memory: Memory | null, roomCode: string, name: string): void {
+  try {
+    memory?.setItem(keyOf(roomCode), name);
+  } catch {
+    // Without storage the name is lost at the next reload.
+  }
 }

@@ -1,11 +1,14 @@
 /** Opens a session of this page. Only this file uses the real window. */
+
 import { identityIn } from "@/lib/base/pasted";
 import { readPreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SessionOptions } from "@/lib/validator/session/activeSession";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { browserPlatform, type TabPlatform } from "@/lib/validator/session/platform";
+import { rememberSeat } from "@/lib/validator/session/seatMemory";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { createNamesHere, type NamesHere } from "./nameHere";
 import { takeWorker } from "./validatorWorker";
@@ -19,16 +22,22 @@ declare global {
 /** Shared by all sessions of the page, because without a SharedWorker they share one event stream. */
 let platform: TabPlatform | undefined;
 
-/** @param about the user's name, and the role that the URL requests */
+/**
+ * @param about the user's name, and the role that the URL requests
+ * @param kept the key of a stored practice validator
+ */
 export function openSession(
   page: Window & typeof globalThis,
   roomCode: string,
   about: Pick<SessionOptions, "name" | "watch" | "another" | "practice">,
+  kept: PublicKey | null = null,
 ): Session {
   platform ??= browserPlatform(page, takeWorker);
+  const own = about.practice ? practising(platform) : platform;
+  if (kept !== null) rememberSeat(own.memory, roomCode, kept);
   const session = createSession({
     ...about,
-    platform: about.practice ? practising(platform) : platform,
+    platform: own,
     roomCode,
     // The page may not have loaded its preferences yet.
     keep: readPreferences(localMemory()).prune ? "recent" : "fit",
@@ -61,8 +70,8 @@ function named(session: Session, names: NamesHere): Session {
 }
 
 /**
- * The platform of practice validators. Their views are not displayed, so they report rarely; their seats are remembered
- * only while the page is open.
+ * The platform of practice validators. Their views are not displayed, so they report rarely. The page remembers
+ * their seats apart from its own (lib/page/state/lab/practiceMemory.ts).
  */
 function practising(platform: TabPlatform): TabPlatform {
   const stored = new Map<string, string>();

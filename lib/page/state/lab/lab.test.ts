@@ -49,7 +49,7 @@ function staged({ n = 4, cast = [1, 0] as readonly number[], breaks = false } = 
 test("an unknown scenario, and one whose needs are not met, say so and begin nothing", () => {
   const { lab, acts } = staged({ cast: [0] });
   expect(lab.run("flying pigs")).toBe("There is no scenario called flying pigs.");
-  expect(lab.run("partition")).toBe("It needs 2 validators in this page; this page has 1.");
+  expect(lab.run("partition")).toBe("It needs 2 running validators in this browser; this browser has 1.");
   expect(lab.run("equivocation")).toMatch(/practice validator/);
   expect(lab.run("whitepaper")).toBe("It needs a table in whitepaper mode.");
   expect(lab.store.getState()).toMatchObject({ play: null, refused: { id: "whitepaper" } });
@@ -63,7 +63,7 @@ test("a play that is stopped heals everything and looks no more", async () => {
   expect(lab.run("committer-silent")).toBeNull();
   expect(roused()).toBe(1); // P14: whoever plays wants to see rounds.
   await look();
-  expect(acts.map(({ type }) => type)).toEqual(["submit", "inject"]);
+  expect(acts.map(({ type }) => type)).toEqual(["inject", "submit"]);
   lab.clear();
   await look();
   expect(acts.at(-1)).toEqual({ type: "heal" });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { tabAt } from "@/lib/page/state/testing/testTab";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { viewOf } from "@/lib/trace/testing/samples";
 import { NodeError } from "@/lib/validator/session/node";
@@ -17,7 +18,7 @@ const NO_FAULTS = { inject: () => Promise.reject(new NodeError("left", "")), hea
 
 test("the table is in sight from its start until the tab leaves it, and again when it has sat down anew", () => {
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
-  const stage = createLiveStage({ store, rouse: () => undefined }, NOBODY, NO_FAULTS, () => STARTED_MS);
+  const stage = createLiveStage({ ...tabAt({ view: viewOf([]) }).session, store }, NOBODY, NO_FAULTS, () => STARTED_MS);
   expect(stage.sight()).toBeNull();
   store.setState({ view: viewOf([]) });
   expect(stage.sight()).toMatchObject({ nowMs: STARTED_MS, view: { table: { n: 4 } } });

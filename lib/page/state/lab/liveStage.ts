@@ -1,16 +1,18 @@
 /**
- * The live table as a stage for the lab. Scenarios act on this page's validators, and observe the table through this
+ * The live table as a stage for the lab. Scenarios act on this browser's validators, and observe the table through this
  * page's view.
  */
+
 import type { Act, Sent } from "@/lib/lab/scenarios/scenario";
 import type { PageBridge } from "@/lib/page/state/bridge/pageBridge";
+import type { View } from "@/lib/trace/view";
 import type { Faults } from "@/lib/validator/session/faults";
-import type { OwnSeats } from "@/lib/validator/session/ownSeats";
+import type { Controlled, OwnSeats } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
 import type { Stage } from "./lab";
 
 export function createLiveStage(
-  host: Pick<Session, "store" | "rouse">,
+  host: Session,
   own: OwnSeats,
   faults: Pick<Faults, "inject" | "healAll">,
   dateMs: () => number,
@@ -35,16 +37,19 @@ export function createLiveStage(
       const { view, left } = host.store.getState();
       // A tab that has left still displays its last view, but receives nothing.
       if (view.table === null || left) return null;
-      const seated = own.seated();
-      const practice = own.practice();
+      const seated = own.seated().filter(({ session }) => !isSetAside(session.store.getState().view));
+      const practice = own.practice().filter((seat) => seated.some((it) => it.seat === seat));
+      const people = seated.map(({ seat }) => seat).filter((seat) => !practice.includes(seat));
+      const views = seated.map(({ seat, session }) => [seat, session.store.getState().view] as const);
       return {
         nowMs: dateMs(),
         view,
         // The user's own validator is used last, because faults in it would stop the displayed view.
-        cast: [...practice, ...seated.map(({ seat }) => seat).filter((seat) => !practice.includes(seat))],
+        cast: [...practice, ...people.toSorted((a, b) => Number(a === view.seat) - Number(b === view.seat))],
         liars: practice,
         bridge: bridge()?.sight(),
-        views: new Map(seated.map(({ seat, session }) => [seat, session.store.getState().view])),
+        // Another tab sends its whole view only during a scenario.
+        views: new Map(views.filter(([, { table }]) => table !== null)),
       };
     },
     async perform(act: Act) {
@@ -78,9 +83,18 @@ export function createLiveStage(
         case "buy":
           throw new Error("only a sandbox has a pool");
         case "swap":
-        case "readSwaps":
-          return (await import("./marketActs")).performOnMarket(own.sessionOf(act.seat), act);
+        case "readSwaps": {
+          const session = own.sessionOf(act.seat);
+          return (await import("./marketActs")).performOnMarket(isOfPage(session) ? session : host, act);
+        }
       }
     },
   };
 }
+
+/** A validator that the user has paused takes no part in a scenario. A scenario's own pause is an injected fault. */
+const isSetAside = ({ seat, mode, faults }: View): boolean =>
+  mode.type === "paused" && !faults.some((it) => it.seat === seat && it.fault.type === "pause");
+
+/** Sealing and opening need a whole session, which another tab cannot lend. */
+const isOfPage = (session: Controlled): session is Session => "onEvent" in session;

@@ -1,11 +1,14 @@
 /**
  * Practice validators: additional full sessions in this page, each with its own keys, worker and links, so that one
- * person can run a table alone. They are labelled as practice validators and stop when the page closes.
+ * person can run a table alone. They are labelled as practice validators and return with their page.
  */
 
 import { practiceName } from "@/lib/page/selectors/names";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
+import type { TabState } from "@/lib/validator/session/state";
+import type { KeptPractice, PracticeMemory } from "./practiceMemory";
 
 export interface Practice {
   /** Adds `count` validators one after another. A validator that gets no seat leaves immediately. */
@@ -14,6 +17,7 @@ export interface Practice {
   sessions(): readonly Session[];
   /** Rejoins them on their own seats after the browser has restored the page without its links. */
   renew(): void;
+  /** Stops them. Their keys and votes stay in the browser. */
   close(): void;
 }
 
@@ -32,48 +36,115 @@ export const PRACTICE_MAX = 7;
 function witness(host: Session, event: TraceEvent): void {
   if (event.type !== "fault" && event.type !== "healed") return;
   const { seq, at, causeSeq, ...fact } = event;
-  host.node().post({ type: "witness", fact });
+  const { self, left } = host.store.getState();
+  if (self !== null && !left) host.node().post({ type: "witness", fact });
 }
 
-/** @param open creates a practice session with this name, not started */
-export function createPractice(host: Session, open: (name: string) => Session): Practice {
-  let sessions: Session[] = [];
-  let isClosed = false;
+/** @param open creates a practice session, not started: on the stored seat of that key, or on a new seat for null */
+export function createPractice(
+  host: Session,
+  open: (name: string, key: PublicKey | null) => Session,
+  memory: PracticeMemory,
+): Practice {
+  const running = new Map<Session, PublicKey | null>();
+  const closing = new AbortController();
+  const { signal } = closing;
+  let hostId: string | null = null;
 
-  async function sit(): Promise<void> {
-    const taken = host.store.getState().members.map(({ name }) => name);
-    const own = sessions.map((session) => session.store.getState().name);
-    const session = open(practiceName([...taken, ...own]));
-    sessions.push(session);
+  async function run(name: string, kept: PublicKey | null): Promise<void> {
+    const session = open(name, kept);
+    running.set(session, kept);
     for (const type of ["fault", "healed"] as const) session.onEvent(type, (event) => witness(host, event));
+    session.store.subscribe((state) => look(session, state));
+    host.store.setState({ practice: running.size });
     await session.start();
-    const { self } = session.store.getState();
-    if (isClosed || self === null || self.signingKey === null) dismiss(session);
-    host.store.setState({ practice: sessions.length });
+    if (running.get(session) === null) dismiss(session);
+  }
+
+  function look(session: Session, state: TabState): void {
+    const key = state.self?.signingKey ?? null;
+    if (running.has(session) && isSpent(state)) dismiss(session);
+    else if (running.get(session) === null && key !== null) {
+      running.set(session, key);
+      void memory.hold(key, signal);
+      remember();
+    }
+  }
+
+  function remember(): void {
+    for (const [{ store }, key] of running)
+      if (key !== null) memory.keep({ key, name: store.getState().name, host: hostId ?? OBSERVER });
   }
 
   function dismiss(session: Session): void {
+    const key = running.get(session);
+    running.delete(session);
+    if (key) memory.forget(key);
+    const { self, left } = session.store.getState();
     // A session that never joined has stored nothing.
-    if (session.store.getState().self !== null) session.node().post({ type: "forget" });
+    if (self !== null && !left) session.node().post({ type: "forget" });
     session.leave();
-    sessions = sessions.filter((it) => it !== session);
+    host.store.setState({ practice: running.size });
   }
 
+  async function restore({ key, name }: KeptPractice): Promise<void> {
+    if ([...running.values()].includes(key)) return;
+    await memory.hold(key, signal);
+    if (signal.aborted || !memory.list().some((kept) => kept.key === key)) return;
+    const count = (more: number) => host.store.setState(({ returning }) => ({ returning: returning + more }));
+    count(1);
+    await run(name, key).finally(() => count(-1));
+  }
+
+  const stop = host.store.subscribe((state) => {
+    const id = hostIdOf(state);
+    if (id === null || id === hostId) return;
+    hostId = id;
+    remember();
+    for (const kept of memory.list()) if (kept.host === id) void restore(kept);
+  });
+
   return {
-    sessions: () => sessions,
+    sessions: () => [...running.keys()],
     async fill(count) {
-      const more = Math.min(count, PRACTICE_MAX - sessions.length);
-      for (let at = 0; at < more && !isClosed; at++) await sit();
-    },
-    renew() {
-      for (const session of sessions) {
-        session.leave();
-        void session.rejoin();
+      for (let more = Math.min(count, PRACTICE_MAX - running.size); more > 0 && !signal.aborted; more--) {
+        const names = [
+          ...host.store.getState().members,
+          ...Array.from(running.keys(), ({ store }) => store.getState()),
+        ];
+        await run(practiceName(names.map(({ name }) => name)), null);
       }
     },
+    renew: () => renew(running.keys()),
     close() {
-      isClosed = true;
-      for (const session of [...sessions]) dismiss(session);
+      stop();
+      closing.abort();
+      for (const session of running.keys()) session.leave();
+      running.clear();
     },
   };
+}
+
+function renew(sessions: Iterable<Session>): void {
+  for (const session of sessions) {
+    session.leave();
+    void session.rejoin();
+  }
+}
+
+const OBSERVER = "observer";
+
+/** Identifies the page across reloads. Null until it has joined, and while another tab uses its seat. */
+function hostIdOf({ self, view: { mode } }: TabState): string | null {
+  if (self === null || self.why === "seat-in-use") return null;
+  return mode.type === "observing" && mode.why === "replaced" ? OBSERVER : (self.signingKey ?? OBSERVER);
+}
+
+/** Blocks that a former validator stays for, so that its peers have the block that replaced it. */
+const FAREWELL_BLOCKS = 2;
+
+/** True if the validator will never vote: it got no seat, it has handed its seat over, or its store is gone. */
+function isSpent({ self, trouble, view: { mode, tip, seatedFrom } }: TabState): boolean {
+  if (mode.type === "observing" && mode.why === "replaced") return tip.height >= seatedFrom + FAREWELL_BLOCKS;
+  return self?.why === "no-seat" || (self === null && trouble?.code === "seat-lost");
 }

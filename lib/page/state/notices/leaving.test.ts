@@ -4,19 +4,9 @@ import type { View } from "@/lib/trace/view";
 import { leaveWords, lossOf } from "./leaving";
 
 describe("before somebody leaves", () => {
-  const GONE = "practice validators run in this page and will not come back.";
-
-  test.each([
-    [0, null],
-    [1, "1 practice validator runs in this page and will not come back. The other validators continue without it."],
-    [3, `3 ${GONE} Without them this table cannot produce blocks.`],
-  ])("with %i practice validators the page says: %s", (practice, words) => {
-    expect(lossOf({ view: viewOf([]), practice, left: false })).toBe(words);
-  });
-
   test("pending own transactions are a loss until they are final, or until the log has ended", () => {
     const view = viewOf([{ type: "pool", waiting: 5, own: 2 }]);
-    const loss = (of: View) => lossOf({ view: of, practice: 0, left: false });
+    const loss = (of: View) => lossOf({ view: of, left: false });
     expect(loss(view)).toContain("2 transactions that this tab accepted are not final yet");
     expect(leaveWords({ view, members: [], online: true })).toContain("2 transactions");
     expect(loss(viewOf([{ type: "pool", waiting: 5, own: 0 }]))).toBeNull();
@@ -24,7 +14,7 @@ describe("before somebody leaves", () => {
   });
 
   test("a table that has not begun loses nothing", () => {
-    expect(lossOf({ view: { ...viewOf([]), table: null }, practice: 3, left: false })).toBeNull();
+    expect(lossOf({ view: { ...viewOf([]), table: null }, left: false })).toBeNull();
   });
 
   test.each([

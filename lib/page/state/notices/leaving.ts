@@ -12,10 +12,8 @@ import { canShrink, handOverEffect, successorsOf, withKey } from "@/lib/validato
 import type { TabState } from "@/lib/validator/session/state";
 
 /** Null if closing the page loses nothing. */
-export function lossOf({ view, practice, left }: Pick<TabState, "view" | "practice" | "left">): string | null {
-  const losses = [left ? null : pendingLoss(view), practiceLoss(view, practice)].filter((loss) => loss !== null);
-  return losses.length === 0 ? null : losses.join(" ");
-}
+export const lossOf = ({ view, left }: Pick<TabState, "view" | "left">): string | null =>
+  left ? null : pendingLoss(view);
 
 /**
  * P19: an accepted transaction is stored only on this disk. Null if none is pending, or if the log is full and they can
@@ -25,16 +23,6 @@ export function pendingLoss({ table, pool, final }: View): string | null {
   if (table === null || pool.own === 0 || logLevel(table, final) === "closed") return null;
   const [them, they] = pool.own === 1 ? ["it", "it"] : ["them", "they"];
   return `${countOf(pool.own, "transaction that this tab accepted is", "transactions that this tab accepted are")} not final yet. Only this browser has stored ${them}, so ${they} can be lost unless you return to the table in this browser.`;
-}
-
-/** A person's seat is stored in the browser, the keys of practice validators are not. */
-function practiceLoss({ table }: View, practice: number): string | null {
-  if (table === null || practice === 0) return null;
-  const gone = `${countOf(practice, "practice validator runs", "practice validators run")} in this page and will not come back.`;
-  const them = practice === 1 ? "it" : "them";
-  return table.n - practice < table.q
-    ? `${gone} Without ${them} this table cannot produce blocks.`
-    : `${gone} The other validators continue without ${them}.`;
 }
 
 export function leaveWords(state: Pick<TabState, "view" | "members" | "online">): string {

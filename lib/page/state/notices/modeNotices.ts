@@ -75,8 +75,8 @@ const amnesiacNotice = ({ table }: View, { heard, needed, votesFrom }: Mode & { 
         kind: "table-over",
         tone: "fail",
         title: "This seat lost its vote history, and the table is too small to recover it",
-        text: "With three seats or fewer, the other validators cannot establish when it is safe to vote again. Start a new table with the same people.",
-        action: "home",
+        text: "With three seats or fewer, the other validators cannot establish when it is safe to vote again. Start over with a new table, where the chain starts again.",
+        action: "startOver",
       }
     : {
         kind: "amnesiac",
@@ -118,7 +118,7 @@ const OBSERVING: Readonly<Record<Extract<Mode, { type: "observing" }>["why"], re
 /** For tables whose validator set can change, so that a seat may become free. */
 const ALL_TAKEN = [
   "All seats are taken",
-  "Your tab still verifies every block. You can stand in for a validator that leaves.",
+  "Your tab still verifies every block. If you stand in, the validators can add a seat for you.",
 ] as const;
 
 /** P19: the validators may no longer take the transactions that a former validator has accepted. */

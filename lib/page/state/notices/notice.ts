@@ -1,4 +1,4 @@
-/** The parts of a notice: its kind, severity, text, and one action. */
+/** The parts of a notice: its kind, severity, text, and what the user can do. */
 import type { UserError } from "@/lib/validator/session/state";
 
 export type NoticeTone = "fail" | "warn" | "fault" | "plain";
@@ -12,6 +12,7 @@ export type NoticeAction =
   | "askAccess"
   | "copyKey"
   | "revive"
+  | "startOver"
   | "requests"
   | "share"
   | "links"
@@ -24,6 +25,8 @@ export interface Notice {
   readonly title: string;
   readonly text: string;
   readonly action: NoticeAction;
+  /** A second choice. */
+  readonly also?: Exclude<NoticeAction, "dismiss">;
 }
 
 export type NoticeKind =

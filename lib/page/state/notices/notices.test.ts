@@ -106,7 +106,7 @@ describe("notices", () => {
     expect(noticesOf(stateOf({ view })).map((notice) => notice.title)).toEqual([title]);
   });
 
-  test("a table that needs practice validators of a closed page is over", () => {
+  test("a table that needs practice validators of a closed page says how they return, and offers to start over", () => {
     const view = viewOf([peerUp(1), entered()]);
     const called = (...names: string[]) => {
       const validators = view.table?.validators.map((one, seat) => ({ ...one, name: names[seat] ?? one.name })) ?? [];
@@ -115,17 +115,15 @@ describe("notices", () => {
     };
     expect(called("Ada", "Ben", "Cai (practice)", "Dee (practice)")).toMatchObject({
       title: "2 online, 3 needed: rounds will fail",
-      text: expect.stringMatching(/^Cai and Dee were practice validators and stopped when their page/),
-      action: "home",
+      text: expect.stringMatching(/Cai and Dee have left.*with the practice validators of its page/),
+      action: "startOver",
     });
-    // With Dee there are three validators, which is a quorum.
-    expect(called("Ada", "Ben", "Cai (practice)", "Dee")).toMatchObject({ action: "share" });
   });
 
   test("the absent are told from the unreachable", () => {
     const view = viewOf([peerUp(1), entered()]);
     const [absent] = noticesOf(stateOf({ view, members: [memberOf(1)] }));
-    expect(absent).toMatchObject({ title: "2 online, 3 needed: rounds will fail", action: "share" });
+    expect(absent).toMatchObject({ title: "2 online, 3 needed: rounds will fail", action: "startOver", also: "share" });
     expect(noticesOf(stateOf({ view, members: [memberOf(1)] }), true)[0]).toMatchObject({ action: "none" });
     const [split] = noticesOf(stateOf({ view, members: [memberOf(1), memberOf(2), memberOf(3)] }));
     expect(split?.title).toBe("No connection to Cai and Dee: 2 of 4 connected, 3 needed");
@@ -165,7 +163,7 @@ describe("notices", () => {
   });
 
   test("who is linked but silent is no help, and is named", () => {
-    const steps = [peerUp(1), peerUp(2), peerUp(3), entered(), { type: "pass", ms: 7_000 }, heard(2)] as const;
+    const steps = [peerUp(1), peerUp(2), peerUp(3), entered(), { type: "pass", ms: 9_000 }, heard(2)] as const;
     const [silent] = noticesOf(stateOf({ view: viewOf(steps), members: [memberOf(1), memberOf(2), memberOf(3)] }));
     expect(silent?.title).toBe("2 online, 3 needed: rounds will fail");
     expect(silent?.text).toContain("Ben and Dee are connected but not responding");

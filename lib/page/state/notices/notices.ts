@@ -1,14 +1,13 @@
 /**
- * All notices of a page, the most serious first. Each says what is wrong, what still works, and at most one thing to
+ * All notices of a page, the most serious first. Each says what is wrong, what still works, and what the user can
  * do. The page displays the first one.
  */
 
 import { countOf } from "@/lib/base/words";
 import { aboutWords, catchUpLeftMs } from "@/lib/page/selectors/catchUp";
-import { nameParts } from "@/lib/page/selectors/names";
+import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { isListedReader } from "@/lib/page/selectors/readers";
-import { listWords, seatName } from "@/lib/page/selectors/rounds";
-import { isHere, isShort, linkOf, onlineOf, type SeatLink } from "@/lib/page/selectors/seatSummary";
+import type { SeatLink } from "@/lib/page/selectors/seatSummary";
 import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
 import { BEHIND_MIN } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
@@ -18,6 +17,7 @@ import { lateNotice } from "./lateNotice";
 import { pendingLoss } from "./leaving";
 import { modeNotices } from "./modeNotices";
 import type { Notice } from "./notice";
+import { quorumNotice } from "./quorumNotice";
 import { stuckNotice, unlistedNotice } from "./tableNotices";
 
 /** @param inSandbox true in a sandbox, where there are no other people to invite back */
@@ -30,7 +30,7 @@ export const noticesOf = (state: TabState, inSandbox = false): readonly Notice[]
     errorNotice(state),
     lobbyNotice(state),
     offlineNotice(state),
-    quorumNotice(state, inSandbox),
+    isCutOff(state) ? null : quorumNotice(state, inSandbox),
     logNotice(state),
     ...(state.left ? [] : modes(state).filter(isIdle)),
     ...smallNotices(state),
@@ -38,11 +38,15 @@ export const noticesOf = (state: TabState, inSandbox = false): readonly Notice[]
 
 const AT_WORK: readonly View["mode"]["type"][] = ["listening", "validating", "observing", "amnesiac"];
 
-function modes({ view, self }: TabState): readonly Notice[] {
+function modes(state: TabState): readonly Notice[] {
+  const { view, self } = state;
   // P42: a tab has a key only as a newcomer, although a reader may want no seat.
   const isReader =
     view.mode.type === "observing" && view.mode.why === "standing-in" && isListedReader(view, self?.signingKey);
-  return isReader ? [] : modeNotices(view).filter((notice) => notice !== null);
+  if (isReader) return [];
+  // Without a quorum, no seat can change hands.
+  const isFutile = ({ action }: Notice): boolean => action === "standIn" && quorumOf(state) === "missing";
+  return modeNotices(view).flatMap((notice) => (notice === null || isFutile(notice) ? [] : [notice]));
 }
 
 /** The notice that a tab is only watching ranks below problems of the table. */
@@ -63,15 +67,21 @@ const leftNotice = ({ left, view }: TabState): Notice | null =>
  * The tab's error, unless it is outdated or another notice covers it. "no-route" is outdated once a link is up, and the
  * lobby lists missing connections itself.
  */
-function errorNotice({ trouble, view, left, online, linkage }: TabState): Notice | null {
+function errorNotice(state: TabState): Notice | null {
+  const { trouble, view, left, online, linkage } = state;
   if (trouble === null || left) return null;
   const isToldByName = view.table === null && (linkage?.unlinked.length ?? 0) > 0;
   if (trouble.code === "no-route" && (view.peers.length > 0 || online === false || isToldByName)) return null;
+  // The validator that did not answer may have closed its tab.
+  if (trouble.code === "no-route" && view.table !== null && (state.hasFreshLoss || !linksOf(state).some(isListed)))
+    return null;
   // The "signaling-lost" notice covers this case, and also says that the table keeps running.
   if (trouble.code === "unreachable" && view.peers.length > 0) return null;
   const { title, text, action } = trouble;
   return { kind: "trouble", tone: "fail", title, text, action };
 }
+
+const isListed = (link: SeatLink): boolean => link === "reported" || link === "present";
 
 const LOG_TITLES: Readonly<Record<LogWarning["code"], string>> = {
   "log-nearly-full": "The table's log is nearly full",
@@ -119,88 +129,6 @@ function offlineNotice(state: TabState): Notice | null {
 
 const isCutOff = ({ view: { table, mode, peers }, left, online }: TabState): boolean =>
   !left && online === false && peers.length === 0 && (table?.n ?? 0) > 1 && mode.type !== "stopped";
-
-/** If the server still sees seats that this tab has no link to, the cause is a partition and not offline validators. */
-function quorumNotice(state: TabState, inSandbox: boolean): Notice | null {
-  const { view, left, members, online } = state;
-  const { table, mode } = view;
-  if (
-    table === null ||
-    left ||
-    isCutOff(state) ||
-    mode.type === "paused" ||
-    mode.type === "stopped" ||
-    mode.type === "halted"
-  )
-    return null;
-  const links = Array.from({ length: table.n }, (_, seat) => linkOf(view, seat, { members, online }));
-  if (!isShort(links, table.q)) return null;
-  const unlinked = links.flatMap((link, seat) => (link === "reported" ? [seatName(view, seat)] : []));
-  if (unlinked.length > 0)
-    return {
-      kind: "partitioned",
-      tone: "fault",
-      title: `No connection to ${listWords(unlinked)}: ${links.filter(isHere).length} of ${table.n} connected, ${table.q} needed`,
-      text: `The server can reach ${unlinked.length === 1 ? "that validator" : "them"}, so the likely cause is a firewall or a network change. This tab keeps retrying, and no final data is lost. ${RELAY_WORDS}`,
-      action: "links",
-    };
-  const title = `${onlineOf(links, view)} online, ${table.q} needed: rounds will fail`;
-  if (!inSandbox && needsPractice(table, links))
-    return { kind: "no-quorum", tone: "warn", title, text: practiceWords(view, links), action: "home" };
-  return {
-    kind: "no-quorum",
-    tone: "warn",
-    title,
-    text: [...silentWords(view, links), WAITING_WORDS, inSandbox ? SANDBOX_WORDS : returnWords(view, links)].join(" "),
-    action: inSandbox ? "none" : "share",
-  };
-}
-
-type ChainTable = NonNullable<View["table"]>;
-
-const practises = (table: ChainTable, seat: number): boolean =>
-  nameParts(table.validators[seat]?.name ?? "").isPractice;
-
-/**
- * True if a quorum is impossible without the offline practice validators. Their keys were lost when their page closed.
- */
-const needsPractice = (table: ChainTable, links: readonly SeatLink[]): boolean =>
-  links.filter((link, seat) => link !== "away" || !practises(table, seat)).length < table.q;
-
-function practiceWords(view: View, links: readonly SeatLink[]): string {
-  const gone = links.flatMap((link, seat) =>
-    link === "away" && view.table !== null && practises(view.table, seat) ? [seatName(view, seat)] : [],
-  );
-  const ended =
-    gone.length === 1
-      ? "was a practice validator and stopped when its"
-      : "were practice validators and stopped when their";
-  return `${listWords(gone)} ${ended} page was closed or reloaded. You can still read the final blocks here. To continue, start a new table.`;
-}
-
-const RELAY_WORDS = "If this persists, try another network, or ask the operator to set a TURN relay in ICE_SERVERS.";
-const WAITING_WORDS = "Nothing is lost: transactions stay in the mempool until there is a quorum again.";
-const SANDBOX_WORDS = "The other validators return when the clock runs, or when you heal their faults.";
-
-/**
- * The remaining validators cannot decide without a quorum, because the absent ones may still be running elsewhere
- * (P31).
- */
-function returnWords(view: View, links: readonly SeatLink[]): string {
-  const absent = links.flatMap((link, seat) => (link === "away" ? [seatName(view, seat)] : []));
-  return absent.length === 0
-    ? "Ask the other validators to come back."
-    : `${listWords(absent, "or")} must come back: opening this link in the same browser as before restores the seat.`;
-}
-
-/** A paused validator keeps its links. */
-function silentWords(view: View, links: readonly SeatLink[]): readonly string[] {
-  const silent = links.flatMap((link, seat) => (link === "suspect" ? [seatName(view, seat)] : []));
-  if (silent.length === 0) return [];
-  return [
-    `${listWords(silent)} ${silent.length === 1 ? "is" : "are"} connected but not responding: paused, asleep or gone.`,
-  ];
-}
 
 /** P22: a certificate proves that the blocks exist, even if no peer serves them. */
 function behindNotice(view: View): Notice | null {

@@ -48,7 +48,9 @@ export function stuckNotice({ view, left }: TabState): Notice | null {
     const asked =
       first && ` ${seatName(view, first.seat)} has asked to revive it${withoutWords(table, first.without)}.`;
     const text = `${cause}${asked ?? " Its operators can revive it."}`;
-    return { ...about, text, action: agenda.seat === null ? "none" : "revive" };
+    return agenda.seat === null
+      ? { ...about, text, action: "none" }
+      : { ...about, text, action: "revive", also: "startOver" };
   }
   const waitingFor = revivalOutlook(table, view, own.without).waitingFor.map((seat) => seatName(view, seat));
   const progress = waitingFor.length === 0 ? "All operators have." : `Waiting for ${listWords(waitingFor)}.`;

@@ -1,0 +1,63 @@
+/** Which offer of a new table a page follows, and the settings that a new table gets. */
+import { expect, test } from "vitest";
+import { parse } from "@/lib/network/signaling/fields";
+import { createRoomSchema } from "@/lib/network/signaling/messages";
+import type { Offer } from "@/lib/network/signaling/offer";
+import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
+import { memberOf } from "@/lib/network/signaling/testing/samples";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+import { unboundedParams } from "@/lib/protocol/chain/params";
+import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
+import { block, tableOf, viewOf } from "@/lib/trace/testing/samples";
+import { initialState } from "@/lib/validator/session/state";
+import { createTabStore } from "@/lib/validator/session/store";
+import { exchangeOffers, openOffer } from "./offers";
+import { requestLike } from "./startOver";
+
+const [ada, ben, sam] = [await createPerson("Ada"), await createPerson("Ben"), await createPerson("Ada")];
+const table = {
+  ...tableOf(2),
+  validators: [ada, ben].map(({ seatKey }, seat) => ({ name: ["Ada", "Ben"][seat] ?? "", signingKey: seatKey })),
+};
+
+const offerOf = async (person: Person, next: string, afterMs = 0, networkId = table.networkId) =>
+  person.offer(next, await person.presence(table.roomCode, { networkId, issuedAtMs: STARTED_MS + afterMs }));
+
+async function followed(...offers: readonly Offer[]) {
+  const store = createTabStore({ ...initialState(table.roomCode, "Cai", null), view: { ...viewOf([]), table } });
+  await exchangeOffers({ crypto, fetch: async () => Response.json({ offers }) }, store);
+  return store.getState().offer;
+}
+
+test("a page follows only an offer that a validator of its table has signed, and names that validator", async () => {
+  const real = await offerOf(ben, "N3XT0000");
+  const others = [
+    await offerOf(sam, "0THER000"),
+    await offerOf(ada, "0THER000", 0, "ab".repeat(32) as NetworkId),
+    { ...real, next: "0THER000" },
+  ];
+  expect(await followed(...others)).toBeNull();
+  expect(await followed(...others, real)).toMatchObject({ by: "Ben", code: "N3XT0000" });
+});
+
+test("of two offers at the same time every page follows the first, and otherwise the later one", async () => {
+  const first = await offerOf(ada, "N3XT0000");
+  expect(await followed(first, await offerOf(ben, "0THER000", 2_000))).toMatchObject({ by: "Ada" });
+  expect(await followed(first, await offerOf(ben, "0THER000", 120_000))).toMatchObject({ by: "Ben" });
+});
+
+test("an offer ends when the old table has gone on for ten minutes", () => {
+  const offer = { by: "Ada", code: "N3XT0000", issuedAtMs: STARTED_MS };
+  const after = (ms: number) => ({ ...viewOf([]), blocks: [block(1, { timestampMs: STARTED_MS + ms })] });
+  expect([60_000, 660_000].map((ms) => openOffer({ offer, view: after(ms) }))).toEqual([offer, null]);
+});
+
+test.each([
+  ["version 2", table.params, undefined],
+  ["version 3", unboundedParams(table.params), 3],
+])("a new table has the settings of one of %s, and seats for the newcomers", (_, params, version) => {
+  const state = { members: [0, 1, 2].map((seat) => memberOf(seat)), room: null, record: null };
+  const request = parse(createRoomSchema, requestLike({ ...table, params }, state));
+  expect(request).toMatchObject({ ok: true, value: { name: "Tea", seats: 3, params: { roundMs: 8_000 }, api: false } });
+  expect(request.ok && request.value.version).toBe(version);
+});

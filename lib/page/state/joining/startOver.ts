@@ -1,0 +1,49 @@
+/** Creates a new table with the settings of this one, and offers it to the other members. The old table does not change. */
+import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
+import { isMarkedOpen } from "@/lib/network/signaling/listedTable";
+import { sessionMemory } from "@/lib/page/state/browser/storages";
+import { paramsFault } from "@/lib/protocol/chain/params";
+import type { TableView } from "@/lib/trace/trace";
+import { rememberStarter } from "@/lib/validator/session/seatMemory";
+import type { Session } from "@/lib/validator/session/session";
+import type { TabState } from "@/lib/validator/session/state";
+import { createRoom } from "./createTable";
+import { type Browser, exchangeOffers } from "./offers";
+
+/**
+ * Resolves to the room code to go to. That is another validator's if it has started over at the same time.
+ * @throws Error with a sentence for the user
+ */
+export async function startOver(browser: Browser, session: Session): Promise<string> {
+  const state = session.store.getState();
+  if (state.view.table === null) throw new Error("The table has not started yet.");
+  const created = await createRoom((...asked) => browser.fetch(...asked), requestLike(state.view.table, state));
+  if (!created.ok) throw new Error(`${created.error.title}: ${created.error.detail}`);
+  const { code, starter } = created.value;
+  rememberStarter(sessionMemory(), code, starter);
+  await exchangeOffers(browser, session.store, await session.signOffer?.(code)).catch((cause: unknown) => {
+    throw new Error(`The server did not take the offer: ${cause instanceof Error ? cause.message : cause}`);
+  });
+  return session.store.getState().offer?.code ?? code;
+}
+
+/** The body of `POST /api/rooms`. The new table also has seats for the newcomers that are waiting. */
+export function requestLike(
+  { name, params, n }: TableView,
+  { members, room, record }: Pick<TabState, "members" | "room" | "record">,
+): Readonly<Record<string, unknown>> {
+  const wanted = Math.min(
+    ROOM_SEATS_MAX,
+    members.filter(({ role, practice }) => role !== "observer" && !practice).length,
+  );
+  const { maxLogSize, ...unbounded } = params;
+  const isThird = params.dedupWindow !== undefined;
+  return {
+    name,
+    seats: wanted > n && paramsFault(params, wanted) === undefined ? wanted : n,
+    params: isThird ? unbounded : params,
+    ...(isThird && { version: 3 }),
+    ...(record !== null && isMarkedOpen(record) && { api: true }),
+    ...(room?.byInvitation && { byInvitation: true }),
+  };
+}

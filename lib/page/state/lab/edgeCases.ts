@@ -1,0 +1,25 @@
+/** The whitepaper's three edge cases, which the Live view plays as scenarios of the lab. */
+import { committerSilent } from "@/lib/lab/scenarios/committerSilent";
+import type { Play } from "@/lib/lab/scenarios/play";
+import { proposerSilent } from "@/lib/lab/scenarios/proposerSilent";
+import { shortOfQuorum } from "@/lib/lab/scenarios/shortOfQuorum";
+import { quorumOf } from "@/lib/page/selectors/quorum";
+import type { TabState } from "@/lib/validator/session/state";
+
+export const EDGE_CASES = [
+  { label: "Fails to commit", sign: "commit", scenario: committerSilent },
+  { label: "Fails to propose", sign: "propose", scenario: proposerSilent },
+  { label: "Too few signatures", sign: "attest", scenario: shortOfQuorum },
+] as const;
+
+export const isEdgeCase = (play: Play | null): play is Play =>
+  EDGE_CASES.some(({ scenario }) => scenario === play?.scenario);
+
+/** Why no edge case can be played now, as a sentence; null if the table is ready. */
+export function edgeObstacle(state: TabState): string | null {
+  const { view, left } = state;
+  if (left) return "This tab has left the table.";
+  if (view.table?.f === 0) return "A table needs 4 seats to survive a fault.";
+  if (view.mode.type === "paused") return "Resume your validator to watch a round fail.";
+  return quorumOf(state) === "missing" ? "The table needs a quorum to recover from a failed round." : null;
+}

@@ -1,0 +1,51 @@
+/** Pauses and resumes any validator that this page controls. In a sandbox and at a devnet, a pause is an injected fault. */
+import { useStore } from "zustand";
+import { createStore } from "zustand/vanilla";
+import type { Tab } from "@/lib/page/state/tab";
+import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
+import type { RunSeat } from "./neighbours";
+
+export async function setPaused(tab: Tab, seat: number, isPaused: boolean): Promise<void> {
+  const { faults, browser, session } = tab;
+  const node = browser
+    ?.seated()
+    .find((it) => it.seat === seat)
+    ?.session.node();
+  // P14: in idle mode, the first failed round would take a minute.
+  if (isPaused && browser !== undefined) session.rouse();
+  node?.post({ type: isPaused ? "pause" : "resume" });
+  if (isPaused && node === undefined) await faults.inject({ type: "pause" }, seat);
+  const injected = faults.list().filter((it) => it.seat === seat && it.fault.type === "pause");
+  if (!isPaused) await Promise.all(injected.map((fault) => faults.heal(fault)));
+}
+
+/** The same for the validator whose view is displayed. */
+export function setOwnPaused(tab: Tab, isPaused: boolean): void {
+  const { session, browser } = tab;
+  const { seat, table } = session.store.getState().view;
+  if (browser === undefined || seat === null || table === null) session[isPaused ? "pause" : "resume"]();
+  // A fault that has ended meanwhile cannot be healed.
+  else setPaused(tab, seat, isPaused).catch(() => undefined);
+}
+
+const NO_SEATS = createStore<readonly RunSeat[]>(() => []);
+
+/** The seats that this page can pause, as they are now. */
+export function usePausable(): readonly RunSeat[] {
+  const { faults, browser } = useTab();
+  const running = useStore(browser?.store ?? NO_SEATS);
+  return useLiveView((view) =>
+    faults.seats().map((seat) => ({
+      seat,
+      isPaused:
+        running.some((it) => it.seat === seat && it.isPaused) ||
+        view.faults.some((it) => it.seat === seat && it.fault.type === "pause"),
+    })),
+  );
+}
+
+/** The paused seats, for a drawing of the table. A held view shows none, because they may have paused later. */
+export function usePausedSeats(): readonly number[] {
+  const isHeld = useDisplayed(({ held }) => held);
+  return usePausable().flatMap(({ seat, isPaused }) => (isPaused && !isHeld ? [seat] : []));
+}

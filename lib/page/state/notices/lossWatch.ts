@@ -1,0 +1,29 @@
+/**
+ * A tab that is closed abruptly stays in the server's list for a while, like a tab behind a firewall. This watch marks the
+ * time in which the page cannot tell the two apart.
+ */
+import { PRESENCE_MS } from "@/lib/network/signaling/members";
+import type { View } from "@/lib/trace/view";
+import type { TabStore } from "@/lib/validator/session/store";
+
+/** The server's timeout, and time for its news to arrive. */
+const DOUBT_MS = PRESENCE_MS + 10_000;
+
+/** Returns a function that stops watching. */
+export function watchLosses(store: TabStore, after: (delayMs: number, run: () => void) => () => void): () => void {
+  let cancel = (): void => undefined;
+  const stop = store.subscribe(({ view }, { view: before }) => {
+    // A tab may also have closed just before this one opened.
+    const isNew = view.table !== null && before.table === null;
+    if (!isNew && linkedSeats(view) >= linkedSeats(before)) return;
+    cancel();
+    cancel = after(DOUBT_MS, () => store.setState({ hasFreshLoss: false }));
+    store.setState({ hasFreshLoss: true });
+  });
+  return () => {
+    stop();
+    cancel();
+  };
+}
+
+const linkedSeats = ({ peers }: View): number => new Set(peers.flatMap(({ seat }) => seat ?? [])).size;

@@ -1,0 +1,64 @@
+/** The page claims that a quorum is missing, or blames a firewall, only when it knows. */
+import { expect, test } from "vitest";
+import { memberOf } from "@/lib/network/signaling/testing/samples";
+import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
+import { phaseOf } from "@/lib/trace/phase";
+import { counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
+import type { View } from "@/lib/trace/view";
+import { initialState, type TabState } from "@/lib/validator/session/state";
+import { createTabStore } from "@/lib/validator/session/store";
+import { watchLosses } from "./lossWatch";
+import { noticesOf } from "./notices";
+
+const members = [1, 2, 3].map((seat) => ({ ...memberOf(seat), issuedAtMs: 0 }));
+const stateOf = (view: View, more: Partial<TabState> = {}): TabState => ({
+  ...initialState("7QK4MZ2X", "Ada", null),
+  ...{ online: true, members, view, ...more },
+});
+const pass = (ms: number) => ({ type: "pass", ms }) as const;
+const linked = [peerUp(1), peerUp(2), peerUp(3), entered()];
+
+test("a round has timed out when the validator says so, however late the page's clock is", () => {
+  const lateMs = STARTED_MS + 60_000;
+  expect(phaseOf(viewOf([entered()]), lateMs)).toBe("commit");
+  expect(phaseOf(viewOf([entered(), pass(8_000), counted("nullify", 0)]), lateMs)).toBe("overdue");
+  expect(phaseOf(viewOf([entered(), pass(8_000), counted("nullify", 1)], { seat: null }), lateMs)).toBe("overdue");
+});
+
+test("a tab that is still linking, or whose practice validators are starting, misses no validator", () => {
+  const loading = (ms: number): View => ({ ...viewOf([peerUp(1), entered(), pass(ms)]), beganAt: STARTED_MS });
+  expect(noticesOf(stateOf(loading(12_000)))).toEqual([]);
+  expect(noticesOf(stateOf(loading(16_000), { members: [], returning: 2 }))).toEqual([]);
+  expect(noticesOf(stateOf(loading(16_000), { members: [] }))).toMatchObject([{ action: "startOver", also: "share" }]);
+});
+
+test("validators that seem silent count as missing only when a round has timed out", () => {
+  expect(noticesOf(stateOf(viewOf([...linked, pass(7_900)])))).toEqual([]);
+  expect(noticesOf(stateOf(viewOf([...linked, pass(8_000), counted("nullify", 0)])))).toMatchObject([
+    { kind: "no-quorum" },
+  ]);
+});
+
+test("a firewall is blamed only after the server would have noticed a closed tab", () => {
+  const store = createTabStore(stateOf(viewOf(linked)));
+  const timers: (() => void)[] = [];
+  watchLosses(store, (_, run) => {
+    timers.push(run);
+    return () => undefined;
+  });
+  store.setState({ view: viewOf([peerUp(1), entered()]) });
+  const [early] = noticesOf(store.getState());
+  expect(early).toMatchObject({ action: "startOver", text: expect.not.stringContaining("firewall") });
+  for (const run of timers) run();
+  expect(noticesOf(store.getState())[0]?.text).toContain("firewall");
+});
+
+test("a late tab is not offered a seat while the table has no quorum", () => {
+  const view = viewOf([peerUp(1), entered(), { type: "mode", mode: { type: "observing", why: "no-seat" } }], {
+    seat: null,
+  });
+  const changing = { ...view, table: view.table && { ...view.table, params: { ...view.table.params, awayMs: 0 } } };
+  const actions = (present: TabState["members"]) =>
+    noticesOf(stateOf(changing, { members: present })).map(({ action }) => action);
+  expect([actions(members), actions(members.slice(0, 1))]).toEqual([["standIn"], ["share"]]);
+});

@@ -1,0 +1,64 @@
+/** The notice of a table without a quorum: which validators are missing, and how the others can go on. */
+import { nameParts } from "@/lib/page/selectors/names";
+import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
+import { listWords, seatName } from "@/lib/page/selectors/rounds";
+import { isHere, isShort, onlineOf, type SeatLink } from "@/lib/page/selectors/seatSummary";
+import type { View } from "@/lib/trace/view";
+import type { TabState } from "@/lib/validator/session/state";
+import type { Notice } from "./notice";
+
+const NOT_RECEIVING: readonly View["mode"]["type"][] = ["paused", "stopped", "halted"];
+
+/** @param inSandbox true in a sandbox, where there are no other people to invite back */
+export function quorumNotice(state: TabState, inSandbox: boolean): Notice | null {
+  const { view, left, hasFreshLoss } = state;
+  const { table, mode } = view;
+  const links = linksOf(state);
+  if (table === null || left || NOT_RECEIVING.includes(mode.type)) return null;
+  // If only this tab's own vote is missing, the notice of its mode says why.
+  if (quorumOf(state) !== "missing" || !isShort(links, table.q)) return null;
+  const named = (wanted: SeatLink) => links.flatMap((link, seat) => (link === wanted ? [seatName(view, seat)] : []));
+  const [unlinked, silent] = [named("reported"), named("suspect")];
+  const mayStartOver = !inSandbox && view.seat !== null && state.online === true;
+  const ways = (other: "links" | "share") =>
+    mayStartOver ? ({ action: "startOver", also: other } as const) : { action: other };
+  if (unlinked.length > 0)
+    return {
+      kind: "partitioned",
+      tone: "fault",
+      title: `No connection to ${listWords(unlinked)}: ${links.filter(isHere).length} of ${table.n} connected, ${table.q} needed`,
+      text: `${hasFreshLoss ? LOSS_WORDS : FIREWALL_WORDS}${mayStartOver ? ` ${OVER_WORDS}` : ""}`,
+      ...ways("links"),
+    };
+  const text = [
+    silent.length > 0 &&
+      `${listWords(silent)} ${silent.length === 1 ? "is" : "are"} connected but not responding: paused, asleep or gone.`,
+    WAITING_WORDS,
+    inSandbox ? SANDBOX_WORDS : returnWords(view, links),
+    mayStartOver && OVER_WORDS,
+  ];
+  return {
+    kind: "no-quorum",
+    tone: "warn",
+    title: `${onlineOf(links, view)} online, ${table.q} needed: rounds will fail`,
+    text: text.filter(Boolean).join(" "),
+    ...(inSandbox ? { action: "none" } : ways("share")),
+  };
+}
+
+const LOSS_WORDS = "Their tabs may be closed, or their network may be down. This tab keeps retrying.";
+const FIREWALL_WORDS =
+  "The server can still reach them, so the likely cause is a firewall or a network change. Try another network, or ask the operator to set a TURN relay in ICE_SERVERS.";
+const WAITING_WORDS = "Nothing is lost: transactions stay in the mempool until there is a quorum again.";
+const SANDBOX_WORDS = "The other validators return when the clock runs, or when you heal their faults.";
+const OVER_WORDS = "If they do not return, start over with a new table, where the chain starts again.";
+
+/** The remaining validators cannot decide without a quorum, because the absent ones may still be running elsewhere (P31). */
+function returnWords(view: View, links: readonly SeatLink[]): string {
+  const absent = links.flatMap((link, seat) => (link === "away" ? [seat] : []));
+  if (absent.length === 0) return "";
+  const hasPractice = absent.some((seat) => nameParts(view.table?.validators[seat]?.name ?? "").isPractice);
+  const names = listWords(absent.map((seat) => seatName(view, seat)));
+  const how = `Opening this link in the same browser restores a seat${hasPractice ? ", with the practice validators of its page" : ""}.`;
+  return `${names} ${absent.length === 1 ? "has" : "have"} left. ${how}`;
+}
