@@ -38,9 +38,9 @@ export default async function LandingPage() {
               <span className="sr-only">Roundtable: </span>Browser tabs that agree on one order of transactions
             </h1>
             <p className="max-w-prose text-pretty text-lg text-muted">
-              Open a link and your tab is a validator. Together the tabs are the sequencer of a Layer-2 network: a block
-              is final once enough of them have signed it, and no server decides. A table can also run an Ethereum
-              chain, and keep sealed transactions encrypted until their order is final.
+              See how a Layer-2 sequencer works without a central server. Open a few tabs, and each is a validator.
+              Pause one, and watch the others go on. Use it to learn and teach consensus, or to test your app against a
+              sequencer that fails.
             </p>
           </div>
           <div className="lg:col-start-2 lg:row-span-4 lg:row-start-1">

@@ -1,12 +1,22 @@
 "use client";
-/** P40: the form for an amendment. It shows the old and new values before the validator is asked. */
 import { useState } from "react";
+/** P40: the form for an amendment. It shows the old and new values before the validator is asked. */
+import { PresetField } from "@/components/landing/choices";
 import { Dialog } from "@/components/ui/dialog";
 import { Field, Input } from "@/components/ui/field";
 import { Scroller } from "@/components/ui/scroller";
-import { type AmendForm, draftOf, EMPTY_FORM, type ParamRow, paramRows } from "@/lib/page/state/amending/amendForm";
+import {
+  type AmendForm,
+  draftOf,
+  EMPTY_FORM,
+  hasPace,
+  type ParamRow,
+  paramRows,
+  withPace,
+} from "@/lib/page/state/amending/amendForm";
 import { amendmentNotes } from "@/lib/page/state/amending/motions";
 import { useAsking } from "@/lib/page/state/amending/requests";
+import { PRESET_TEXTS } from "@/lib/page/state/joining/tableForm";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { TableView } from "@/lib/trace/trace";
 import { olderValidators } from "@/lib/validator/session/amendmentWarnings";
@@ -23,7 +33,6 @@ export function AmendDialog({ table, onClose }: { readonly table: TableView; rea
   const draft = draftOf(table, form);
   const changes = draft?.ok ? draft.value.changes : [];
   const motion = draft?.ok ? ({ type: "amend", amendment: draft.value.amendment } as const) : null;
-  const rows = paramRows(table.params);
   async function propose(): Promise<void> {
     if (motion === null) return;
     if (await ask(() => session.seats.request({ type: "motion", motion }, false, ignoresOlder))) onClose();
@@ -42,20 +51,11 @@ export function AmendDialog({ table, onClose }: { readonly table: TableView; rea
           void propose();
         }}
       >
-        <div className="grid grid-cols-2 gap-x-4 gap-y-3 sm:grid-cols-3">
-          {rows.map((row) => row.list === null && <Value key={row.name} row={row} form={form} onChange={setForm} />)}
-        </div>
-        <div className="mt-4 grid gap-4 border-line border-t pt-4 sm:grid-cols-2">
-          {rows.map(
-            (row) =>
-              row.list !== null && (
-                <div key={row.name} className="flex min-w-0 flex-col gap-3">
-                  <Value row={row} form={form} onChange={setForm} />
-                  <Keys list={row.list} table={table} form={form} onChange={setForm} />
-                </div>
-              ),
-          )}
-        </div>
+        <PresetField
+          preset={PRESET_TEXTS.find(({ preset }) => hasPace(table.params, form, preset))?.preset}
+          onChange={(preset) => setForm(withPace(form, preset))}
+        />
+        <AllParameters table={table} form={form} onChange={setForm} />
         <div className="-mx-6 sticky bottom-0 mt-4 flex flex-col gap-3 border-line border-t bg-raised px-6 py-4 shadow-[0_-8px_12px_-8px_#0006]">
           {motion !== null && (
             <Scroller label="Changes" className="flex max-h-[24dvh] flex-col gap-2 overflow-y-auto [&>dl]:border-t-0">
@@ -82,6 +82,31 @@ export function AmendDialog({ table, onClose }: { readonly table: TableView; rea
 interface FormProps {
   readonly form: AmendForm;
   readonly onChange: (form: AmendForm) => void;
+}
+
+function AllParameters({ table, ...edited }: FormProps & { readonly table: TableView }) {
+  const rows = paramRows(table.params);
+  return (
+    <details className="mt-4">
+      <summary className="touchable content-center font-medium text-muted text-sm hover:text-ink">
+        All parameters
+      </summary>
+      <div className="mt-3 grid grid-cols-2 gap-x-4 gap-y-3 sm:grid-cols-3">
+        {rows.map((row) => row.list === null && <Value key={row.name} row={row} {...edited} />)}
+      </div>
+      <div className="mt-4 grid gap-4 border-line border-t pt-4 sm:grid-cols-2">
+        {rows.map(
+          (row) =>
+            row.list !== null && (
+              <div key={row.name} className="flex min-w-0 flex-col gap-3">
+                <Value row={row} {...edited} />
+                <Keys list={row.list} table={table} {...edited} />
+              </div>
+            ),
+        )}
+      </div>
+    </details>
+  );
 }
 
 function Value({ row: { name, value, text, choices }, form, onChange }: FormProps & { readonly row: ParamRow }) {

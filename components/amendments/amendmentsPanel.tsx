@@ -6,7 +6,7 @@ import { Button } from "@/components/ui/button";
 import { countOf } from "@/lib/base/words";
 import { paramRows } from "@/lib/page/state/amending/amendForm";
 import { amendRefusal, motionCards, otherRequests } from "@/lib/page/state/amending/motions";
-import { useAsking, useIsOperator, withdraw } from "@/lib/page/state/amending/requests";
+import { useAsking, useIsOperator, useMayChange, withdraw } from "@/lib/page/state/amending/requests";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { TableView } from "@/lib/trace/trace";
 import { canChange } from "@/lib/validator/session/seatsApi";
@@ -19,6 +19,7 @@ export function AmendmentsPanel() {
   const table = useLiveView((view) => view.table);
   const cards = useLiveView(motionCards);
   const isOperator = useIsOperator();
+  const mayChange = useMayChange();
   const [dialog, open] = useState<"amend" | "remove" | null>(null);
   if (table === null) return null;
   const refusal = amendRefusal(table);
@@ -28,8 +29,9 @@ export function AmendmentsPanel() {
         <p className="max-w-prose text-muted text-sm">
           {refusal ?? `A change takes effect with the approval of ${table.q} of ${countOf(table.n, "validator")}.`}
           {refusal === null && !isOperator && " Only a validator of a live table can propose or approve one."}
+          {refusal === null && !mayChange && " The table has no quorum now."}
         </p>
-        {isOperator && canChange(table) && (
+        {isOperator && mayChange && canChange(table) && (
           <div className="flex flex-wrap gap-2">
             {refusal === null && <Button onClick={() => open("amend")}>Propose an amendment</Button>}
             {table.n > 1 && <Button onClick={() => open("remove")}>Remove a validator</Button>}

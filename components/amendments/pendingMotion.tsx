@@ -4,7 +4,14 @@ import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { countOf } from "@/lib/base/words";
 import type { MotionCard } from "@/lib/page/state/amending/motions";
-import { practiceBesides, requestAt, useAsking, useIsOperator, withdraw } from "@/lib/page/state/amending/requests";
+import {
+  practiceBesides,
+  requestAt,
+  useAsking,
+  useIsOperator,
+  useMayChange,
+  withdraw,
+} from "@/lib/page/state/amending/requests";
 import { useTab } from "@/lib/page/state/useTab";
 import { Changes, Expiry, Notes, Refusal } from "./parts";
 
@@ -12,6 +19,7 @@ export function PendingMotion({ card }: { readonly card: MotionCard }) {
   const { id, motion, title, changes, notes, older, seats, tally, obstacle, expiresAtMs } = card;
   const tab = useTab();
   const isOperator = useIsOperator();
+  const mayChange = useMayChange();
   const { refusal, ask } = useAsking();
   const practice = practiceBesides(tab, seats);
   const request = { type: "motion", motion } as const;
@@ -42,7 +50,7 @@ export function PendingMotion({ card }: { readonly card: MotionCard }) {
             </span>
           )}
         </p>
-        {isOperator && (
+        {isOperator && (mayChange || hasApproved) && (
           <div className="flex flex-wrap gap-2">
             <Button size="sm" variant={hasApproved ? "secondary" : "primary"} onClick={() => void ask(toggle)}>
               {hasApproved ? "Withdraw" : "Approve"}

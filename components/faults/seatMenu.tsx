@@ -57,7 +57,7 @@ export function SeatMenu({ seat, anchor, onSelect, onSplit, onClose }: SeatMenuP
           {faults.seats().length > 0 && <Item onSelect={onSplit}>Split the table…</Item>}
           {!isOwn && (
             <DropdownMenu.Label className="px-2 py-1.5 text-faint text-xs">
-              You can inject faults only into validators that run in this page.
+              You can inject faults only into validators that run in this browser.
             </DropdownMenu.Label>
           )}
         </DropdownMenu.Content>

@@ -41,8 +41,8 @@ function Scenarios({ last, hadFocus }: ScenariosProps) {
       <RefusedNote />
       <h2 className="font-semibold text-lg">What could go wrong</h2>
       <p className="max-w-prose text-muted text-sm">
-        Each scenario injects faults into this page's validators, explains what happens, and removes the faults at the
-        end. Some need practice validators, because a person's own key never signs conflicting messages.
+        Each scenario injects faults into this browser's validators, explains what happens, and removes the faults at
+        the end. Some need practice validators, because a person's own key never signs conflicting messages.
       </p>
       <ul className="grid grid-cols-1 gap-3 sm:grid-cols-2 xl:grid-cols-3">
         {SCENARIOS.map((scenario) => (

@@ -1,16 +1,18 @@
 "use client";
-/** One scenario: what it shows, what it needs, and buttons to start it here or in the sandbox. */
 import { Play as PlayIcon } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import type { Scenario } from "@/lib/lab/scenarios/scenario";
+/** One scenario: what it shows, what it needs, and buttons to start it here or in the sandbox. */
+import { useMayChange } from "@/lib/page/state/amending/requests";
 import { sandboxHref } from "@/lib/page/state/lab/labOffer";
 import { useTab, useView } from "@/lib/page/state/useTab";
 
 export function ScenarioCard({ scenario }: { readonly scenario: Scenario }) {
-  const { lab, isSandbox } = useTab();
+  const { lab, isSandbox, replay } = useTab();
   // Renders again with each block, because its requirements may be met meanwhile.
   useView(({ tip }) => tip.height);
-  const missing = lab.unmet(scenario);
+  const mayChange = useMayChange();
+  const missing = mayChange || replay !== undefined ? lab.unmet(scenario) : "It needs a table with a quorum.";
   const elsewhere = isSandbox ? "On a new table" : "In the sandbox";
   return (
     <article className="flex w-full flex-col gap-2 rounded-lg border border-line bg-panel p-4">

@@ -1,5 +1,4 @@
 "use client";
-/** The form to start a table. The defaults are enough to start one. */
 import { useRouter } from "next/navigation";
 import { type FormEvent, type ReactNode, useEffect, useState } from "react";
 import { Button } from "@/components/ui/button";
@@ -7,9 +6,11 @@ import { cn } from "@/components/ui/cn";
 import { Field, Input } from "@/components/ui/field";
 import { err } from "@/lib/base/result";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
-import { emptyForm, faultsOf, isFine, PRESET_TEXTS, type TableForm } from "@/lib/page/state/joining/tableForm";
+import { emptyForm, faultsOf, isFine, type TableForm } from "@/lib/page/state/joining/tableForm";
 import { rememberStarter } from "@/lib/validator/session/seatMemory";
 import type { UserError } from "@/lib/validator/session/state";
+/** The form to start a table. The defaults are enough to start one. */
+import { Choice, ChoiceGroup, PresetField } from "./choices";
 import { ParamsFields } from "./paramsFields";
 import { SeatsField } from "./seatsField";
 
@@ -127,27 +128,6 @@ const Refused = ({ error }: { readonly error: UserError }) => (
   </div>
 );
 
-interface PresetFieldProps {
-  readonly preset: TableForm["preset"];
-  readonly onChange: (preset: TableForm["preset"]) => void;
-}
-
-/** The choice of a preset, which sets the duration of rounds. */
-const PresetField = ({ preset, onChange }: PresetFieldProps) => (
-  <ChoiceGroup legend="Pace">
-    {PRESET_TEXTS.map(({ preset: value, title, text }) => (
-      <Choice
-        key={value}
-        name="pace"
-        title={title}
-        text={text}
-        checked={value === preset}
-        onChoose={() => onChange(value)}
-      />
-    ))}
-  </ChoiceGroup>
-);
-
 interface DelegationFieldProps {
   readonly delegation: TableForm["delegation"];
   readonly onChange: (delegation: TableForm["delegation"]) => void;
@@ -199,31 +179,4 @@ interface ApiSwitchProps extends Pick<SwitchProps, "children" | "className"> {
 
 const ApiSwitch = ({ form, onChange, ...rest }: ApiSwitchProps) => (
   <Switch title="Open to programs" checked={form.api} onChange={(api) => onChange({ api })} {...rest} />
-);
-
-/** A group of options, each with an explanation. */
-const ChoiceGroup = ({ legend, children }: { readonly legend: string; readonly children: ReactNode }) => (
-  <fieldset>
-    <legend className="mb-1.5 font-medium text-sm">{legend}</legend>
-    <div className="grid grid-cols-2 gap-2">{children}</div>
-  </fieldset>
-);
-
-interface ChoiceProps {
-  readonly name: string;
-  readonly title: string;
-  readonly text: string;
-  readonly checked: boolean;
-  readonly onChoose: () => void;
-}
-
-const Choice = ({ name, title, text, checked, onChoose }: ChoiceProps) => (
-  <label
-    data-selected={checked}
-    className="relative flex flex-col rounded-md border border-line px-3 py-2 transition-colors hover:border-edge has-focus-visible:outline-2 has-focus-visible:outline-ink has-focus-visible:outline-offset-2 has-checked:border-ink has-checked:bg-raised has-checked:shadow-[inset_0_0_0_1px_var(--ink)]"
-  >
-    <input type="radio" name={name} checked={checked} onChange={onChoose} className="sr-only" />
-    <span className="font-medium text-sm">{title}</span>
-    <span className="text-muted text-xs">{text}</span>
-  </label>
 );

@@ -8,7 +8,7 @@ import { useView } from "@/lib/page/state/useTab";
 import { currentRound, presentUnknown } from "@/lib/trace/phase";
 import { Draw } from "./draw";
 
-export function Centre({ onOpenRound }: { readonly onOpenRound: () => void }) {
+export function Centre() {
   const { sign, words } = usePhaseSign();
   const isUnknown = useView(presentUnknown) !== null;
   const height = useView((view) => view.height);
@@ -36,7 +36,7 @@ export function Centre({ onOpenRound }: { readonly onOpenRound: () => void }) {
         <Glyph kind={sign} className="size-[1em]" />
         {words}
       </span>
-      <Draw onOpen={onOpenRound} />
+      <Draw />
     </div>
   );
 }

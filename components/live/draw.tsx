@@ -1,9 +1,10 @@
 "use client";
-/** The draw: the random value and its remainder, which is the proposer's seat. Both are verified by this tab. */
 import { useEffect, useRef } from "react";
 import { Tick } from "@/components/glyphs/provenance";
 import { useIsHurried } from "@/components/motion/useIsHurried";
 import { useMotionLevel } from "@/components/motion/useMotionLevel";
+/** The draw: the random value and its remainder, which is the proposer's seat. Both are verified by this tab. */
+import { cn } from "@/components/ui/cn";
 import { ends } from "@/lib/page/selectors/hashes";
 import { useView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
@@ -12,28 +13,27 @@ import { currentRound } from "@/lib/trace/phase";
 const SETTLE_MS = 600;
 const TURNS = 8;
 
-export function Draw({ onOpen }: { readonly onOpen: () => void }) {
+export function Draw() {
   const beta = useView((view) => currentRound(view)?.drawn?.beta ?? null);
   const proposer = useView((view) => currentRound(view)?.drawn?.proposer ?? null);
   const modulus = useView(({ table }) =>
     table === null ? 1 : table.params.delegation === "whitepaper" ? table.n - 1 : table.n,
   );
   return (
-    <button
-      type="button"
-      onClick={onOpen}
-      tabIndex={beta === null ? -1 : 0}
-      aria-hidden={beta === null}
-      className="touch-area mt-[1.2cqw] flex min-h-6 items-center gap-1 whitespace-nowrap rounded-sm font-mono text-2xs @max-[34rem]:flex-col @max-[34rem]:gap-0 @max-[34rem]:leading-tight @min-[40rem]:text-xs"
-      style={{ opacity: beta === null ? 0 : 1, pointerEvents: beta === null ? "none" : "auto" }}
+    <div
+      className={cn(
+        "mt-[1.2cqw] flex flex-col items-center whitespace-nowrap font-mono text-2xs leading-tight @min-[40rem]:text-xs",
+        beta === null && "invisible",
+      )}
     >
+      <span className="font-sans text-commit @max-[20rem]:sr-only">VRF commitment</span>
       <Digits beta={beta} />
       <span className="flex items-center gap-1">
         <span className="text-muted">{`mod ${modulus} =`}</span>
-        <b className="font-semibold text-propose">{proposer ?? "–"}</b>
+        <b className="font-semibold text-propose">{`seat ${proposer ?? "–"}`}</b>
         <Tick of="verified" className="size-[1.1em]" />
       </span>
-    </button>
+    </div>
   );
 }
 
@@ -62,7 +62,7 @@ function Digits({ beta }: { readonly beta: string | null }) {
     return stop;
   }, [beta, motion, isQuick]);
   return (
-    <span className="inline-block h-[1lh] w-[7ch] overflow-hidden text-left contain-strict">
+    <span className="inline-block h-[1lh] w-[7ch] overflow-hidden text-center contain-strict">
       <span ref={reel} className="block whitespace-pre before:block before:content-[attr(data-above)_/_'']">
         {beta === null ? "" : ends(beta)}
       </span>

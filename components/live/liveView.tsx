@@ -1,20 +1,16 @@
 "use client";
-import { Circle, Scissors, Table2 } from "lucide-react";
-import { useState } from "react";
-import { SplitDialog } from "@/components/faults/parts";
-import { Glyph } from "@/components/glyphs/glyph";
-import { useSelection } from "@/components/shell/address";
+import { Circle } from "lucide-react";
 /** The Live view: the current round, its explanation, and own transactions. */
 import { Guarded } from "@/components/shell/errorBoundary";
-import { COMPOSER_ID } from "@/components/shell/shellState";
+import { COMPOSER_ID, useShell } from "@/components/shell/shellState";
+import { useWide } from "@/components/shell/useWide";
 import { Button } from "@/components/ui/button";
-import { cn } from "@/components/ui/cn";
+import { handFocusOn } from "@/components/ui/focusReturn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
-import { Tooltip } from "@/components/ui/tooltip";
-import { failureOf, lastFailed } from "@/lib/page/selectors/rounds";
-import { useLiveView, useTab, useView } from "@/lib/page/state/useTab";
+import { useTab } from "@/lib/page/state/useTab";
 import { Composer } from "./composer";
+import { LivePanel } from "./livePanel";
 import { Ring } from "./ring";
 import { Sentence } from "./sentence";
 import { TallyCaption } from "./tallyCaption";
@@ -23,56 +19,45 @@ import { Tracker } from "./tracker";
 const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 
 export function LiveView() {
-  const [isTable, setTable] = useState(false);
+  const { isSeatTable } = useShell();
+  const isWide = useWide();
   const takesAny = useTab().replay === undefined;
   return (
-    // In a low window, as on a phone held sideways, the ring keeps a readable size and the view scrolls.
-    <div className="flex min-h-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto">
-      <Sentence />
-      <div className="relative flex flex-1 flex-col md:min-h-80">
-        {/* These buttons lie in the free corners of the ring; above the table they have a row of their own. */}
-        <div
-          className={cn(
-            "flex items-start justify-between gap-4",
-            isTable
-              ? "mx-auto w-full max-w-3xl py-3"
-              : "pointer-events-none absolute inset-x-0 top-0 z-10 *:pointer-events-auto",
-          )}
-        >
-          <LastFailure />
-          <div className="ml-auto flex max-sm:flex-col max-sm:items-end">
-            <SplitButton />
-            <Tooltip label={isTable ? "Draw it as a ring" : "Show the same data as a table"} side="left">
-              <Button
-                variant="ghost"
-                size="sm"
-                aria-label="Table view"
-                aria-pressed={isTable}
-                onClick={() => setTable(!isTable)}
-              >
-                {isTable ? <Circle /> : <Table2 />}
-                <span className="hidden sm:inline">Table view</span>
-              </Button>
-            </Tooltip>
-          </div>
-        </div>
-        {isTable ? (
-          <div className="mx-auto w-full max-w-3xl pb-6 max-sm:[&_:is(td,th)]:px-1">
-            <Guarded what="The list of seats">
-              <SeatTable />
-            </Guarded>
-          </div>
-        ) : (
-          <>
-            <Ring className="aspect-square max-h-[min(100vw-1rem,max(20rem,100dvh-8rem))] w-full md:aspect-auto md:mb-3 md:max-h-none md:flex-1" />
-            <div className="flex justify-between gap-4 pt-2 md:pointer-events-none md:absolute md:inset-x-0 md:bottom-0 md:pt-0">
-              <TallyCaption kind="attest" className="max-w-44 md:max-w-52" />
-              <TallyCaption kind="finality" className="max-w-44 md:max-w-52 items-end text-right" />
-            </div>
-          </>
-        )}
+    <div className="flex min-h-0 flex-1 flex-col md:flex-row">
+      {/* In a low window, as on a phone held sideways, the ring keeps a readable size and the view scrolls. */}
+      <div className="flex min-h-0 min-w-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto">
+        <Sentence />
+        {isSeatTable ? <AsTable /> : <AsRing />}
+        {takesAny && <OwnTransactions />}
       </div>
-      {takesAny && <OwnTransactions />}
+      {/* A wide page has it in the side panel. */}
+      {!isWide && (
+        <LivePanel className="mx-auto w-full max-w-xl px-4 pb-4 md:w-72 md:shrink-0 md:overflow-y-auto md:border-line md:border-l md:bg-panel md:pt-4" />
+      )}
+    </div>
+  );
+}
+
+const AsRing = () => (
+  <div className="relative flex flex-1 flex-col md:min-h-80">
+    <Ring className="aspect-square max-h-[min(100vw-1rem,max(20rem,100dvh-8rem))] w-full md:aspect-auto md:mb-5 md:max-h-none md:flex-1" />
+    <div className="flex justify-between gap-4 pt-3 md:pointer-events-none md:absolute md:inset-x-0 md:bottom-0 md:pt-0">
+      <TallyCaption kind="attest" className="max-w-44 md:max-w-[min(13rem,34%)]" />
+      <TallyCaption kind="finality" className="max-w-44 items-end text-right md:max-w-[min(13rem,34%)]" />
+    </div>
+  </div>
+);
+
+function AsTable() {
+  const { showSeatTable } = useShell();
+  return (
+    <div className="mx-auto flex w-full max-w-3xl flex-1 flex-col gap-2 pb-6 max-sm:[&_:is(td,th)]:px-1">
+      <Button ref={handFocusOn} variant="ghost" size="sm" className="self-end" onClick={() => showSeatTable(false)}>
+        <Circle /> Ring view
+      </Button>
+      <Guarded what="The list of seats">
+        <SeatTable />
+      </Guarded>
     </div>
   );
 }
@@ -93,47 +78,3 @@ const OwnTransactions = () => (
     </div>
   </>
 );
-
-/** Opens the dialog that partitions the table, if this page has a seat. */
-function SplitButton() {
-  const { faults } = useTab();
-  const [isOpen, setOpen] = useState(false);
-  const n = useLiveView(({ table }) => table?.n ?? 0);
-  // Asked again whenever something has happened, because practice seats may come and go.
-  const hasSeats = useLiveView(() => faults.seats().length > 0);
-  if (n < 2 || !hasSeats) return null;
-  return (
-    <>
-      <Button variant="ghost" size="sm" aria-label="Split the table" onClick={() => setOpen(true)}>
-        <Scissors />
-        <span className="hidden sm:inline">Split…</span>
-      </Button>
-      {isOpen && <SplitDialog onClose={() => setOpen(false)} />}
-    </>
-  );
-}
-
-/** The last failed round and its reason, displayed until another one fails, because rounds can be very short. */
-function LastFailure() {
-  const [, select] = useSelection();
-  const failure = useView((view) => {
-    const last = lastFailed(view);
-    if (last === null) return null;
-    return { height: last.height, round: last.round.round, words: failureOf(view, last.round).words };
-  });
-  if (failure === null) return null;
-  const { height, round, words } = failure;
-  return (
-    <button
-      type="button"
-      className="-ml-1 flex max-w-32 flex-col items-start rounded-md px-1 text-left text-muted text-sm hover:text-ink md:max-w-44"
-      onClick={() => select({ type: "round", height, round })}
-    >
-      <span className="flex items-center gap-1.5">
-        <Glyph kind="failed" className="size-3.5" /> Last failed
-      </span>
-      <span className="font-mono text-xs">{`#${height} round ${round}`}</span>
-      <span className="line-clamp-3 text-xs">{words}</span>
-    </button>
-  );
-}

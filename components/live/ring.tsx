@@ -1,15 +1,15 @@
 "use client";
-/**
- * The table as a ring: seats in order, with the clock of the round in the middle. Seats, links and the draw are
- * buttons; arrow keys move between seats. Geometry and animation are in lib/page/ring.
- */
 import { useCallback, useRef, useState } from "react";
 import { isCutBetween } from "@/components/faults/links";
 import { SeatMenu, SplitDialog } from "@/components/faults/parts";
 import { useSelection } from "@/components/shell/address";
 import { isShort } from "@/lib/page/selectors/seatSummary";
+/**
+ * The table as a ring: seats in order, with the clock of the round in the middle. Seats and links are
+ * buttons; arrow keys move between seats. Geometry and animation are in lib/page/ring.
+ */
+import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useLiveView, useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
-import { currentRound } from "@/lib/trace/phase";
 import { AnimationCanvas } from "./animationCanvas";
 import { Centre } from "./centre";
 import { IslandsSvg, LinksSvg } from "./linksSvg";
@@ -24,14 +24,9 @@ interface Asked {
 }
 
 export function Ring({ className }: { readonly className?: string }) {
-  const { displayed } = useTab();
   const [selection, select] = useSelection();
   const selected = selection?.type === "validator" ? selection.seat : null;
   const onSeat = useCallback((seat: number) => select({ type: "validator", seat }), [select]);
-  const onRound = useCallback(() => {
-    const { view } = displayed.store.getState();
-    select({ type: "round", height: view.height, round: currentRound(view)?.round ?? 0 });
-  }, [displayed, select]);
   const [asked, setAsked] = useState<Asked | null>(null);
   const [isSplitting, setSplitting] = useState(false);
   const onMenu = useCallback((seat: number, anchor: HTMLElement) => setAsked({ seat, anchor }), []);
@@ -41,7 +36,7 @@ export function Ring({ className }: { readonly className?: string }) {
       <Needle />
       <AnimationCanvas />
       <Seats selected={selected} onSelect={onSeat} onMenu={onMenu} />
-      <Centre onOpenRound={onRound} />
+      <Centre />
       {asked !== null && (
         <SeatMenu {...asked} onSelect={onSeat} onSplit={() => setSplitting(true)} onClose={() => setAsked(null)} />
       )}
@@ -100,6 +95,7 @@ interface SeatsProps {
 function Seats({ selected, onSelect, onMenu }: SeatsProps) {
   const seats = useSeatSummaries();
   const focus = useLab(({ play }) => (play?.state === "running" ? play.focus : null));
+  const paused = usePausedSeats();
   const group = useRef<HTMLDivElement>(null);
   const current = useRef(0);
   const stop = selected ?? seats.find(({ link }) => link === "self")?.seat ?? 0;
@@ -130,6 +126,7 @@ function Seats({ selected, onSelect, onMenu }: SeatsProps) {
           n={seats.length}
           isSelected={summary.seat === selected}
           isFocus={summary.seat === focus}
+          isPaused={paused.includes(summary.seat)}
           tabIndex={summary.seat === stop ? 0 : -1}
           onSelect={onSelect}
           onMenu={onMenu}

@@ -19,6 +19,8 @@ export interface SeatNodeProps {
   readonly tabIndex: 0 | -1;
   /** The running scenario describes it. */
   readonly isFocus: boolean;
+  /** This browser runs the validator, and it is paused. */
+  readonly isPaused?: boolean;
   readonly onSelect: (seat: number) => void;
   readonly onMenu: (seat: number, anchor: HTMLElement) => void;
 }
@@ -35,7 +37,7 @@ const LINKS: Readonly<Record<SeatLink, string>> = {
 };
 
 export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
-  const { summary, n, isSelected, tabIndex, isFocus, onSelect, onMenu } = props;
+  const { summary, n, isSelected, tabIndex, isFocus, isPaused = false, onSelect, onMenu } = props;
   const { seat, link, isCommitter, isProposer, nullified } = summary;
   const isHere = link === "self" || link === "linked" || link === "suspect" || link === "present" || link === "linking";
   return (
@@ -69,7 +71,7 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
           <Face
             signingKey={summary.signingKey}
             head={summary.head}
-            className={cn("w-[46%]", !isHere && "opacity-35")}
+            className={cn("w-[46%]", (!isHere || isPaused) && "opacity-35")}
           />
           <Sign n={n} place="-top-1 -left-1" kind="commit" isOn={isCommitter} isDue={!summary.hasCommitted} />
           <Sign n={n} place="-top-1 -right-1" kind="propose" isOn={isProposer} isDue={!summary.hasProposed} />
@@ -88,6 +90,8 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
         link={link}
         rttMs={summary.rttMs}
         isPractice={summary.isPractice}
+        isPaused={isPaused}
+        duty={isProposer ? "proposer" : isCommitter ? "committer" : null}
         isChosen={isSelected || isFocus}
         n={n}
       />
@@ -126,12 +130,20 @@ const isBeside = (seat: number, n: number): boolean => seat === 0 && n <= 8;
 type SeatLabelProps = Pick<SeatSummary, "seat" | "name" | "link" | "rttMs" | "isPractice"> & {
   /** Its name is displayed at a crowded table too. */
   readonly isChosen: boolean;
+  readonly isPaused: boolean;
+  /** It takes the place of a normal state. */
+  readonly duty: "committer" | "proposer" | null;
   readonly n: number;
 };
 
 const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
-  const { seat, name, link, rttMs, isPractice, isChosen, n } = props;
-  const state = link === "linked" && rttMs !== null ? `${Math.round(rttMs)} ms` : LINK_WORDS[link];
+  const { seat, name, link, rttMs, isPractice, isChosen, isPaused, duty, n } = props;
+  const isNormal = !isPaused && (link === "linked" || link === "self");
+  const state = isPaused
+    ? "paused"
+    : link === "linked" && rttMs !== null
+      ? `${Math.round(rttMs)} ms`
+      : LINK_WORDS[link];
   return (
     <span
       aria-hidden
@@ -155,16 +167,21 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         {!isSeatNumber(name, seat) && <span className="font-mono text-faint">{seat}</span>}
         <span className="truncate font-medium">{name}</span>
       </span>
-      <span
-        // A small ring leaves out the normal states.
-        className={cn(
-          "truncate",
-          (link === "linked" || link === "self") && "@max-[25rem]:hidden",
-          link === "reported" ? "text-fault" : link === "suspect" ? "text-warn" : "text-muted",
-        )}
-      >
-        {isPractice ? `practice · ${state}` : state}
-      </span>
+      {duty !== null && (
+        <span className={cn("font-medium", duty === "proposer" ? "text-propose" : "text-commit")}>{duty}</span>
+      )}
+      {(duty === null || !isNormal) && (
+        <span
+          // A small ring leaves out the normal states.
+          className={cn(
+            "truncate",
+            isNormal && "@max-[25rem]:hidden",
+            isPaused || link === "suspect" ? "text-warn" : link === "reported" ? "text-fault" : "text-muted",
+          )}
+        >
+          {isPractice && isNormal ? `practice · ${state}` : state}
+        </span>
+      )}
     </span>
   );
 });

@@ -1,56 +1,59 @@
 "use client";
-/** The sentence that explains the current state of the round. Names in it select their seat. */
+/** The sentences that explain the current round: why the proposer proposes, and what the round waits for. */
+import { Fragment } from "react";
 import { Countdown } from "@/components/motion/passing";
-import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { explain } from "@/lib/page/selectors/explain";
+import { explain, explainDraw, type Part } from "@/lib/page/selectors/explain";
 import { useDisplayed, usePhase, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
 const AFTERWARDS = ["This was the state when this tab left the table."] as const;
 
 /** @param className its place: in the middle over the ring, at the left in a text */
-export function Sentence({ className = "justify-center text-center" }: { readonly className?: string }) {
+export function Sentence({ className = "items-center text-center" }: { readonly className?: string }) {
   const { displayed } = useTab();
-  const self = useView(({ seat }) => seat);
-  const [, select] = useSelection();
   const phase = usePhase(); // The sentence may change by time alone.
   const hasLeft = useTabState(({ left }) => left);
   const isHeld = useDisplayed(({ held }) => held);
   const explained = useView((view) => explain(view, displayed.nowMs()));
-  const parts = hasLeft && !isHeld ? AFTERWARDS : explained;
+  const draw = useView(explainDraw);
+  const isOver = hasLeft && !isHeld;
+  const hasDraw = !isOver && draw.length > 0;
   return (
-    <p
+    <div
       className={cn(
-        "mx-auto flex min-h-18 w-full max-w-3xl items-center text-balance text-lg md:h-12 md:contain-strict",
+        "mx-auto flex min-h-26 w-full max-w-3xl shrink-0 flex-col justify-center gap-0.5 text-balance sm:min-h-18 md:h-18",
         className,
       )}
     >
-      <span>
-        {parts.map((part, at) => {
-          if (typeof part === "string") return part;
-          if ("untilMs" in part)
-            // biome-ignore lint/suspicious/noArrayIndexKey: The parts of a sentence have an order and nothing else.
-            return <Countdown key={at} untilMs={part.untilMs} isInline />;
-          return (
-            <button
-              // biome-ignore lint/suspicious/noArrayIndexKey: The parts of a sentence have an order and nothing else.
-              key={at}
-              type="button"
-              // The next sentence comes within a second and would take the focus with it, so that a keyboard never got
-              // any further. Keys reach each seat by its number, and in the ring.
-              tabIndex={-1}
-              className="font-semibold underline decoration-edge decoration-dotted underline-offset-4 hover:decoration-solid"
-              onClick={() => select({ type: "validator", seat: part.seat })}
-            >
-              {part.seat === self ? `${part.name} (you)` : part.name}
-            </button>
-          );
-        })}
+      {hasDraw && (
+        <p className="text-lg">
+          <Parts parts={draw} />
+        </p>
+      )}
+      <p className={hasDraw ? "text-muted text-sm max-sm:min-h-10" : "text-lg"}>
+        <Parts parts={isOver ? AFTERWARDS : explained} />
         {phase === "rest" && !hasLeft && !isHeld && <ExitIdle />}
-      </span>
-    </p>
+      </p>
+    </div>
   );
+}
+
+function Parts({ parts }: { readonly parts: readonly Part[] }) {
+  const self = useView(({ seat }) => seat);
+  return parts.map((part, at) => {
+    if (typeof part === "string") return part;
+    return (
+      // biome-ignore lint/suspicious/noArrayIndexKey: The parts of a sentence have an order and nothing else.
+      <Fragment key={at}>
+        {"untilMs" in part ? (
+          <Countdown untilMs={part.untilMs} isInline />
+        ) : (
+          <b className="font-semibold">{part.seat === self ? `${part.name} (you)` : part.name}</b>
+        )}
+      </Fragment>
+    );
+  });
 }
 
 /**

@@ -38,7 +38,7 @@ export function TallyCaption({ kind, className }: TallyCaptionProps) {
         <b className={cn("font-mono font-semibold", tally.isReached ? "text-final" : "text-ink")}>
           {`${tally.count}/${tally.of}`}
         </b>
-        {` · need ${tally.need}`}
+        {` signatures · need ${tally.need}`}
       </span>
       {/* Two elements, because a flex item cannot be clamped. */}
       <span className="min-h-8 text-faint text-xs">

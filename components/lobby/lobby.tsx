@@ -15,7 +15,7 @@ import type { TabState, UserError } from "@/lib/validator/session/state";
 import { keptOut } from "@/lib/validator/session/userError";
 import { Admission } from "./admission";
 import { JoinSteps } from "./joinSteps";
-import { LobbyActions } from "./lobbyActions";
+import { LobbyActions, openAnotherTab } from "./lobbyActions";
 import { LobbySeatNode } from "./lobbySeat";
 import { NameField } from "./nameField";
 
@@ -39,7 +39,10 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
       tabIndex={-1}
       className="grid min-h-0 flex-1 grid-cols-1 overflow-y-auto outline-none lg:grid-cols-[minmax(0,1fr)_26rem] lg:grid-rows-[minmax(0,1fr)]"
     >
-      <section aria-label="The table" className="flex flex-col gap-2 px-4 pt-4 pb-6 lg:min-h-0 lg:overflow-y-auto">
+      <section
+        aria-label="The table"
+        className="flex flex-col gap-2 px-4 pt-4 pb-2 sm:pb-6 lg:min-h-0 lg:overflow-y-auto"
+      >
         <div className="flex justify-center">
           <JoinSteps layout="row" />
         </div>
@@ -66,13 +69,10 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
       >
         {isOpen && (
           <>
-            {isWatching ? (
-              <Watching maySit={maySit(state, lobby)} isByInvitation={lobby.isByInvitation} />
-            ) : (
-              <NameField />
-            )}
+            {isWatching && <Watching maySit={maySit(state, lobby)} isByInvitation={lobby.isByInvitation} />}
             <Admission lobby={lobby} />
             <LobbyActions lobby={lobby} isWatching={isWatching} />
+            {!isWatching && <NameField />}
             <Invitation />
             {lobby.takenCount === 1 && !lobby.isFounding && !lobby.isByInvitation && <Alone />}
           </>
@@ -109,9 +109,10 @@ function Watching({
 }
 
 function LobbyRing({ lobby: { seats, takenCount, isFounding, watching } }: { readonly lobby: LobbyState }) {
+  const { roomCode } = useTab();
   const n = seats.length;
   return (
-    <RingFrame className="aspect-square max-h-96 w-full shrink-0 lg:aspect-auto lg:max-h-none lg:min-h-72 lg:flex-1">
+    <RingFrame className="aspect-square max-h-64 w-full sm:max-h-96 shrink-0 lg:aspect-auto lg:max-h-none lg:min-h-72 lg:flex-1">
       <svg aria-hidden viewBox="0 0 1000 1000" className="absolute inset-0 size-full">
         <circle
           cx="500"
@@ -125,7 +126,7 @@ function LobbyRing({ lobby: { seats, takenCount, isFounding, watching } }: { rea
       </svg>
       <ol aria-label="Seats">
         {seats.map((place) => (
-          <LobbySeatNode key={place.seat} place={place} n={n} />
+          <LobbySeatNode key={place.seat} place={place} n={n} onFill={() => openAnotherTab(roomCode)} />
         ))}
       </ol>
       {n > 0 && (

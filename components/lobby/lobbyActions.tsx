@@ -1,11 +1,12 @@
 "use client";
-/** Buttons that fill the table with practice validators or start it as it is; each says who will have a seat. */
-import { Play, Users } from "lucide-react";
+import { Play, SquarePlus, Users } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { countOf } from "@/lib/base/words";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
+/** Buttons that fill the table with tabs or practice validators, or start it as it is; each says who will have a seat. */
+import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby, practiceWords, presentWords } from "@/lib/page/state/joining/lobby";
 import { PRACTICE_MAX } from "@/lib/page/state/lab/practice";
 import { isTooFewToSeal } from "@/lib/page/state/transactions/sealing";
@@ -19,6 +20,24 @@ interface LobbyActionsProps {
 }
 
 export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
+  const { roomCode } = useTab();
+  if (lobby.takenCount >= lobby.seats.length || lobby.isFounding) return null;
+  return (
+    <div ref={handFocusOn} className="flex flex-col gap-2">
+      <Button variant={isWatching ? "secondary" : "primary"} size="lg" onClick={() => openAnotherTab(roomCode)}>
+        <SquarePlus /> Open another tab
+      </Button>
+      <Said>Each tab is a validator with its own keys.</Said>
+      <Filling lobby={lobby} />
+    </div>
+  );
+}
+
+/** One tab for each click, because browsers block pages that open several. */
+export const openAnotherTab = (roomCode: string): void =>
+  void window.open(inviteUrl("", roomCode, null, "another"), "_blank", "noreferrer");
+
+function Filling({ lobby }: Pick<LobbyActionsProps, "lobby">) {
   const { practice, session, roomCode } = useTab();
   const [isFilling, setFilling] = useState(false);
   const starter = starterOf(sessionMemory(), roomCode);
@@ -28,7 +47,7 @@ export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
   const losesSealing = useTabState(({ room }) => isTooFewToSeal(room?.params, lobby.takenCount));
   const more = Math.min(free, PRACTICE_MAX - practising);
   // At a table by invitation, the creator decides which validators have a seat.
-  if (free <= 0 || lobby.isFounding || (lobby.isByInvitation && starter === null)) return null;
+  if (lobby.isByInvitation && starter === null) return null;
 
   async function fill(): Promise<void> {
     setFilling(true);
@@ -36,11 +55,10 @@ export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
   }
 
   return (
-    <div ref={handFocusOn} className="flex flex-col gap-2">
+    <>
       {more > 0 ? (
         <>
           <Button
-            variant={isWatching ? "secondary" : "primary"}
             size="lg"
             disabled={isLost}
             // Not disabled meanwhile, so that it keeps the focus.
@@ -62,10 +80,10 @@ export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
           <Button size="lg" disabled={isLost} onClick={() => void session.begin(starter)}>
             <Play /> {`Start now with ${countOf(lobby.takenCount, "seat")}`}
           </Button>
-          <Said>{`Starts the table with only ${presentWords(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed permanently.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
+          <Said>{`Starts the table with only ${presentWords(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
         </>
       )}
-    </div>
+    </>
   );
 }
 

@@ -1,4 +1,5 @@
 /** A seat in the lobby: free, taken, or taken by somebody who has signed the draft of the genesis. */
+import { Plus } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Tick } from "@/components/glyphs/provenance";
 import { isCrowd, placeAt, seatSize } from "@/components/live/ringFrame";
@@ -9,9 +10,10 @@ import type { LobbySeat } from "@/lib/page/state/joining/lobby";
 export interface LobbySeatNodeProps {
   readonly place: LobbySeat;
   readonly n: number;
+  readonly onFill: () => void;
 }
 
-export function LobbySeatNode({ place: { seat, taken }, n }: LobbySeatNodeProps) {
+export function LobbySeatNode({ place: { seat, taken }, n, onFill }: LobbySeatNodeProps) {
   const size = seatSize(n);
   return (
     <li className="group absolute flex h-0 w-0 flex-col items-center hover:z-20" style={placeAt(seatPoint(seat, n))}>
@@ -24,7 +26,16 @@ export function LobbySeatNode({ place: { seat, taken }, n }: LobbySeatNodeProps)
         )}
       >
         {taken === null ? (
-          <span className={cn("font-mono text-faint", isCrowd(n) && "text-[min(0.75rem,2cqw)]")}>{seat}</span>
+          <button
+            type="button"
+            // A keyboard has the lobby's first button for this.
+            tabIndex={-1}
+            aria-label={`Seat ${seat} is free: add a tab`}
+            onClick={onFill}
+            className="absolute -inset-0.5 flex items-center justify-center rounded-full border-2 border-transparent text-faint transition-colors hover:border-ink hover:bg-hover hover:text-ink"
+          >
+            <Plus className="size-[40%]" />
+          </button>
         ) : (
           <Face signingKey={taken.signingKey} head={null} className="w-[46%] animate-[fade-in_240ms_ease-out]" />
         )}

@@ -1,21 +1,25 @@
 "use client";
-/** Who waits for a seat, with what a validator can do for them; and, for those without a seat, the way to wait for one. */
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { nameParts } from "@/lib/page/selectors/names";
 import { seatName } from "@/lib/page/selectors/rounds";
+/** Who waits for a seat, with what a validator can do for them; and, for those without a seat, the way to wait for one. */
+import { seatChoices } from "@/lib/page/selectors/seatNews";
 import { isHere, linkOf } from "@/lib/page/selectors/seatSummary";
+import { useMayChange } from "@/lib/page/state/amending/requests";
 import { useChainFact } from "@/lib/page/state/ethereum/useEthereum";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 import { scopeWords } from "@/lib/validator/session/seatChoices";
 import { canChange } from "@/lib/validator/session/seatsApi";
+import { ChoiceButton } from "./choiceButton";
 
 export function WaitingList() {
   const { session, isSandbox } = useTab();
   const canStandIn = useLiveView(
     ({ seat, mode }) => seat === null && mode.type === "observing" && mode.why !== "standing-in",
   );
+  const hasQuorum = useMayChange();
   const isChanging = useLiveView(({ table }) => canChange(table));
   const standIns = useLiveView((view) => view.standIns);
   const hasReaders = useLiveView(({ table }) => table?.params.readers !== undefined);
@@ -34,7 +38,7 @@ export function WaitingList() {
           <p className="max-w-prose text-muted text-sm">
             {hasReaders
               ? "A newcomer appears here once it may read the table."
-              : "No one is waiting. Anyone with the table's link can stand in for a validator that leaves."}
+              : "No one is waiting. Anyone with the table's link can stand in, and get a new seat or that of a validator that leaves."}
           </p>
         )}
         <ul className="flex flex-col gap-3">
@@ -42,7 +46,8 @@ export function WaitingList() {
             <StandIn key={standIn.signingKey} standIn={standIn} />
           ))}
         </ul>
-        {canStandIn && (
+        {!hasQuorum && <p className="mt-2 text-muted text-sm">No seat can change while the table has no quorum.</p>}
+        {canStandIn && hasQuorum && (
           <Button className="mt-3" onClick={() => void session.seats.standIn()}>
             Stand in
           </Button>
@@ -53,8 +58,9 @@ export function WaitingList() {
 }
 
 function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
-  const { session } = useTab();
-  const isSeated = useLiveView(({ seat }) => seat !== null);
+  const { session, faults } = useTab();
+  const mayChange = useMayChange();
+  const isSeated = useLiveView(({ seat }) => seat !== null) && mayChange;
   const presence = useTabState(({ members, online }) => ({ members, online }));
   const free = useLiveView((view) =>
     (view.table?.validators ?? []).flatMap((_, seat) =>
@@ -62,6 +68,7 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
     ),
   );
   const { signingKey, vouchedFor } = standIn;
+  const choices = useLiveView((view) => seatChoices(view, presence, standIn, faults.practiceSeats()));
   const hasTakeovers = useLiveView(({ table }) => !!table?.params.awayMs);
   const scope = useLiveView(({ table }) =>
     table && vouchedFor !== undefined ? scopeWords(table.validators, vouchedFor) : null,
@@ -76,6 +83,8 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
         {scope === null ? `${vouchers} vouched for this change` : `you vouched for ${scope}`}
         {standIn.isSuccessor && ", takes over your seat"}
       </span>
+      {isSeated &&
+        choices.map((choice) => choice.scope !== vouchedFor && <ChoiceButton key={choice.label} choice={choice} />)}
       {isSeated && vouchedFor !== "handover" && (
         <Button
           size="sm"
@@ -96,9 +105,10 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
       )}
       {isSeated &&
         free.map(({ seat, owner }) => (
-          <Button key={seat} size="sm" onClick={() => session.seats.vouch(signingKey, seat)}>
-            {`Give ${name} seat ${seat} (${owner})`}
-          </Button>
+          <ChoiceButton
+            key={seat}
+            choice={{ label: `Give ${name} seat ${seat} (${owner})`, signingKey, scope: seat }}
+          />
         ))}
     </li>
   );

@@ -29,7 +29,7 @@ describe("one moment", () => {
   test("says nothing of a round to an observer who has no link yet, though time passes", () => {
     const view = { ...viewOf([entered()], { seat: null }), at: STARTED_MS + 600_000 };
     expect(wordsOf(<PhasePill />, { view })).toBe("");
-    expect(wordsOf(<Centre onOpenRound={() => undefined} />, { view })).toMatch(/^connecting/);
+    expect(wordsOf(<Centre />, { view })).toMatch(/^connecting/);
     expect(wordsOf(<TallyCaption kind="attest" />, { view })).not.toContain("none expected");
   });
 

@@ -29,6 +29,6 @@ export const Bar = ({ tone, icon, title, text, children }: BarProps) => (
       <b className="font-semibold">{title}</b>
       {text !== undefined && <span className="text-muted"> {text}</span>}
     </p>
-    <div className="flex gap-2">{children}</div>
+    <div className="flex flex-wrap gap-2">{children}</div>
   </div>
 );

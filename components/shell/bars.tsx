@@ -1,23 +1,27 @@
 "use client";
-/**
- * The bars above the view: the question before a pause, a held view, notices, faults, and a summary after an absence.
- */
 import { Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
 import { ReviveDialog } from "@/components/amendments/reviveDialog";
 import { ReplayBar } from "@/components/replay/replayBar";
 import { SeatNewsBar } from "@/components/seats/seatNewsBar";
+/**
+ * The bars above the view: the question before a pause, a held view, notices, faults, and a summary after an absence.
+ */
+import { OfferBar, StartOverButton } from "@/components/seats/startOver";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { useEscape } from "@/components/ui/useEscape";
 import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
+import { openOffer } from "@/lib/page/state/joining/offers";
+import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";
 import type { Notice, NoticeAction, NoticeKind } from "@/lib/page/state/notices/notice";
 import { noticesOf } from "@/lib/page/state/notices/notices";
 import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { Mode } from "@/lib/trace/trace";
 import { keptOut } from "@/lib/validator/session/userError";
 import { useValidatorsTab } from "./address";
+import { AwakeBar } from "./awakeBar";
 import { Bar } from "./bar";
 import { exportTrace } from "./exportTrace";
 import { FaultChips } from "./faultChips";
@@ -33,19 +37,28 @@ export function Bars() {
   return replay === undefined ? <TableBars /> : <ReplayBar replay={replay} />;
 }
 
+/** The offer of a new table answers these. */
+const BESIDE_THE_POINT: readonly NoticeKind[] = ["no-quorum", "partitioned", "observing", "table-over"];
+
 function TableBars() {
   const { isSandbox } = useTab();
   const { isArmed, dialog, open } = useShell();
   const isHeld = useDisplayed(({ held }) => held);
   const [dismissed, setDismissed] = useState<readonly NoticeKind[]>([]);
+  const [declined, decline] = useState<string | null>(null);
+  const offered = useTabState(openOffer);
+  const offer = offered?.code === declined ? null : offered;
+  const hidden = offer === null ? dismissed : [...dismissed, ...BESIDE_THE_POINT];
   // An error that keeps this tab from joining fills the page below, and is not repeated here.
   const notice = useTabState((state) =>
-    keptOut(state) === null ? noticesOf(state, isSandbox).find(({ kind }) => !dismissed.includes(kind)) : undefined,
+    keptOut(state) === null ? noticesOf(state, isSandbox).find(({ kind }) => !hidden.includes(kind)) : undefined,
   );
   return (
-    <section aria-label="Notices" className="shrink-0">
+    // At a large zoom the bars scroll, so that the view keeps most of the window.
+    <section aria-label="Notices" className="max-h-[40dvh] shrink-0 overflow-y-auto flat:max-h-[25dvh]">
       {isArmed && <ArmedBar />}
       {isHeld && <HeldBar />}
+      {offer !== null && <OfferBar offer={offer} onDismiss={() => decline(offer.code)} />}
       {notice !== undefined && (
         <NoticeBar key={notice.kind} notice={notice} onDismiss={() => setDismissed([...dismissed, notice.kind])} />
       )}
@@ -55,6 +68,7 @@ function TableBars() {
       <LookBars />
       <FaultChips />
       <AbsenceBar />
+      <AwakeBar />
       <Leaving />
       {dialog === "revive" && <ReviveDialog onClose={() => open(null)} />}
     </section>
@@ -62,7 +76,7 @@ function TableBars() {
 }
 
 function ArmedBar() {
-  const { session } = useTab();
+  const tab = useTab();
   const { arm } = useShell();
   const key = useKeyOf("pause", "o");
   const yes = useRef<HTMLButtonElement>(null);
@@ -90,7 +104,7 @@ function ArmedBar() {
         // The key that opened this question may still be held down; its repetition is no answer.
         onKeyDown={(event) => event.repeat && event.preventDefault()}
         onClick={() => {
-          session.pause();
+          setOwnPaused(tab, true);
           arm(false);
         }}
       >
@@ -126,7 +140,7 @@ export function HeldBar() {
 }
 
 function NoticeBar({ notice, onDismiss }: { readonly notice: Notice; readonly onDismiss: () => void }) {
-  const { tone, title, text, action } = notice;
+  const { tone, title, text, action, also } = notice;
   return (
     <Bar tone={tone} icon={<TriangleAlert />} title={title} text={text}>
       {action === "dismiss" ? (
@@ -136,6 +150,7 @@ function NoticeBar({ notice, onDismiss }: { readonly notice: Notice; readonly on
       ) : (
         <ActionButton action={action} />
       )}
+      {also !== undefined && <ActionButton action={also} />}
     </Bar>
   );
 }
@@ -148,6 +163,7 @@ export function ActionButton({ action }: { readonly action: Exclude<NoticeAction
   const key = useTabState(({ unlisted }) => unlisted?.key ?? "");
   const { session, roomCode } = tab;
   if (action === "none") return null;
+  if (action === "startOver") return <StartOverButton size="sm" />;
   if (action === "copyKey")
     return (
       <CopyButton size="sm" text={key} label="Copy the key">
@@ -155,7 +171,7 @@ export function ActionButton({ action }: { readonly action: Exclude<NoticeAction
       </CopyButton>
     );
   const acts: Readonly<Record<typeof action, readonly [string, () => void]>> = {
-    resume: ["Resume", session.resume],
+    resume: ["Resume", () => setOwnPaused(tab, false)],
     rejoin: ["Rejoin", () => void session.rejoin()],
     retry: ["Try again", () => window.location.reload()],
     reload: ["Reload", () => window.location.reload()],

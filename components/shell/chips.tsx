@@ -1,10 +1,11 @@
 "use client";
-/** Indicators in the top bar: linked peers, quorum, and the signaling server. */
 import { CloudOff } from "lucide-react";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { countOf } from "@/lib/base/words";
-import { isShort, onlineOf } from "@/lib/page/selectors/seatSummary";
+/** Indicators in the top bar: linked peers, quorum, and the signaling server. */
+import { quorumOf } from "@/lib/page/selectors/quorum";
+import { onlineOf } from "@/lib/page/selectors/seatSummary";
 import { useSeatSummaries, useTabState, useView } from "@/lib/page/state/useTab";
 
 export function PeersChip() {
@@ -13,13 +14,14 @@ export function PeersChip() {
   const q = useView(({ table }) => table?.q ?? 0);
   const mode = useView((view) => view.mode);
   const links = useSeatSummaries(({ link }) => link);
-  const isWatching = useView(({ seat }) => seat === null);
+  const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
+  const quorum = useView((view) => quorumOf({ ...presence, view }));
   const hasLeft = useTabState(({ left }) => left);
   if (q === 0 || hasLeft) return null;
   // An observer links to a few seats; for the others it depends on the server.
   const online = onlineOf(links, { mode });
-  const isEnough = online >= q;
-  const isUnknown = !isEnough && (isWatching || links.includes("linking")) && !isShort(links, q);
+  const isEnough = quorum === "present";
+  const isUnknown = quorum === "unknown";
   return (
     <Tooltip
       label={

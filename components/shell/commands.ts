@@ -4,9 +4,11 @@ import { useThemeChoice } from "@/components/theme/useThemeChoice";
 import { copyText } from "@/components/ui/copyText";
 /** All actions of the page in one table, for the palette, the keyboard and the help. */
 import { toast } from "@/components/ui/toaster";
+import { useIsOperator } from "@/lib/page/state/amending/requests";
 import { currentPreferences, setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { peopleOf } from "@/lib/page/state/history/sight";
+import { setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import type { Tab } from "@/lib/page/state/tab";
 import { useLiveView, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { useSelection, useViewId } from "./address";
@@ -48,6 +50,7 @@ export function useCommands(): readonly Command[] {
   }
   const own = usePreferences(({ keys }) => keys);
   const together = useTogether(shell);
+  const tableCommands = useTableCommands(shell);
   const views = useViews();
   const usual: readonly Command[] = [
     ...views.map(
@@ -91,6 +94,7 @@ export function useCommands(): readonly Command[] {
       run: () => focusComposer(shell),
     },
     ...together,
+    ...tableCommands,
     { id: "rouse", title: "Leave idle mode", group: "Table", run: () => tab.session.rouse() },
     { id: "export", title: "Export the trace", group: "Table", run: () => void exportTrace(tab) },
     {
@@ -137,11 +141,8 @@ interface Standing {
   readonly hasLeft: boolean;
 }
 
-function validatorCommands(
-  { session, faults }: Tab,
-  shell: ShellState,
-  { canVote, isPaused, hasLeft }: Standing,
-): Command[] {
+function validatorCommands(tab: Tab, shell: ShellState, { canVote, isPaused, hasLeft }: Standing): Command[] {
+  const { session, faults } = tab;
   const commands: Command[] = [];
   if (canVote && !hasLeft)
     commands.push({
@@ -151,8 +152,7 @@ function validatorCommands(
       keys: "o",
       shows: "o",
       run() {
-        if (isPaused) session.resume();
-        else if (shell.isArmed) session.pause();
+        if (isPaused || shell.isArmed) setOwnPaused(tab, !isPaused);
         shell.arm(!isPaused && !shell.isArmed);
       },
     });
@@ -200,6 +200,23 @@ function viewCommands({ player }: Tab): Command[] {
       run: () => setPreferences({ projector: !currentPreferences().projector }, localMemory()),
     },
   ];
+}
+
+function useTableCommands({ open, isSeatTable, showSeatTable }: ShellState): readonly Command[] {
+  const [, setView] = useViewId();
+  const n = useLiveView(({ table }) => table?.n ?? 0);
+  const maySplit = usePausable().length > 0 && n > 1;
+  const mayStartOver = useIsOperator();
+  function toggleTable(): void {
+    showSeatTable(!isSeatTable);
+    setView("live");
+  }
+  const commands: readonly (Command | false)[] = [
+    n > 0 && { id: "seat-table", title: isSeatTable ? "Ring view" : "Table view", group: "View", run: toggleTable },
+    maySplit && { id: "split", title: "Split the table", group: "Table", run: () => open("split") },
+    mayStartOver && { id: "start-over", title: "Start over", group: "Table", run: () => open("startOver") },
+  ];
+  return commands.filter((command) => command !== false);
 }
 
 /** What several people at one table need: the place of one page in another. */

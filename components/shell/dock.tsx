@@ -1,22 +1,28 @@
 "use client";
-/**
- * The bottom of every view: the time slider and the chain. On a phone the slider is displayed only while the view is
- * not live, and in a sandbox never, because its own bar shows the time.
- */
 import { ChainStrip } from "@/components/chain/strip";
 import { Scrubber } from "@/components/transport/scrubber";
 import { FreezeButton } from "@/components/transport/transport";
 import { useMoment } from "@/components/transport/useMoment";
+/**
+ * The bottom of every view: the time slider and the chain. On a phone the slider is displayed only while the view is
+ * not live, and in a sandbox never, because its own bar shows the time. In a low window they share a row.
+ */
+import { cn } from "@/components/ui/cn";
 import { useTab } from "@/lib/page/state/useTab";
 
 /** @param isDrawn false: only its space is reserved */
 export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
   const { isSandbox } = useTab();
   return (
-    <section aria-label="Chain" className="border-line border-t">
+    <section aria-label="Chain" className="border-line border-t compact:flex compact:justify-end">
       <Address />
       {!isSandbox && <Scrubber />}
-      <div className="flex items-center flat:hidden">
+      <div
+        className={cn(
+          "flex items-center flat:hidden",
+          isSandbox ? "compact:flex-1" : "compact:w-[calc(6*6.875rem+0.5rem)]",
+        )}
+      >
         {!isSandbox && (
           <span className="pl-1 md:hidden">
             <FreezeButton />

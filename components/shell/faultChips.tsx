@@ -1,15 +1,17 @@
 "use client";
-/**
- * The active faults of this page's validators at the displayed moment, in every view, each with a button that ends it
- * if it is still active.
- */
 import { HeartPulse, X } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { faultWords } from "@/lib/page/selectors/faultWords";
-import { useLiveView, useTab, useView } from "@/lib/page/state/useTab";
+import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
+import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
+/**
+ * The active faults of this browser's validators at the displayed moment, in every view, each with a button that ends it
+ * if it is still active.
+ */
+import { useViewId } from "./address";
 
 const keyOf = ({ seat, id }: ActiveFault): string => `${seat}/${id}`;
 
@@ -17,7 +19,10 @@ export function FaultChips() {
   const { faults } = useTab();
   const active = useView((view) => view.faults);
   const stillActive = useLiveView((view) => view.faults.map(keyOf));
-  if (active.length === 0) return null;
+  const [viewId] = useViewId();
+  // The Live view narrates an edge case itself, and a bar would move the ring.
+  const isNarrated = useLab(({ play }) => isEdgeCase(play) && play.state === "running") && viewId === "live";
+  if (active.length === 0 || isNarrated) return null;
   return (
     <section
       ref={handFocusOn}
@@ -44,7 +49,7 @@ export function FaultChips() {
           )}
         </span>
       ))}
-      <Tooltip label="Remove all faults injected from this page (h)">
+      <Tooltip label="Remove all faults from this browser's validators (h)">
         <Button variant="ghost" size="sm" className="ml-auto" onClick={() => void faults.healAll()}>
           <HeartPulse /> Heal everything
         </Button>

@@ -1,18 +1,20 @@
 /** A moment of the past on screen: it is drawn as it was, and what can be done is done to what is now. */
+
 import { describe, expect, test } from "vitest";
 import { TransactionDetails } from "@/components/inspect/transactionDetails";
 import { Composer } from "@/components/live/composer";
 import { Tracker } from "@/components/live/tracker";
 import { Compose } from "@/components/pool/compose";
 import { LoadPanel } from "@/components/pool/loadPanel";
+import { TooltipProvider } from "@/components/ui/tooltip";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { entered, txId, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { HeldBar } from "./bars";
 import { useCommands } from "./commands";
 import { FaultChips } from "./faultChips";
-import { SelfActions } from "./selfMenu";
 import { htmlOf, wordsOf } from "./testPage";
+import { PauseButton } from "./topBar";
 
 /** What the palette and the keys offer. */
 const Titles = () => useCommands().map(({ title }) => title);
@@ -62,9 +64,14 @@ describe("what can be done while a moment of the past is drawn", () => {
   });
 
   test("is resuming a validator that is paused now, and pausing one that is not", () => {
-    for (const it of [<SelfActions key="menu" onDone={() => undefined} />, <Titles key="keys" />]) {
-      expect(wordsOf(it, { view: running, now: paused })).toContain("Resume this validator");
-      expect(wordsOf(it, { view: paused, now: running })).toContain("Pause this validator");
+    for (const it of [
+      <TooltipProvider key="bar">
+        <PauseButton />
+      </TooltipProvider>,
+      <Titles key="keys" />,
+    ]) {
+      expect(wordsOf(it, { view: running, now: paused })).toContain("Resume");
+      expect(wordsOf(it, { view: paused, now: running })).toContain("Pause");
     }
   });
 

@@ -1,12 +1,13 @@
 "use client";
-/**
- * Asks before leaving the page ends practice validators or abandons pending transactions, and before this validator leaves
- * the network.
- */
 import { LogOut } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
+/**
+ * Asks before leaving the page abandons pending transactions, and before this validator leaves
+ * the network.
+ */
+import { useMayChange } from "@/lib/page/state/amending/requests";
 import { handOverChoices, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { Bar } from "./bar";
@@ -18,7 +19,8 @@ export function Leaving() {
   const loss = useTabState((state) => (isSandbox ? null : lossOf(state)));
   const consequences = useTabState(leaveWords);
   const choices = useLiveView(handOverChoices);
-  const hasSeat = useLiveView(({ seat }) => seat !== null);
+  const mayChange = useMayChange();
+  const seat = useLiveView((view) => view.seat);
   const [isHandingOver, beginHandOver] = useState(false);
   const [href, ask] = useState<string | null>(null);
   const isSure = useRef(false);
@@ -54,23 +56,29 @@ export function Leaving() {
           open(null);
           session.leave();
         }}
-        below={choices.map(({ successor, label, effect }) => (
-          <div key={successor} className="mt-4 flex flex-col items-start gap-2 border-line border-t pt-4">
-            <p className="text-muted text-sm [overflow-wrap:anywhere]">{effect}</p>
-            <Button
-              aria-label={label}
-              onClick={() => {
-                open(null);
-                void session.seats.handOver(successor);
-                beginHandOver(true);
-              }}
-            >
-              Leave for good
-            </Button>
-          </div>
-        ))}
+        below={
+          mayChange &&
+          choices.map(({ successor, label, effect }) => (
+            <div key={successor} className="mt-4 flex flex-col items-start gap-2 border-line border-t pt-4">
+              <p className="text-muted text-sm [overflow-wrap:anywhere]">{effect}</p>
+              <Button
+                aria-label={label}
+                onClick={() => {
+                  open(null);
+                  // P31: the user has read the successor's key, so the handover is also a vouch.
+                  void (successor === null || seat === null
+                    ? session.seats.handOver(successor)
+                    : session.seats.vouch(successor, seat));
+                  beginHandOver(true);
+                }}
+              >
+                Leave for good
+              </Button>
+            </div>
+          ))
+        }
       />
-      {isHandingOver && hasSeat && (
+      {isHandingOver && seat !== null && (
         <Bar
           tone="plain"
           icon={<LogOut />}

@@ -22,6 +22,8 @@ export const PHASE_SIGNS: Readonly<Record<Phase, GlyphKind>> = {
 export function usePhaseSign(): { readonly sign: GlyphKind; readonly words: string } {
   const phase = usePhase();
   const unknown = useView(presentUnknown);
+  const isPaused = useView(({ mode }) => mode.type === "paused");
+  if (isPaused) return { sign: "wait", words: "paused" };
   return unknown !== null ? { sign: "wait", words: unknown } : { sign: PHASE_SIGNS[phase], words: PHASE_WORDS[phase] };
 }
 

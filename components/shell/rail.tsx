@@ -1,18 +1,14 @@
 "use client";
-/** The navigation at the left edge of a wide page. */
-import { CircleHelp, Settings2 } from "lucide-react";
 import type { ReactNode } from "react";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
 import { useViewId } from "./address";
-import { useShell } from "./shellState";
 import { useViews } from "./views";
 
 export function Rail() {
   const [current, go] = useViewId();
   const views = useViews();
-  const { open } = useShell();
   const own = usePreferences(({ keys }) => keys);
   return (
     <nav
@@ -30,13 +26,6 @@ export function Rail() {
           <Icon className="size-5" />
         </RailButton>
       ))}
-      <span className="mt-auto" />
-      <RailButton label="Display" hint="Motion, shortcuts and stored history" onClick={() => open("display")}>
-        <Settings2 className="size-5" />
-      </RailButton>
-      <RailButton label="Help" hint={`Shortcuts (${own.help ?? "?"})`} onClick={() => open("help")}>
-        <CircleHelp className="size-5" />
-      </RailButton>
     </nav>
   );
 }
@@ -44,12 +33,12 @@ export function Rail() {
 interface RailButtonProps {
   readonly label: string;
   readonly hint: string;
-  readonly isCurrent?: boolean;
+  readonly isCurrent: boolean;
   readonly onClick: () => void;
   readonly children: ReactNode;
 }
 
-const RailButton = ({ label, hint, isCurrent = false, onClick, children }: RailButtonProps) => (
+const RailButton = ({ label, hint, isCurrent, onClick, children }: RailButtonProps) => (
   <Tooltip label={hint} side="right">
     <button
       type="button"

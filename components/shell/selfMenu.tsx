@@ -1,6 +1,6 @@
 "use client";
-/** The menu "You: seat 2": this tab's seat and mode now, its steps of joining, and buttons to pause and leave. */
-import { ChevronDown, Eye, LogOut, Pause, Play } from "lucide-react";
+/** The menu "You: seat 2": this tab's seat and mode now, its steps of joining, and a button to leave. */
+import { ChevronDown, Eye, LogOut } from "lucide-react";
 import { useState } from "react";
 import { JoinSteps } from "@/components/lobby/joinSteps";
 import { Button } from "@/components/ui/button";
@@ -38,11 +38,11 @@ export function SelfMenu() {
       onOpenChange={setOpen}
       label="You"
       trigger={
-        <Button variant="ghost" size="sm" className="font-normal">
+        <Button variant="ghost" size="sm" className="font-normal @max-[26rem]:px-1.5">
           <span className="hidden text-muted @min-[40rem]:inline @min-[48rem]:@max-[56rem]:hidden">You:</span>
           {who === "watching" && <Eye className="@min-[26rem]:hidden" />}
           <span className={cn("font-medium text-ink", who === "watching" && "@max-[26rem]:sr-only")}>{who}</span>
-          <ChevronDown className="opacity-60" />
+          <ChevronDown className="opacity-60 @max-[26rem]:hidden" />
         </Button>
       }
     >
@@ -50,23 +50,21 @@ export function SelfMenu() {
       <p className="text-muted text-sm">
         {hasLeft ? "Has left the table" : isKeptOut ? "Not at the table" : MODES[mode]}
       </p>
-      <div className="mt-3 border-line border-t pt-3">
-        {!isSandbox && (
+      {!isSandbox && (
+        <div className="mt-3 border-line border-t pt-3">
           <div className="mb-3 border-line border-b pb-3">
             <JoinSteps layout="list" />
           </div>
-        )}
-        <SelfActions onDone={() => setOpen(false)} />
-      </div>
+          <SelfActions onDone={() => setOpen(false)} />
+        </div>
+      )}
     </Popover>
   );
 }
 
 export function SelfActions({ onDone }: { readonly onDone: () => void }) {
   const { session, isSandbox } = useTab();
-  const { arm, open } = useShell();
-  const canVote = useLiveView(({ seat, mode }) => seat !== null && mode.type !== "observing");
-  const isPaused = useLiveView(({ mode }) => mode.type === "paused");
+  const { open } = useShell();
   const hasLeft = useTabState((state) => state.left);
   const then = (act: () => void) => () => {
     act();
@@ -74,17 +72,6 @@ export function SelfActions({ onDone }: { readonly onDone: () => void }) {
   };
   return (
     <div className="flex flex-col gap-2">
-      {canVote &&
-        !hasLeft &&
-        (isPaused ? (
-          <Button variant="warn" onClick={then(session.resume)}>
-            <Play /> Resume this validator
-          </Button>
-        ) : (
-          <Button onClick={then(() => arm(true))}>
-            <Pause /> Pause this validator
-          </Button>
-        ))}
       {hasLeft ? (
         <Button variant="primary" onClick={then(() => void session.rejoin())}>
           Rejoin

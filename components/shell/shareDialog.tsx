@@ -1,9 +1,7 @@
 "use client";
-import { ExternalLink } from "lucide-react";
 import { useMemo, useState } from "react";
 import { useChainPage, useSightUrl } from "@/components/chain/chainAddress";
 import { titleOf } from "@/components/inspect/details";
-import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
 import { later } from "@/components/ui/later";
@@ -66,7 +64,6 @@ export function Invitation() {
           Link to watch
         </CopyButton>
       </div>
-      {networkId === null && <AnotherValidator />}
     </div>
   );
 }
@@ -127,16 +124,3 @@ const Reach = ({ origins, chosen, onChoose }: ReachProps) =>
       </select>
     </label>
   );
-
-/** Opens a new tab, which is another validator with its own keys. */
-function AnotherValidator() {
-  const { roomCode } = useTab();
-  const identity = useTabState(identityOf);
-  return (
-    <Button asChild>
-      <a href={inviteUrl("", roomCode, identity, "another")} target="_blank" rel="noreferrer">
-        <ExternalLink /> Open another validator here
-      </a>
-    </Button>
-  );
-}

@@ -1,9 +1,11 @@
 "use client";
 import { type RefObject, useEffect, useRef, useState } from "react";
+import { SplitDialog } from "@/components/faults/splitDialog";
 import { Composer } from "@/components/live/composer";
 import { prepareRingThread } from "@/components/live/ringThread";
 import { Steps } from "@/components/live/tracker";
 import { Lobby } from "@/components/lobby/lobby";
+import { StartOverDialog } from "@/components/seats/startOver";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
 import { fetchParts, later, loadedAhead } from "@/components/ui/later";
 /** The layout of a table's page: top bar, view, chain, details, and dialogs. */
@@ -169,6 +171,8 @@ function Dialogs() {
       <DisplayDialog />
       <MoreSheet />
       <SubmitSheet />
+      {dialog === "split" && <SplitDialog onClose={() => open(null)} />}
+      {dialog === "startOver" && <StartOverDialog onClose={() => open(null)} />}
       {dialog === "moment" && (
         <Opened what="Sharing this moment" onClose={() => open(null)}>
           <MomentDialog onClose={() => open(null)} />

@@ -5,12 +5,26 @@ import { present } from "@/lib/base/assert";
 import type { RoundPlace } from "@/lib/page/state/history/looks";
 import type { Person } from "@/lib/page/state/history/sight";
 
-export type DialogName = "palette" | "help" | "share" | "moment" | "display" | "more" | "submit" | "leave" | "revive";
+export type DialogName =
+  | "palette"
+  | "help"
+  | "share"
+  | "moment"
+  | "display"
+  | "more"
+  | "submit"
+  | "leave"
+  | "revive"
+  | "split"
+  | "startOver";
 
 export interface ShellState {
   /** True while this page presents a lesson. */
   readonly isPresenting: boolean;
   readonly present: (isPresenting: boolean) => void;
+  /** True while the Live view shows a table of the seats in place of the ring. */
+  readonly isSeatTable: boolean;
+  readonly showSeatTable: (isSeatTable: boolean) => void;
   readonly dialog: DialogName | null;
   readonly open: (dialog: DialogName | null) => void;
   /** True while the page asks whether to pause the validator; pressing the key again confirms. */
@@ -43,9 +57,23 @@ export function ShellProvider({ children }: { readonly children: ReactNode }) {
   const [following, follow] = useState<Person | null>(null);
   const [looking, look] = useState<Looking | null>(null);
   const [isPresenting, present] = useState(false);
+  const [isSeatTable, showSeatTable] = useState(false);
   const state = useMemo(
-    () => ({ dialog, open, isArmed, arm, following, follow, looking, look, isPresenting, present }),
-    [dialog, isArmed, following, looking, isPresenting],
+    () => ({
+      dialog,
+      open,
+      isArmed,
+      arm,
+      following,
+      follow,
+      looking,
+      look,
+      isPresenting,
+      present,
+      isSeatTable,
+      showSeatTable,
+    }),
+    [dialog, isArmed, following, looking, isPresenting, isSeatTable],
   );
   return <Context value={state}>{children}</Context>;
 }

@@ -3,16 +3,17 @@ import { X } from "lucide-react";
 import { useRef } from "react";
 import { Details, titleOf } from "@/components/inspect/details";
 import { Overview } from "@/components/inspect/overview";
+import { LivePanel } from "@/components/live/livePanel";
 import { Button } from "@/components/ui/button";
 /**
- * The column at the right of a wide page: the details of the selection, else an overview. On other pages the details
+ * The column at the right of a wide page: the details of the selection, else the Live view's panel or an overview. On other pages the details
  * open as a sheet.
  */
 import { Scroller } from "@/components/ui/scroller";
 import { Sheet } from "@/components/ui/sheet";
 import { useEscape } from "@/components/ui/useEscape";
 import { useView } from "@/lib/page/state/useTab";
-import { useSelection } from "./address";
+import { useSelection, useViewId } from "./address";
 import { useWide } from "./useWide";
 
 /** @param isDrawn false: only its space is reserved */
@@ -20,6 +21,7 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
   const [selection, select] = useSelection();
   const title = useView((view) => (selection === null ? "" : titleOf(selection, view)));
   const isWide = useWide();
+  const [view] = useViewId();
   const panel = useRef<HTMLElement>(null);
   // The button disappears with the details, so the panel takes the focus.
   const close = () => {
@@ -43,7 +45,13 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
       {!isDrawn ? null : selection === null ? (
         <>
           <h2 className="sr-only">The table at a glance</h2>
-          <Overview />
+          {view === "live" ? (
+            <Scroller label="Edge cases and validators" className="min-h-0 flex-1 overflow-y-auto p-4">
+              <LivePanel />
+            </Scroller>
+          ) : (
+            <Overview />
+          )}
         </>
       ) : (
         <>

@@ -1,21 +1,22 @@
 "use client";
-/** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
-import { Camera, Search, Share2 } from "lucide-react";
+import { Pause, Play, Search, Share2 } from "lucide-react";
 import Link from "next/link";
 import { Mark } from "@/components/theme/mark";
-import { ThemeToggle } from "@/components/theme/themeToggle";
 import { Transport } from "@/components/transport/transport";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
 import { halves } from "@/lib/page/state/joining/roomCode";
+/** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
+import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { PeersChip, ServerChip } from "./chips";
 import { PhasePill } from "./phasePill";
 import { SelfMenu } from "./selfMenu";
 import { useShell } from "./shellState";
 import { modKey } from "./spellings";
+import { TableMenu } from "./tableMenu";
 
 export function TopBar() {
   const { open } = useShell();
@@ -28,44 +29,59 @@ export function TopBar() {
     // What there is room for is reckoned in the size of letters, which are larger in a presentation. With very large ones on a
     // phone the bar takes two lines.
     <div className="@container z-20 shrink-0">
-      <header className="flex h-12 items-center gap-2 border-line border-b bg-page px-2 @max-[18rem]:h-auto @min-[40rem]:gap-4 @max-[18rem]:flex-wrap @min-[40rem]:px-3">
+      <header className="flex h-12 items-center gap-2 border-line border-b bg-page px-2 @max-[21rem]:h-auto @max-[21rem]:min-h-12 @min-[40rem]:gap-4 @max-[21rem]:flex-wrap @min-[40rem]:px-3">
         <Title />
         <PhasePill />
         {isTable && <PeersChip />}
         {isTable && <ServerChip />}
         <div className="ml-auto flex items-center gap-0.5">
           {/* A sandbox has its own controls, which move the table and not only the view. */}
-          {!isSandbox && <Transport className="hidden @min-[48rem]:flex" />}
+          {!isSandbox && <Transport className="hidden @min-[64rem]:flex" />}
+          {isTable && <PauseButton />}
           {isTable && <SelfMenu />}
-          {/* A sandbox has its own link to the moment. */}
-          {isTable && !isSandbox && (
-            <Tooltip label={`Share (${shareKey})`}>
-              <Button variant="ghost" size="icon" aria-label="Share this table" onClick={() => open("share")}>
-                <Share2 />
-              </Button>
-            </Tooltip>
-          )}
-          <span className="hidden @min-[48rem]:flex">
-            {hasTable && (
-              <Tooltip label="Share this moment (m)">
-                <Button variant="ghost" size="icon" aria-label="Share this moment" onClick={() => open("moment")}>
-                  <Camera />
+          {/* On a phone, the bar of a started table leaves these to the menu. */}
+          <span className={cn("flex gap-0.5", hasTable && "@max-[32rem]:hidden")}>
+            {/* A sandbox has its own link to the moment. */}
+            {isTable && !isSandbox && (
+              <Tooltip label={`Share (${shareKey})`}>
+                <Button variant="ghost" size="icon" aria-label="Share this table" onClick={() => open("share")}>
+                  <Share2 />
                 </Button>
               </Tooltip>
             )}
-            {/* A narrow bar leaves the room to the table's name; the theme is under Display too. */}
-            <span className={cn(hasTable && "hidden @min-[60rem]:flex")}>
-              <ThemeToggle />
-            </span>
+            <Tooltip label={`Search, and all actions (${modKey()} K)`}>
+              <Button variant="ghost" size="icon" aria-label="Search" onClick={() => open("palette")}>
+                <Search />
+              </Button>
+            </Tooltip>
           </span>
-          <Tooltip label={`Search, and all actions (${modKey()} K)`}>
-            <Button variant="ghost" size="icon" aria-label="Search" onClick={() => open("palette")}>
-              <Search />
-            </Button>
-          </Tooltip>
+          <TableMenu />
         </div>
       </header>
     </div>
+  );
+}
+
+export function PauseButton() {
+  const tab = useTab();
+  const canVote = useTabState(
+    ({ view, left }) => !left && view.table !== null && view.seat !== null && view.mode.type !== "observing",
+  );
+  const isPaused = useTabState(({ view }) => view.mode.type === "paused");
+  if (!canVote) return null;
+  return (
+    <Tooltip
+      label={isPaused ? "Let your validator vote again" : "Stop your validator, which the others see as silence"}
+    >
+      <Button
+        size="sm"
+        variant={isPaused ? "warn" : "secondary"}
+        className="@min-[26rem]:mr-1 @min-[26rem]:min-w-22 @max-[26rem]:px-2 @max-[26rem]:[&_svg]:hidden"
+        onClick={() => setOwnPaused(tab, !isPaused)}
+      >
+        {isPaused ? <Play /> : <Pause />} {isPaused ? "Resume" : "Pause"}
+      </Button>
+    </Tooltip>
   );
 }
 

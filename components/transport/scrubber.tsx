@@ -1,10 +1,11 @@
 "use client";
-/** A slider over the whole history, with ticks at failed rounds. */
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import { useLastSeq, usePlayer, useTab, useView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
 import type { RoundMark } from "@/lib/trace/roundMarks";
+/** A slider over the whole history, with ticks at failed rounds. */
+import { FreezeButton } from "./transport";
 
 /** Ticks that are drawn. */
 const TICKS_MAX = 240;
@@ -19,10 +20,13 @@ export function Scrubber() {
   return (
     <div
       className={cn(
-        "h-9 pointer-coarse:h-11 items-center gap-3 border-line border-b px-3 md:flex",
+        "h-9 pointer-coarse:h-11 items-center gap-3 border-line border-b px-3 md:flex md:pl-1.5 compact:h-auto compact:min-w-0 compact:flex-1 compact:border-r compact:border-b-0",
         mode === "live" ? "hidden" : "flex",
       )}
     >
+      <span className="hidden md:flex">
+        <FreezeButton hasText />
+      </span>
       <span className="relative flex min-w-0 flex-1 items-center">
         <Ticks first={first} last={last} marks={history.marks()} />
         <input

@@ -1,28 +1,28 @@
 "use client";
-/** The controls for time travel: step by round or event, freeze, play, speed, and back to live. */
-import { Pause, Play, Radio, SkipBack, SkipForward, Snowflake, StepBack, StepForward } from "lucide-react";
+import { Play, Radio, SkipBack, SkipForward, Snowflake, StepBack, StepForward } from "lucide-react";
 import type { ReactNode } from "react";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+/** The controls for time travel: freeze and play, and for a view that is not live, steps, speed, and back to live. */
+import { handFocusOn } from "@/components/ui/focusReturn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { SPEEDS, type Speed } from "@/lib/page/state/history/player";
 import { usePlayer, useTab, useView } from "@/lib/page/state/useTab";
 
 export function Transport({ className }: { readonly className?: string }) {
-  const { player } = useTab();
+  const { player, replay } = useTab();
   const hasTable = useView(({ table }) => table !== null);
   const mode = usePlayer((state) => state.mode);
-  if (!hasTable) return null;
+  if (!hasTable || (mode === "live" && replay === undefined)) return null;
   return (
     // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
-    <div role="group" aria-label="Time travel" className={cn("flex items-center", className)}>
+    <div ref={handFocusOn} role="group" aria-label="Time travel" className={cn("flex items-center", className)}>
       <TransportButton label="Round back" keys="⇧←" onClick={() => player.stepRound(-1)}>
         <SkipBack />
       </TransportButton>
       <TransportButton label="Event back" keys="←" onClick={() => player.stepEvent(-1)}>
         <StepBack />
       </TransportButton>
-      <FreezeButton />
       <TransportButton label="Event forward" keys="→" isDisabled={mode === "live"} onClick={() => player.stepEvent(1)}>
         <StepForward />
       </TransportButton>
@@ -36,7 +36,7 @@ export function Transport({ className }: { readonly className?: string }) {
 }
 
 /** Freezing holds the view; the validator goes on. */
-export function FreezeButton() {
+export function FreezeButton({ hasText = false }: { readonly hasText?: boolean }) {
   const { player } = useTab();
   const mode = usePlayer((state) => state.mode);
   const label = { live: "Freeze the view; the validator keeps running", held: "Play from here", playing: "Hold" }[mode];
@@ -44,13 +44,14 @@ export function FreezeButton() {
     <Tooltip label={`${label} (Space)`}>
       <Button
         variant="ghost"
-        size="icon"
+        size={hasText ? "sm" : "icon"}
         aria-label="Freeze the view"
         aria-pressed={mode !== "live"}
         onClick={player.toggle}
         className={mode === "live" ? "" : "bg-frozen/15 text-frozen"}
       >
-        {mode === "live" ? <Snowflake /> : mode === "held" ? <Play /> : <Pause />}
+        {mode === "held" ? <Play /> : <Snowflake />}
+        {hasText && <span className="w-24 text-left">{mode === "held" ? "Play the view" : "Freeze the view"}</span>}
       </Button>
     </Tooltip>
   );

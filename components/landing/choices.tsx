@@ -1,0 +1,52 @@
+/** Radio buttons as cards with an explanation, and the choice of a pace that is made of them. */
+import type { ReactNode } from "react";
+import { PRESET_TEXTS, type TableForm } from "@/lib/page/state/joining/tableForm";
+
+interface PresetFieldProps {
+  /** Undefined if the timing is that of no preset. */
+  readonly preset: TableForm["preset"] | undefined;
+  readonly onChange: (preset: TableForm["preset"]) => void;
+}
+
+/** The choice of a preset, which sets the duration of rounds. */
+export const PresetField = ({ preset, onChange }: PresetFieldProps) => (
+  <ChoiceGroup legend="Pace">
+    {PRESET_TEXTS.map(({ preset: value, title, text }) => (
+      <Choice
+        key={value}
+        name="pace"
+        title={title}
+        text={text}
+        checked={value === preset}
+        onChoose={() => onChange(value)}
+      />
+    ))}
+  </ChoiceGroup>
+);
+
+/** A group of options, each with an explanation. */
+export const ChoiceGroup = ({ legend, children }: { readonly legend: string; readonly children: ReactNode }) => (
+  <fieldset>
+    <legend className="mb-1.5 font-medium text-sm">{legend}</legend>
+    <div className="grid grid-cols-2 gap-2">{children}</div>
+  </fieldset>
+);
+
+interface ChoiceProps {
+  readonly name: string;
+  readonly title: string;
+  readonly text: string;
+  readonly checked: boolean;
+  readonly onChoose: () => void;
+}
+
+export const Choice = ({ name, title, text, checked, onChoose }: ChoiceProps) => (
+  <label
+    data-selected={checked}
+    className="relative flex flex-col rounded-md border border-line px-3 py-2 transition-colors hover:border-edge has-focus-visible:outline-2 has-focus-visible:outline-ink has-focus-visible:outline-offset-2 has-checked:border-ink has-checked:bg-raised has-checked:shadow-[inset_0_0_0_1px_var(--ink)]"
+  >
+    <input type="radio" name={name} checked={checked} onChange={onChoose} className="sr-only" />
+    <span className="font-medium text-sm">{title}</span>
+    <span className="text-muted text-xs">{text}</span>
+  </label>
+);

@@ -1,0 +1,51 @@
+"use client";
+/** One button for each of the whitepaper's edge cases. */
+import { useId } from "react";
+import { Glyph } from "@/components/glyphs/glyph";
+import { cn } from "@/components/ui/cn";
+import { EDGE_CASES, edgeObstacle } from "@/lib/page/state/lab/edgeCases";
+import { usePausable } from "@/lib/page/state/neighbours/pauses";
+import { useLab, useTab, useTabState } from "@/lib/page/state/useTab";
+
+export function EdgeCases() {
+  const { lab, player, isSandbox } = useTab();
+  const title = useId();
+  const obstacle = useTabState(edgeObstacle);
+  const running = useLab(({ play }) => (play?.state === "running" ? play.scenario.id : null));
+  // What a scenario needs depends on the validators that this browser runs.
+  usePausable();
+  const missing = EDGE_CASES.map(({ scenario }) => obstacle ?? lab.unmet(scenario));
+  function run(id: string): void {
+    if (!isSandbox) player.live();
+    lab.run(id);
+  }
+  return (
+    // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
+    <div role="group" aria-labelledby={title}>
+      <h3 id={title} className="font-semibold">
+        Edge cases
+      </h3>
+      <p className="text-muted text-xs">
+        {missing.find(Boolean) ?? "Make one round fail, and watch the table recover."}
+      </p>
+      <div className="mt-2 grid grid-cols-3 gap-2">
+        {EDGE_CASES.map(({ label, sign, scenario: { id } }, at) => (
+          <button
+            key={id}
+            type="button"
+            disabled={missing[at] !== null}
+            data-selected={id === running}
+            onClick={() => run(id)}
+            className={cn(
+              "flex min-w-0 flex-col items-center gap-1 rounded-md border px-2 py-2 font-medium text-sm leading-tight transition-colors disabled:opacity-45",
+              id === running ? "border-ink bg-chosen" : "border-line bg-raised enabled:hover:border-edge",
+            )}
+          >
+            <Glyph kind={sign} className="size-4" />
+            <span className="max-w-[5.5em] [overflow-wrap:anywhere]">{label}</span>
+          </button>
+        ))}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,84 @@
+"use client";
+/** Starting over: the button that creates and offers a new table, its question in the menu, and the offer that others see. */
+import { RotateCcw } from "lucide-react";
+import { useRouter } from "next/navigation";
+import { useState } from "react";
+import { Bar } from "@/components/shell/bar";
+import { usePerspective } from "@/components/shell/perspective";
+import { Button, type ButtonProps } from "@/components/ui/button";
+import { Dialog } from "@/components/ui/dialog";
+import { errorToast } from "@/components/ui/toaster";
+import { sessionMemory } from "@/lib/page/state/browser/storages";
+import { rememberName } from "@/lib/page/state/joining/nameHere";
+import { startOver } from "@/lib/page/state/joining/startOver";
+import { useTab } from "@/lib/page/state/useTab";
+import type { TabState } from "@/lib/validator/session/state";
+
+/** The page's own session, also while it looks through a practice validator, and a way to take its name to another table. */
+function useMoving() {
+  const tab = useTab();
+  const { session } = usePerspective()?.own ?? tab;
+  const router = useRouter();
+  function moveTo(code: string): void {
+    rememberName(sessionMemory(), code, session.store.getState().name);
+    router.push(`/r/${code}`);
+  }
+  return { session, moveTo };
+}
+
+export function StartOverButton(props: Pick<ButtonProps, "size">) {
+  const { session, moveTo } = useMoving();
+  const [isAsking, setAsking] = useState(false);
+  function start(): void {
+    setAsking(true);
+    startOver(window, session).then(moveTo, ({ message }: Error) => {
+      errorToast(message);
+      setAsking(false);
+    });
+  }
+  return (
+    <Button {...props} variant="primary" aria-disabled={isAsking} onClick={() => isAsking || start()}>
+      Start over
+    </Button>
+  );
+}
+
+export const StartOverDialog = ({ onClose }: { readonly onClose: () => void }) => (
+  <Dialog
+    open
+    onOpenChange={onClose}
+    title="Start over with a new table?"
+    description="The new table has the same settings, and every tab here is invited. The chain starts again. This table does not change, and can resume if its validators return."
+  >
+    <div className="flex justify-end gap-2">
+      <Button variant="ghost" onClick={onClose}>
+        Stay
+      </Button>
+      <StartOverButton />
+    </div>
+  </Dialog>
+);
+
+interface OfferBarProps {
+  readonly offer: NonNullable<TabState["offer"]>;
+  readonly onDismiss: () => void;
+}
+
+export function OfferBar({ offer: { by, code }, onDismiss }: OfferBarProps) {
+  const { moveTo } = useMoving();
+  return (
+    <Bar
+      tone="warn"
+      icon={<RotateCcw />}
+      title={`${by} has started over with a new table`}
+      text="You keep your name, and the chain starts again. This table does not change, and can resume if its validators return."
+    >
+      <Button size="sm" variant="primary" onClick={() => moveTo(code)}>
+        Join the new table
+      </Button>
+      <Button size="sm" variant="ghost" onClick={onDismiss}>
+        Dismiss
+      </Button>
+    </Bar>
+  );
+}
