@@ -1,6 +1,7 @@
 /** What axe finds on the pages as people get them, in both themes: nothing. And that a narrow one is not wider than its window. */
+
 import { expect } from "@playwright/test";
-import { type Actor, expectBlocks, expectRole, openView, test } from "./actors";
+import { type Actor, choose, expectBlocks, expectRole, openView, test } from "./actors";
 import { expectAccessible } from "./axe";
 import { openOneTable } from "./oneTable";
 
@@ -38,7 +39,7 @@ test.describe("at a table of one", () => {
       await page.keyboard.press("Escape");
       await expect(page.getByRole("dialog")).toHaveCount(0);
     }
-    await page.getByRole("button", { name: "Display" }).click();
+    await choose(page, "Display");
     await expectAccessible(page, "display");
     await page.keyboard.press("Escape");
   });
@@ -94,7 +95,7 @@ test.describe("at a table of one", () => {
     await expect(tip).toHaveCount(0);
     await expect(share).toHaveAccessibleDescription("");
 
-    await page.getByRole("button", { name: "Freeze the view" }).first().hover();
+    await page.getByRole("button", { name: "Freeze the view" }).hover();
     await expect(tip).toHaveText(/^Freeze the view; the validator keeps running/);
     // Keys go before the pointer that rests.
     await share.focus();
@@ -143,17 +144,22 @@ test("what goes by what is done in it leaves the focus on what comes, not at the
   await expect(live).toBeFocused();
   await page.keyboard.press("o");
   await page.getByRole("button", { name: "Pause (o)" }).press("Enter");
-  await page.getByRole("button", { name: "Resume" }).press("Enter");
+  await page.getByRole("region", { name: "Notices" }).getByRole("button", { name: "Resume" }).press("Enter");
   await expect(live).toBeFocused();
   // A block has an address of its own, and opens here all the same.
   await page.getByRole("button", { name: /^Block 1,/ }).click();
   await page.getByRole("button", { name: "Close the details" }).click();
-  // What leads away is asked about where practice validators would go with the page.
+  // What leads away is asked about while a transaction is pending.
+  await page.getByRole("button", { name: /^Pause ./ }).press("Enter");
+  await expect(page.getByRole("button", { name: /^Resume ./ })).toBeFocused();
+  await page.evaluate(() => window.roundtable?.submit("pending"));
+  await expect.poll(() => page.evaluate(() => window.roundtable?.view().pool.own)).toBe(1);
   const home = page.getByRole("link", { name: "Roundtable, start page" });
   await home.press("Enter");
-  await expect(page.getByRole("dialog", { name: "Leave this page?" })).toContainText("cannot produce blocks");
+  await expect(page.getByRole("dialog", { name: "Leave this page?" })).toContainText("is not final yet");
   await page.getByRole("button", { name: "Stay" }).press("Enter");
   await expect(home).toBeFocused();
+  await page.getByRole("button", { name: /^Resume ./ }).press("Enter");
   await page.getByRole("button", { name: /^You:/ }).press("Enter");
   await page.getByRole("button", { name: "Leave the network" }).press("Enter");
   await page.getByRole("button", { name: "Leave", exact: true }).press("Enter");
@@ -175,14 +181,14 @@ test("what goes by what is done in it leaves the focus on what comes, not at the
 
   await page.goto("/");
   await page.getByRole("button", { name: /^Forget / }).press("Enter");
+  await page.getByRole("button", { name: "Delete the keys and forget" }).press("Enter");
   await expect(page.getByRole("main")).toBeFocused();
 });
 
 test("a sentence that changes does not hold up who goes on by keyboard", async ({ page }) => {
   await page.goto("/sandbox?preset=fast&v=learn");
   const learn = page.getByRole("main", { name: "Learn" });
-  const name = learn.getByRole("paragraph").first().getByRole("button");
-  await expect(name.first()).toBeVisible();
+  await expect(learn.getByText(/^The random VRF commitment/)).toBeVisible();
   await learn.focus();
   await page.keyboard.press("Tab");
   await expect(learn.getByRole("region", { name: "Learn" })).toBeFocused();

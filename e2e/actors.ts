@@ -39,6 +39,7 @@ export interface Actor {
 
 export interface Network {
   readonly context: BrowserContext;
+  readonly origin: string;
   /** Errors in the consoles of all its tabs. */
   readonly mishaps: readonly string[];
   /** Makes a room. */
@@ -86,6 +87,7 @@ export function createNetwork(context: BrowserContext, origin: string, isWindow 
   let tabs = 0;
   const network: Network = {
     context,
+    origin,
     mishaps,
     room: (options = {}) =>
       createTable(
@@ -276,4 +278,10 @@ export async function copyOf(page: Page): Promise<Page> {
 /** Opens a view by its button, as a person does. */
 export async function openView(page: Page, name: string): Promise<void> {
   await page.getByRole("navigation", { name: "Views" }).getByRole("button", { name, exact: true }).click();
+}
+
+/** Chooses an item of the table's menu. */
+export async function choose(page: Page, name: string): Promise<void> {
+  await page.getByRole("button", { name: "Table menu" }).click();
+  await page.getByRole("menuitem", { name, exact: true }).click();
 }

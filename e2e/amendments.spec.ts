@@ -25,6 +25,11 @@ test("a page with practice validators turns sealing on, and removes a member", a
   await openAmendments(page);
   await press(page, "Propose an amendment");
   const dialog = page.getByRole("dialog");
+  await dialog.getByText("Lecture", { exact: true }).click();
+  await expect(dialog.getByRole("region", { name: "Changes" })).toContainText(/roundMs\s*3000\s*8000/);
+  await dialog.getByText("All parameters").click();
+  for (const [name, value] of Object.entries({ roundMs: "3000", clearingMs: "0", idleMs: "2000" }))
+    await dialog.getByLabel(name).fill(value);
   await dialog.getByLabel("maxTxBytes").fill("8192");
   await expect(dialog.getByRole("alert")).toContainText("want at least 65536");
   await dialog.getByLabel("maxTxBytes").fill("65536");
@@ -68,6 +73,7 @@ test("two operators turn readers on, and admit a tab that was turned away", asyn
   const [ada, ben] = (await network.open(2, { version: 3 })) as [Actor, Actor];
   await openAmendments(ada.page);
   await press(ada.page, "Propose an amendment");
+  await ada.page.getByText("All parameters").click();
   await ada.page.getByLabel("readers", { exact: true }).selectOption("listed");
   await press(ada.page, "Propose");
   await expect(notices(ben.page)).toContainText("proposes an amendment");

@@ -11,30 +11,15 @@ const SEEN = "e2e-seen";
 /** Tells the page that it is behind again. */
 const UNSEEN = "e2e-unseen";
 
+const EVENTS = [SEEN, UNSEEN] as const;
+
 /** The pages that have been told that they are in sight. */
 const inSight = new WeakSet<Page>();
 
-/** Call before the page is opened. */
-export async function keepBehind(page: Page): Promise<void> {
-  await page.addInitScript(
-    ([seen, unseen]) => {
-      let isSeen = sessionStorage.getItem(seen) !== null;
-      Object.defineProperty(document, "visibilityState", { get: () => (isSeen ? "visible" : "hidden") });
-      Object.defineProperty(document, "hidden", { get: () => !isSeen });
-      addEventListener(seen, () => {
-        isSeen = true;
-        // It stays in sight when it is loaded again.
-        sessionStorage.setItem(seen, "");
-        document.dispatchEvent(new Event("visibilitychange"));
-      });
-      addEventListener(unseen, () => {
-        isSeen = false;
-        sessionStorage.removeItem(seen);
-        document.dispatchEvent(new Event("visibilitychange"));
-      });
-    },
-    [SEEN, UNSEEN] as const,
-  );
+/** @param isOpen true for a page that has loaded already, such as one that another page has opened */
+export async function keepBehind(page: Page, isOpen = false): Promise<void> {
+  await page.addInitScript(goBehind, EVENTS);
+  if (isOpen) await page.evaluate(goBehind, EVENTS);
   for (const name of LOOKS) {
     const look = page[name].bind(page) as (...args: unknown[]) => unknown;
     Object.assign(page, {
@@ -57,4 +42,23 @@ export async function keepBehind(page: Page): Promise<void> {
 export async function lookAway(page: Page): Promise<void> {
   await page.evaluate((unseen) => dispatchEvent(new Event(unseen)), UNSEEN);
   inSight.delete(page);
+}
+
+/** Runs inside the page. */
+function goBehind([seen, unseen]: typeof EVENTS): void {
+  let isSeen = sessionStorage.getItem(seen) !== null;
+  Object.defineProperty(document, "visibilityState", { get: () => (isSeen ? "visible" : "hidden") });
+  Object.defineProperty(document, "hidden", { get: () => !isSeen });
+  addEventListener(seen, () => {
+    isSeen = true;
+    // It stays in sight when it is loaded again.
+    sessionStorage.setItem(seen, "");
+    document.dispatchEvent(new Event("visibilitychange"));
+  });
+  addEventListener(unseen, () => {
+    isSeen = false;
+    sessionStorage.removeItem(seen);
+    document.dispatchEvent(new Event("visibilitychange"));
+  });
+  document.dispatchEvent(new Event("visibilitychange"));
 }

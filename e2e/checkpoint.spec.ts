@@ -18,13 +18,11 @@ test("a tab joins a table of four from the checkpoint in its link, and verifies 
   const elsewhere = await browser.newContext({ reducedMotion: "reduce" });
   const eve = await network.tab(room, "", elsewhere);
   await eve.page.getByRole("button", { name: "Stand in" }).click({ timeout: JOIN_MS });
-  for (const { page } of [ada, ben, cai, dee]) {
-    await page.bringToFront();
-    await page.getByRole("button", { name: "Vouch", exact: true }).click({ timeout: JOIN_MS });
-  }
+  await expect(dee.page.getByText(/is waiting for a seat/)).toBeVisible({ timeout: JOIN_MS });
   await dee.page.getByRole("button", { name: /^You/ }).click();
   await dee.page.getByRole("button", { name: "Leave the network" }).click();
   await dee.page.getByRole("button", { name: "Leave for good" }).click();
+  await ada.page.getByRole("button", { name: "Vouch", exact: true }).click({ timeout: JOIN_MS });
   await expectRole(eve, "validating");
   await expectSameTip(eve, ada);
 

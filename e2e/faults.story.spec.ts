@@ -1,78 +1,92 @@
-/** The whitepaper's three edge cases and a paused tab at a table of four: what the screen says, and how the table goes on. */
+/** The first minute, by the page's buttons: four tabs, one of them paused, and the whitepaper's three edge cases. */
+
 import { expect } from "@playwright/test";
-import { type Actor, expectBlocks, expectFinal, expectRole, expectSameOrder, expectSameTip, test } from "./actors";
-import { FAILED_ROUND_MS, failedRound, inject, roundsFailedBy } from "./failedRounds";
-import { openOneTable } from "./oneTable";
+import {
+  type Actor,
+  expectAllFinal,
+  expectBlocks,
+  expectFinal,
+  expectRole,
+  expectSameOrder,
+  expectSameTip,
+  test,
+} from "./actors";
+import { expectEachOnce } from "./aftermath";
+import { FAILED_ROUND_MS, failedRound, roundsFailedBy } from "./failedRounds";
+import { oneTableBy } from "./oneTable";
+import { button, controlsIn, EDGE_CASES, lastFailure, nameOf, openTabs, playEdgeCase, press } from "./visitor";
 import { expectOneVotePerSlot } from "./votes";
 
 type Four = [Actor, Actor, Actor, Actor];
 
 /** A second for an empty block and two for a round: much of what is done here waits for a seat to have its turn. */
-const table = openOneTable(4, { preset: "live" });
+const table = oneTableBy((network) => openTabs(network, 4));
 
-/** Heights that a table may finish while two tabs are told: with work to do it makes ten a second. */
-const AHEAD = 8;
+test("the Live view names the parts of a round, with few controls", async () => {
+  const [{ page }] = (await table.begin()).actors as Four;
+  const live = page.getByRole("main", { name: "Live" });
+  await expect(live.getByText(/^The random VRF commitment of .+ drew seat \d, so .+ proposes\.$/)).toBeVisible();
+  for (const word of ["committer", "proposer", "VRF commitment"])
+    await expect(live.getByText(word, { exact: true })).toBeVisible();
+  await expect(live.getByText(/signatures · need 3/)).toHaveCount(2);
+  // By now the strip of blocks is full.
+  await expect(button(page, /^Block 7,/)).toBeVisible({ timeout: FAILED_ROUND_MS });
+  const controls = await controlsIn(page);
+  expect(controls.filter((name) => /^\s*Pause/.test(name))).toHaveLength(4);
+  expect(controls.length, controls.join(" | ")).toBeLessThanOrEqual(35);
+});
 
-const CASES = [
-  { what: "commitment", who: 1, reason: 1, says: /no commitment from/ },
-  { what: "proposal", who: 1, reason: 2, says: /no proposal from/ },
-  // Two of four attest nothing in one round: the two others are one voice short of a quorum. How many of them this tab had
-  // heard when it gave up depends on the machine.
-  { what: "attestation", who: 2, reason: 5, says: /only \d of 3 attestations|attestations came too late/ },
-] as const;
-
-test("a message is missing in one round: it fails for that reason, the next decides, nothing is lost (P10)", async () => {
-  const { actors, height: begun } = await table.begin();
+test("one press plays each edge case: the round fails for that reason, the next decides, nothing is lost (P10)", async () => {
+  const { actors } = await table.begin();
   const [ada] = actors as Four;
   const sent: string[] = [];
   const submitAll = async (when: string): Promise<void> => {
     const submitted = await Promise.all(actors.map((actor, i) => actor.submit(`${when} ${i}`)));
     sent.push(...submitted.map(({ id }) => id));
   };
-  for (const { what, who, reason, says } of CASES)
-    await test.step(`no ${what}`, async () => {
-      await submitAll(`before no ${what}`);
-      // It stays on the screen until another round fails.
-      const said = ada.page
-        .getByRole("button", { name: "Last failed" })
-        .filter({ hasText: says })
-        .waitFor({ timeout: FAILED_ROUND_MS });
+  for (const edgeCase of EDGE_CASES)
+    await test.step(edgeCase.label, async () => {
       const { height } = await ada.status();
-      // Two seats shall keep quiet in the same round, so both begin at a height that is still ahead of them.
-      const from = height + (who === 1 ? 0 : AHEAD);
-      await Promise.all(
-        actors.slice(0, who).map((actor) => inject(actor, { type: "withhold", what, rounds: 1, from })),
-      );
-      await submitAll(`with no ${what}`);
-      const failed = await failedRound(ada, reason, height);
+      await submitAll(`before ${edgeCase.label}`);
+      await playEdgeCase(ada.page, edgeCase);
+      await submitAll(`after ${edgeCase.label}`);
+      const failed = await failedRound(ada, edgeCase.reason, height);
       // What a round costs is a figure of a quiet machine; lib/lab/sandbox asserts it in virtual time.
       test.info().annotations.push({ type: "failed round", description: JSON.stringify(failed) });
-      await said;
-      await Promise.all(actors.map((actor) => actor.page.evaluate(() => window.roundtable?.faults.healAll())));
+      await expect(lastFailure(ada.page)).toContainText(/round \d finalized block/);
     });
-  await expectSameOrder(actors, sent, begun);
+  await expectEachOnce(actors, sent);
+  const height = await expectAllFinal(ada, sent);
+  expect(
+    new Set(await Promise.all(actors.map(async (actor) => String(await actor.order(height))))).size,
+    "one order",
+  ).toBe(1);
   await expectSameTip(...actors);
   await expectOneVotePerSlot(actors);
+  // Nothing of the last edge case is left for the next test.
+  await expect(ada.page.getByRole("group", { name: "Edge cases" }).locator("[data-selected=true]")).toHaveCount(0);
 });
 
 test("with one of four paused a round fails for the reason it says, and the network goes on", async () => {
   const { actors, height: begun } = await table.begin();
   const [ada, ben, cai, dee] = actors as Four;
   const away = (await dee.status()).seat as number;
-  await dee.pause();
+  const name = await nameOf(dee);
+  await press(ada.page, `Pause ${name}`);
   await expectRole(dee, "paused");
   const since = (await ada.trace("entered")).length;
   await expect(dee.submit("while away")).rejects.toThrow(/paused/);
   const frozen = (await dee.status()).tip;
 
   await expect.poll(() => roundsFailedBy(ada, away, since), { timeout: FAILED_ROUND_MS }).not.toEqual([]);
+  await expect(lastFailure(ada.page)).toContainText(`${name} is paused.`, { timeout: FAILED_ROUND_MS });
   for (const { said, want } of await roundsFailedBy(ada, away, since)) expect(said).toBe(want);
   const sent = await Promise.all([ada.submit("one"), ben.submit("two"), cai.submit("three")]);
   for (const { id } of sent) for (const actor of [ada, ben, cai]) await expectFinal(actor, id);
   await expectBlocks(ada, 2);
   expect((await dee.status()).tip).toEqual(frozen);
 
-  await dee.resume();
+  await press(ada.page, `Resume ${name}`);
   await expectRole(dee, "validating");
   await expectSameOrder(
     actors,

@@ -38,6 +38,9 @@ export function findFirefox(path = process.env.PATH ?? ""): string | undefined {
 /** What a first start shows and fetches is switched off; Firefox itself sets the rest when it is driven by a program. */
 const PREFERENCES = {
   "browser.shell.checkDefaultBrowser": false,
+  "dom.disable_open_during_load": false,
+  // A tab that a page opens leaves that page in sight.
+  "browser.tabs.loadDivertedInBackground": true,
   "datareporting.policy.dataSubmissionEnabled": false,
   // Names of hosts in place of addresses are resolved by multicast, which many a container lacks.
   "media.peerconnection.ice.obfuscate_host_addresses": false,

@@ -3,10 +3,11 @@
  * time: the landing page, and a recorded table (looks/table.ndjson: four tabs, one of them paused for a round; its inputs
  * are left out) held at one event. UPDATE_LOOKS=1 takes the pictures anew, after a change that is meant to be seen.
  */
+
 import { resolve } from "node:path";
 import { test as base, chromium, expect, type Page } from "@playwright/test";
 import { findBrowser } from "@/tools/browser/browser";
-import { openView } from "./actors";
+import { choose, openView } from "./actors";
 import { launchOptions } from "./launch";
 import { differenceTo, takeLook } from "./thumbnail";
 
@@ -137,25 +138,23 @@ test("on a narrow page no button lies on the name of the topmost seat", { tag: "
   await page.setViewportSize({ width: 320, height: 568 });
   await page.goto("/sandbox?preset=fast");
   const name = await page.getByText("seat 0", { exact: true }).first().boundingBox();
-  for (const label of ["Split the table", "Table view"]) {
-    const button = await page.getByRole("button", { name: label }).boundingBox();
+  for (const label of ["Pause", "Table menu"]) {
+    const button = await page.getByRole("button", { name: label, exact: true }).boundingBox();
     if (name === null || button === null) throw new Error(`${label} or the name is not there`);
-    const isBeside = button.x >= name.x + name.width || button.y >= name.y + name.height;
+    const isBeside = button.x >= name.x + name.width || button.y + button.height <= name.y;
     expect(isBeside, label).toBe(true);
   }
 });
 
 test("nothing lies on the table that Live can be read as", { tag: "@long" }, async ({ page }) => {
   await openTrace(page, "live");
-  await page.getByRole("button", { name: "Table view" }).click();
+  await choose(page, "Table view");
   for (const size of [WIDE, { width: 390, height: 844 }]) {
     await page.setViewportSize(size);
     const table = await page.getByRole("main").getByRole("table").boundingBox();
-    for (const name of [/^Last failed/, "Table view"]) {
-      const button = await page.getByRole("button", { name }).boundingBox();
-      if (table === null || button === null) throw new Error(`${name} or the table is not there`);
-      expect(button.y + button.height, `${name} at ${size.width} px`).toBeLessThanOrEqual(table.y);
-    }
+    const button = await page.getByRole("button", { name: "Ring view" }).boundingBox();
+    if (table === null || button === null) throw new Error("the button or the table is not there");
+    expect(button.y + button.height, `at ${size.width} px`).toBeLessThanOrEqual(table.y);
     const finality = page.getByRole("columnheader", { name: "Finality" });
     await expect(finality, "without being scrolled to").toBeInViewport({ ratio: 1 });
   }
@@ -205,13 +204,6 @@ test("on a tablet a finger meets 44 px; a contrast theme leaves sliders their tr
   await expect(page.getByRole("slider")).toHaveCSS("--edge", "CanvasText");
   await expect(page.getByRole("tab", { selected: true })).toHaveCSS("outline-style", "solid");
   await expect(page.getByRole("tabpanel")).toHaveCSS("outline-style", "none");
-  await openTrace(page, "live");
-  const hits = await page.getByRole("button", { name: /mod 4 =/ }).evaluate((draw) => {
-    const { x, y, width, height } = draw.getBoundingClientRect();
-    const at = (below: number) => document.elementFromPoint(x + width / 2, y + height / 2 + below);
-    return [-21, 0, 21].filter((below) => draw.contains(at(below)));
-  });
-  expect(hits, "of the draw inside the ring").toHaveLength(3);
   await context.close();
 });
 

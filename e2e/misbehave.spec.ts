@@ -1,7 +1,8 @@
 /** What can be done to a table by hand, with pointer and keyboard: cut a link, split it, make a seat misbehave, turn dials. */
+
 import AxeBuilder from "@axe-core/playwright";
 import { expect, type Page } from "@playwright/test";
-import { JOIN_MS, test } from "./actors";
+import { choose, JOIN_MS, test } from "./actors";
 
 const clock = (page: Page) => page.getByRole("region", { name: "Sandbox clock" });
 const chips = (page: Page) => page.getByRole("region", { name: "Active faults" });
@@ -40,7 +41,7 @@ test("a click on a link cuts it, another mends it; a split says what follows and
   await link.dispatchEvent("click");
   await expect(chips(page)).toBeHidden();
 
-  await page.getByRole("button", { name: "Split the table" }).click();
+  await choose(page, "Split the table");
   const dialog = page.getByRole("dialog", { name: "Split the table" });
   await expect(dialog.getByText("2 and 2: neither side has a quorum of 3, so no block becomes final.")).toBeVisible();
   const third = dialog.getByRole("checkbox").nth(2);

@@ -18,10 +18,15 @@ const CLOCK_OFF_MS = 18_000;
 
 const notices = (page: Page): Locator => page.getByRole("region", { name: "Notices" });
 
-async function expectNotice(page: Page, title: string | RegExp, text: string, action: string | null): Promise<void> {
+async function expectNotice(
+  page: Page,
+  title: string | RegExp,
+  text: string,
+  ...actions: readonly (string | null)[]
+): Promise<void> {
   await expect(notices(page).getByText(title)).toBeVisible({ timeout: CUT_MS });
   await expect(notices(page).getByText(text)).toBeVisible();
-  await expect(notices(page).getByRole("button")).toHaveText(action === null ? [] : [action]);
+  await expect(notices(page).getByRole("button")).toHaveText(actions.filter((action) => action !== null));
 }
 
 const inMode = (mode: Mode): readonly TraceFact[] => [{ type: "mode", mode }];
@@ -42,7 +47,7 @@ const REPORTED: readonly (readonly [readonly TraceFact[], string, string, string
     "a height where voting is safe",
     null,
   ],
-  [inMode({ type: "amnesiac", heard: 0, needed: 2 }), "too small to recover it", "a new table", "To the start page", 3],
+  [inMode({ type: "amnesiac", heard: 0, needed: 2 }), "too small to recover it", "a new table", "Start over", 3],
   [
     inMode({ type: "listening", heard: 1, needed: 2 }),
     "Syncing before voting: 1 of 2 peers heard",
@@ -105,25 +110,27 @@ test("who cannot be reached is told from who is not there", { tag: "@long" }, as
   const [ada, ben, cai, dee] = (await network.open(4)) as [Actor, Actor, Actor, Actor];
   await cut(ben);
   await cut(cai);
-  await expectNotice(ada.page, /^No connection to .+: 2 of 4 connected, 3 needed$/, "a firewall", "Show the links");
+  await expectNotice(
+    ada.page,
+    /^No connection to .+: 2 of 4 connected, 3 needed$/,
+    "may be closed",
+    "Start over",
+    "Show the links",
+  );
   await notices(ada.page).getByRole("button", { name: "Show the links" }).click();
   await expect(ada.page.getByText("2 online of 4 · need 3")).toBeVisible({ timeout: JOIN_MS });
   await ben.page.close();
   await cai.page.close();
-  await expectNotice(ada.page, "2 online, 3 needed: rounds will fail", "Nothing is lost", "Share the link");
+  await expectNotice(
+    ada.page,
+    "2 online, 3 needed: rounds will fail",
+    "Nothing is lost",
+    "Start over",
+    "Share the link",
+  );
   await notices(ada.page).getByRole("button", { name: "Share the link" }).click();
   await expect(ada.page.getByRole("dialog", { name: "Share this table" })).toBeVisible();
   await expectRole(dee, "validating");
-});
-
-test("who loads a page again whose practice validators the table needs is told that they are gone", {
-  tag: "@long",
-}, async ({ network }) => {
-  const ada = await network.tab(await network.room({ seats: 2 }), "?new");
-  await ada.page.getByRole("button", { name: "Fill with 1 practice validator" }).click();
-  await expectBlocks(ada, 1);
-  await ada.reload();
-  await expectNotice(ada.page, "1 online, 2 needed: rounds will fail", "start a new table", "To the start page");
 });
 
 test("without its server a table goes on; a tab without links as well is offline", { tag: "@long" }, async ({

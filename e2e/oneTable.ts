@@ -31,8 +31,11 @@ interface Begun {
 }
 
 /** Call in the group of tests, or at the top of their file. */
-export function openOneTable(seats: number, options: RoomOptions = {}): OneTable {
-  const table = shareTable(async ({ network }) => ({ network, actors: await network.open(seats, options) }));
+export const openOneTable = (seats: number, options: RoomOptions = {}): OneTable =>
+  oneTableBy((network) => network.open(seats, options));
+
+export function oneTableBy(open: (network: Network) => Promise<readonly Actor[]>): OneTable {
+  const table = shareTable(async ({ network }) => ({ network, actors: await open(network) }));
   return {
     async begin() {
       const { network, actors } = table();

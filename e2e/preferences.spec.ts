@@ -1,6 +1,7 @@
 /** What people set for themselves: keys, columns, notifications. It lasts in their browser. */
+
 import { expect } from "@playwright/test";
-import { type Actor, JOIN_MS, openView, test } from "./actors";
+import { type Actor, choose, JOIN_MS, openView, test } from "./actors";
 
 declare global {
   interface Window {
@@ -33,7 +34,7 @@ test("a key, a column and notifications are as somebody has set them, also after
   await page.keyboard.press("x");
   await expect(page.getByRole("button", { name: "Change the key of “Share this table”, x" })).toBeVisible();
   await page.keyboard.press("Escape");
-  await page.getByRole("button", { name: "Display" }).click();
+  await choose(page, "Display");
   await page.getByRole("group", { name: "Notifications" }).getByText("On", { exact: true }).click();
   await page.keyboard.press("Escape");
   await openView(page, "Validators");

@@ -67,7 +67,7 @@ test("a tab prunes and keeps voting, and a newcomer joins at an anchor and takes
   await expect(page.getByText(/Verified in this tab in/)).toBeVisible({ timeout: JOIN_MS });
 
   await page.getByRole("button", { name: "Stand in" }).click();
-  await ada.page.getByRole("button", { name: "Vouch", exact: true }).click({ timeout: JOIN_MS });
+  await expect(ada.page.getByText(/is waiting for a seat/)).toBeVisible({ timeout: JOIN_MS });
   await ada.page.getByRole("button", { name: /^You/ }).click();
   await ada.page.getByRole("button", { name: "Leave the network" }).click();
   await ada.page.getByRole("button", { name: "Leave for good" }).click();

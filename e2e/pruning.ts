@@ -1,7 +1,8 @@
 /** Steps for tests of a table with a small deduplication window. */
+
 import { expect } from "@playwright/test";
 import type { RoundtableApi } from "@/lib/validator/session/api";
-import { type Actor, expectFinal, expectRole } from "./actors";
+import { type Actor, choose, expectFinal, expectRole } from "./actors";
 
 export const WINDOW = 1_024;
 /** Pruning drops whole blocks, so one block must hold only a part of the window. */
@@ -23,7 +24,7 @@ export async function fillWindows(actor: Actor, windows: number): Promise<void> 
 
 /** Chooses the setting in the Display dialog, and reloads the validator so that the setting applies. */
 export async function keepRecentOnly(actor: Actor): Promise<void> {
-  await actor.page.getByRole("button", { name: "Display" }).click();
+  await choose(actor.page, "Display");
   await actor.page.getByText("Recent only", { exact: true }).click();
   await expect(actor.page.getByRole("radio", { name: "Recent only" })).toBeChecked();
   await actor.reload();

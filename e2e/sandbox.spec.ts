@@ -67,7 +67,7 @@ test("a sandbox offers no table to share and no network to leave: there is none"
   await page.keyboard.press("s");
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await self.click();
-  await expect(page.getByRole("button", { name: "Pause this validator" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Pause", exact: true })).toBeVisible();
   await expect(page.getByRole("button", { name: "Leave the network" })).toHaveCount(0);
   await expect(page.getByRole("list", { name: "Joining" })).toHaveCount(0);
 });

@@ -14,7 +14,6 @@ test("who leaves for good gives the seat to somebody who waited, and the chain g
   await expect(ben.page.getByText("All seats are taken")).toBeVisible();
   await ben.page.getByRole("button", { name: "Stand in" }).click();
   await expect(ada.page.getByText(/is waiting for a seat/)).toBeVisible({ timeout: 30_000 });
-  await ada.page.getByRole("button", { name: "Vouch", exact: true }).click();
   await ada.page.getByRole("button", { name: /^You/ }).click();
   await ada.page.getByRole("button", { name: "Leave the network" }).click();
   await ada.page.getByRole("button", { name: "Leave for good" }).click();

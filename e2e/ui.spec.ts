@@ -25,7 +25,7 @@ test("from the landing page to a running table: links, one click each, and pract
 
   const [opened] = await Promise.all([
     context.waitForEvent("page"),
-    page.getByRole("link", { name: "Open another validator here" }).click(),
+    page.getByRole("button", { name: "Seat 1 is free" }).click(),
   ]);
   const ben = network.adopt(opened);
   await expectRole(ben, "waiting");
@@ -76,9 +76,7 @@ test.describe("at a table of four", () => {
     const [ada, , , dee] = (await table.begin()).actors as [Actor, Actor, Actor, Actor];
     const { page } = dee;
     await page.bringToFront();
-    await page.getByRole("button", { name: /^You:/ }).click();
-    await page.getByRole("button", { name: "Pause this validator" }).click();
-    await page.getByRole("button", { name: "Pause (o)" }).click();
+    await page.getByRole("button", { name: "Pause", exact: true }).click();
     await expectRole(dee, "paused");
     await expect(page.locator(".paused-frame")).toBeVisible();
     await expect(page).toHaveTitle(/^⏸ seat \d/);
@@ -95,7 +93,7 @@ test.describe("at a table of four", () => {
     const seen = (how: string) => ada.page.getByRole("button", { name: new RegExp(`^Seat ${seat}, .*, ${how}`) });
     await expect(seen("silent")).toBeVisible();
     await page.bringToFront();
-    await page.getByRole("button", { name: "Resume" }).click();
+    await page.getByRole("banner").getByRole("button", { name: "Resume" }).click();
     await expectRole(dee, "validating");
     await ada.page.bringToFront();
     await expect(seen("connected")).toBeVisible();

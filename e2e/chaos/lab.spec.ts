@@ -45,7 +45,6 @@ test.describe("at a table with practice validators", () => {
     await expect(page.getByRole("button", { name: "Run: Happy path" })).toBeVisible();
   });
 
-  // This test comes last, because its reload ends the practice validators.
   test("a spectator decides when it goes on; a reload in the middle ends it and leaves no fault", async () => {
     const ada = table();
     const { page } = ada;

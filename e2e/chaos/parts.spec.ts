@@ -1,6 +1,7 @@
 /** Parts of the page that are loaded later: one that does not come takes nothing else with it, and a table has them in time. */
+
 import { expect, type Page } from "@playwright/test";
-import { createNetwork, expectBlocks, expectFinal, expectRole, type Network, test } from "@/e2e/actors";
+import { choose, createNetwork, expectBlocks, expectFinal, expectRole, type Network, test } from "@/e2e/actors";
 
 const SCRIPTS = "**/_next/static/**";
 /** They are loaded one after the other, with nothing between: when none came for so long, all have come. */
@@ -79,7 +80,7 @@ test("a table whose server has gone has every view, list and menu", async ({ net
     await expect(page.getByRole("main")).not.toBeEmpty();
     if (name === "Pool") await expect(page.getByRole("main").locator(".uplot canvas")).toHaveCount(2);
   }
-  await page.getByRole("button", { name: "Split the table" }).click();
+  await choose(page, "Split the table");
   await expect(page.getByRole("dialog")).toBeVisible();
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: /^Seat 1/ }).click({ button: "right" });

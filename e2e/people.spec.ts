@@ -1,0 +1,90 @@
+/** A table outlives a reload and its people, by the page's buttons. `npm run chaos` plays this with a class of twelve. */
+import { expect } from "@playwright/test";
+import { type Actor, choose, expectFinal, expectRole, JOIN_MS, test } from "./actors";
+import { button, nameOf, notices, press } from "./visitor";
+
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, reducedMotion: "reduce" } as const;
+const seatsStored = ({ page }: Actor) =>
+  page.evaluate(
+    async () => (await indexedDB.databases()).filter(({ name }) => /[0-9a-f]{64}$/.test(name ?? "")).length,
+  );
+
+test("practice validators return with their page, give way to a real tab, and go with the table", async ({
+  network,
+}) => {
+  const code = await network.room({ seats: 3, version: 3 });
+  const first = await network.tab(code);
+  await press(first.page, "Fill with 2 practice validators");
+  await expectFinal(first, (await submitted(first)).id);
+  await first.reload();
+  await expectFinal(first, (await submitted(first)).id);
+  // A new tab has no session storage, as after a restart of the browser.
+  await first.page.close();
+  const ada = await network.tab(code);
+  await expectFinal(ada, (await submitted(ada)).id);
+  expect(await ada.trace("accused", "halted")).toEqual([]);
+
+  const ben = await network.tab(code);
+  await press(ben.page, "Stand in");
+  await press(notices(ada.page), /^Replace /);
+  await expectRole(ben, "validating");
+  await expectFinal(ada, (await submitted(ben)).id);
+  await expect.poll(() => ada.page.evaluate(() => window.roundtable?.faults.seats().length)).toBe(2);
+
+  await ben.page.close();
+  await ada.page.getByRole("link", { name: "Roundtable, start page" }).click();
+  const before = await seatsStored(ada);
+  await press(ada.page, /^Forget /);
+  await expect(ada.page.getByRole("main").getByRole("alert")).toContainText("1 practice validator will be deleted");
+  await press(ada.page, "Delete the keys and forget");
+  await expect.poll(() => seatsStored(ada)).toBeLessThan(before);
+});
+
+async function submitted(actor: Actor) {
+  await expectRole(actor, "validating");
+  return actor.submit(`from ${actor.name} at ${Date.now()}`);
+}
+
+test("late people get seats, and those who stay start over when too many have left", async ({ network, browser }) => {
+  const [ada] = (await network.open(1, { version: 3 })) as [Actor];
+  const { room } = await ada.status();
+  const phone = await browser.newContext(PHONE);
+  await phone.grantPermissions(["screen-wake-lock"]).catch(() => undefined);
+  const ben = await network.tab(room, "", phone);
+  await press(ben.page, "Stand in");
+  await press(notices(ada.page), "Add a seat");
+  await expectRole(ben, "validating");
+  await expect(ben.page.getByText("The screen stays on while this tab validates.")).toBeVisible();
+
+  const other = await browser.newContext({ reducedMotion: "reduce" });
+  const cai = await network.tab(room, "", other);
+  await press(cai.page, "Stand in");
+  await press(notices(ada.page), "Add a seat");
+  await expect(notices(ben.page).getByRole("button")).toHaveText(["Add a seat"], { timeout: JOIN_MS });
+  await press(ben.page, "Add a seat");
+  await expectRole(cai, "validating");
+  await expect(button(ada.page, /^Pause ./), "no tab controls another person's").toHaveCount(0);
+
+  const names = await Promise.all([ada, ben, cai].map(nameOf));
+  await cai.page.close();
+  await expect(button(notices(ada.page), "Start over")).toBeVisible({ timeout: JOIN_MS });
+  await expect(notices(ada.page)).not.toContainText("firewall");
+  await press(notices(ada.page), "Start over");
+  await expect(notices(ben.page)).toContainText(`${names[0]} has started over`, { timeout: JOIN_MS });
+  await press(ben.page, "Join the new table");
+  await expect(button(ben.page, "Open another tab")).toBeInViewport({ ratio: 1, timeout: JOIN_MS });
+  await expect(button(ben.page, "Fill with 1 practice validator")).toBeInViewport({ ratio: 1 });
+  // The old table is empty by now.
+  const back = await network.tab(room, "", other);
+  await press(back.page, "Join the new table");
+  for (const actor of [ada, ben, back]) {
+    await expect.poll(async () => (await actor.status()).room, { timeout: JOIN_MS }).not.toBe(room);
+    await expectRole(actor, "validating");
+  }
+  expect(await Promise.all([ada, ben, back].map(nameOf))).toEqual(names);
+
+  await choose(ada.page, "Start over");
+  await press(ada.page.getByRole("dialog"), "Start over");
+  await expect(button(ben.page, "Join the new table")).toBeVisible({ timeout: JOIN_MS });
+  await Promise.all([phone.close(), other.close()]);
+});

@@ -1,0 +1,72 @@
+/** What a visitor does and reads, by the visible buttons alone. */
+import { expect, type Locator, type Page } from "@playwright/test";
+import { type Actor, expectRole, JOIN_MS, type Network } from "./actors";
+import { keepBehind } from "./behind";
+
+export const LAPTOP = { width: 1_366, height: 768 };
+
+/** The buttons of the edge cases, P10's reason, and what the page says afterwards. */
+export const EDGE_CASES = [
+  { label: "Fails to commit", reason: 1, says: /was the committer, but its VRF commitment did not arrive/ },
+  { label: "Fails to propose", reason: 2, says: /drew .+ to propose, but no block arrived/ },
+  { label: "Too few signatures", reason: 5, says: /got only \d+ of the \d+ signatures that it needed/ },
+] as const;
+
+export const button = (within: Page | Locator, name: string | RegExp): Locator =>
+  within.getByRole("button", { name, exact: typeof name === "string" });
+
+export const press = (within: Page | Locator, name: string | RegExp): Promise<void> =>
+  button(within, name).click({ timeout: JOIN_MS });
+
+export const notices = (page: Page): Locator => page.getByRole("region", { name: "Notices" });
+export const lastFailure = (page: Page): Locator => page.getByRole("region", { name: "Last failed round" });
+
+/** Runs after each step, with the page in which the visitor acted or arrived. */
+export type AfterStep = (actor: Actor) => Promise<void>;
+
+/** Two presses for the table, and one for each further tab. The first tab stays in sight. */
+export async function openTabs(network: Network, seats: number, after?: AfterStep): Promise<Actor[]> {
+  const page = await network.context.newPage();
+  await page.setViewportSize(LAPTOP);
+  await page.goto(network.origin);
+  await page.getByRole("link", { name: "Start a table" }).click();
+  if (seats !== 4) await page.getByLabel("Number of seats").fill(String(seats));
+  await press(page, "Start a table");
+  const actors = [network.adopt(page)];
+  while (actors.length < seats) {
+    await expect(button(page, "Open another tab")).toBeInViewport({ timeout: JOIN_MS });
+    await after?.(actors.at(-1) as Actor);
+    const [opened] = await Promise.all([network.context.waitForEvent("page"), press(page, "Open another tab")]);
+    actors.push(network.adopt(opened));
+    await opened.waitForFunction(() => window.roundtable !== undefined, undefined, { timeout: JOIN_MS });
+    await keepBehind(opened, true);
+  }
+  for (const actor of actors) await expectRole(actor, "validating");
+  return actors;
+}
+
+/** The name that the page shows for a validator. */
+export const nameOf = ({ page }: Actor): Promise<string> =>
+  page.evaluate(() => {
+    const { table, seat = null } = window.roundtable?.view() ?? {};
+    return (seat !== null && table?.validators[seat]?.name) || "";
+  });
+
+export async function playEdgeCase(page: Page, { label, says }: (typeof EDGE_CASES)[number]): Promise<void> {
+  await press(page.getByRole("group", { name: "Edge cases" }), label);
+  await expect(lastFailure(page)).toContainText(says, { timeout: JOIN_MS });
+}
+
+/** The controls that are in the window and not covered. */
+export const controlsIn = (page: Page): Promise<string[]> =>
+  page.locator("a[href], button, input, select, textarea, summary").evaluateAll((all) =>
+    all.flatMap((control) => {
+      const { x, y, width, height } = control.getBoundingClientRect();
+      const hit = document.elementFromPoint(x + width / 2, y + height / 2);
+      const isShown =
+        width > 1 &&
+        hit !== null &&
+        (control.contains(hit) || (hit.contains(control.parentElement) && control.matches(":disabled")));
+      return isShown ? [control.ariaLabel ?? control.textContent] : [];
+    }),
+  );
