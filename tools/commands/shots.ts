@@ -1,7 +1,6 @@
 /**
  * `npm run shots`: serves the build, opens real tabs, submits transactions and takes screenshots. It captures the start
- * page and every view in dark mode, in light mode and at phone size, and each step of a round that fails because of a
- * silent validator.
+ * page and every view in dark mode, in light mode and at phone size, and records the first minute as an animation.
  */
 
 import { mkdirSync } from "node:fs";
@@ -12,6 +11,7 @@ import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { ROOT } from "@/lib/cli/tools";
 import { requestOf } from "@/lib/page/state/joining/createTable";
 import { emptyForm } from "@/lib/page/state/joining/tableForm";
+import { recordFirstMinute } from "@/tools/browser/firstMinute";
 import { takePicture } from "@/tools/browser/pictures";
 import type { Served } from "@/tools/browser/served";
 import { onStage } from "@/tools/browser/stage";
@@ -28,7 +28,12 @@ const OPTIONS = {
     max: 1_000,
     default: 14,
   },
-  only: { type: "choice", what: "which screenshots to take", of: ["all", "start", "views", "failure"], default: "all" },
+  only: {
+    type: "choice",
+    what: "which pictures to take; failure is the animation",
+    of: ["all", "start", "views", "failure"],
+    default: "all",
+  },
 } as const satisfies Record<string, OptionSpec>;
 
 /** The sizes of a laptop window and of a common phone. */
@@ -44,8 +49,6 @@ const SUBMIT_MS = 400;
 const DELAY_MS = 250;
 /** A page renders its validator's latest state within this time (lib/page/selectors/renderInterval.ts). */
 const DRAWN_MS = 170;
-/** In a round of 2 s a block is usually final after 1 s, so a seat that is silent by then is shown as missing. */
-const LATE_MS = 1_400;
 
 const TEXTS = ["pay Ada 5", "mint #41", "swap 3 ETH", "vote yes on 12", "open channel", "bridge 0.2", "claim drop 7"];
 
@@ -60,11 +63,15 @@ async function shots({ out, seats, blocks, only }: Options<typeof OPTIONS>): Pro
       const take = async (page: Page, name: string) =>
         console.log(`${name}.webp ${((await takePicture(page, join(folder, `${name}.webp`))) / 1_024).toFixed(0)} KiB`);
       if (only === "all" || only === "start") await takeStart(browser, served, take);
-      if (only === "start") return 0;
-      const pages = await sitDown(browser, served, seats);
-      await heightReached(first(pages), blocks);
-      if (only !== "failure") await takeViews(pages, take);
-      if (only !== "views") await takeFailure(pages, take);
+      if (only === "all" || only === "failure") {
+        const bytes = await recordFirstMinute(browser, served.url, join(folder, "first-minute.webp"));
+        console.log(`first-minute.webp ${(bytes / 1_024).toFixed(0)} KiB`);
+      }
+      if (only === "all" || only === "views") {
+        const pages = await sitDown(browser, served, seats);
+        await heightReached(first(pages), blocks);
+        await takeViews(pages, take);
+      }
       return 0;
     } finally {
       await browser.close();
@@ -123,7 +130,7 @@ async function takeViews(pages: readonly Page[], take: Take): Promise<void> {
   for (const other of others)
     await other.evaluate((delayMs) => window.roundtable?.faults.inject({ type: "delay", delayMs }), DELAY_MS);
   const labels = await page.locator("nav[aria-label=Views]:visible button").allInnerTexts();
-  for (const label of labels.map((text) => text.trim()).filter((text) => text !== "Display" && text !== "Help")) {
+  for (const label of labels.map((text) => text.trim())) {
     const name = label.toLowerCase();
     await page.setViewportSize(WIDE);
     await page.locator("nav[aria-label=Views]:visible button", { hasText: label }).click();
@@ -136,9 +143,6 @@ async function takeViews(pages: readonly Page[], take: Take): Promise<void> {
     await aMoment(page);
     await take(page, `${name}-phone`);
   }
-  for (const other of others) await other.evaluate(() => window.roundtable?.faults.healAll());
-  await page.setViewportSize(WIDE);
-  await page.locator("nav[aria-label=Views]:visible button").first().click();
 }
 
 /** Waits for two more blocks, so that the chosen view has loaded, and then until a block is being voted on. */
@@ -150,40 +154,6 @@ async function aMoment(page: Page): Promise<void> {
 /** Runs inside the page. True while the page shows that a quorum has attested and finality votes are pending. */
 function isBeingSigned(): boolean {
   return /final votes \d/.test(document.querySelector("section[aria-label=Chain]")?.textContent ?? "");
-}
-
-/**
- * Pauses one validator, captures a round that fails because of it and the round that follows, and then resumes the
- * validator.
- */
-async function takeFailure(pages: readonly Page[], take: Take): Promise<void> {
-  const [watcher, silent] = [first(pages), pages.at(-1) ?? first(pages)];
-  await watcher.bringToFront();
-  await take(watcher, "failure-1-before");
-  await silent.evaluate(() => window.roundtable?.pause());
-  await watcher.waitForFunction(isLateIn, LATE_MS, { timeout: TIMEOUT_MS, polling: 50 });
-  await take(watcher, "failure-2-silence");
-  await watcher.waitForFunction(() => (window.roundtable?.status().round ?? 0) > 0, null, { timeout: TIMEOUT_MS });
-  await pause(DRAWN_MS);
-  await take(watcher, "failure-3-next-round");
-  await heightReached(watcher, await watcher.evaluate(() => window.roundtable?.status().height ?? 0));
-  await pause(DRAWN_MS);
-  await take(watcher, "failure-4-decided");
-  await take(silent, "failure-5-paused");
-  await silent.evaluate(() => window.roundtable?.resume());
-  await aMoment(watcher);
-  await take(watcher, "failure-6-back");
-}
-
-/** Runs inside the page. True if the current round has lasted longer than `ms`. */
-function isLateIn(ms: number): boolean {
-  const { height = 0, round = 0 } = window.roundtable?.status() ?? {};
-  const { dataset } = document.documentElement;
-  const now = `${height} ${round}`;
-  if (dataset.round === now) return performance.now() - Number(dataset.roundSeen) > ms;
-  dataset.round = now;
-  dataset.roundSeen = String(performance.now());
-  return false;
 }
 
 function first(pages: readonly Page[]): Page {
