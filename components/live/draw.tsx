@@ -27,11 +27,16 @@ export function Draw() {
       )}
     >
       <span className="font-sans text-commit @max-[20rem]:sr-only">VRF commitment</span>
-      <Digits beta={beta} />
       <span className="flex items-center gap-1">
-        <span className="text-muted">{`mod ${modulus} =`}</span>
-        <b className="font-semibold text-propose">{`seat ${proposer ?? "–"}`}</b>
+        <Digits beta={beta} />
         <Tick of="verified" className="size-[1.1em]" />
+      </span>
+      <span className="text-muted">
+        {`mod ${modulus} = `}
+        <b className="font-semibold text-propose">
+          <span className="@max-[27rem]:sr-only">seat </span>
+          {proposer ?? "–"}
+        </b>
       </span>
     </div>
   );

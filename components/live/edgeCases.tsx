@@ -37,12 +37,12 @@ export function EdgeCases() {
             data-selected={id === running}
             onClick={() => run(id)}
             className={cn(
-              "flex min-w-0 flex-col items-center gap-1 rounded-md border px-2 py-2 font-medium text-sm leading-tight transition-colors disabled:opacity-45",
+              "flex min-w-0 flex-col items-center gap-1 rounded-md border px-1 py-2 font-medium text-sm leading-tight transition-colors disabled:opacity-45",
               id === running ? "border-ink bg-chosen" : "border-line bg-raised enabled:hover:border-edge",
             )}
           >
             <Glyph kind={sign} className="size-4" />
-            <span className="max-w-[5.5em] [overflow-wrap:anywhere]">{label}</span>
+            <span className="max-w-[min(5.5em,100%)] [overflow-wrap:anywhere]">{label}</span>
           </button>
         ))}
       </div>

@@ -26,7 +26,12 @@ export function Tracker() {
   const isRestricted = useView(({ table, seat }) => table?.params.submitters !== undefined && seat === null);
   if (newest === undefined)
     return (
-      <p className={cn("flex h-12 items-center text-muted text-sm", !isRestricted && "low:md:hidden")}>
+      <p
+        className={cn(
+          "flex h-12 items-center text-muted text-sm low:md:h-10",
+          !isRestricted && "upright:hidden low:@max-[54rem]:hidden",
+        )}
+      >
         {isRestricted
           ? "This table takes transactions only from its validators and its listed submitters."
           : "Submit a transaction and follow it: stored, sent to peers, proposed, attested, final."}

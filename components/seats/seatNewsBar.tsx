@@ -5,6 +5,7 @@ import { useValidatorsTab, useViewId } from "@/components/shell/address";
 import { Bar } from "@/components/shell/bar";
 import { Button } from "@/components/ui/button";
 import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
+import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 /** Tells of amendments and of seats that change hands, one thing at a time, with what this person can do about it. */
 import { ChoiceButton } from "./choiceButton";
@@ -16,7 +17,12 @@ export function SeatNewsBar() {
   const hasLeft = useTabState(({ left }) => left);
   const [viewId] = useViewId();
   const [tab, show] = useValidatorsTab();
-  const isNew = (it: SeatNews) => !dismissed.includes(it.id) && !(viewId === "validators" && it.tab === tab);
+  // A user who has paused a validator knows that it is missing, and a new bar would move the button that resumes it.
+  const hasPaused = usePausable().some(({ isPaused }) => isPaused);
+  const isNew = (it: SeatNews) =>
+    !(hasPaused && it.id.startsWith("spare")) &&
+    !dismissed.includes(it.id) &&
+    !(viewId === "validators" && it.tab === tab);
   const news = useLiveView((view) =>
     seatNews(view, presence, view.at, isSandbox ? [] : faults.practiceSeats()).find(isNew),
   );

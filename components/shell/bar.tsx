@@ -22,11 +22,11 @@ interface BarProps {
 export const Bar = ({ tone, icon, title, text, children }: BarProps) => (
   <div
     ref={handFocusOn}
-    className={cn("flex flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2 text-sm", TONES[tone])}
+    className={cn("flex flex-wrap items-center gap-x-3 gap-y-2 border-b px-4 py-2 text-sm flat:py-1", TONES[tone])}
   >
     <span className="[&_svg]:size-4">{icon}</span>
     <p className="min-w-0 flex-1 basis-48 [overflow-wrap:anywhere] sm:basis-64">
-      <b className="font-semibold">{title}</b>
+      <b className="mr-1 font-semibold">{title}</b>
       {text !== undefined && <span className="text-muted"> {text}</span>}
     </p>
     <div className="flex flex-wrap gap-2">{children}</div>

@@ -14,7 +14,7 @@ import { useEscape } from "@/components/ui/useEscape";
 import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
 import { openOffer } from "@/lib/page/state/joining/offers";
-import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";
+import { resumeAll, setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import type { Notice, NoticeAction, NoticeKind } from "@/lib/page/state/notices/notice";
 import { noticesOf } from "@/lib/page/state/notices/notices";
 import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/useTab";
@@ -46,12 +46,15 @@ function TableBars() {
   const isHeld = useDisplayed(({ held }) => held);
   const [dismissed, setDismissed] = useState<readonly NoticeKind[]>([]);
   const [declined, decline] = useState<string | null>(null);
+  const paused = usePausable().flatMap(({ seat, isPaused }) => (isPaused ? [seat] : []));
   const offered = useTabState(openOffer);
   const offer = offered?.code === declined ? null : offered;
   const hidden = offer === null ? dismissed : [...dismissed, ...BESIDE_THE_POINT];
   // An error that keeps this tab from joining fills the page below, and is not repeated here.
   const notice = useTabState((state) =>
-    keptOut(state) === null ? noticesOf(state, isSandbox).find(({ kind }) => !hidden.includes(kind)) : undefined,
+    keptOut(state) === null
+      ? noticesOf(state, isSandbox, paused).find(({ kind }) => !hidden.includes(kind))
+      : undefined,
   );
   return (
     // At a large zoom the bars scroll, so that the view keeps most of the window.
@@ -172,6 +175,7 @@ export function ActionButton({ action }: { readonly action: Exclude<NoticeAction
     );
   const acts: Readonly<Record<typeof action, readonly [string, () => void]>> = {
     resume: ["Resume", () => setOwnPaused(tab, false)],
+    resumeAll: ["Resume all", () => resumeAll(tab)],
     rejoin: ["Rejoin", () => void session.rejoin()],
     retry: ["Try again", () => window.location.reload()],
     reload: ["Reload", () => window.location.reload()],
@@ -188,7 +192,7 @@ export function ActionButton({ action }: { readonly action: Exclude<NoticeAction
   };
   const [label, act] = acts[action];
   return (
-    <Button size="sm" variant={action === "resume" ? "warn" : "secondary"} onClick={act}>
+    <Button size="sm" variant={action.startsWith("resume") ? "warn" : "secondary"} onClick={act}>
       {label}
     </Button>
   );

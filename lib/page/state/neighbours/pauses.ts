@@ -28,6 +28,10 @@ export function setOwnPaused(tab: Tab, isPaused: boolean): void {
   else setPaused(tab, seat, isPaused).catch(() => undefined);
 }
 
+export function resumeAll(tab: Tab): void {
+  for (const seat of tab.faults.seats()) setPaused(tab, seat, false).catch(() => undefined);
+}
+
 const NO_SEATS = createStore<readonly RunSeat[]>(() => []);
 
 /** The seats that this page can pause, as they are now. */

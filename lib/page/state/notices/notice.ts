@@ -7,6 +7,7 @@ export type NoticeTone = "fail" | "warn" | "fault" | "plain";
 export type NoticeAction =
   | UserError["action"]
   | "resume"
+  | "resumeAll"
   | "rejoin"
   | "standIn"
   | "askAccess"

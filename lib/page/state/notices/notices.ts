@@ -20,8 +20,11 @@ import type { Notice } from "./notice";
 import { quorumNotice } from "./quorumNotice";
 import { stuckNotice, unlistedNotice } from "./tableNotices";
 
-/** @param inSandbox true in a sandbox, where there are no other people to invite back */
-export const noticesOf = (state: TabState, inSandbox = false): readonly Notice[] =>
+/**
+ * @param inSandbox true in a sandbox, where there are no other people to invite back
+ * @param paused the seats that this page can resume
+ */
+export const noticesOf = (state: TabState, inSandbox = false, paused: readonly number[] = []): readonly Notice[] =>
   [
     leftNotice(state),
     // They explain why a validator waits, and the notices of its mode would not.
@@ -30,7 +33,7 @@ export const noticesOf = (state: TabState, inSandbox = false): readonly Notice[]
     errorNotice(state),
     lobbyNotice(state),
     offlineNotice(state),
-    isCutOff(state) ? null : quorumNotice(state, inSandbox),
+    isCutOff(state) ? null : quorumNotice(state, inSandbox, paused),
     logNotice(state),
     ...(state.left ? [] : modes(state).filter(isIdle)),
     ...smallNotices(state),

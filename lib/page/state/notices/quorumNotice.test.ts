@@ -62,3 +62,11 @@ test("a late tab is not offered a seat while the table has no quorum", () => {
     noticesOf(stateOf(changing, { members: present })).map(({ action }) => action);
   expect([actions(members), actions(members.slice(0, 1))]).toEqual([["standIn"], ["share"]]);
 });
+
+test("if resuming this browser's validators restores the quorum, the notice offers that instead of starting over", () => {
+  const state = stateOf(viewOf([...linked, pass(8_000), counted("nullify", 0)]));
+  expect(noticesOf(state, false, [1, 2])).toMatchObject([
+    { action: "resumeAll", text: expect.stringMatching(/^Ben and Cai are paused/) },
+  ]);
+  expect(noticesOf(state, false, [1])).toMatchObject([{ action: "startOver" }]);
+});

@@ -1,5 +1,5 @@
 /** The notice of a table without a quorum: which validators are missing, and how the others can go on. */
-import { nameParts } from "@/lib/page/selectors/names";
+import { atStart, nameParts } from "@/lib/page/selectors/names";
 import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import { isHere, isShort, onlineOf, type SeatLink } from "@/lib/page/selectors/seatSummary";
@@ -9,14 +9,26 @@ import type { Notice } from "./notice";
 
 const NOT_RECEIVING: readonly View["mode"]["type"][] = ["paused", "stopped", "halted"];
 
-/** @param inSandbox true in a sandbox, where there are no other people to invite back */
-export function quorumNotice(state: TabState, inSandbox: boolean): Notice | null {
+/** For the parameters, see `noticesOf`. */
+export function quorumNotice(state: TabState, inSandbox: boolean, paused: readonly number[]): Notice | null {
   const { view, left, hasFreshLoss } = state;
   const { table, mode } = view;
   const links = linksOf(state);
   if (table === null || left || NOT_RECEIVING.includes(mode.type)) return null;
   // If only this tab's own vote is missing, the notice of its mode says why.
   if (quorumOf(state) !== "missing" || !isShort(links, table.q)) return null;
+  const title = `${onlineOf(links, view)} online, ${table.q} needed: rounds will fail`;
+  const resumed = links.map((link, seat) => (paused.includes(seat) ? "linked" : link));
+  if (paused.length > 0 && !isShort(resumed, table.q)) {
+    const names = `${listWords(paused.map((seat) => seatName(view, seat)))} ${paused.length === 1 ? "is" : "are"}`;
+    return {
+      kind: "no-quorum",
+      tone: "warn",
+      title,
+      text: `${atStart(names)} paused. ${WAITING_WORDS}`,
+      action: "resumeAll",
+    };
+  }
   const named = (wanted: SeatLink) => links.flatMap((link, seat) => (link === wanted ? [seatName(view, seat)] : []));
   const [unlinked, silent] = [named("reported"), named("suspect")];
   const mayStartOver = !inSandbox && view.seat !== null && state.online === true;
@@ -40,7 +52,7 @@ export function quorumNotice(state: TabState, inSandbox: boolean): Notice | null
   return {
     kind: "no-quorum",
     tone: "warn",
-    title: `${onlineOf(links, view)} online, ${table.q} needed: rounds will fail`,
+    title,
     text: text.filter(Boolean).join(" "),
     ...(inSandbox ? { action: "none" } : ways("share")),
   };
