@@ -8,6 +8,8 @@ const seatsStored = ({ page }: Actor) =>
   page.evaluate(
     async () => (await indexedDB.databases()).filter(({ name }) => /[0-9a-f]{64}$/.test(name ?? "")).length,
   );
+const practiceKept = ({ page }: Actor) =>
+  page.evaluate(() => Object.keys(localStorage).filter((item) => item.startsWith("roundtable/practice/")).length);
 
 test("practice validators return with their page, give way to a real tab, and go with the table", async ({
   network,
@@ -29,7 +31,7 @@ test("practice validators return with their page, give way to a real tab, and go
   await press(notices(ada.page), /^Replace /);
   await expectRole(ben, "validating");
   await expectFinal(ada, (await submitted(ben)).id);
-  await expect.poll(() => ada.page.evaluate(() => window.roundtable?.faults.seats().length)).toBe(2);
+  await expect.poll(() => practiceKept(ada), { message: "the replaced one leaves", timeout: JOIN_MS }).toBe(1);
 
   await ben.page.close();
   await ada.page.getByRole("link", { name: "Roundtable, start page" }).click();
