@@ -11,7 +11,7 @@ import { RELEASES, RUN_MS, releasesFrom, releasesOf, test } from "./olderRelease
 const WAITING_MS = 15_000;
 
 /** A running table of one seat with a final transaction. */
-async function openTable(site: TestSite, about: object) {
+async function openTable(site: TestSite, about: { readonly version?: number }) {
   const gateway = await site.gateway();
   const room = await site.room(about);
   await site.validator(room);

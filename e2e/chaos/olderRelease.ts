@@ -9,6 +9,8 @@ import { eventsOf, type Peer, UNSUPERVISED } from "@/tools/harness/peers";
 import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 
 export const RUN_MS = 60_000;
+/** The validators share the test's thread. With more empty blocks it falls behind, and rounds time out. */
+const CALM = { roundMs: 3_000, idleMs: 1_000 };
 
 /** The variable is a list like PATH. Each folder is a checkout with its packages installed. */
 export const RELEASES = (process.env.ROUNDTABLE_RELEASE ?? "").split(delimiter).filter(Boolean).map(releaseIn);
@@ -22,7 +24,7 @@ export const releasesFrom = (first: string) =>
 export const test = base.extend<{ site: TestSite; workspace: Workspace }>({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the fixtures a fixture needs off its parameter.
   async site({}, use) {
-    const site = await startSite();
+    const site = await startSite(CALM);
     await use(site);
     await site.close();
   },

@@ -6,7 +6,10 @@ import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import type { Installation, Service } from "./operators";
 
 export const PAYEE = `0x${"77".repeat(20)}` as const;
-const TICK_MS = 250;
+/** Blocks cost more CPU time than their transactions, so the load comes in few, large batches. */
+const STEADY = { tickMs: 1_000, batch: 40, lines: 4 };
+const HURRIED = { tickMs: 250, batch: 100, lines: 1 };
+const RETRY_MS = 250;
 
 export type Traffic = ReturnType<typeof startTraffic>;
 
@@ -16,10 +19,12 @@ export function startTraffic(
   validators: () => readonly Service[],
 ) {
   const accepted: string[] = [];
-  let [batch, payments, isRunning, isAbandoned] = [10, 0, true, false];
+  let [pace, payments, isRunning, isAbandoned] = [STEADY, 0, true, false];
 
   async function submit(tick: number): Promise<void> {
-    for (const [at, validator] of validators().entries()) validator.submit(`line ${tick} of validator ${at}`);
+    const { batch, lines } = pace;
+    for (const [at, validator] of validators().entries())
+      for (let line = 0; line < lines; line++) validator.submit(`line ${tick}.${line} of validator ${at}`);
     const results = await client.submitBatch(Array.from({ length: batch }, (_, at) => `batch ${tick}, entry ${at}`));
     expect(results.filter((result) => !("id" in result))).toEqual([]);
     accepted.push(...results.flatMap((result) => ("id" in result ? result.id : [])));
@@ -38,7 +43,7 @@ export function startTraffic(
   }
 
   async function persist(attempt: () => Promise<unknown>): Promise<unknown> {
-    for (; !isAbandoned; await sleep(TICK_MS)) {
+    for (; !isAbandoned; await sleep(RETRY_MS)) {
       const result = await attempt().catch(() => null);
       if (result) return result;
     }
@@ -46,7 +51,7 @@ export function startTraffic(
   }
 
   const loops = [submit, pay].map(async (step) => {
-    for (let count = 0; isRunning; count++) await Promise.all([step(count), sleep(TICK_MS)]);
+    for (let count = 0; isRunning; count++) await Promise.all([step(count), sleep(pace.tickMs)]);
   });
   const ended = Promise.all(loops);
   // `stop` reports a failure.
@@ -60,7 +65,7 @@ export function startTraffic(
       await expect.poll(() => payments, { timeout: 120_000 }).toBeGreaterThanOrEqual(goal);
     },
     hurry() {
-      batch = 100;
+      pace = HURRIED;
     },
     /** Resolves to the IDs of the batches' transactions, when the last payment is executed. */
     async stop(): Promise<readonly string[]> {

@@ -2,6 +2,7 @@
  * Test support: a web server, its gateways and headless validators, all real and in this process, talking over loopback.
  * Only the channel between server and gateway is a function call instead of IPC.
  */
+
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
@@ -19,6 +20,7 @@ import { createRoutes } from "@/lib/network/server/routes";
 import { type ApiClient, clientOf } from "@/lib/network/server/testing/serverFixtures";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
+import type { Params } from "@/lib/protocol/chain/params";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 
 export interface TestSite {
@@ -30,7 +32,7 @@ export interface TestSite {
   /** Starts a gateway. The server tells the one named `gateway` of new tables and validators. */
   gateway(name?: string, databaseUrl?: string): Promise<SiteGateway>;
   /** Creates a table of one seat, open to programs unless `about` says otherwise. Resolves to its code. */
-  room(about?: object): Promise<string>;
+  room(about?: Readonly<Record<string, unknown>> & { readonly params?: object }): Promise<string>;
   /** The rooms that the server has at present. */
   rooms(): Hub["rooms"];
   /** Starts a validator; the same name takes the same seat again. */
@@ -61,7 +63,8 @@ const newHub = (): Hub =>
     iceServers: readIceServers("[]"),
   });
 
-export async function startSite(): Promise<TestSite> {
+/** @param pace parameters that replace those of the preset `fast` in each new table */
+export async function startSite(pace: Partial<Params> = {}): Promise<TestSite> {
   const home = mkdtempSync(join(tmpdir(), "roundtable-site-"));
   const running = new Set<{ close(): Promise<void> }>();
   let [hub, told] = [newHub(), null as Gateway | null];
@@ -92,7 +95,10 @@ export async function startSite(): Promise<TestSite> {
       if (name === "gateway") told = gateway;
       return track(client);
     },
-    room: async (about) => (await server.room({ seats: 1, preset: "fast", api: true, ...about })).code,
+    async room({ params, ...about } = {}) {
+      return (await server.room({ seats: 1, preset: "fast", api: true, ...about, params: { ...pace, ...params } }))
+        .code;
+    },
     rooms: () => hub.rooms,
     async validator(roomCode, name = roomCode) {
       const folder = join(home, name);

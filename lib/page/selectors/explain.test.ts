@@ -107,8 +107,13 @@ describe("the sentence", () => {
     ],
     [
       "The round timed out: no proposal from Cai. 2 of 4 seats have voted to skip round 0, 3 are needed.",
-      [entered(), drawn(2), counted("nullify", 0, { reason: 2 }), counted("nullify", 1, { reason: 2 })],
-      8_100,
+      [
+        entered(),
+        drawn(2),
+        { type: "pass", ms: 9_000 },
+        ...[0, 1].map((seat) => counted("nullify", seat, { reason: 2 })),
+      ],
+      9_100,
     ],
     [
       "The round timed out. 0 of 4 seats have voted to skip round 0, 3 are needed.",

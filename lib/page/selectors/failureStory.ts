@@ -59,7 +59,7 @@ function signatureWords(view: View, { attested, finality, certificates }: RoundV
   if (count >= need) return `its ${needed} came too late.`;
   const names =
     missing.length > NAMES_MAX
-      ? `${missing.length} validators`
+      ? countOf(missing.length, "validator")
       : listWords(missing.map((seat) => seatName(view, seat)));
   return `it got only ${count} of the ${needed} that it needed. ${atStart(names)} did not sign.`;
 }

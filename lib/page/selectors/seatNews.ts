@@ -118,7 +118,7 @@ function newcomerNews(view: View, presence: ServerPresence, practice: readonly S
     title: `${shortName(standIn)} is waiting for a seat`,
     text:
       addObstacle(view, presence) ??
-      (table.n === 1 ? "" : `A new seat needs the approval of ${table.q} of ${table.n} validators.`),
+      (table.n === 1 ? "" : `A new seat needs the approval of ${table.q} of ${countOf(table.n, "validator")}.`),
     choices: seatChoices(view, presence, standIn, practice),
   });
   return [
@@ -166,7 +166,7 @@ function addObstacle(view: View, presence: ServerPresence): string | null {
     return "The table's parameters allow no further seat.";
   const needed = n < 3 ? n : quorum(n + 1);
   const online = onlineOf(linksOf({ ...presence, view }), view);
-  return online >= needed ? null : `A new seat needs ${needed} validators online.`;
+  return online >= needed ? null : `A new seat needs ${countOf(needed, "validator")} online.`;
 }
 
 /** P42: anyone can ask, so all requests share one piece of news. */

@@ -60,7 +60,7 @@ test("visitors with new keys cannot push a founder's offer out", async () => {
   const { server, offer, enter, send, listed } = await startedTable();
   await send(offer);
   for (let at = 0; at <= OFFERS_MAX; at++) {
-    const mallory = await createPerson("Mallory");
+    const mallory = await createPerson(`Mallory ${at}`);
     await send(await enter(mallory, "standin"));
     await server.signal(code, streamId(1), { type: "leave", session: mallory.session });
   }
