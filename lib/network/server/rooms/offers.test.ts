@@ -18,7 +18,8 @@ async function startedTable() {
   const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) });
   const server = restarted();
   const ada = await createPerson("Ada");
-  const { record, networkId } = await foundTable(code, { params: PRESETS.live, genesisTimeMs: START_MS }, [ada]);
+  const about = { version: 2, params: { ...PRESETS.live, awayMs: 0 }, genesisTimeMs: START_MS } as const;
+  const { record, networkId } = await foundTable(code, about, [ada]);
   async function enter(person: Person, role: "seat" | "standin" | "observer") {
     const presence = await person.presence(code, { networkId, role });
     expect((await server.join(code, streamId(1), presence, record)).status).toBe(200);
@@ -60,7 +61,7 @@ test("visitors with new keys cannot push a founder's offer out", async () => {
   const { server, offer, enter, send, listed } = await startedTable();
   await send(offer);
   for (let at = 0; at <= OFFERS_MAX; at++) {
-    const mallory = await createPerson(`Mallory ${at}`);
+    const mallory = await createPerson("Mallory");
     await send(await enter(mallory, "standin"));
     await server.signal(code, streamId(1), { type: "leave", session: mallory.session });
   }

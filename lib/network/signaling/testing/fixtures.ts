@@ -44,12 +44,12 @@ export async function createPersonWith(makeKey: MakeKey, name: string): Promise<
 /** The record of a table at which these people sit and have all acknowledged. */
 export async function foundTable(
   room: RoomCode,
-  about: Pick<Genesis, "params" | "genesisTimeMs">,
+  about: Pick<Genesis, "params" | "genesisTimeMs"> & Partial<Pick<Genesis, "version">>,
   people: readonly Person[],
 ): Promise<{ record: SignedGenesis; networkId: NetworkId }> {
   const genesis: Genesis = {
-    ...about,
     version: 1,
+    ...about,
     roomCode: room,
     name: "A table",
     validators: people.map(({ seatKey, vrfKey }) => ({ signingKey: seatKey, vrfKey, name: "Somebody" })),
