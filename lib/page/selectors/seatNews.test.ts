@@ -3,6 +3,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId, STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { entered, peerUp, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
 import { asOf } from "./pastSeats";
 import { seatName } from "./rounds";
 import { seatNews } from "./seatNews";
@@ -48,6 +49,22 @@ describe("P31: of seats that change hands a page tells", () => {
     expect(told([asking(1)])).toEqual([["Eve is taking over the seat of Ben. Vouch if you know Eve.", "handover"]]);
   });
 
+  test("one new seat at a time, because a vouch for a second newcomer would replace the first", () => {
+    const eve = { ...EVE, seat: 4, approvals: [] };
+    const fay = { ...eve, name: "Fay", signingKey: hexId(8) as PublicKey };
+    const own = { isVouched: true, vouchedFor: 4, approvals: [word(0)] };
+    const tell = (...standIns: View["standIns"]) => told([{ type: "standIns", standIns, away: [] }]);
+    expect(tell(fay, eve)).toEqual(tell(eve, fay));
+    expect(tell(eve, { ...fay, ...own, approvals: [word(0), word(1)] })).toEqual([
+      ["Fay is waiting for a seat. You and Ben approved a new seat, which needs 3 approvals.", undefined],
+    ]);
+    // Validators that began with different newcomers are led to the same one, whatever else they have vouched for.
+    const ahead = { ...fay, isVouched: true, vouchedFor: "handover" as const, approvals: [word(1), word(2)] };
+    expect(tell({ ...eve, ...own }, ahead)).toEqual([
+      ["Fay is waiting for a seat. Ben and Cai approved a new seat, which needs 3 approvals.", 4],
+    ]);
+  });
+
   test("no choice that cannot succeed", () => {
     const down = (seat: number): TraceFact => ({
       type: "peerDown",
@@ -88,7 +105,7 @@ describe("P31: of seats that change hands a page tells", () => {
       from: 101,
       seat: 0,
       validators: after,
-      peers: [1, 2, 3].map((seat) => ({ peer: `${seat}`, seat })),
+      peers: [1, 2, 3].map((seat) => ({ peer: `peer ${seat}`, seat })),
     };
     expect(told([seated])).toContainEqual(["Eve has seat 1 from #101. It was Ben's.", undefined]);
   });

@@ -45,17 +45,16 @@ export function seatNews(
   practice: readonly Seat[] = [],
 ): readonly SeatNews[] {
   if (view.table?.params.awayMs === undefined) return [];
-  // No seat and no parameter can change without a quorum.
-  const changes =
-    quorumOf({ ...presence, view }) === "missing"
-      ? []
-      : [
-          ...motionNews(view),
-          ...awayNews(view, nowMs),
-          ...newcomerNews(view, presence, practice),
-          ...accessNews(view, presence),
-        ];
-  return [...changes, ...changeNews(view), ...spareNews(view, presence)];
+  // No seat and no parameter can change without a quorum, and the news of an earlier change would never expire.
+  if (quorumOf({ ...presence, view }) === "missing") return [];
+  return [
+    ...motionNews(view),
+    ...awayNews(view, nowMs),
+    ...newcomerNews(view, presence, practice),
+    ...accessNews(view, presence),
+    ...changeNews(view),
+    ...spareNews(view, presence),
+  ];
 }
 
 const shortName = ({ name }: { readonly name: string }): string => nameParts(name).short;
@@ -108,11 +107,20 @@ function takeoverWords({ table }: View, standIn: StandIn, silentMs: number): str
 
 const vouches = ({ vouched }: { readonly vouched: boolean }): boolean => vouched;
 
-/** Only validators can vouch. A change that another validator has begun comes first. */
+/**
+ * Only validators can vouch. A vouch for a new seat replaces the earlier one (P31), so all pages offer that seat to the same
+ * newcomer, and to the next one afterwards.
+ */
 function newcomerNews(view: View, presence: ServerPresence, practice: readonly Seat[]): readonly SeatNews[] {
   const { standIns, seat, away, table } = view;
   if (seat === null || table === null || away.length > 0) return [];
-  const open = standIns.filter(({ isVouched, signingKey }) => !isVouched && !isListedReader({ table }, signingKey));
+  // The order of the view's list changes whenever a newcomer renews its request.
+  const queue = standIns
+    .filter(({ signingKey }) => !isListedReader({ table }, signingKey))
+    .toSorted((a, b) => b.approvals.length - a.approvals.length || (a.signingKey < b.signingKey ? -1 : 1));
+  const next = queue.find((it) => it.vouchedFor === table.n || (it.seat === table.n && it.approvals.length > 0));
+  const open = queue.filter(({ isVouched }) => !isVouched);
+  const takeovers = open.filter((it) => it.seat !== table.n && it.approvals.length > 0);
   const waiting = (standIn: StandIn): SeatNews => ({
     id: `newcomer ${standIn.signingKey}`,
     title: `${shortName(standIn)} is waiting for a seat`,
@@ -122,23 +130,39 @@ function newcomerNews(view: View, presence: ServerPresence, practice: readonly S
     choices: seatChoices(view, presence, standIn, practice),
   });
   return [
-    ...open.filter(({ approvals }) => approvals.length > 0).map((standIn) => begunNews(view, standIn)),
-    ...open.filter(({ approvals }) => approvals.length === 0).map(waiting),
+    ...takeovers.map((standIn) => takeoverNews(view, standIn)),
+    ...(next === undefined
+      ? open.filter(({ approvals }) => approvals.length === 0).map(waiting)
+      : [additionNews(view, presence, next)]),
   ];
 }
 
-function begunNews(view: View, standIn: StandIn): SeatNews {
-  const { signingKey, seat, approvals } = standIn;
-  const [name, isAdded] = [shortName(standIn), seat === view.table?.n];
-  const names = listWords(approvals.map((approval) => seatName(view, approval.seat)));
+function takeoverNews(view: View, standIn: StandIn): SeatNews {
+  const { signingKey, seat } = standIn;
   return {
     id: `begun ${signingKey} ${seat}`,
-    title: isAdded ? `${name} is waiting for a seat` : `${name} is taking over the seat of ${seatName(view, seat)}`,
-    text: isAdded
-      ? `${names} approved a new seat, which needs ${view.table?.q} approvals.`
-      : `Vouch if you know ${name}.`,
-    choices: [isAdded ? { label: ADD, signingKey, scope: seat } : { label: "Vouch", signingKey, scope: "handover" }],
+    title: `${shortName(standIn)} is taking over the seat of ${seatName(view, seat)}`,
+    text: `Vouch if you know ${shortName(standIn)}.`,
+    choices: [{ label: "Vouch", signingKey, scope: "handover" }],
     isAwaited: true,
+  };
+}
+
+/** A new seat that a validator has approved. */
+function additionNews(view: View, presence: ServerPresence, standIn: StandIn): SeatNews {
+  const { n = 0, q = 0 } = view.table ?? {};
+  const { signingKey, seat, approvals, vouchedFor } = standIn;
+  const isOwn = vouchedFor === n;
+  const others = seat === n ? approvals.filter((it) => !isOwn || it.seat !== view.seat) : [];
+  const names = listWords([...(isOwn ? ["You"] : []), ...others.map((it) => seatName(view, it.seat))]);
+  const obstacle = addObstacle(view, presence);
+  const isAwaited = !isOwn && obstacle === null;
+  return {
+    id: `addition ${signingKey} ${n} ${isAwaited}`,
+    title: `${shortName(standIn)} is waiting for a seat`,
+    text: obstacle ?? `${names} approved a new seat, which needs ${countOf(q, "approval")}.`,
+    choices: isAwaited ? [{ label: ADD, signingKey, scope: n }] : [],
+    isAwaited,
   };
 }
 
