@@ -27,6 +27,8 @@ export function pendingLoss({ table, pool, final }: View): string | null {
 
 export function leaveWords(state: Pick<TabState, "view" | "members" | "online">): string {
   const { view } = state;
+  if (view.table !== null && view.seat === null)
+    return `This tab stops following the table and closes its links. ${pendingLoss(view) ?? ""}`.trim();
   const { n = 0, q = 0 } = view.table ?? {};
   const links = Array.from({ length: n }, (_, seat) => linkOf(view, seat, state));
   const others = onlineOf(links, view) - (links.some((link) => link === "self" && takesPart(link, view)) ? 1 : 0);

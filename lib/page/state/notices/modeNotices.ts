@@ -18,7 +18,7 @@ export function modeNotices(view: View): readonly (Notice | null)[] {
           kind: "stopped",
           tone: "fail",
           title: "Your validator has stopped",
-          text: `It stopped voting to stay safe. The other validators continue. Reason: ${mode.detail || mode.code}.`,
+          text: `It stopped voting to stay safe. ${view.table?.f === 0 ? "The table cannot go on without it" : "The other validators continue"}. Reason: ${mode.detail || mode.code}.`,
           action: "reload",
         },
       ];
@@ -103,7 +103,7 @@ const OBSERVING: Readonly<Record<Extract<Mode, { type: "observing" }>["why"], re
   ],
   "standing-in": [
     "You are waiting for a seat",
-    "Meanwhile your tab verifies every block. It takes a seat once the validators agree.",
+    "The validators see your request, and your tab takes a seat once they approve it. Meanwhile it verifies every block.",
   ],
   replaced: [
     "Your seat has a new owner",
@@ -144,7 +144,7 @@ function observingNotice(
         tone: CALM.has(why) ? "plain" : "warn",
         title: isRemoved ? REMOVED_TITLE : words[0],
         text: words[1],
-        action: canStandIn ? "standIn" : why === "no-seat" ? "home" : "none",
+        action: canStandIn ? "standIn" : why === "no-seat" || why === "memory-lost" ? "home" : "none",
       };
 }
 

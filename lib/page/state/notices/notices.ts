@@ -61,7 +61,7 @@ const leftNotice = ({ left, view }: TabState): Notice | null =>
         kind: "left",
         tone: "plain",
         title: "You have left the table",
-        text: `Your links are closed, and the page shows the last known state. Your seat stays yours in this browser. ${pendingLoss(view) ?? ""}`.trim(),
+        text: `Your links are closed, and the page shows the last known state.${view.seat === null ? "" : " Your seat stays yours in this browser."} ${pendingLoss(view) ?? ""}`.trim(),
         action: "rejoin",
       }
     : null;
@@ -124,7 +124,7 @@ function offlineNotice(state: TabState): Notice | null {
         kind: "offline",
         tone: "warn",
         title: "This tab is offline",
-        text: "Neither the server nor any validator responds. Check this device's network. Your seat and your votes are kept, and the tab reconnects automatically.",
+        text: `Neither the server nor any validator responds. Check this device's network. ${state.view.seat === null ? "The" : "Your seat and your votes are kept, and the"} tab reconnects automatically.`,
         action: "none",
       }
     : null;

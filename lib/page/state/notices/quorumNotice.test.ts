@@ -7,6 +7,7 @@ import { counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
+import { leaveWords } from "./leaving";
 import { watchLosses } from "./lossWatch";
 import { noticesOf } from "./notices";
 
@@ -69,4 +70,19 @@ test("if resuming this browser's validators restores the quorum, the notice offe
     { action: "resumeAll", text: expect.stringMatching(/^Ben and Cai are paused/) },
   ]);
   expect(noticesOf(state, false, [1])).toMatchObject([{ action: "startOver" }]);
+});
+
+test("a tab without a seat has a way on, and is not told that it keeps a seat", () => {
+  const view = viewOf([peerUp(1), entered()], { seat: null });
+  expect(noticesOf(stateOf(view, { members: members.slice(0, 1) }))).toMatchObject([
+    { also: "home", text: expect.stringContaining("the invitation appears here") },
+  ]);
+  const [left] = noticesOf(stateOf(view, { left: true }));
+  const [offline] = noticesOf(stateOf({ ...view, peers: [] }, { online: false }));
+  for (const text of [left?.text, offline?.text, leaveWords(stateOf(view))]) expect(text).not.toContain("seat");
+});
+
+test("without the server, the notice offers neither a link nor a new table", () => {
+  const [notice] = noticesOf(stateOf(viewOf([peerUp(1), entered()]), { online: false }));
+  expect(notice).toMatchObject({ kind: "no-quorum", action: "none" });
 });

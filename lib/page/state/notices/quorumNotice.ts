@@ -42,11 +42,12 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
       text: `${hasFreshLoss ? LOSS_WORDS : FIREWALL_WORDS}${mayStartOver ? ` ${OVER_WORDS}` : ""}`,
       ...ways("links"),
     };
+  const isGuest = !inSandbox && view.seat === null;
   const text = [
     silent.length > 0 &&
       `${listWords(silent)} ${silent.length === 1 ? "is" : "are"} connected but not responding: paused, asleep or gone.`,
-    WAITING_WORDS,
     inSandbox ? SANDBOX_WORDS : returnWords(view, links),
+    isGuest ? INVITED_WORDS : WAITING_WORDS,
     mayStartOver && OVER_WORDS,
   ];
   return {
@@ -54,7 +55,9 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
     tone: "warn",
     title,
     text: text.filter(Boolean).join(" "),
-    ...(inSandbox ? { action: "none" } : ways("share")),
+    // A link leads nowhere without the server.
+    ...(inSandbox || state.online !== true ? { action: "none" } : ways("share")),
+    ...(isGuest && { also: "home" }),
   };
 }
 
@@ -63,7 +66,8 @@ const FIREWALL_WORDS =
   "The server can still reach them, so the likely cause is a firewall or a network change. Try another network, or ask the operator to set a TURN relay in ICE_SERVERS.";
 const WAITING_WORDS = "Nothing is lost: transactions stay in the mempool until there is a quorum again.";
 const SANDBOX_WORDS = "The other validators return when the clock runs, or when you heal their faults.";
-const OVER_WORDS = "If they do not return, start over with a new table, where the chain starts again.";
+const INVITED_WORDS = "If a validator starts over with a new table, the invitation appears here.";
+const OVER_WORDS = "If the validators do not return, start over with a new table, where the chain starts again.";
 
 /** The remaining validators cannot decide without a quorum, because the absent ones may still be running elsewhere (P31). */
 function returnWords(view: View, links: readonly SeatLink[]): string {
