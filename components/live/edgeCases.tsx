@@ -13,7 +13,10 @@ export function EdgeCases() {
   const obstacle = useTabState(edgeObstacle);
   const running = useLab(({ play }) => (play?.state === "running" ? play.scenario.id : null));
   // What a scenario needs depends on the validators that this browser runs.
-  usePausable();
+  const hasPaused = usePausable().some(({ isPaused }) => isPaused);
+  const hint = hasPaused
+    ? "While a validator is paused, other rounds fail too."
+    : "Make one round fail, and watch the table recover.";
   const missing = EDGE_CASES.map(({ scenario }) => obstacle ?? lab.unmet(scenario));
   function run(id: string): void {
     if (!isSandbox) player.live();
@@ -25,9 +28,7 @@ export function EdgeCases() {
       <h3 id={title} className="font-semibold">
         Edge cases
       </h3>
-      <p className="text-muted text-xs">
-        {missing.find(Boolean) ?? "Make one round fail, and watch the table recover."}
-      </p>
+      <p className="text-muted text-xs">{missing.find(Boolean) ?? hint}</p>
       <div className="mt-2 grid grid-cols-3 gap-2">
         {EDGE_CASES.map(({ label, sign, scenario: { id } }, at) => (
           <button

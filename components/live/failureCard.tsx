@@ -5,18 +5,24 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
+import { handFocusOn } from "@/components/ui/focusReturn";
 import { type FailureStory, failureStory } from "@/lib/page/selectors/failureStory";
+import { quorumOf } from "@/lib/page/selectors/quorum";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
-import { useLab, useView } from "@/lib/page/state/useTab";
+import { useLab, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
 export function FailureCard() {
+  const { lab } = useTab();
   const paused = usePausedSeats();
-  const story = useView((view) => failureStory(view, paused));
+  const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
+  const isStalled = useView((view) => quorumOf({ ...presence, view }) === "missing");
+  const story = useView((view) => failureStory(view, paused, isStalled));
+  // The first step of an edge case ends with its failed round.
   const play = useLab(({ play }) =>
-    isEdgeCase(play) ? { state: play.state, at: play.at, said: play.said, why: play.why } : null,
+    isEdgeCase(play) && play.at === 0 ? { state: play.state, said: play.said, why: play.why } : null,
   );
-  const isComing = play?.state === "running" && play.at === 0;
+  const isComing = play?.state === "running";
   const isFailure = story !== null && !isComing;
   return (
     <section
@@ -30,15 +36,19 @@ export function FailureCard() {
       {isFailure ? (
         <Story story={story} />
       ) : isComing ? (
-        <p role="status" className="text-balance">
-          {play.said[0] ?? "Waiting for the next draw …"}
-        </p>
+        <>
+          <p role="status" className="text-balance">
+            {play.said[0] ?? "Waiting for the next draw …"}
+          </p>
+          <Button ref={handFocusOn} variant="ghost" size="sm" className="self-center" onClick={() => lab.clear()}>
+            Cancel
+          </Button>
+        </>
       ) : (
-        <p className="text-balance text-muted">
-          This tab has not seen a round fail. When one does, the reason appears here.
-        </p>
+        <p className="text-balance text-muted">When a round fails, the reason appears here.</p>
       )}
-      {play?.state === "failed" && <p className="text-warn">{`The edge case has ended early: ${play.why}.`}</p>}
+      {play?.state === "failed" && <p className="text-warn">The edge case did not happen in time. Try it again.</p>}
+      {play?.state === "aborted" && <p className="text-warn">{`The edge case has ended early: ${play.why}.`}</p>}
     </section>
   );
 }

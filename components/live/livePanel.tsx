@@ -40,7 +40,7 @@ function Seats() {
       </h3>
       <ul className="flex flex-col text-sm">
         {seats.map(({ seat, name, signingKey, head, link, isPractice }) => {
-          const control = link === "self" ? undefined : pausable.find((it) => it.seat === seat);
+          const control = pausable.find((it) => it.seat === seat);
           const state = control?.isPaused ? "paused" : link === "linked" ? null : LINK_WORDS[link];
           return (
             <li key={seat} className="flex min-h-9 items-center gap-2.5">
@@ -50,7 +50,8 @@ function Seats() {
               <span className={cn("mr-auto shrink-0 text-xs", control?.isPaused ? "text-warn" : "text-muted")}>
                 {state ?? (isPractice && "practice")}
               </span>
-              {control !== undefined && <PauseSeat name={name} {...control} />}
+              {/* The top bar has the button of this tab's own seat. */}
+              {control !== undefined && link !== "self" && <PauseSeat name={name} {...control} />}
             </li>
           );
         })}

@@ -105,7 +105,7 @@ export function useCommands(): readonly Command[] {
     },
     { id: "sandbox", title: "Open a sandbox", group: "Page", run: () => openBeside("/sandbox") },
     { id: "replay", title: "Replay a trace", group: "Page", run: () => openBeside("/replay") },
-    { id: "theme", title: `Theme: ${nextTheme}`, group: "Page", run: () => setTheme(nextTheme) },
+    { id: "theme", title: `Use the ${nextTheme} theme`, group: "Page", run: () => setTheme(nextTheme) },
     { id: "display", title: "Motion and shortcuts", group: "Page", run: () => shell.open("display") },
     {
       id: "palette",

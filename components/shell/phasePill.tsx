@@ -22,8 +22,9 @@ export const PHASE_SIGNS: Readonly<Record<Phase, GlyphKind>> = {
 export function usePhaseSign(): { readonly sign: GlyphKind; readonly words: string } {
   const phase = usePhase();
   const unknown = useView(presentUnknown);
-  const isPaused = useView(({ mode }) => mode.type === "paused");
-  if (isPaused) return { sign: "wait", words: "paused" };
+  const mode = useView((view) => view.mode.type);
+  // The validator no longer follows the round.
+  if (mode === "paused" || mode === "halted" || mode === "stopped") return { sign: "wait", words: mode };
   return unknown !== null ? { sign: "wait", words: unknown } : { sign: PHASE_SIGNS[phase], words: PHASE_WORDS[phase] };
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { currentRound, phaseOf, presentUnknown } from "@/lib/trace/phase";
+import { currentRound, hasTimedOut, phaseOf, presentUnknown } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
 import { atStart, isSeatNumber } from "./names";
@@ -56,13 +56,13 @@ export function explain(view: View, nowMs: number): readonly Part[] {
   }
 }
 
-/** Why the proposer proposes, in one sentence whose wording stays the same from round to round. Empty if no round runs here. */
+/** Why the proposer proposes, in one sentence whose wording stays the same from round to round. Empty without a draw to come. */
 export function explainDraw(view: View): readonly Part[] {
   const round = currentRound(view);
   if (round === undefined || presentUnknown(view) !== null || NOT_RECEIVING[view.mode.type] !== undefined) return [];
   const { committer, drawn } = round;
   const head = ["The random VRF commitment of ", named(view, committer)];
-  if (drawn === null) return [...head, " will draw the proposer."];
+  if (drawn === null) return hasTimedOut(view, round) ? [] : [...head, " will draw the proposer."];
   const proposer = isSeatNumber(seatName(view, drawn.proposer), drawn.proposer)
     ? "that seat"
     : named(view, drawn.proposer);
@@ -81,7 +81,7 @@ const deadlineOf = ({ enteredAt, deadlineMs }: RoundView): Part => ({ untilMs: e
 /** A countdown of less than a second is not displayed. */
 const clearing = ({ enteredAt, clearingMs }: RoundView): readonly Part[] =>
   clearingMs < 1_000
-    ? ["Late votes are counted first, before the round's commitment."]
+    ? ["Late votes of the previous round are counted first."]
     : ["Only votes are accepted for ", { untilMs: enteredAt + clearingMs }, ", so that late votes are counted first."];
 
 /** Idle mode has no countdown, so that the page need not draw. */

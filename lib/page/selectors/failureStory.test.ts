@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
+import { attestedByQuorum, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
 import { explainDraw, plain } from "./explain";
 import { failureStory } from "./failureStory";
 
@@ -24,9 +24,38 @@ test.each([
   });
 });
 
+const causeAfter = (...facts: Parameters<typeof viewOf>[0]) => failureStory(viewOf([entered(), ...facts]))?.cause;
+
+test("the cause does not deny what this tab has seen, nor name what it has not", () => {
+  expect(causeAfter(drawn(2), ...skipped(1))).toBe(
+    "Ada was the committer, but its VRF commitment did not arrive in time.",
+  );
+  expect(causeAfter(drawn(2), proposed(2), ...skipped(2))).toMatch(/no block arrived in time\.$/);
+  expect(causeAfter(...skipped(2))).toBe("The VRF commitment of Ada drew a proposer, but no block arrived.");
+  expect(causeAfter(...skipped(5))).toMatch(/^A validator proposed a block/);
+});
+
+test("the outcome of an attested round claims no proposal of the next round", () => {
+  const view = viewOf([entered(), drawn(2), proposed(2), attestedByQuorum, entered(1)]);
+  expect(failureStory(view)?.outcome).toBe("The validators went on to the next round.");
+});
+
+const TIMED_OUT = [{ type: "pass", ms: 8_000 }, counted("nullify", 0, { reason: 2 })] as const;
+
+test("without a quorum, the round that has timed out is the failed one", () => {
+  const view = viewOf([entered(), drawn(2), ...TIMED_OUT]);
+  expect(failureStory(view, [2])).toBeNull();
+  expect(failureStory(viewOf([entered(), drawn(2)]), [2], true)).toBeNull();
+  expect(failureStory(view, [2], true)).toMatchObject({
+    cause: "The VRF commitment of Ada drew Cai to propose, but no block arrived. Cai is paused.",
+    outcome: "The round cannot end until 3 validators vote.",
+  });
+});
+
 test("one sentence says who draws the proposer", () => {
   const said = (...facts: Parameters<typeof viewOf>[0]) => plain(explainDraw(viewOf([entered(), ...facts])), 0);
   expect(said()).toBe("The random VRF commitment of Ada will draw the proposer.");
   expect(said(drawn(2))).toBe("The random VRF commitment of Ada drew seat 2, so Cai proposes.");
+  expect(said(...TIMED_OUT)).toBe("");
   expect(said({ type: "mode", mode: { type: "paused" } })).toBe("");
 });
