@@ -17,7 +17,10 @@ export function EdgeCases() {
   const hint = hasPaused
     ? "While a validator is paused, other rounds fail too."
     : "Make one round fail, and watch the table recover.";
-  const missing = EDGE_CASES.map(({ scenario }) => obstacle ?? lab.unmet(scenario));
+  // The sentence stands above all three buttons, so it names the one that it is about.
+  const missing = EDGE_CASES.map(
+    ({ label, scenario }) => obstacle ?? lab.unmet(scenario)?.replace(/^It /, `“${label}” `) ?? null,
+  );
   function run(id: string): void {
     if (!isSandbox) player.live();
     lab.run(id);
