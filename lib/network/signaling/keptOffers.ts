@@ -1,5 +1,5 @@
 /** Keeps the offers of new tables in a room (offer.ts). */
-import { OFFERS_MAX, type Offer } from "./offer";
+import { type Offer, OTHER_OFFERS_MAX } from "./offer";
 import { changed, type RoomStep, refusing, seatKeys } from "./state";
 
 /** The caller has verified the offer. */
@@ -14,10 +14,9 @@ export function keepOffer(step: RoomStep, offer: Offer): RoomStep {
   // Every visitor can read an offer, and could send an old one again.
   if (earlier !== undefined && earlier.presence.issuedAtMs >= offer.presence.issuedAtMs) return step;
   const all = [...offers.filter((it) => it !== earlier), offer];
-  // The server knows the founders only. Any visitor can make other keys, so their offers give way first.
+  // The server knows the founders only. Any visitor can make other keys, so only the offers of other keys give way.
   const founders: readonly (string | null)[] = seatKeys(step.room);
-  const dropped =
-    all.length > OFFERS_MAX ? (all.find((it) => !founders.includes(it.presence.seatKey)) ?? all[0]) : null;
+  const dropped = all.filter((it) => !founders.includes(it.presence.seatKey)).at(-OTHER_OFFERS_MAX - 1);
   // A new revision makes the server store the room, although there is no event.
   return changed(step, { offers: all.filter((it) => it !== dropped), revision: revision + 1 });
 }

@@ -9,12 +9,12 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
-import { bytesOf, type RoomCode, roomField, type SignatureHex, signatureField } from "./fields";
+import { bytesOf, ROOM_SEATS_MAX, type RoomCode, roomField, type SignatureHex, signatureField } from "./fields";
 import { type Presence, presenceSchema, verifyPresence } from "./presence";
 import { type Refusal, refuse } from "./problem";
 
-/** A room keeps one offer for each key, and this many in all. An offer has about 1 KB. */
-export const OFFERS_MAX = 8;
+/** A room keeps one offer for each founder, and for this many other keys. An offer has about 1 KB. */
+export const OTHER_OFFERS_MAX = 8;
 
 /** The body of `POST /api/rooms/:code/offers`. `next` is the room code of the new table. The presence gives the time. */
 export const offerSchema = z.strictObject({
@@ -25,7 +25,9 @@ export const offerSchema = z.strictObject({
 export type Offer = z.output<typeof offerSchema>;
 
 /** The response to a GET or a POST, oldest first. */
-export const offersSchema = z.object({ offers: z.array(offerSchema).check(z.maxLength(OFFERS_MAX)) });
+export const offersSchema = z.object({
+  offers: z.array(offerSchema).check(z.maxLength(ROOM_SEATS_MAX + OTHER_OFFERS_MAX)),
+});
 
 export async function signOffer(
   presence: Presence,

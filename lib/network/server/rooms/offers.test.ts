@@ -2,24 +2,31 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { present } from "@/lib/base/assert";
+import { heldRoomOf, stateRowOf } from "@/lib/network/server/shared/heldRoom";
+import type { RoomLog } from "@/lib/network/server/shared/roomLog";
+import { createWriter, type WriterDeps } from "@/lib/network/server/shared/writer";
 import { START_MS, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
-import { OFFERS_MAX, type Offer } from "@/lib/network/signaling/offer";
+import { type Offer, OTHER_OFFERS_MAX } from "@/lib/network/signaling/offer";
 import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
-import { PRESETS } from "@/lib/protocol/chain/params";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { createRoomFiles } from "./roomFiles";
 import { inputFromJson, inputToJson } from "./storedRoom";
 
 const [code, NEXT] = ["7QK4MZ2X", "N3XT0000"];
 
-async function startedTable() {
+async function startedTable(others: readonly Person[] = []) {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) });
   const server = restarted();
   const ada = await createPerson("Ada");
-  const about = { version: 2, params: { ...PRESETS.live, awayMs: 0 }, genesisTimeMs: START_MS } as const;
-  const { record, networkId } = await foundTable(code, about, [ada]);
+  const { record, networkId } = await foundTable(
+    code,
+    { version: 3, params: unboundedParams(PRESETS.live), genesisTimeMs: START_MS },
+    [ada, ...others],
+  );
   async function enter(person: Person, role: "seat" | "standin" | "observer") {
     const presence = await person.presence(code, { networkId, role });
     expect((await server.join(code, streamId(1), presence, record)).status).toBe(200);
@@ -60,11 +67,33 @@ test("a later offer replaces the earlier one, which cannot be sent again", async
 test("visitors with new keys cannot push a founder's offer out", async () => {
   const { server, offer, enter, send, listed } = await startedTable();
   await send(offer);
-  for (let at = 0; at <= OFFERS_MAX; at++) {
+  for (let at = 0; at <= OTHER_OFFERS_MAX; at++) {
     const mallory = await createPerson("Mallory");
     await send(await enter(mallory, "standin"));
     await server.signal(code, streamId(1), { type: "leave", session: mallory.session });
   }
-  expect(await listed()).toHaveLength(OFFERS_MAX);
+  expect(await listed()).toHaveLength(1 + OTHER_OFFERS_MAX);
   expect(await listed()).toContainEqual(offer);
+});
+
+test("when a class starts over at once, the room keeps the first offer, which all pages follow", async () => {
+  const pupils = await Promise.all(Array.from({ length: OTHER_OFFERS_MAX }, (_, at) => createPerson(`Pupil ${at}`)));
+  const { offer, enter, send, listed } = await startedTable(pupils);
+  await send(offer);
+  for (const pupil of pupils) await send(await enter(pupil, "seat"));
+  const late = await enter(await createPerson("Lea"), "standin");
+  await send(late);
+  const kept = await listed();
+  expect([kept[0], kept.at(-1)]).toEqual([offer, late]);
+});
+
+test("a shared database gets the state with an offer, because a server of release 1.2.0 cannot replay the offer", async () => {
+  const { server, offer } = await startedTable();
+  const entry = present(await server.hub.rooms.find(code), "the room");
+  const held = present(heldRoomOf(stateRowOf({ entry, seq: 1, atMs: 0 }), 0), "the held room");
+  const log = { write: async () => true, save: vi.fn<RoomLog["save"]>(async () => undefined) };
+  const deps = { log, clock: { fresh: async () => 0 }, onChange: () => undefined } as unknown as WriterDeps;
+  await createWriter(deps)(held, { type: "offer", offer });
+  expect(log.save.mock.calls).toHaveLength(1);
+  expect(log.save.mock.lastCall?.[0]).toMatchObject({ seq: 2, state: { revision: entry.room.revision + 1 } });
 });
